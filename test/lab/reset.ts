@@ -1,4 +1,4 @@
-// Returns a running API server to the state it started in, by rewriting its etcd. This costs a twentieth of a new one.
+// Returns a running API server to the state it started in, by rewriting its etcd.
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';

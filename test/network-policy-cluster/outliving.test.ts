@@ -24,11 +24,11 @@ const finalizer = 'example.test/grace';
 type Namespace = Awaited<ReturnType<typeof inNamespace>>;
 
 /** A Deployment whose pods are deleted only when `end` lets them, as a long grace period would; and its card, which goes with it. */
-async function agentWithPod(ns: Namespace, { app = 'weather', replicas = 1 } = {}) {
+async function agentWithPod(ns: Namespace, { app = 'weather', replicas = 1, nodeName = '' } = {}) {
   const object = workload('Deployment', ns.namespace, 'weather');
   const template = {
     metadata: { labels: { app }, finalizers: [finalizer] },
-    spec: { containers: [{ name: 'c', image: 'i' }] },
+    spec: { nodeName, containers: [{ name: 'c', image: 'i' }] },
   };
   const spec = { replicas, selector: { matchLabels: { app } }, template };
   const owner = ownerOf(await ns.create({ ...object, spec }));
@@ -43,10 +43,16 @@ async function agentWithPod(ns: Namespace, { app = 'weather', replicas = 1 } = {
     end: async (survivor?: Pod) => {
       for (const pod of (await pods()).filter(({ metadata }) => metadata.uid !== survivor?.metadata.uid)) {
         const ref = { kind: kinds.pod, namespace: ns.namespace, name: pod.metadata.name ?? '' };
+        if (nodeName !== '') await deletePod(ns, ref.name, '--force', '--grace-period=0');
         await bed.client.mergePatch(ref, { metadata: { finalizers: null } });
       }
     },
   };
+}
+
+async function deletePod({ namespace }: Namespace, ...how: readonly string[]): Promise<void> {
+  const { code, stderr } = await kubectl(bed.plane, ['-n', namespace, 'delete', 'pod', '--wait=false', ...how]);
+  assert.equal(code, 0, stderr);
 }
 
 /** Every policy that selects these pods. */
@@ -104,7 +110,9 @@ test('a verified one: the verdict ends with the card, and what is left of it is 
 test('deleted in the foreground, where the collector takes the policy first: what the workload selected is closed again, until the last pod has ended', async (t) => {
   freezeDate(t);
   const ns = await inNamespace(bed, 'foreground');
-  const agent = await agentWithPod(ns, { replicas: 4 });
+  // Only a pod on a node has a grace period, during which the API server ignores a second deletion.
+  const { metadata: node } = await ns.create({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'node' } });
+  const agent = await agentWithPod(ns, { replicas: 4, nodeName: node.name });
   const pods = await agent.pods();
   const uids = pods.map(({ metadata }) => metadata.uid);
   const how = ['--cascade=foreground', '--wait=false'];
@@ -120,6 +128,8 @@ test('deleted in the foreground, where the collector takes the policy first: wha
   };
   // A ReplicaSet controller whose cache lags may have replaced a terminating pod, so there can be more owners.
   await eventually(async () => assert.partialDeepStrictEqual(await owners(), new Set(uids)));
+  // A garbage collector whose cache lags deletes the pods again, in the foreground now that they own the policy.
+  await deletePod(ns, '--all', '--cascade=foreground');
   await agent.end(pods[0]);
   await eventually(async () => assert.deepEqual([...(await owners())], [uids[0]]));
   await agent.end();
