@@ -4,8 +4,8 @@ import { untilFound } from '../support/until.ts';
 import { type BenchBed, startBenchBed } from './bed.ts';
 import { agentNamespace } from './installation.ts';
 import { reviewOf } from './review.ts';
-import { type Enrolled, enrolFleet, newFleet } from './scenario-enrol.ts';
-import type { EmptyStarts } from './scenario-restart.ts';
+import { type Enrolled, enrolFleet, newFleet } from './scenarios/enrol.ts';
+import type { EmptyStarts } from './scenarios/restart.ts';
 import { measureStart } from './start.ts';
 import type { World } from './world.ts';
 

@@ -1,7 +1,7 @@
 /** What every scenario is given: sizes, a voice, the bundle, and the bed that several of them share. */
 
 import type { BenchBed } from './bed.ts';
-import type { Enrolled } from './scenario-enrol.ts';
+import type { Enrolled } from './scenarios/enrol.ts';
 
 export interface World {
   readonly isQuick: boolean;

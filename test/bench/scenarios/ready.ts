@@ -1,19 +1,19 @@
 /** How long a person waits: for a platform on an empty cluster, and for an agent's first answer; and what the sidecar of that agent takes. */
 
 import assert from 'node:assert/strict';
-import { kinds } from '../../runtime/api/kinds.ts';
-import { localPlatform, startNode } from '../node-cluster/node-bed.ts';
-import { startProject } from '../pulumi-cluster/project.ts';
-import { bedIn, type SidecarBed, startIssuerAndTool, startSidecarNode } from '../sidecar-cluster/bed.ts';
-import { deployment, service } from '../sidecar-cluster/objects.ts';
-import { eventually } from '../support/engine-bed.ts';
-import { applyAll } from '../support/operator-platform.ts';
-import { runtimeFor } from '../support/workload-objects.ts';
-import { ends } from './cleanup.ts';
-import type { Figure, Finding } from './figures.ts';
-import { calling, looking, untilOk, waitingAgent } from './ready-programs.ts';
-import { percentile } from './statistics.ts';
-import type { World } from './world.ts';
+import { kinds } from '../../../runtime/api/kinds.ts';
+import { localPlatform, startNode } from '../../node-cluster/node-bed.ts';
+import { startProject } from '../../pulumi-cluster/project.ts';
+import { bedIn, type SidecarBed, startIssuerAndTool, startSidecarNode } from '../../sidecar-cluster/bed.ts';
+import { deployment, service } from '../../sidecar-cluster/objects.ts';
+import { eventually } from '../../support/engine-bed.ts';
+import { applyAll } from '../../support/operator-platform.ts';
+import { runtimeFor } from '../../support/workload-objects.ts';
+import { ends } from '../cleanup.ts';
+import type { Figure, Finding } from '../figures.ts';
+import { calling, looking, untilOk, waitingAgent } from '../ready-programs.ts';
+import { percentile } from '../statistics.ts';
+import type { World } from '../world.ts';
 
 const namespace = 'team1';
 const url = 'http://agent:8080/';

@@ -5,12 +5,12 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { startPulumiBed } from '../pulumi-cluster/bed.ts';
-import { ends } from './cleanup.ts';
-import type { Figure, Finding } from './figures.ts';
-import { ownCpuMs } from './process-usage.ts';
-import { teamOf } from './team.ts';
-import type { World } from './world.ts';
+import { startPulumiBed } from '../../pulumi-cluster/bed.ts';
+import { ends } from '../cleanup.ts';
+import type { Figure, Finding } from '../figures.ts';
+import { ownCpuMs } from '../process-usage.ts';
+import { teamOf } from '../team.ts';
+import type { World } from '../world.ts';
 
 const sizes = [1, 100, 1_000] as const;
 const quickSizes = [1, 100] as const;
@@ -28,7 +28,7 @@ interface Synthesized {
 async function synthesized(count: number): Promise<Synthesized> {
   const out = mkdtempSync(path.join(tmpdir(), 'rossoctl-bench-tree-'));
   try {
-    const child = path.join(import.meta.dirname, 'synth-child.ts');
+    const child = path.join(import.meta.dirname, '../synth-child.ts');
     const { stdout } = await promisify(execFile)(process.execPath, [child, String(count), path.join(out, 'tree')]);
     return JSON.parse(stdout) as Synthesized;
   } finally {

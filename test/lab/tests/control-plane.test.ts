@@ -6,15 +6,15 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { platform } from '../constructs/synthesized.ts';
-import { eventually } from '../support/engine-bed.ts';
-import { apiServerClient } from './api-server-client.ts';
-import { ensureBinaries, pathOf } from './build.ts';
-import { borrowControlPlane, type ControlPlane, startControlPlane } from './control-plane.ts';
-import { isRunning, type ProcessIdentity } from './process-identity.ts';
-import { reportToStderr } from './progress.ts';
-import { prepareReset } from './reset.ts';
-import { runCommand } from './run-command.ts';
+import { platform } from '../../constructs/synthesized.ts';
+import { eventually } from '../../support/engine-bed.ts';
+import { apiServerClient } from '../api-server-client.ts';
+import { ensureBinaries, pathOf } from '../build.ts';
+import { borrowControlPlane, type ControlPlane, startControlPlane } from '../control-plane.ts';
+import { isRunning, type ProcessIdentity } from '../process-identity.ts';
+import { reportToStderr } from '../progress.ts';
+import { prepareReset } from '../reset.ts';
+import { runCommand } from '../run-command.ts';
 
 async function kubectl(kubeconfigPath: string, ...parameters: readonly string[]): Promise<string> {
   const program = pathOf(await ensureBinaries(['kubectl'], reportToStderr), 'kubectl');
@@ -96,7 +96,7 @@ test('a mistaken flag is reported with the component and the end of its log', as
 test('a killed test process takes its control plane with it', {
   skip: process.platform !== 'linux' && 'needs Linux',
 }, async () => {
-  const module = JSON.stringify(join(import.meta.dirname, 'control-plane.ts'));
+  const module = JSON.stringify(join(import.meta.dirname, '../control-plane.ts'));
   const script = `import { startControlPlane } from ${module};
     const plane = await startControlPlane();
     console.log(JSON.stringify(plane.processes()));

@@ -2,22 +2,22 @@
 
 import http from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CardProps } from '../../constructs/platform/verification.ts';
-import { agentCardDefaults } from '../../runtime/api/agent-card.ts';
-import { kinds } from '../../runtime/api/kinds.ts';
-import type { Deployment } from '../../runtime/api/kubernetes.ts';
-import { labels, spiffeId } from '../../runtime/api/names.ts';
-import type { Client } from '../../runtime/engine/client/client.ts';
-import type { Fragment, ObjectKey } from '../../runtime/engine/types.ts';
-import { ownAddress } from '../support/own-address.ts';
-import { type Authority, createAuthority, signedCard } from '../support/svid.ts';
-import { type BenchBed, startBenchBed, untilPlaneRests } from './bed.ts';
-import { ends } from './cleanup.ts';
-import { createAccounts, createPods } from './enrolled-pods.ts';
-import type { Finding } from './figures.ts';
-import { createDeployments, deployment, enrol, inParallel, planFleet } from './fleet.ts';
-import { atRest } from './scenario-idle.ts';
-import type { World } from './world.ts';
+import type { CardProps } from '../../../constructs/platform/verification.ts';
+import { agentCardDefaults } from '../../../runtime/api/agent-card.ts';
+import { kinds } from '../../../runtime/api/kinds.ts';
+import type { Deployment } from '../../../runtime/api/kubernetes.ts';
+import { labels, spiffeId } from '../../../runtime/api/names.ts';
+import type { Client } from '../../../runtime/engine/client/client.ts';
+import type { Fragment, ObjectKey } from '../../../runtime/engine/types.ts';
+import { ownAddress } from '../../support/own-address.ts';
+import { type Authority, createAuthority, signedCard } from '../../support/svid.ts';
+import { type BenchBed, startBenchBed, untilPlaneRests } from '../bed.ts';
+import { ends } from '../cleanup.ts';
+import { createAccounts, createPods } from '../enrolled-pods.ts';
+import type { Finding } from '../figures.ts';
+import { createDeployments, deployment, enrol, inParallel, planFleet } from '../fleet.ts';
+import type { World } from '../world.ts';
+import { atRest } from './idle.ts';
 
 const bundle = { namespace: 'default', name: 'bench-bundle' };
 const cards: CardProps = {

@@ -1,7 +1,7 @@
 // What is said while a lab's parts are made: how many there are, which it is, and how long all that is left takes.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { makeParts, type Part } from './preparation.ts';
+import { makeParts, type Part } from '../preparation.ts';
 
 const made: string[] = [];
 const part = (name: string, seconds: number, isThere = false): Part => ({

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { type ImageEntry, writeDockerArchive } from '../../scripts/docker-archive.ts';
+import { type ImageEntry, writeDockerArchive } from '../../../scripts/docker-archive.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'archive-'));
 after(() => rmSync(dir, { recursive: true }));

@@ -2,13 +2,13 @@
 
 import { verify } from 'node:crypto';
 import { flattenedVerify } from 'jose';
-import { canonicalJson } from '../../runtime/encoding/canonical-json.ts';
-import type { Json, JsonObject } from '../../runtime/encoding/strict-json.ts';
-import { clearCaches } from '../../runtime/signature/clear-caches.ts';
-import { readCard } from '../../runtime/signature/document.ts';
-import { signCard } from '../../runtime/signature/sign.ts';
-import { verifyCard } from '../../runtime/signature/verify.ts';
-import { parseTrustBundle, type TrustBundle } from '../../runtime/signature/x509/trust-bundle.ts';
+import { canonicalJson } from '../../../runtime/encoding/canonical-json.ts';
+import type { Json, JsonObject } from '../../../runtime/encoding/strict-json.ts';
+import { clearCaches } from '../../../runtime/signature/clear-caches.ts';
+import { readCard } from '../../../runtime/signature/document.ts';
+import { signCard } from '../../../runtime/signature/sign.ts';
+import { verifyCard } from '../../../runtime/signature/verify.ts';
+import { parseTrustBundle, type TrustBundle } from '../../../runtime/signature/x509/trust-bundle.ts';
 import {
   bodyOf,
   caExtensions,
@@ -19,11 +19,11 @@ import {
   keyPem,
   makeKeys,
   svidExtensions,
-} from '../runtime/signature/pki.ts';
-import { bytesOf } from '../runtime/signature/vectors.ts';
-import type { Figure, Finding } from './figures.ts';
-import { microseconds } from './statistics.ts';
-import type { World } from './world.ts';
+} from '../../runtime/signature/pki.ts';
+import { bytesOf } from '../../runtime/signature/vectors.ts';
+import type { Figure, Finding } from '../figures.ts';
+import { microseconds } from '../statistics.ts';
+import type { World } from '../world.ts';
 
 const now = new Date('2026-12-15T12:00:00Z');
 const trustDomain = 'example.org';

@@ -1,11 +1,11 @@
 /** Pods through the API server as dry runs, with and without injection. */
 
-import type { Figure, Finding } from './figures.ts';
-import { load } from './load-client.ts';
-import { peer } from './peer.ts';
-import { podOf } from './review.ts';
-import { agent, enrolledAgent } from './scenario-admission.ts';
-import type { World } from './world.ts';
+import type { Figure, Finding } from '../figures.ts';
+import { load } from '../load-client.ts';
+import { peer } from '../peer.ts';
+import { podOf } from '../review.ts';
+import type { World } from '../world.ts';
+import { agent, enrolledAgent } from './admission.ts';
 
 export async function measurePods(world: World): Promise<Finding> {
   const bed = await world.bed();

@@ -2,13 +2,13 @@
 
 import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import type { TlsIdentity } from '../../runtime/sidecar/envoy/secrets.ts';
-import { type Bed, pass, startBed } from '../sidecar-envoy/bed.ts';
-import { type Authority, createAuthority } from '../support/svid.ts';
-import { ends } from './cleanup.ts';
-import type { Figure, Finding } from './figures.ts';
-import { answering, concurrencies, type Measured, measure, rows } from './sidecar-load.ts';
-import type { World } from './world.ts';
+import type { TlsIdentity } from '../../../runtime/sidecar/envoy/secrets.ts';
+import { type Bed, pass, startBed } from '../../sidecar-envoy/bed.ts';
+import { type Authority, createAuthority } from '../../support/svid.ts';
+import { ends } from '../cleanup.ts';
+import type { Figure, Finding } from '../figures.ts';
+import { answering, concurrencies, type Measured, measure, rows } from '../sidecar-load.ts';
+import type { World } from '../world.ts';
 
 const application = 1000;
 const port = 9_000;

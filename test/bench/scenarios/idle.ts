@@ -1,11 +1,11 @@
 /** A while with the fleet and nothing to do. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BenchBed, untilPlaneRests } from './bed.ts';
-import type { Finding } from './figures.ts';
-import { peer } from './peer.ts';
-import { isWrite } from './start.ts';
-import type { World } from './world.ts';
+import { type BenchBed, untilPlaneRests } from '../bed.ts';
+import type { Finding } from '../figures.ts';
+import { peer } from '../peer.ts';
+import { isWrite } from '../start.ts';
+import type { World } from '../world.ts';
 
 export async function measureIdle(world: World): Promise<Finding> {
   const { bed, fleet } = await world.enrolled();

@@ -1,11 +1,11 @@
 /** The sidecar's rules in this process: what a request costs before Envoy and the network are counted. */
 
-import type { Decide, RequestHead } from '../../runtime/sidecar/decision.ts';
-import { routeOf } from '../../runtime/sidecar/outbound/routes.ts';
-import type { Figure, Finding } from './figures.ts';
-import { createIssuer, givenToken, inboundRules, manyRoutes, outboundRules, routedHost } from './sidecar-parts.ts';
-import { microseconds } from './statistics.ts';
-import type { World } from './world.ts';
+import type { Decide, RequestHead } from '../../../runtime/sidecar/decision.ts';
+import { routeOf } from '../../../runtime/sidecar/outbound/routes.ts';
+import type { Figure, Finding } from '../figures.ts';
+import { createIssuer, givenToken, inboundRules, manyRoutes, outboundRules, routedHost } from '../sidecar-parts.ts';
+import { microseconds } from '../statistics.ts';
+import type { World } from '../world.ts';
 
 const noSignal = new AbortController().signal;
 

@@ -9,7 +9,7 @@ import {
   moduleFiles,
   pulumiVersion,
   spireVersion,
-} from './binaries.ts';
+} from '../binaries.ts';
 
 const files = [
   { path: 'go.mod', content: 'module a' },

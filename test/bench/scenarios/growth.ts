@@ -1,10 +1,10 @@
 /** Whether the cost of a runtime stays the same as their number grows: each size on a control plane of its own. */
 
-import { startBenchBed } from './bed.ts';
-import type { Figure, Finding } from './figures.ts';
-import { planFleet } from './fleet.ts';
-import { enrolFleet } from './scenario-enrol.ts';
-import type { World } from './world.ts';
+import { startBenchBed } from '../bed.ts';
+import type { Figure, Finding } from '../figures.ts';
+import { planFleet } from '../fleet.ts';
+import type { World } from '../world.ts';
+import { enrolFleet } from './enrol.ts';
 
 const sizes = [100, 500, 1_000, 2_000] as const;
 const quickSizes = [100, 500, 2_000] as const;

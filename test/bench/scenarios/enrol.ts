@@ -1,17 +1,17 @@
 /** Many AgentRuntimes on existing Deployments: time, requests and CPU until all are enrolled, and until the operator is quiet. */
 
-import { kinds } from '../../runtime/api/kinds.ts';
-import type { ConfigMap } from '../../runtime/api/kubernetes.ts';
-import type { Client } from '../../runtime/engine/client/client.ts';
-import type { ObjectKey } from '../../runtime/engine/types.ts';
-import type { AuditedRequest } from './audit.ts';
-import { type BenchBed, planeCpuSeconds } from './bed.ts';
-import { type Figure, type Finding, numberText } from './figures.ts';
-import { createDeployments, type Enrolment, enrol, type Fleet, inParallel, planFleet } from './fleet.ts';
-import { peer } from './peer.ts';
-import type { Usage } from './process-usage.ts';
-import { percentile, tally } from './statistics.ts';
-import type { World } from './world.ts';
+import { kinds } from '../../../runtime/api/kinds.ts';
+import type { ConfigMap } from '../../../runtime/api/kubernetes.ts';
+import type { Client } from '../../../runtime/engine/client/client.ts';
+import type { ObjectKey } from '../../../runtime/engine/types.ts';
+import type { AuditedRequest } from '../audit.ts';
+import { type BenchBed, planeCpuSeconds } from '../bed.ts';
+import { type Figure, type Finding, numberText } from '../figures.ts';
+import { createDeployments, type Enrolment, enrol, type Fleet, inParallel, planFleet } from '../fleet.ts';
+import { peer } from '../peer.ts';
+import type { Usage } from '../process-usage.ts';
+import { percentile, tally } from '../statistics.ts';
+import type { World } from '../world.ts';
 
 export interface Enrolled {
   readonly bed: BenchBed;

@@ -1,24 +1,24 @@
 /** What the sidecar costs a call: the real Envoy in a pod's network, with our rules, against no Envoy and against Envoy alone. */
 
-import { createIdpClient } from '../../runtime/oauth/fetch.ts';
-import { systemClock } from '../../runtime/process/clock.ts';
-import { createLog } from '../../runtime/process/log.ts';
-import { createMetrics } from '../../runtime/process/metrics.ts';
-import type { Decide, Direction } from '../../runtime/sidecar/decision.ts';
-import { listeners } from '../../runtime/sidecar/envoy/listeners.ts';
-import { type JsonObject, types, typeUrl } from '../../runtime/sidecar/envoy/names.ts';
-import { snapshot, type XdsSnapshot } from '../../runtime/sidecar/envoy/snapshot.ts';
-import { packed } from '../../runtime/sidecar/grpc/messages.ts';
-import { createTokenFetcher } from '../../runtime/sidecar/outbound/fetch.ts';
-import { findFreePort } from '../lab/ports.ts';
-import { type Bed, pass, proxyUid, startBed } from '../sidecar-envoy/bed.ts';
-import { ends } from './cleanup.ts';
-import type { Figure, Finding } from './figures.ts';
-import { usageOf } from './process-usage.ts';
-import type { Calls } from './sidecar-calls.ts';
-import { answering, concurrencies, type From, type Measured, measure, publish, rows } from './sidecar-load.ts';
-import { createIssuer, givenToken, inboundRules, outboundRules, routedHost } from './sidecar-parts.ts';
-import type { World } from './world.ts';
+import { createIdpClient } from '../../../runtime/oauth/fetch.ts';
+import { systemClock } from '../../../runtime/process/clock.ts';
+import { createLog } from '../../../runtime/process/log.ts';
+import { createMetrics } from '../../../runtime/process/metrics.ts';
+import type { Decide, Direction } from '../../../runtime/sidecar/decision.ts';
+import { listeners } from '../../../runtime/sidecar/envoy/listeners.ts';
+import { type JsonObject, types, typeUrl } from '../../../runtime/sidecar/envoy/names.ts';
+import { snapshot, type XdsSnapshot } from '../../../runtime/sidecar/envoy/snapshot.ts';
+import { packed } from '../../../runtime/sidecar/grpc/messages.ts';
+import { createTokenFetcher } from '../../../runtime/sidecar/outbound/fetch.ts';
+import { findFreePort } from '../../lab/ports.ts';
+import { type Bed, pass, proxyUid, startBed } from '../../sidecar-envoy/bed.ts';
+import { ends } from '../cleanup.ts';
+import type { Figure, Finding } from '../figures.ts';
+import { usageOf } from '../process-usage.ts';
+import type { Calls } from '../sidecar-calls.ts';
+import { answering, concurrencies, type From, type Measured, measure, publish, rows } from '../sidecar-load.ts';
+import { createIssuer, givenToken, inboundRules, outboundRules, routedHost } from '../sidecar-parts.ts';
+import type { World } from '../world.ts';
 
 /** One way a call can go. */
 interface Way {

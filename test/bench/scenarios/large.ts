@@ -1,13 +1,13 @@
 /** A start in a big cluster: thousands of pods, and more Deployments than are enrolled. */
 
-import { kinds } from '../../runtime/api/kinds.ts';
-import { startBenchBed } from './bed.ts';
-import { createAccounts, createPods } from './enrolled-pods.ts';
-import type { Finding } from './figures.ts';
-import { createDeployments, enrol, planFleet } from './fleet.ts';
-import { reviewOf } from './review.ts';
-import { measureStart } from './start.ts';
-import type { World } from './world.ts';
+import { kinds } from '../../../runtime/api/kinds.ts';
+import { startBenchBed } from '../bed.ts';
+import { createAccounts, createPods } from '../enrolled-pods.ts';
+import type { Finding } from '../figures.ts';
+import { createDeployments, enrol, planFleet } from '../fleet.ts';
+import { reviewOf } from '../review.ts';
+import { measureStart } from '../start.ts';
+import type { World } from '../world.ts';
 
 const podsEach = 10;
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { promisify } from 'node:util';
-import { runCommand } from './run-command.ts';
+import { runCommand } from '../run-command.ts';
 
 test('of two processes that need a binary at once one builds it and both use it', async (t) => {
   // Go's own cache would move with XDG_CACHE_HOME, and everything would be compiled again.
@@ -14,7 +14,7 @@ test('of two processes that need a binary at once one builds it and both use it'
   const cache = mkdtempSync(join(tmpdir(), 'cache-'));
   t.after(() => rmSync(cache, { recursive: true }));
   const script = `
-    import { ensureBinaries, pathOf } from ${JSON.stringify(join(import.meta.dirname, 'build.ts'))};
+    import { ensureBinaries, pathOf } from ${JSON.stringify(join(import.meta.dirname, '../build.ts'))};
     const lines = [];
     const path = pathOf(await ensureBinaries(['pause'], (line) => lines.push(line)), 'pause');
     console.log(JSON.stringify({ path, hasBuilt: lines.some((line) => line.includes('built pause')) }));`;

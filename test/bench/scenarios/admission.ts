@@ -3,20 +3,20 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
-import { kinds } from '../../runtime/api/kinds.ts';
-import { webhooks } from '../../runtime/api/names.ts';
-import { findFreePort } from '../lab/ports.ts';
-import { featureGates, platformConfig, putConfigMap } from '../support/workload-objects.ts';
-import type { BenchBed } from './bed.ts';
-import { ends } from './cleanup.ts';
-import type { Figure, Finding } from './figures.ts';
-import { agentRuntime, deployment } from './fleet.ts';
-import { agentNamespace } from './installation.ts';
-import { type Loaded, load } from './load-client.ts';
-import { imageFlags } from './operator-process.ts';
-import { peer } from './peer.ts';
-import { replicaSetOf, reviewOf } from './review.ts';
-import type { World } from './world.ts';
+import { kinds } from '../../../runtime/api/kinds.ts';
+import { webhooks } from '../../../runtime/api/names.ts';
+import { findFreePort } from '../../lab/ports.ts';
+import { featureGates, platformConfig, putConfigMap } from '../../support/workload-objects.ts';
+import type { BenchBed } from '../bed.ts';
+import { ends } from '../cleanup.ts';
+import type { Figure, Finding } from '../figures.ts';
+import { agentRuntime, deployment } from '../fleet.ts';
+import { agentNamespace } from '../installation.ts';
+import { type Loaded, load } from '../load-client.ts';
+import { imageFlags } from '../operator-process.ts';
+import { peer } from '../peer.ts';
+import { replicaSetOf, reviewOf } from '../review.ts';
+import type { World } from '../world.ts';
 
 export const agent = { namespace: agentNamespace, name: 'weather-agent' } as const;
 const concurrencies = [1, 8, 32] as const;
@@ -150,7 +150,7 @@ async function startEcho(bed: BenchBed, bytes: number) {
   const port = await findFreePort();
   const file = (name: string): string => path.join(bed.plane.certificatesDir, name);
   const files = [file('kube-apiserver.crt'), file('kube-apiserver.key')];
-  const program = path.join(import.meta.dirname, 'echo.ts');
+  const program = path.join(import.meta.dirname, '../echo.ts');
   const child = spawn(process.execPath, [...imageFlags, program, ...files, String(port), String(bytes)], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });

@@ -1,10 +1,10 @@
 /** Starts of the operator: on an empty cluster, and over the fleet with nothing changed. */
 
-import type { Figure, Finding } from './figures.ts';
-import { peer } from './peer.ts';
-import { replicaSetOf, reviewOf } from './review.ts';
-import { measureStart, type Start } from './start.ts';
-import type { World } from './world.ts';
+import type { Figure, Finding } from '../figures.ts';
+import { peer } from '../peer.ts';
+import { replicaSetOf, reviewOf } from '../review.ts';
+import { measureStart, type Start } from '../start.ts';
+import type { World } from '../world.ts';
 
 export async function measureRestart(world: World, empty: () => Promise<EmptyStarts>): Promise<Finding> {
   const starts = await empty();

@@ -1,7 +1,7 @@
 // Which lab is meant when none is named, and what is said when the named one does not exist.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { chosenLab, noSuchLab } from './chosen-lab.ts';
+import { chosenLab, noSuchLab } from '../chosen-lab.ts';
 
 const chosen: readonly (readonly [asked: string | undefined, labs: readonly string[], lab: string])[] = [
   [undefined, [], 'default'],

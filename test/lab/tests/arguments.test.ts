@@ -1,7 +1,7 @@
 // Which command each command line means, and which are refused.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { type LabCommand, parseArguments } from './arguments.ts';
+import { type LabCommand, parseArguments } from '../arguments.ts';
 
 const rows: readonly (readonly [string, LabCommand])[] = [
   ['', { verb: 'help' }],

@@ -4,14 +4,14 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { makePackage } from '../../scripts/package.ts';
-import { deploymentYaml, runtimeYaml, stream } from '../runtime/cli/run-cli.ts';
-import { ends } from './cleanup.ts';
-import type { Figure, Finding } from './figures.ts';
-import { ownCpuMs } from './process-usage.ts';
-import type { World } from './world.ts';
+import { makePackage } from '../../../scripts/package.ts';
+import { deploymentYaml, runtimeYaml, stream } from '../../runtime/cli/run-cli.ts';
+import { ends } from '../cleanup.ts';
+import type { Figure, Finding } from '../figures.ts';
+import { ownCpuMs } from '../process-usage.ts';
+import type { World } from '../world.ts';
 
-const root = path.resolve(import.meta.dirname, '../..');
+const root = path.resolve(import.meta.dirname, '../../..');
 const vector = (file: string): string => path.join(root, 'test/vectors', file);
 
 /** Of answers that need no input, and of those that do. */

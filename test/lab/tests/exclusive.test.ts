@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import test from 'node:test';
-import { claimForLife, exclusively } from './exclusive.ts';
+import { claimForLife, exclusively } from '../exclusive.ts';
 
 test('work under one subject does not overlap', async () => {
   const events: string[] = [];
@@ -21,7 +21,7 @@ test('work under one subject does not overlap', async () => {
 
 test('the claim of a killed process does not hold up the next', async () => {
   const subject = `test killed ${process.pid}`;
-  const module = JSON.stringify(join(import.meta.dirname, 'exclusive.ts'));
+  const module = JSON.stringify(join(import.meta.dirname, '../exclusive.ts'));
   const script = `import { exclusively } from ${module};
     await exclusively(${JSON.stringify(subject)}, () => {}, async () => { console.log('held'); setInterval(() => {}, 1000); await new Promise(() => {}); });`;
   const holder = spawn(process.execPath, ['--input-type=module-typescript', '-e', script], {

@@ -1,12 +1,12 @@
 /** A change of the platform's configuration over the whole fleet. */
 
-import { platformConfig, putConfigMap } from '../support/workload-objects.ts';
-import { planeCpuSeconds } from './bed.ts';
-import type { Finding } from './figures.ts';
-import { watchFleet } from './fleet.ts';
-import { peer } from './peer.ts';
-import { breakdown, ofFleet } from './scenario-enrol.ts';
-import type { World } from './world.ts';
+import { platformConfig, putConfigMap } from '../../support/workload-objects.ts';
+import { planeCpuSeconds } from '../bed.ts';
+import type { Finding } from '../figures.ts';
+import { watchFleet } from '../fleet.ts';
+import { peer } from '../peer.ts';
+import type { World } from '../world.ts';
+import { breakdown, ofFleet } from './enrol.ts';
 
 export async function measureChange(world: World): Promise<Finding> {
   const { bed, fleet } = await world.enrolled();

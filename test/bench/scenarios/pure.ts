@@ -1,24 +1,24 @@
 /** Single functions in this process: no cluster, no network. */
 
 import fastJsonPatch from 'fast-json-patch';
-import type { Pod } from '../../runtime/api/kubernetes.ts';
-import { judge } from '../../runtime/authbridge/judge.ts';
-import { configHash } from '../../runtime/config/config-hash.ts';
-import { mergeLayers } from '../../runtime/config/merge.ts';
-import type { PartialConfig } from '../../runtime/config/schema/platform.ts';
-import { jsonPatch } from '../../runtime/encoding/json-patch.ts';
-import { createCache } from '../../runtime/engine/cache/cache.ts';
-import type { Client } from '../../runtime/engine/client/client.ts';
-import type { KubeObject, Log, Watch } from '../../runtime/engine/types.ts';
-import { systemClock } from '../../runtime/process/clock.ts';
-import { createMetrics } from '../../runtime/process/metrics.ts';
-import { enrolledPods } from '../../runtime/workload/watches.ts';
-import { after, authBridge, now, observed, planOf } from '../runtime/agent-runtime/fixtures.ts';
-import { agentPod, layers, snapshot, weatherRuntime } from '../runtime/authbridge/fixtures.ts';
-import type { Figure, Finding } from './figures.ts';
-import { podOf } from './review.ts';
-import { microseconds } from './statistics.ts';
-import type { World } from './world.ts';
+import type { Pod } from '../../../runtime/api/kubernetes.ts';
+import { judge } from '../../../runtime/authbridge/judge.ts';
+import { configHash } from '../../../runtime/config/config-hash.ts';
+import { mergeLayers } from '../../../runtime/config/merge.ts';
+import type { PartialConfig } from '../../../runtime/config/schema/platform.ts';
+import { jsonPatch } from '../../../runtime/encoding/json-patch.ts';
+import { createCache } from '../../../runtime/engine/cache/cache.ts';
+import type { Client } from '../../../runtime/engine/client/client.ts';
+import type { KubeObject, Log, Watch } from '../../../runtime/engine/types.ts';
+import { systemClock } from '../../../runtime/process/clock.ts';
+import { createMetrics } from '../../../runtime/process/metrics.ts';
+import { enrolledPods } from '../../../runtime/workload/watches.ts';
+import { after, authBridge, now, observed, planOf } from '../../runtime/agent-runtime/fixtures.ts';
+import { agentPod, layers, snapshot, weatherRuntime } from '../../runtime/authbridge/fixtures.ts';
+import type { Figure, Finding } from '../figures.ts';
+import { podOf } from '../review.ts';
+import { microseconds } from '../statistics.ts';
+import type { World } from '../world.ts';
 
 const key = { namespace: 'team1', name: 'weather-agent' };
 
