@@ -93,7 +93,7 @@ function sidecarsOf(workload: Workload, state: ClusterState): readonly ResourceR
   const effective = inForce(state.configuration)?.effective;
   if (effective === undefined || injectionOff(state, workload) !== undefined) return [];
   const chosen = componentsOf({ metadata: { labels: workload.templateLabels } }, effective, state.hasCsiDriver);
-  return (['envoyProxy', 'spiffeHelper', 'clientRegistration'] as const)
-    .filter((name) => chosen.containers[containers[name]].inject)
+  return (Object.keys(containers) as (keyof typeof containers)[])
+    .filter((name) => name !== 'proxyInit' && chosen.containers[containers[name]].inject)
     .map((name) => effective.config.resources[name]);
 }
