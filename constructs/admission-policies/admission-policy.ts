@@ -2,6 +2,7 @@
 
 import { Construct } from 'constructs';
 import { platformObject } from '../platform/platform-objects.ts';
+import type { WatchedNamespaces } from '../platform/watched-namespaces.ts';
 
 interface AdmissionPolicyProps {
   /** Name of the policy and its binding. */
@@ -23,3 +24,17 @@ export abstract class AdmissionPolicy extends Construct {
     binding.addDependency(policy);
   }
 }
+
+/** The part of a policy's spec that matches one kind of request in the watched namespaces, and refuses it if the policy fails. */
+export function matchingWatched(watched: WatchedNamespaces, rule: ResourceRule) {
+  return {
+    failurePolicy: 'Fail',
+    matchConstraints: {
+      matchPolicy: 'Equivalent',
+      namespaceSelector: watched.selector,
+      resourceRules: [{ ...rule, scope: 'Namespaced' }],
+    },
+  };
+}
+
+type ResourceRule = Readonly<Record<'apiGroups' | 'apiVersions' | 'operations' | 'resources', readonly string[]>>;

@@ -2,7 +2,7 @@
 
 import type { Construct } from 'constructs';
 import { apiGroup, nameOfInstance, policies } from '../../runtime/api/names.ts';
-import { AdmissionPolicy } from './admission-policy.ts';
+import { AdmissionPolicy, matchingWatched } from './admission-policy.ts';
 import { isNoneOf } from './cel.ts';
 import type { InstallPolicyProps } from './label-protection.ts';
 
@@ -20,20 +20,12 @@ export class CardStatusProtection extends AdmissionPolicy {
       name: nameOfInstance(policies.cardStatusProtection, instance),
       component: 'status-protection',
       spec: {
-        failurePolicy: 'Fail',
-        matchConstraints: {
-          matchPolicy: 'Equivalent',
-          namespaceSelector: watched.selector,
-          resourceRules: [
-            {
-              apiGroups: [apiGroup],
-              apiVersions: ['*'],
-              operations: ['UPDATE'],
-              resources: ['agentcards/status'],
-              scope: 'Namespaced',
-            },
-          ],
-        },
+        ...matchingWatched(watched, {
+          apiGroups: [apiGroup],
+          apiVersions: ['*'],
+          operations: ['UPDATE'],
+          resources: ['agentcards/status'],
+        }),
         matchConditions: [{ name: 'is-not-the-operator', expression: isNoneOf([{ namespace, serviceAccountName }]) }],
         validations: [
           {

@@ -2,7 +2,7 @@
 
 import type { Construct } from 'constructs';
 import { labels, nameOfInstance, policies } from '../../runtime/api/names.ts';
-import { AdmissionPolicy } from './admission-policy.ts';
+import { AdmissionPolicy, matchingWatched } from './admission-policy.ts';
 import { hasKey, isNoneOf } from './cel.ts';
 import type { InstallPolicyProps } from './label-protection.ts';
 
@@ -13,14 +13,12 @@ export class DryRunOnly extends AdmissionPolicy {
       name: nameOfInstance(policies.dryRunOnly, instance),
       component: 'rbac',
       spec: {
-        failurePolicy: 'Fail',
-        matchConstraints: {
-          matchPolicy: 'Equivalent',
-          namespaceSelector: watched.selector,
-          resourceRules: [
-            { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'], scope: 'Namespaced' },
-          ],
-        },
+        ...matchingWatched(watched, {
+          apiGroups: [''],
+          apiVersions: ['v1'],
+          operations: ['CREATE'],
+          resources: ['pods'],
+        }),
         matchConditions: [
           { name: 'is-the-operator', expression: `!(${isNoneOf([{ namespace, serviceAccountName }])})` },
         ],
