@@ -58,6 +58,8 @@ export const annotations = {
   settings: 'rossoctl.io/settings',
   /** `"true"` on an AgentRuntime: its workload is restarted without a dry run of a new pod. */
   skipDryRun: 'rossoctl.io/skip-dry-run',
+  /** `"true"` on an AgentRuntime: the API server exempts its pods from the namespace's Pod Security level. */
+  podSecurityExempt: 'rossoctl.io/pod-security-exempt',
   skills: 'rossoctl.io/skills',
   port: 'rossoctl.io/port',
   /** On a pod or a Service: where the card is served, if not at the well-known paths. */

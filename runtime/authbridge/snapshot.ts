@@ -96,6 +96,6 @@ export interface InjectionFacts {
 /** The input of the conflict rules, which pods share with templates. */
 export function conflictFacts({ snapshot, pod, effective, components }: InjectionFacts): ConflictFacts {
   const { namespace, namespaceLabels, idRanges, csiDriver, csiRefusal } = snapshot;
-  const where = { namespace, restrictingLevel: restrictingLevel(namespaceLabels), idRanges };
+  const where = { namespace, restrictingLevel: restrictingLevel(namespaceLabels, snapshot.runtime), idRanges };
   return { pod, ...where, csiDriver, csiRefusal, effective, components };
 }

@@ -31,7 +31,7 @@ function conflictOf(facts: InjectionFacts, workload: Workload): InjectionConflic
   const { effective } = used;
   const pod = { metadata, spec };
   const components = componentsOf(pod, effective, csiDriver);
-  const level = restrictingLevel(namespace.labels);
+  const level = restrictingLevel(namespace.labels, facts.runtime);
   const where = { namespace: workload.namespace, restrictingLevel: level, idRanges: namespace.idRanges };
   const found = templateConflict({ pod, ...where, csiDriver, effective, components }, workload.name);
   // This one is caused by the cluster or the configuration, not the template. The dry run reports it, or the pods do.

@@ -18,7 +18,7 @@ export const refusedPodMeanings: Meanings<Refusals> = {
     'Rename the volume of that name, or take out the mount that the message names: injected volumes are for injected containers alone.',
   HostNetworkConflict: "`proxy-init` would redirect the node's own traffic: `authBridgeMode: proxy-sidecar`.",
   PodSecurityConflict:
-    'The namespace forbids `proxy-init` its capabilities: `authBridgeMode: proxy-sidecar`. Or it forbids hostPath volumes: `spiffe.volume: csi`.',
+    'The namespace forbids `proxy-init` its capabilities: `authBridgeMode: proxy-sidecar`. Or it forbids hostPath volumes: `spiffe.volume: csi`. If the API server exempts the pods, annotate the AgentRuntime `rossoctl.io/pod-security-exempt: "true"`.',
   SpiffeUnavailable:
     '`mtlsMode: strict` without the CSI driver `csi.spiffe.io` (on OpenShift: without its profile label), or with SPIFFE switched off by gate or label.',
   ProxyUidTaken:

@@ -2,7 +2,7 @@
 
 import type { conflictReasons } from '../../api/conditions.ts';
 import type { Pod } from '../../api/kubernetes.ts';
-import { containers, credentialsSecretName } from '../../api/names.ts';
+import { annotations, containers, credentialsSecretName } from '../../api/names.ts';
 import type { Effective } from '../layers.ts';
 import { type Components, containerNames, lacksCsiDriver, spiffeCsiDriver } from './components.ts';
 import { type IdRanges, rangesFor, sidecarIds, userRangeAnnotation } from './id-ranges.ts';
@@ -107,9 +107,11 @@ function podSecurity(facts: ConflictFacts): string | undefined {
   const { namespace, restrictingLevel: level, effective, components } = facts;
   if (level === undefined) return undefined;
   const where = `namespace ${namespace} enforces Pod Security "${level}" (PodSecurityConflict), which forbids`;
-  if (redirects(facts)) return `${where} proxy-init its capabilities NET_ADMIN and NET_RAW; ${noRedirection}`;
+  const unless = `If the API server exempts these pods, annotate the AgentRuntime ${annotations.podSecurityExempt}: "true"`;
+  if (redirects(facts))
+    return `${where} proxy-init its capabilities NET_ADMIN and NET_RAW; ${noRedirection}. ${unless}`;
   if (!components.spiffe.inject || effective.config.spiffe.volume === 'csi') return undefined;
-  return `${where} hostPath volumes; set spiffe.volume: csi in the platform configuration`;
+  return `${where} hostPath volumes; set spiffe.volume: csi in the platform configuration. ${unless}`;
 }
 
 function strictWithoutSpiffe({ pod, csiDriver, csiRefusal, effective, components }: StrictFacts): string | undefined {

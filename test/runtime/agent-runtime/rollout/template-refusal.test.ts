@@ -6,6 +6,7 @@ import type { Observed } from '../../../../runtime/agent-runtime/observed.ts';
 import { decisiveParts } from '../../../../runtime/agent-runtime/rollout/template-refusal.ts';
 import { conditionOf } from '../../../../runtime/api/conditions.ts';
 import { annotations, credentialsSecretName, labels } from '../../../../runtime/api/names.ts';
+import { mergePatched } from '../../../../runtime/encoding/merge-patch.ts';
 import { rowOf } from '../../../../runtime/workload/kinds.ts';
 import { type Workload, workloadOf } from '../../../../runtime/workload/workload.ts';
 import { judged } from '../../authbridge/fixtures.ts';
@@ -170,6 +171,14 @@ const others: readonly (readonly [what: string, given: Partial<Observed>, reason
     'Configured',
   ],
   ['strict without the CSI driver', { runtime: strict, hasCsiDriver: false }, 'Configured'],
+  [
+    'Pod Security, where the AgentRuntime declares an exemption',
+    {
+      namespace: restricted,
+      runtime: mergePatched(runtime(), { metadata: { annotations: { [annotations.podSecurityExempt]: 'true' } } }),
+    },
+    'Configured',
+  ],
   ['strict with it', { runtime: strict }, 'Configured'],
   [
     'hostPath where Pod Security forbids it',
