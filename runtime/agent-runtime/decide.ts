@@ -38,7 +38,7 @@ export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan
     status,
     events: [
       ...conditionEvents(observed.runtime.status?.conditions ?? [], status.conditions ?? []),
-      ...(gate.isApplied ? uncheckedEvents(observed.dryRun) : []),
+      ...(gate.isApplied && step.owns !== undefined ? uncheckedEvents(observed, step.owns) : []),
     ],
     ...earliest(gate.afterMs, report.afterMs, 'unreadable' in observed.target ? unreadableMs : undefined),
   };

@@ -3,7 +3,10 @@
 import { type Condition, conflictReasons, targetReasons } from '../api/conditions.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import type { KubeEvent } from '../engine/types.ts';
-import type { DryRunOutcome } from './observed.ts';
+import { enrolled } from '../workload/enrolment.ts';
+import type { Workload } from '../workload/workload.ts';
+import { injectionOff } from './injection-off.ts';
+import type { Observed } from './observed.ts';
 
 interface Row {
   readonly type: string;
@@ -57,8 +60,14 @@ function shouldEmit(row: Row, old: Condition | undefined, now: Condition): boole
   return isNewReason || (row.onMessage === true && old.message !== now.message);
 }
 
-/** For a step that is applied though no dry run was possible. */
-export function uncheckedEvents(dryRun: DryRunOutcome | undefined): readonly KubeEvent[] {
+/** Warnings for a step that is applied although no dry run has shown that new pods are admitted. */
+export function uncheckedEvents(observed: Observed, workload: Workload): readonly KubeEvent[] {
+  const { dryRun, webhookProblem } = observed;
+  const isFirst = enrolled(workload).configHash === undefined;
+  if (webhookProblem !== undefined && isFirst && injectionOff(observed, workload) === undefined) {
+    const note = `${workload.ref.kind} ${workload.name} is enrolled, so that no pod starts without sidecars. ${webhookProblem}`;
+    return [{ type: 'Warning', reason: 'PodsRefused', action: 'ApplyConfig', note }];
+  }
   if (dryRun?.kind !== 'unavailable') return [];
   const note = `Pods are restarted without a check that new ones are admitted: ${plainText(dryRun.why, 600)}. Apply the roles of this release, or give the webhook sideEffects: NoneOnDryRun, whichever is named.`;
   return [{ type: 'Warning', reason: 'DryRunUnavailable', action: 'ApplyConfig', note }];

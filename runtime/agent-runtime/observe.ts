@@ -24,11 +24,14 @@ import {
   services,
 } from '../workload/watches.ts';
 import type { Workload } from '../workload/workload.ts';
+import { borrowerOf } from './borrowed-template.ts';
 import { configurationOf } from './configuration.ts';
 import type { ClusterState, Facts, PodObjects } from './observed.ts';
 
 export interface Observing extends Pick<Facts, 'needsEnabledNamespace' | 'operatorNamespace'> {
   readonly layers: LayerReader;
+  /** Why the API server cannot call the webhooks, if that is known. */
+  readonly webhookProblem?: () => string | undefined;
 }
 
 export function observe(runtime: AgentRuntime, reader: Reader, by: Observing): ClusterState & PodObjects {
@@ -41,6 +44,8 @@ export function observe(runtime: AgentRuntime, reader: Reader, by: Observing): C
     previousTarget: previousTargetOf(runtime, reader),
     hasServiceAccount: hasServiceAccount(reader, workload),
     authBridge: reader.get(authBridgeConfigMaps, { namespace, name: configMaps.authBridge.name }),
+    borrower: workload && borrowerOf(reader, workload),
+    webhookProblem: by.webhookProblem?.(),
     card: cardOf(reader, workload),
     hasNeighbours:
       deletionTimestamp !== undefined && othersAmong(reader.list(agentRuntimes, { namespace }), runtime).length > 0,

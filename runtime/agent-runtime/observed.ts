@@ -6,6 +6,7 @@ import type { ConfigMap, Pod, ReplicaSet, Service } from '../api/kubernetes.ts';
 import type { IdRanges } from '../config/injection/id-ranges.ts';
 import type { PodSettings } from '../config/injection/pod-settings.ts';
 import type { Effective, LayerProblem } from '../config/layers.ts';
+import type { OwnerReference } from '../engine/types.ts';
 import type { Target } from '../workload/find.ts';
 import type { PodCounts } from '../workload/pod-counts.ts';
 import type { PodTrouble } from '../workload/readiness/pod-trouble.ts';
@@ -96,6 +97,8 @@ export interface ClusterState extends Facts {
   readonly counts: PodCounts;
   /** Pods from before the enrolment: they exist, and the watch does not see them. */
   readonly unseen: number;
+  /** Another controller that runs pods from the target's template. */
+  readonly borrower?: OwnerReference | undefined;
   /** False when the template names a ServiceAccount that does not exist. */
   readonly hasServiceAccount: boolean;
   readonly authBridge: ConfigMap | undefined;
@@ -103,6 +106,8 @@ export interface ClusterState extends Facts {
   readonly card: AgentCard | undefined;
   /** The Service that has the target's name. */
   readonly sameNameService?: Service | undefined;
+  /** Why the API server cannot call the webhooks, if that is known. */
+  readonly webhookProblem?: string | undefined;
   /** Another AgentRuntime still needs the namespace's ConfigMap. Computed only on deletion. */
   readonly hasNeighbours: boolean;
 }

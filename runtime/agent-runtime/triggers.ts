@@ -31,12 +31,14 @@ import {
   csiDrivers,
   enrolledPods,
   enrolledReplicaSets,
+  isForeign,
   namespaces,
   serviceAccounts,
   services,
   workloadIndex,
 } from '../workload/watches.ts';
 import { workloadOf } from '../workload/workload.ts';
+import { hasForeignReplicaSet } from './borrowed-template.ts';
 import { networkOpen } from './conditions/network-open.ts';
 import { podFacts } from './pod-facts.ts';
 import { isMadeByUs } from './prerequisites.ts';
@@ -53,7 +55,7 @@ export function triggers(config: ConfigWatches): readonly Trigger[] {
     trigger(config.defaults, (change, reader) => (isNewData(change) ? runtimesOf(reader, change) : [])),
     trigger(authBridgeConfigMaps, (change, reader) => (isForeignWrite(change) ? runtimesOf(reader, change) : [])),
     ...workloadRows.map((row) => trigger(row.watch, (change, reader) => ofWorkload(row, change, reader))),
-    trigger(enrolledReplicaSets, (change, reader) => targeting(reader, change, replicaSetTargets(change))),
+    trigger(enrolledReplicaSets, ofReplicaSet),
     trigger(enrolledPods, ofPod),
     trigger(agentCards, ofCard),
     trigger(services, ofService),
@@ -112,9 +114,17 @@ function workloadFields(row: WorkloadRow, object: KubeObject): unknown {
   ];
 }
 
+/** A foreign ReplicaSet does not say whose template it has, so it concerns the whole namespace. So do its pods. */
+function ofReplicaSet(change: Change, reader: Reader): readonly ObjectKey[] {
+  if (versionsOf(change).some(isForeign) && !isSame(change, controllerUid)) return runtimesOf(reader, change);
+  return targeting(reader, change, replicaSetTargets(change));
+}
+
 function ofPod(change: Change<Pod>, reader: Reader): readonly ObjectKey[] {
   const reported = (pod: Pod) => (isRunning(pod) ? [podFacts(pod), controllerUid(pod)] : undefined);
-  return isSame(change, reported) ? [] : targeting(reader, change, podTargets(change, reader));
+  if (isSame(change, reported)) return [];
+  if (versionsOf(change).some((pod) => hasForeignReplicaSet(reader, pod))) return runtimesOf(reader, change);
+  return targeting(reader, change, podTargets(change, reader));
 }
 
 /** Stops polling a pod that has ended. It triggers no reconcile. */

@@ -8,7 +8,7 @@ export interface WebhookFailure {
   /** The next step, without a full stop. */
   readonly remedy: string;
   /** Whether a healthy install also fails like this for some seconds, while a replica starts or stops. */
-  readonly mayPass: boolean;
+  readonly mayBeTransient: boolean;
 }
 
 /** `port` is the webhook port of the operator's pods, if it is known. Undefined for any other error. */
@@ -43,7 +43,7 @@ export function webhookFailureOf(message: string, port?: number): WebhookFailure
       `Either ${open}, or change the platform's settings: webhookPort: 10250 on private GKE, hostNetwork: true on EKS with an overlay network`,
     ],
   ] as const;
-  const [, mayPass = true, remedy = `If the operator is ready, ${open}`] =
+  const [, mayBeTransient = true, remedy = `If the operator is ready, ${open}`] =
     rows.find(([says]) => says.test(cause)) ?? [];
-  return { cause, remedy, mayPass };
+  return { cause, remedy, mayBeTransient };
 }

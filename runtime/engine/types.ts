@@ -123,13 +123,19 @@ export interface LiveReader {
 }
 
 /**
- * Sends a create through authorization, validation and admission, and stores nothing. The answer has the object as it would be
- * stored, or the API server's words against it; neither if only its name is taken. Throws if the API server could not decide.
+ * Sends a create through authorization, validation and admission, and stores nothing. The answer is empty if only the name is taken.
+ * Throws if the API server cannot be reached.
  */
-export type DryRun = <T extends KubeObject>(
-  kind: Kind<T>,
-  object: T,
-) => Promise<{ readonly created?: T; readonly refusal?: string }>;
+export type DryRun = <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<DryRunAnswer<T>>;
+
+export interface DryRunAnswer<T> {
+  /** The object as it would be stored. */
+  readonly created?: T;
+  /** Why it would not be stored. */
+  readonly refusal?: string;
+  /** Why the API server could not tell, for example under load. */
+  readonly failure?: string;
+}
 
 /** A partial object for server-side apply: exactly the fields its field manager owns. With `metadata.uid` it can never create. */
 export interface Fragment {

@@ -29,6 +29,8 @@ export interface Shared {
   readonly metrics: Metrics;
   readonly clock: Clock;
   readonly log: Log;
+  /** Why the API server cannot call the webhooks, if that is known. */
+  readonly webhookProblem?: () => string | undefined;
   /** For tests: the verdicts to share, and the fetcher of cards. */
   readonly verdicts?: CardVerdicts | undefined;
   readonly fetchCard?: ReturnType<typeof createFetcher>;

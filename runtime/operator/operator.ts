@@ -89,8 +89,9 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
     onLost: options.onLost,
   });
   const shared = { settings, layers, watches, files, metrics, clock, log };
-  for (const controller of createControllers(shared)) manager.addController(controller);
-  manager.addController(createWebhookCheck({ ...shared, reader: cache, health }));
+  const webhookCheck = createWebhookCheck({ ...shared, reader: cache, health });
+  const controllers = createControllers({ ...shared, webhookProblem: webhookCheck.problem });
+  for (const controller of [...controllers, webhookCheck.controller]) manager.addController(controller);
 
   const needed = [...authBridgeReads, watches.platform, watches.gates, watches.defaults] as readonly Watch[];
   /** These hold the last good configuration. An older role may forbid reading them, which must not block pods. */

@@ -20,6 +20,12 @@ export interface WebhookCheckOptions {
   readonly log: Log;
 }
 
+export interface WebhookCheck {
+  readonly controller: Controller;
+  /** Why the API server cannot call the webhooks, if the last check found that. */
+  readonly problem: () => string | undefined;
+}
+
 /** `unknown`: the request ended before the webhook, for example without its CRD. */
 type Outcome = 'answered' | 'unknown' | WebhookFailure;
 
@@ -38,7 +44,7 @@ interface Observed extends State {
   readonly report: { readonly value: ConfigMap | undefined } | undefined;
 }
 
-/** No watch tells of a firewall rule. */
+/** The check is repeated, because no watch reports a change to a firewall. */
 const periodMs = { reachable: 60_000, failing: 5_000 };
 /** Time for a new replica to become ready and appear behind the Service. */
 const graceMs = 30_000;
@@ -47,14 +53,15 @@ const graceMs = 30_000;
  * Runs on the leader while the webhooks are registered. It never affects readiness: the Service leads only to ready
  * pods, so a replica that waited to be called would wait for ever.
  */
-export function createWebhookCheck(options: WebhookCheckOptions): Controller {
+export function createWebhookCheck(options: WebhookCheckOptions): WebhookCheck {
   const { settings, reader, clock, log } = options;
   const { validator: name } = webhookConfigurationsOf(settings.instance);
   const primary: Watch = { id: 'own-validator', kind: kinds.validatingWebhookConfiguration, name, metadataOnly: true };
   const key = { namespace: settings.namespace, name: configMaps.webhookFailure.name };
   const reports: Watch<ConfigMap> = { id: 'webhook-failure-configmap', kind: kinds.configMap, ...key };
   let state: State = {};
-  expose(() => (state.isReachable === undefined || reader.get(primary, { name }) === undefined ? {} : state), options);
+  const current = () => (state.isReachable === undefined || reader.get(primary, { name }) === undefined ? {} : state);
+  expose(current, options);
   const controller: Controller<KubeObject, Observed> = {
     name: 'webhook-check',
     fieldManager: fieldManagers.configuration,
@@ -78,7 +85,7 @@ export function createWebhookCheck(options: WebhookCheckOptions): Controller {
       afterMs: observed.failingSinceMs === undefined ? periodMs.reachable : periodMs.failing,
     }),
   };
-  return controller as Controller;
+  return { controller: controller as Controller, problem: () => current().problem };
 }
 
 function expose(current: () => State, { health, metrics }: WebhookCheckOptions): void {
@@ -96,16 +103,19 @@ function expose(current: () => State, { health, metrics }: WebhookCheckOptions):
 }
 
 /** Creates an AgentCard as a dry run. That needs no further permission, and all webhooks share one Service and port. */
-async function tryWebhook(dryRun: DryRun, { namespaces, webhookPort }: CheckSettings): Promise<Outcome> {
+async function tryWebhook(dryRun: DryRun, settings: CheckSettings): Promise<Outcome> {
   const name = 'rossoctl-webhook-check';
   const { apiVersion, kind } = kinds.agentCard;
   const spec = { targetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name } };
-  // A watched namespace may be missing or terminating, so a few are tried.
-  for (const namespace of namespaces.length === 0 ? ['default'] : namespaces.slice(0, 8)) {
-    const { refusal } = await dryRun(kinds.agentCard, { apiVersion, kind, metadata: { namespace, name }, spec });
+  // A namespace may be missing, terminating or closed by a policy, so a few are tried.
+  const namespaces = settings.namespaces.length === 0 ? ['default', settings.namespace] : settings.namespaces;
+  for (const namespace of namespaces.slice(0, 8)) {
+    const card = { apiVersion, kind, metadata: { namespace, name }, spec };
+    const { refusal, failure } = await dryRun(kinds.agentCard, card);
+    if (failure !== undefined) return 'unknown';
     if (refusal === undefined || refusal.includes(`"${webhooks.agentCard.name}" denied`)) return 'answered';
-    const failure = webhookFailureOf(refusal, webhookPort);
-    if (failure !== undefined) return failure;
+    const ours = webhookFailureOf(refusal, settings.webhookPort);
+    if (ours !== undefined) return ours;
   }
   return 'unknown';
 }
@@ -114,9 +124,10 @@ async function tryWebhook(dryRun: DryRun, { namespaces, webhookPort }: CheckSett
 function nextState(before: State, outcome: Outcome, nowMs: number): State {
   if (outcome === 'unknown') return before;
   if (outcome === 'answered') return { isReachable: true };
-  const { cause, remedy, mayPass } = outcome;
+  const { cause, remedy, mayBeTransient } = outcome;
   const { failingSinceMs = nowMs } = before;
-  if (remedy === before.remedy || (mayPass && nowMs - failingSinceMs < graceMs)) return { ...before, failingSinceMs };
+  if (remedy === before.remedy || (mayBeTransient && nowMs - failingSinceMs < graceMs))
+    return { ...before, failingSinceMs };
   const problem = `The API server cannot call the operator, so AgentRuntimes and new pods of agents are refused (${cause}). ${remedy}.`;
   return { isReachable: false, failingSinceMs, remedy, problem };
 }

@@ -5,10 +5,10 @@ import { kinds } from '../api/kinds.ts';
 import type { EndpointSlice, Pod, Service } from '../api/kubernetes.ts';
 import { labels } from '../api/names.ts';
 import { groupOf, type TargetRef } from '../api/target-ref.ts';
-import type { Reader, Watch } from '../engine/types.ts';
+import type { KubeObject, Reader, Watch } from '../engine/types.ts';
 import { keepPod } from './keep-pod.ts';
 import { keepEndpointSlice, keepService, serviceLabel } from './keep-service.ts';
-import { controllerUid } from './owner.ts';
+import { controllerUid, declaredController } from './owner.ts';
 
 const enrolled = `${labels.type} in (${agentTypes.join(',')})`;
 
@@ -21,14 +21,22 @@ export const enrolledPods: Watch<Pod> = Object.freeze({
   indexes: { owner: controllerUid },
 });
 
-/** ReplicaSets of enrolled Deployments (they inherit the template's labels). Index `owner`: the controller's uid. */
+/**
+ * ReplicaSets of enrolled Deployments (they inherit the template's labels). Indexes: `owner`, the controller's uid; `foreign`, `true`
+ * if the controller is no Deployment.
+ */
 export const enrolledReplicaSets: Watch = Object.freeze({
   id: 'enrolled-replicasets',
   kind: kinds.replicaSet,
   labels: enrolled,
   metadataOnly: true,
-  indexes: { owner: controllerUid },
+  indexes: { owner: controllerUid, foreign: (replicaSet: KubeObject) => (isForeign(replicaSet) ? ['true'] : []) },
 });
+
+/** Whether something else than a Deployment controls the ReplicaSet. */
+export function isForeign(replicaSet: KubeObject): boolean {
+  return (declaredController(replicaSet)?.kind ?? 'Deployment') !== 'Deployment';
+}
 
 /** Index `selector` has one pair of each selector (`selectorIndex`). Querying every label of a pod thus finds each candidate Service once. */
 export const services: Watch<Service> = Object.freeze({

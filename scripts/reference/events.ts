@@ -66,6 +66,12 @@ const others: readonly EventRow[] = [
     when: 'pods are restarted without a dry run, because the operator may not create pods or a webhook takes no dry runs',
   },
   {
+    reasons: ['PodsRefused'],
+    type: 'Warning',
+    regarding: 'AgentRuntime',
+    when: 'a workload is enrolled while the API server cannot call the operator',
+  },
+  {
     reasons: ['CardChanged'],
     type: 'Normal',
     regarding: 'AgentCard',

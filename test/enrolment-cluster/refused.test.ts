@@ -4,8 +4,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
+import type { PodTemplate } from '../../runtime/api/kubernetes.ts';
 import { annotations, install, labels } from '../../runtime/api/names.ts';
 import { member } from '../../runtime/encoding/json.ts';
+import { mergePatched } from '../../runtime/encoding/merge-patch.ts';
 import type { WorkloadKind } from '../../runtime/workload/kinds.ts';
 import { isOperatorAllowed } from '../support/controllers-bed.ts';
 import { eventually } from '../support/engine-bed.ts';
@@ -23,6 +25,7 @@ import {
   refusalMessage,
   uninjected,
   useEnrolmentBed,
+  withEnrolledAgent,
 } from './bed.ts';
 
 useEnrolmentBed('refused', ['node-1', 'node-2']);
@@ -117,14 +120,25 @@ test('a Deployment whose new pods are refused: an error that quotes the refusal,
   await ns.countsUninjected(0);
 });
 
-test('a full ResourceQuota holds a Deployment that must add a pod first', async () => {
-  const { ns, agent } = await withPods('quota', 'Deployment', 1);
+async function withFullQuota(namespace: string, kind: WorkloadKind) {
+  const { ns, agent } = await withPods(namespace, kind, 1);
   const metadata = { namespace: ns.name, name: 'few' };
   const quota = await bed.create({ apiVersion: 'v1', kind: 'ResourceQuota', metadata, spec: { hard: { pods: '1' } } });
   await eventually(async () => member(await read(quota), 'status', 'used', 'pods') === '1');
   await eventually(() => assert.rejects(ns.probe, /exceeded quota/));
+  return { ns, agent };
+}
+
+test('a full ResourceQuota holds a Deployment that must add a pod first', async () => {
+  const { ns, agent } = await withFullQuota('quota', 'Deployment');
   const { message = '' } = await ns.enrol(agent, 'Error/PodsRefused');
   assert.match(message, /would be refused: exceeded quota: few.* Raise the quota/);
+});
+
+test('a full ResourceQuota does not hold a StatefulSet, which removes a pod first', async () => {
+  const { ns, agent } = await withFullQuota('quota-freed', 'StatefulSet');
+  await ns.enrol(agent);
+  assert.equal((await enrolmentOf(agent)).templateLabel, 'agent');
 });
 
 for (const kind of ['StatefulSet', 'DaemonSet'] as const) {
@@ -171,6 +185,32 @@ test('pods from before the enrolment that nothing replaces are reported until a 
   await bed.client.remove({ kind: kinds.pod, namespace: set.ns.name, name: 'weather-0' });
   await patch(paused.agent, { spec: { paused: false } });
   for (const { ns } of [set, paused]) await ns.serves(1);
+});
+
+test('pods that an Argo Rollout makes from an enrolled Deployment’s template are reported while they run', async () => {
+  const { ns, agent } = await withEnrolledAgent('borrowed');
+  // The garbage collector leaves alone what a kind owns that it does not know.
+  const owner = { apiVersion: 'argoproj.io/v1alpha1', kind: 'Rollout', name: 'canary', uid: 'u', controller: true };
+  const hashed = { 'rollouts-pod-template-hash': '6b8c' };
+  const enrolled = member(await read(agent), 'spec', 'template') as PodTemplate;
+  const template = mergePatched(mergePatched(enrolled, uninjected), { metadata: { labels: hashed } });
+  const replicaSet = await bed.create({
+    apiVersion: 'apps/v1',
+    kind: 'ReplicaSet',
+    metadata: {
+      namespace: ns.name,
+      name: 'canary-6b8c',
+      labels: { ...template.metadata?.labels },
+      ownerReferences: [owner],
+    },
+    spec: { replicas: 1, selector: { matchLabels: hashed }, template },
+  });
+  await ns.hasCondition(
+    'Healthy',
+    /^False.PodsWithoutSidecars: Rollout canary runs pods from the template of Deployment/,
+  );
+  await patch(replicaSet, { spec: { replicas: 0 } });
+  await ns.hasCondition('Healthy', /^Unknown.NoPods/);
 });
 
 test('a DaemonSet whose template is certain to be refused keeps its pods, and is enrolled when it is corrected', async () => {

@@ -4,10 +4,12 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
+import { install } from '../../runtime/api/names.ts';
 import type { Outcome } from '../../runtime/cli/checks/check.ts';
 import { cli } from '../runtime/cli/run-cli.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { untilSays } from '../support/enrolments.ts';
+import { eventsOf } from '../support/events.ts';
 import { startFaultProxy } from '../support/fault-proxy.ts';
 import { useOperatorBed } from '../support/operator-bed.ts';
 import { applyAll, platformObjects, tokenOf } from '../support/operator-platform.ts';
@@ -52,7 +54,14 @@ test('an account without rights may not install; what it may not look at is unkn
 
 test('an operator that has ended fails doctor and status, and shows in status -w', async (t) => {
   await bed.installRest();
-  const operator = await bed.startWorking('only', { flags: { 'leader-elect': 'true' } });
+  const times = {
+    'lease-duration-seconds': 137,
+    'lease-renew-deadline-seconds': 107,
+    'lease-retry-period-seconds': 26,
+  };
+  const operator = await bed.startWorking('only', { flags: { 'leader-elect': 'true', ...times } });
+  const { spec } = await client.get(kinds.lease, { namespace: install.namespace, name: install.lease });
+  assert.equal(spec?.leaseDurationSeconds, 137);
   await eventually(async () => assert.match(await checked('webhook-reachable'), /^ok/));
   assert.deepEqual(await rossoctl('status', '--exit-code'), { code: 1, out: 'There are no AgentRuntimes.\n', err: '' });
   const idle = workload('Deployment', 'default', 'idle', { replicas: 0 });
@@ -89,6 +98,8 @@ test('a control plane that cannot reach the operator is reported everywhere, res
   await eventually(() => client.get(kinds.pod, { namespace: 'default', name: 'running-0' }));
   const generation = async () => (await stored(client, running)).metadata.generation;
   const before = await generation();
+  const later = workload('CronJob', 'default', 'later');
+  await applyAll(client, [runtimeFor(later)]);
 
   firewall.set({ mode: 'black-hole' });
   const isRegistration = ({ kind }: { readonly kind: string }) => kind.endsWith('WebhookConfiguration');
@@ -105,6 +116,10 @@ test('a control plane that cannot reach the operator is reported everywhere, res
   const { status } = await untilSays(client, runtime, 'Error/PodsRefused');
   assert.match(status?.message ?? '', says);
   assert.equal(await generation(), before);
+  await applyAll(client, [later]);
+  await eventually(async () =>
+    (await eventsOf(client, 'default')).some(({ note }) => note.startsWith('CronJob later') && says.test(note)),
+  );
 
   await applyAll(client, bed.objects.filter(isRegistration));
   await eventually(async () => assert.equal(await reachable(), 1));

@@ -4,6 +4,7 @@ import type { Deployment, StatefulSet } from '../../api/kubernetes.ts';
 import { annotations, proxyInitScc, webhooks } from '../../api/names.ts';
 import { webhookFailureOf } from '../../api/webhook-failure.ts';
 import type { PlatformConfig } from '../../config/schema/platform.ts';
+import type { OwnerReference } from '../../engine/types.ts';
 import type { PodCounts } from '../../workload/pod-counts.ts';
 import { isRolling } from '../../workload/rollout.ts';
 import type { Workload } from '../../workload/workload.ts';
@@ -24,35 +25,54 @@ export function refused(
   );
 }
 
-/** How policies name what only `proxy-init` needs: two capabilities, and root. */
-const ofProxyInit = /NET_ADMIN|NET_RAW|proxy-init|capabilit|runAsNonRoot|\broot\b/i;
+const correctIt = 'Correct what it names';
+const setProxySidecar = 'set authBridgeMode: proxy-sidecar on the AgentRuntime';
+const withoutProxyInit = `Container proxy-init needs root, NET_ADMIN and NET_RAW: ${setProxySidecar}, which needs none but captures no traffic`;
+
+type NextStep = readonly [refusal: RegExp, step: string, when?: (config: PlatformConfig) => boolean];
+
+const hasProxyInit = ({ authBridge }: PlatformConfig) => authBridge.mode === 'envoy-sidecar';
+
+/** The first matching row counts. Policies have their own words, so a row that may mistake them says "if". */
+const nextSteps: readonly NextStep[] = [
+  [/failed calling webhook/, 'Make that webhook answer the API server'],
+  [/exceeded quota|^ResourceQuota /, 'Raise the quota, or lower the resources of the pods or their sidecars'],
+  [
+    /failed quota/,
+    'Give the namespace a LimitRange with defaults, or set what is missing under resources in the configuration',
+  ],
+  [
+    /(usage|ratio) per (Container|Pod) is/,
+    "Widen the namespace's LimitRange, or fit the pod and the sidecars' resources in the configuration to it",
+  ],
+  // OpenShift lists what every SCC objects to, so it names NET_ADMIN even where ours is bound and refuses something else.
+  [
+    /(security context constraint|required-scc).*NET_ADMIN/s,
+    `Container proxy-init needs the SCC ${proxyInitScc}: list the namespace in the platform's proxyInitScc.namespaces, or ${setProxySidecar}. If it is listed, correct what else the refusal names`,
+  ],
+  [
+    /autogke-default-linux-capabilities/,
+    `${withoutProxyInit}, or update the cluster with --workload-policies=allow-net-admin`,
+    hasProxyInit,
+  ],
+  [
+    /NET_ADMIN|NET_RAW|capabilit|runAsNonRoot|\broot\b(?![ -]?file)|user[ =]0\b/i,
+    `${withoutProxyInit}, or exempt it from that policy`,
+    hasProxyInit,
+  ],
+  [/host-?path/i, 'Set spiffe.volume: csi in the platform configuration', ({ spiffe }) => spiffe.volume === 'hostPath'],
+  [
+    /\bimages?\b|registr(y|ies)/i,
+    `${correctIt}; if that is an injected image, allow it or set another under images in the platform configuration`,
+  ],
+];
 
 /** What to do about a refusal, without a full stop. Our own webhook's refusals say that themselves. */
 export function nextStep(refusal: string, config: PlatformConfig | undefined): string {
-  const named = 'Correct what it names';
-  if (refusal.includes('failed calling webhook')) {
-    return webhookFailureOf(refusal)?.remedy ?? 'Make that webhook answer the API server';
-  }
-  if (refusal.includes(`"${webhooks.inject.name}" denied`)) return named;
-  if (/exceeded quota|^ResourceQuota /.test(refusal))
-    return 'Raise the quota, or lower the resources of the pods or their sidecars';
-  if (refusal.includes('failed quota'))
-    return 'Give the namespace a LimitRange with defaults, or set what is missing under resources in the configuration';
-  if (/security context constraint|required-scc/.test(refusal)) return onOpenShift(refusal, named);
-  if (config?.authBridge.mode === 'envoy-sidecar' && ofProxyInit.test(refusal)) {
-    const allow = refusal.includes('autogke-')
-      ? 'update the cluster with --workload-policies=allow-net-admin'
-      : 'allow it that';
-    return `Container proxy-init needs root, NET_ADMIN and NET_RAW: set authBridgeMode: proxy-sidecar on the AgentRuntime, which needs none but captures no traffic, or ${allow}`;
-  }
-  const isHostPath = config?.spiffe.volume === 'hostPath' && /host-?path/i.test(refusal);
-  return isHostPath ? 'Set spiffe.volume: csi in the platform configuration' : named;
-}
-
-/** OpenShift lists what every SCC objects to, so it names NET_ADMIN even where ours is bound and refuses something else. */
-function onOpenShift(refusal: string, otherwise: string): string {
-  if (!refusal.includes('NET_ADMIN')) return otherwise;
-  return `Container proxy-init needs the SCC ${proxyInitScc}: list the namespace in the platform's proxyInitScc.namespaces, or set authBridgeMode: proxy-sidecar on the AgentRuntime. If it is listed, correct what else the refusal names`;
+  if (refusal.includes(`"${webhooks.inject.name}" denied`)) return correctIt;
+  const [, step = correctIt] =
+    nextSteps.find(([words, , when]) => words.test(refusal) && (when === undefined || (config && when(config)))) ?? [];
+  return webhookFailureOf(refusal)?.remedy ?? step;
 }
 
 /** For workload kinds whose status gives no reason. */
@@ -73,6 +93,11 @@ export function ofOlderPods({ row, ref: { kind, name } }: Workload): string {
     ? 'They stay while spec.paused is true, while updateStrategy waits for a person, and while a new pod does not become ready'
     : 'They end with their Job';
   return `Pods of ${kind} ${name} from before its enrolment run without sidecars. ${why}.`;
+}
+
+/** For pods that another controller makes from the workload's template. */
+export function ofBorrowedTemplate({ ref: { kind, name } }: Workload, borrower: OwnerReference): string {
+  return `${borrower.kind} ${borrower.name} runs pods from the template of ${kind} ${name}. They get no sidecars, because a ${borrower.kind} cannot be enrolled: run the agent as the ${kind} alone.`;
 }
 
 /** A pod and the settings in which it differs from a new pod; empty if they are unknown. */

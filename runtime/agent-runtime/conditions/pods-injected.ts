@@ -6,7 +6,7 @@ import type { Observed, PodFacts } from '../observed.ts';
 import { blockedBy, type EnrolmentObstacle } from '../obstacles.ts';
 import { type Current, outdatedSettings } from '../rollout/outdated.ts';
 import type { PodObstacle } from '../rollout/stuck-pods.ts';
-import { ofOlderPods, outdatedPods, refused, stalled } from './pod-messages.ts';
+import { ofBorrowedTemplate, ofOlderPods, outdatedPods, refused, stalled } from './pod-messages.ts';
 
 export interface InjectionSummary {
   readonly configuredPods: number;
@@ -17,7 +17,8 @@ export interface InjectionSummary {
   readonly afterMs: number | undefined;
 }
 
-export interface InjectionSummaryInput extends Pick<Observed, 'pods' | 'counts' | 'unseen' | 'podObstacle'> {
+export interface InjectionSummaryInput
+  extends Pick<Observed, 'pods' | 'counts' | 'unseen' | 'borrower' | 'podObstacle'> {
   readonly workload: Workload;
   /** Why pods are not expected to be injected, if so. */
   readonly off: string | undefined;
@@ -104,11 +105,12 @@ function unsettledFor({ pods, hash, now }: InjectionSummaryInput): number | unde
 }
 
 function injectionState(input: InjectionSummaryInput, isSettled: boolean): DesiredCondition {
-  const { pods, off } = input;
+  const { workload, pods, off, borrower } = input;
   if (off !== undefined) {
     const message = `New pods get no sidecars: ${off} Callers are not asked for a token.`;
     return condition('False', 'InjectionOff', message);
   }
+  if (borrower !== undefined) return condition('False', 'PodsWithoutSidecars', ofBorrowedTemplate(workload, borrower));
   const uninjected = pods.filter((pod) => !pod.isInjected);
   if (uninjected.length > 0) {
     const message = `Pods that run without sidecars: ${listed(uninjected)}. Delete them, so that their successors are injected.`;

@@ -26,7 +26,7 @@ interface Hold {
   readonly dueMs: number;
 }
 
-/** No watch tells when admission changes its mind, so a dry run is repeated after half the time that the hold has lasted. */
+/** No watch reports a change of admission, so a dry run is repeated after half the time that the hold has lasted. */
 const retry = { leastMs: 2_000, mostMs: 60_000 };
 
 /** The memory is keyed by `namespace/name` of the AgentRuntime, and cleared by the reconcile that releases it. */
@@ -81,7 +81,7 @@ function questionOf(state: ClusterState, { owns: workload, apply: enrolment }: E
   if (deletionTimestamp !== undefined || own[annotations.skipDryRun] === 'true') return undefined;
   const { type, configHash } = enrolled(workload);
   if (type === enrolment.type && configHash === enrolment.configHash) return undefined;
-  // A rolling Deployment loses nothing while no pod is ready. If it never served, its pods must not start to without sidecars.
+  // A rolling Deployment without a ready pod has nothing to lose. Holding it back could let it start serving without sidecars.
   const isRolled =
     workload.row.kind === 'Deployment' && member(workload.object, 'spec', 'strategy', 'type') !== 'Recreate';
   return (isRolled ? state.counts.ready : state.counts.existing) > 0 ? { state, workload, enrolment } : undefined;

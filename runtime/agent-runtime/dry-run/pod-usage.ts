@@ -10,7 +10,7 @@ type Side = keyof ResourceRequirements;
 
 export interface PodUsage {
   readonly spec: PodSpec;
-  amount(side: Side, resource: string): number;
+  readonly amount: (side: Side, resource: string) => number;
 }
 
 export const numberOf = (text: unknown): number => (typeof text === 'string' ? (quantity(text) ?? 0) : 0);
@@ -42,6 +42,17 @@ export function usageWith(spec: PodSpec, sidecars: readonly ResourceRequirements
     return usageOf(spec).amount(side, resource) - total(had) + total(sidecars);
   };
   return { spec, amount };
+}
+
+/** An estimate with the amounts that are known, by a quota's keys, in place of its own. */
+export function corrected({ spec, amount }: PodUsage, known: Readonly<Record<string, string>>): PodUsage {
+  return {
+    spec,
+    amount: (side, resource) => {
+      const text = known[`${side}.${resource}`] ?? (side === 'requests' ? known[resource] : undefined);
+      return text === undefined ? amount(side, resource) : numberOf(text);
+    },
+  };
 }
 
 /** `key` is one of the quota's `hard`: `pods`, `cpu`, `limits.memory`. Zero if the pod is outside the quota's scopes. */

@@ -43,8 +43,8 @@ export function quotaRoom(
     const peak = Math.max(total, charge - freed) + (addsFirst ? freed : 0);
     const needed = numberOf(quota.status?.used?.[key]) + promised + peak;
     if (thousandths(needed) > thousandths(numberOf(hard))) {
-      const who = promised > 0 ? 'beside other rollouts under way this one' : 'the rollout';
-      const shortage = `ResourceQuota ${quota.metadata.name} limits ${key} to ${hard}, and ${who} needs ${shown(key, needed)} in the namespace`;
+      const who = promised > 0 ? 'this rollout and others under way need' : 'the rollout needs';
+      const shortage = `ResourceQuota ${quota.metadata.name} limits ${key} to ${hard}, and ${who} ${shown(key, needed)} in the namespace`;
       return { shortage, growth: new Map() };
     }
     if (total > 0) growth.set(id, total);
@@ -57,6 +57,16 @@ const thousandths = (amount: number) => Math.round(amount * 1000);
 function shown(key: string, amount: number): string {
   if (key.endsWith('cpu')) return `${thousandths(amount)}m`;
   return /memory|storage|hugepages/.test(key) ? `${Math.ceil(amount / 2 ** 20)}Mi` : `${Math.ceil(amount)}`;
+}
+
+/** The quota that a refusal names, and what the pod asks of each limit that it exceeds. */
+export function exceededQuota(refusal: string) {
+  const [, name, amounts = ''] =
+    /^pods "[^"]*" is forbidden: exceeded quota: (\S+), requested: (\S+), used: /.exec(refusal) ?? [];
+  const requested: Readonly<Record<string, string>> = Object.fromEntries(
+    amounts.split(',').map((pair) => pair.split('=')),
+  );
+  return name === undefined ? undefined : { name, requested };
 }
 
 /** Whether the rollout removes no pod before its successor runs, and so needs room for both. */

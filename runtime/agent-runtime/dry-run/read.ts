@@ -4,6 +4,7 @@ import { kinds } from '../../api/kinds.ts';
 import type { Pod, ResourceQuota, ResourceRequirements } from '../../api/kubernetes.ts';
 import { annotations, containers } from '../../api/names.ts';
 import { componentsOf } from '../../config/injection/components.ts';
+import { plainText } from '../../encoding/plain-text.ts';
 import type { LiveReader, ObserveContext } from '../../engine/types.ts';
 import type { Enrolment } from '../../workload/enrolment.ts';
 import { isRunning } from '../../workload/pods.ts';
@@ -13,14 +14,14 @@ import { inForce } from '../configuration.ts';
 import { injectionOff } from '../injection-off.ts';
 import type { ClusterState } from '../observed.ts';
 import { newPod } from './new-pod.ts';
-import { usageOf, usageWith } from './pod-usage.ts';
-import { addsPodFirst, type Replacement } from './quota.ts';
+import { corrected, type PodUsage, usageOf, usageWith } from './pod-usage.ts';
+import { addsPodFirst, exceededQuota, type Replacement } from './quota.ts';
 
 export type Answer =
   /** Everything but the quotas admits the pod. */
   | { readonly kind: 'admitted'; readonly quotas: readonly ResourceQuota[]; readonly replacement?: Replacement }
   | { readonly kind: 'refused'; readonly refusal: string }
-  /** An answer now would not hold for the real pods. */
+  /** There is no answer yet that would hold for the real pods. */
   | { readonly kind: 'early'; readonly awaited: string }
   /** No dry run is possible here. */
   | { readonly kind: 'unavailable'; readonly why: string };
@@ -35,8 +36,6 @@ export type Asking = Pick<ObserveContext, 'live' | 'dryRun'>;
 
 /** The roles are older than this operator, or a webhook has side effects. Neither concerns the real pods. */
 const noDryRun = /^pods is forbidden: User "[^"]*" cannot create resource "pods"|" does not support dry run$/;
-/** Quotas are checked last, so every other admission has passed. */
-const quotaFull = /^pods "[^"]*" is forbidden: exceeded quota: /;
 
 export async function readAnswer(question: Question, { live, dryRun }: Asking): Promise<Answer> {
   const { state, workload, enrolment } = question;
@@ -45,17 +44,41 @@ export async function readAnswer(question: Question, { live, dryRun }: Asking): 
   const object = await live.get(workload.row.watch.kind, workload.key);
   if (object?.metadata.uid !== workload.uid) return { kind: 'early', awaited: 'the operator has seen its deletion' };
   const whole = workloadOf(workload.row, object);
-  const { created, refusal } = await dryRun(kinds.pod, newPod(whole, enrolment));
-  if (refusal !== undefined && noDryRun.test(refusal)) return { kind: 'unavailable', why: refusal };
-  if (refusal !== undefined && !quotaFull.test(refusal)) return { kind: 'refused', refusal };
+  const { created, refusal, failure } = await dryRun(kinds.pod, newPod(whole, enrolment));
+  if (failure !== undefined) {
+    return { kind: 'early', awaited: `the API server completes a dry run of a new one (${plainText(failure, 300)})` };
+  }
+  if (refusal !== undefined) return readAfterRefusal(refusal, whole, state, live);
   if (isOfOtherConfiguration(created, question)) {
     return { kind: 'early', awaited: 'every replica of the operator has read the same configuration' };
   }
   const quotas = await readQuotas(workload.namespace, live);
-  const replacement = quotas.length === 0 ? undefined : await readReplacement(whole, state, created, live);
-  // The pod that is replaced frees its share, unless it has to outlast its successor.
-  if (refusal !== undefined && replacement?.addsFirst !== false) return { kind: 'refused', refusal };
-  return { kind: 'admitted', quotas, ...(replacement && { replacement }) };
+  const running = quotas.length === 0 ? [] : await readRunning(whole, live);
+  if (running[0] === undefined) return { kind: 'admitted', quotas };
+  const next = created === undefined ? usageWith(running[0].spec, sidecarsOf(whole, state)) : usageOf(created.spec);
+  return { kind: 'admitted', quotas, replacement: { running, next, addsFirst: addsPodFirst(whole) } };
+}
+
+/**
+ * Quotas are checked last, so a pod that exceeds one has passed all other admission. It may still fit in place of a running pod,
+ * which only a ResourceQuota shows: OpenShift's ClusterResourceQuota refuses in the same words.
+ */
+async function readAfterRefusal(
+  refusal: string,
+  workload: Workload,
+  state: ClusterState,
+  live: LiveReader,
+): Promise<Answer> {
+  if (noDryRun.test(refusal)) return { kind: 'unavailable', why: refusal };
+  const refused = { kind: 'refused', refusal } as const;
+  const exceeded = exceededQuota(refusal);
+  if (exceeded === undefined || addsPodFirst(workload)) return refused;
+  const quotas = await readQuotas(workload.namespace, live);
+  if (!quotas.some(({ metadata }) => metadata.name === exceeded.name)) return refused;
+  const running = await readRunning(workload, live);
+  if (running[0] === undefined) return refused;
+  const next = corrected(usageWith(running[0].spec, sidecarsOf(workload, state)), exceeded.requested);
+  return { kind: 'admitted', quotas, replacement: { running, next, addsFirst: false } };
 }
 
 /** Another replica may have injected the pod before it saw the change. */
@@ -73,19 +96,13 @@ function readQuotas(namespace: string, live: LiveReader): Promise<readonly Resou
   });
 }
 
-/** Pods from before the enrolment are not cached. If a quota refused the new pod, its size follows from a running one. */
-async function readReplacement(workload: Workload, state: ClusterState, created: Pod | undefined, live: LiveReader) {
-  const { namespace } = workload;
-  const pods = (await live.list(kinds.pod, { namespace, labels: selectorText(selectorOf(workload)) })).filter(
-    isRunning,
-  );
-  const [first] = pods;
-  if (first === undefined) return undefined;
-  return {
-    running: pods.map(({ spec }) => usageOf(spec)),
-    next: created === undefined ? usageWith(first.spec, sidecarsOf(workload, state)) : usageOf(created.spec),
-    addsFirst: addsPodFirst(workload),
-  };
+/** Pods from before the enrolment are not cached. */
+async function readRunning(workload: Workload, live: LiveReader): Promise<readonly PodUsage[]> {
+  const pods = await live.list(kinds.pod, {
+    namespace: workload.namespace,
+    labels: selectorText(selectorOf(workload)),
+  });
+  return pods.filter(isRunning).map(({ spec }) => usageOf(spec));
 }
 
 /** The resources of the injected containers that keep running. */

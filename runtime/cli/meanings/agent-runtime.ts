@@ -84,7 +84,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       PodsRefused: podsRefused,
       RolloutStalled: rolloutStalled,
       PodsWithoutSidecars:
-        'Pods run without sidecars. If the message names them, they were created while the webhook was unreachable: delete them. Otherwise they predate the enrolment and are not replaced, because the Deployment is paused, the update strategy is manual, or a new pod does not become ready.',
+        'Pods run without sidecars. If the message names them, they were created while the webhook was unreachable: delete them. If it names another controller, such as an Argo Rollout, that one copies the template. Otherwise they predate the enrolment and are not replaced, because the Deployment is paused, the update strategy is manual, or a new pod does not become ready.',
       PodsOutdated:
         'Pods have the sidecars, with other settings than new ones get: an edit of the AgentRuntime restarts nothing. The message names the settings, and the command that replaces the pods.',
       OlderDefaults:

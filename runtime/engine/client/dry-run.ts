@@ -8,20 +8,24 @@ import type { Client } from './client.ts';
 /** Longer than the 30 s that a webhook may take, so that the API server can name the one that does not answer. */
 const deadlineMs = 40_000;
 
-/** These say nothing about the object, unless a webhook chose the code. */
-const undecided: readonly number[] = [401, 429, 502, 503, 504];
-
-export function dryRunOf(client: Client, signal?: AbortSignal): DryRun {
+export function dryRunOf(client: Pick<Client, 'create'>, signal?: AbortSignal): DryRun {
   return async (kind, object) => {
     try {
       return { created: await client.create(kind, object, { dryRun: true, deadlineMs, signal }) };
     } catch (error) {
       // The name is looked up after admission.
       if (isAlreadyExists(error)) return {};
-      const refusal = error instanceof ApiError ? member(error.body, 'message') : undefined;
-      if (!(error instanceof ApiError) || typeof refusal !== 'string') throw error;
-      if (undecided.includes(error.status) && !refusal.includes('webhook')) throw error;
-      return { refusal };
+      if (!(error instanceof ApiError)) throw error;
+      const message = member(error.body, 'message');
+      if (typeof message !== 'string') return { failure: `status ${error.status}` };
+      return isRefusal(error.status, message) ? { refusal: message } : { failure: message };
     }
   };
+}
+
+/** Webhooks and admission policies choose their own status, and some built-in admission refuses with 500. */
+function isRefusal(status: number, message: string): boolean {
+  if (/webhook "|ValidatingAdmissionPolicy /.test(message)) return true;
+  if (status === 500) return !/etcdserver|timed out|deadline exceeded/.test(message);
+  return status < 500 && ![401, 408, 429].includes(status);
 }

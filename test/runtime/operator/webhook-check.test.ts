@@ -18,7 +18,7 @@ function start(...flags: readonly string[]) {
   const get = ({ id }: { readonly id: string }) =>
     id === 'own-validator' && world.isRegistered ? registration : undefined;
   const log = memoryLog();
-  const controller = createWebhookCheck({
+  const { controller } = createWebhookCheck({
     settings: parseSettings(flags, {}),
     reader: { get, list: () => [] } as Reader,
     health: { degraded: (_, check) => (world.problem = check) },
@@ -71,7 +71,8 @@ test('a cause that differs only by its port is logged once, and so is its end', 
 
 test('another webhook’s failure tells nothing, and a denial by ours is an answer', async () => {
   const { world, check } = start();
-  const foreign = { default: failed('context deadline exceeded', 'validate.kyverno.svc') };
+  const refusal = failed('context deadline exceeded', 'validate.kyverno.svc');
+  const foreign = { default: refusal, 'rossoctl-system': refusal };
   await check(foreign);
   assert.equal(world.problem(), undefined);
   await check({ default: failed('Address is not allowed') });
@@ -87,4 +88,11 @@ test('a watched namespace that does not exist is passed over, and a failure ends
   assert.match(world.problem() ?? '', /hostNetwork/);
   world.isRegistered = false;
   assert.equal(world.problem(), undefined);
+});
+
+test('where a policy closes the namespace default, the operator’s own is tried', async () => {
+  const { world, check } = start();
+  const closed = `ValidatingAdmissionPolicy 'p' with binding 'b' denied request: do not use the namespace default`;
+  await check({ default: closed, 'rossoctl-system': failed('Address is not allowed') });
+  assert.match(world.problem() ?? '', /hostNetwork/);
 });

@@ -8,9 +8,13 @@ import { newPod } from '../../../../runtime/agent-runtime/dry-run/new-pod.ts';
 import type { Asking } from '../../../../runtime/agent-runtime/dry-run/read.ts';
 import type { Observed } from '../../../../runtime/agent-runtime/observed.ts';
 import { enrolmentStepOf } from '../../../../runtime/agent-runtime/step.ts';
+import { conditionOf } from '../../../../runtime/api/conditions.ts';
+import { kinds } from '../../../../runtime/api/kinds.ts';
 import { annotations, labels } from '../../../../runtime/api/names.ts';
 import { compiledDefaults } from '../../../../runtime/config/schema/platform.ts';
 import { mergePatched } from '../../../../runtime/encoding/merge-patch.ts';
+import { dryRunOf } from '../../../../runtime/engine/client/dry-run.ts';
+import { ApiError } from '../../../../runtime/engine/errors.ts';
 import type { Kind } from '../../../../runtime/engine/types.ts';
 import { ownerOf } from '../../../../runtime/workload/owner.ts';
 import { hash, observed, otherHash, planOf, runtime, type WorkloadShape, workload } from '../fixtures.ts';
@@ -121,6 +125,51 @@ test('room in a quota is promised to one rollout at a time, until that has finis
   assert.equal(await check(second), undefined);
 });
 
+const full = (name: string, requested: string) => ({
+  refusal: `pods "weather-agent-2" is forbidden: exceeded quota: ${name}, requested: ${requested}, used: cpu=1, limited: cpu=2`,
+});
+const fullQuotas: readonly (readonly [what: string, answer: object, outcome: string | undefined])[] = [
+  ['has room once the old pod is gone', full('q', 'cpu=1500m'), undefined],
+  ['has none for a pod that is larger than the running one suggests', full('q', 'cpu=2500m,pods=1'), 'held'],
+  ['is no ResourceQuota, and cannot be computed', full('of-the-cluster', 'cpu=1500m'), 'held'],
+];
+for (const [what, answer, outcome] of fullQuotas) {
+  test(`a quota that refuses one more pod ${what}`, async () => {
+    const pods = [{ metadata: {}, spec: { containers: [{ resources: { requests: { cpu: '1' } } }] } }];
+    const resourcequotas = [{ metadata: { name: 'q' }, status: { hard: { cpu: '2' }, used: { cpu: '1' } } }];
+    const found = await controller(answer, { resourcequotas, pods }).check(of({ kind: 'StatefulSet' }));
+    assert.equal(found?.kind, outcome);
+  });
+}
+
+const errors: readonly (readonly [status: number, message: string, reason: string])[] = [
+  [401, `ValidatingAdmissionPolicy 'p' with binding 'b' denied request: no`, 'PodsRefused'],
+  [429, 'admission webhook "busy.example.test" denied the request: no', 'PodsRefused'],
+  [500, 'insufficient quota to match these scopes: [{PriorityClass In [system-node-critical]}]', 'PodsRefused'],
+  [500, 'etcdserver: leader changed', 'RolloutPending'],
+  [500, 'Internal error occurred: resource quota evaluation timed out', 'RolloutPending'],
+  [429, 'Too many requests, please try again later.', 'RolloutPending'],
+  [504, 'Timeout: request did not complete within requested timeout', 'RolloutPending'],
+];
+for (const [status, message, reason] of errors) {
+  test(`${status} ${message} holds the workload as ${reason}, and is quoted`, async () => {
+    const error = new ApiError({ status, message, reason: '', request: 'POST', body: { message } });
+    const answer = await dryRunOf({ create: () => Promise.reject(error) })(kinds.pod, newPod(workload(), enrolment));
+    const state = of({ kind: 'StatefulSet' });
+    const plan = planOf({ ...state, dryRun: await controller(answer).check(state) });
+    const ready = conditionOf(plan.status, 'Ready');
+    assert.deepEqual([plan.apply, ready?.reason, ready?.message.includes(message)], [[], reason, true]);
+  });
+}
+
+test('while the webhooks cannot be called, a workload without pods is enrolled with a warning', () => {
+  const webhookProblem = 'The API server cannot call the operator.';
+  const warnings = (shape: WorkloadShape) =>
+    planOf(of(shape, { webhookProblem })).events?.filter(({ note }) => note.endsWith(webhookProblem));
+  assert.partialDeepStrictEqual(warnings({ kind: 'CronJob' }), [{ type: 'Warning', reason: 'PodsRefused' }]);
+  assert.deepEqual(warnings({ replicas: 0, templateLabels: { [labels.inject]: 'disabled' } }), []);
+});
+
 const explicit = { authBridge: { mode: 'proxy-sidecar' } };
 const steps: readonly (readonly [refusal: string, config: Record<string, unknown>, step: RegExp])[] = [
   ['violates PodSecurity "baseline:latest": non-default capabilities (container "proxy-init")', {}, /proxy-sidecar/],
@@ -128,6 +177,16 @@ const steps: readonly (readonly [refusal: string, config: Record<string, unknown
   ['validation error: Running as root is not allowed', {}, /proxy-sidecar/],
   ['validation error: Running as root is not allowed', explicit, /^Correct what it names$/],
   ['hostPath volume is not allowed in Autopilot', { spiffe: { volume: 'hostPath' } }, /spiffe.volume: csi/],
+  ['Container x is attempting to run as disallowed user 0. Allowed runAsUser: {}', {}, /proxy-sidecar/],
+  ['only read-only root filesystem container is allowed: agent', {}, /^Correct what it names$/],
+  ['container <proxy-init> has an invalid image repo <example.test/sidecar:1>', {}, /under images/],
+  ['rule validate-registries failed at path /spec/initContainers/0/image/', {}, /under images/],
+  ['maximum memory usage per Container is 64Mi, but limit is 256Mi', {}, /Widen the namespace's LimitRange/],
+  [
+    'any security context constraint: hostPath volumes are not allowed to be used',
+    { ...explicit, spiffe: { volume: 'hostPath' } },
+    /spiffe.volume: csi/,
+  ],
   ['failed quota: q: must specify limits.cpu for: envoy-proxy,proxy-init', {}, /LimitRange/],
   ['admission webhook "inject.rossoctl.io" denied the request: proxy-init', {}, /^Correct what it names$/],
 ];

@@ -63,7 +63,7 @@ const rooms: readonly (readonly [what: string, given: Parameters<typeof room>, n
   ['another rollout has been promised the room', ['150m', '450m', false, 0.1], '550m'],
 ];
 for (const [what, given, needs] of rooms) {
-  test(`room for a rollout: ${what}`, () => assert.equal(room(...given).shortage?.match(/needs (\w+)/)?.[1], needs));
+  test(`room for a rollout: ${what}`, () => assert.equal(room(...given).shortage?.match(/needs? (\w+)/)?.[1], needs));
 }
 
 const rolling = (rollingUpdate: object) => ({ strategy: { rollingUpdate }, updateStrategy: { rollingUpdate } });
