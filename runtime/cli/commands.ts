@@ -37,11 +37,11 @@ AgentRuntimes, ReplicaSets, Deployments, ConfigMaps and Namespaces in the input 
 Only the fields that injection reads are checked; the API server checks the rest when the objects are applied.
 Of a key that YAML sets twice the last counts, as for kubectl, with a warning.
 JSON is strict: duplicate members and numbers beyond a double are refused. A .json file must contain JSON only.
-The command uses no network and writes no file. Its output is a preview and cannot be applied, because only the operator may
-set the type label. Denied objects are left out.
+The command uses no network and writes no file. Its output is a preview: apply the input instead. It lacks what the API server
+adds, such as the pull secrets of a ServiceAccount. Denied objects are left out.
 
 Standard output: the resulting object, or a v1 List of several. For an AdmissionReview, its response.
-Standard error: one line for each object, printed or not, with the reason.
+Standard error: one line for each pod and workload, printed or not, with the reason. Other objects are counted if there are many.
 Exit code: 0 allowed, injected or not, 1 at least one is denied, 2 wrong usage or unreadable input. With --exit-code also
 3: at least one has no sidecars, such as a workload that no AgentRuntime targets.`,
   argument: 'FILE',

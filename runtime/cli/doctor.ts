@@ -9,6 +9,7 @@ import { type Arguments, givenNamespace } from './arguments.ts';
 import { agents, issuerKeys } from './checks/agents.ts';
 import { type Check, type Cluster, type Outcome, unknown } from './checks/check.ts';
 import { installRights, kubernetesVersion, spire } from './checks/cluster.ts';
+import { dns } from './checks/dns.ts';
 import { openShift } from './checks/openshift.ts';
 import { configuration, crds, leader, operatorHealth, operatorReady } from './checks/operator.ts';
 import { webhookReachable } from './checks/webhook.ts';
@@ -37,6 +38,7 @@ const installed: Checks = {
   configuration,
   openshift: openShift,
   spire,
+  dns,
   'issuer-keys': issuerKeys,
   agents,
 };
@@ -60,7 +62,9 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   });
   if (isJson) terminal.out(`${JSON.stringify({ checks }, undefined, 2)}\n`);
   if (checks.some(({ result }) => result === 'failed')) return exitCodes.denied;
-  if (checks.every(({ id, result }) => result === 'unknown' || id === 'kubernetes-version' || id === 'openshift')) {
+  if (
+    checks.every(({ id, result }) => result === 'unknown' || ['kubernetes-version', 'openshift', 'dns'].includes(id))
+  ) {
     throw new CliError(
       'nothing of the platform could be checked; give -n with your namespace, or ask an administrator',
     );

@@ -11,6 +11,7 @@ import { inputDocuments } from './input/files.ts';
 import { clusterState, type NamespacedObject } from './offline/cluster-state.ts';
 import { enrolledAndInjected } from './offline/enrol.ts';
 import { clusterFlagsOf, type OfflineCluster, offlineCluster } from './offline/offline-snapshot.ts';
+import { summaryOf } from './offline/other-objects.ts';
 import { type Format, printed } from './offline/print-objects.ts';
 import { idleObjects, passedOver } from './offline/references.ts';
 import { type InjectionResult, injectionResultOf, subjectName } from './offline/result.ts';
@@ -26,14 +27,14 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   const cluster = offlineCluster(state, setting);
   const subjects = subjectsOf(cluster);
   const others = passedOver(state);
-  for (const { line } of others) terminal.err(line);
-  for (const line of subjects.leftOut) terminal.err(line);
+  const explain = given.switches.has('explain');
+  for (const line of [...linesOf(others, explain), ...subjects.leftOut]) terminal.err(line);
   for (const { metadata, spec } of state.agentRuntimes) {
     for (const line of pastedValues(spec, 'spec'))
       terminal.err(`AgentRuntime ${metadata.namespace}/${metadata.name}: warning: ${line}`);
   }
   const outcomes = await outcomesOf(cluster, subjects, namespace);
-  for (const outcome of outcomes) report(outcome, given.switches.has('explain'), terminal);
+  for (const outcome of outcomes) report(outcome, explain, terminal);
   for (const line of idleObjects(cluster, setting.operatorNamespace)) terminal.err(line);
   if (outcomes.length === 0) {
     throw new CliError(
@@ -46,6 +47,17 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   if (outcomes.some(({ denied }) => denied)) return exitCodes.denied;
   const isIncomplete = outcomes.some(({ injected }) => !injected) || others.some(({ isMeant }) => isMeant);
   return isIncomplete && given.switches.has('exit-code') ? exitCodes.notInjected : exitCodes.ok;
+}
+
+/** More objects than this that concern no pod are only counted, so that they do not bury the warnings. */
+const mostNamed = 3;
+
+function linesOf(others: ReturnType<typeof passedOver>, explain: boolean): readonly string[] {
+  const { plain = [], notable = [] } = Object.groupBy(others, ({ other, isMeant }) =>
+    other.makesPods || isMeant ? 'notable' : 'plain',
+  );
+  if (explain || plain.length <= mostNamed) return others.map(({ line }) => line);
+  return [summaryOf(plain.map(({ other }) => other)), ...notable.map(({ line }) => line)];
 }
 
 function report({ line, warnings, explanation }: InjectionResult, explain: boolean, terminal: Terminal): void {

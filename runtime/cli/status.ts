@@ -88,17 +88,15 @@ function snapshotOf(view: ClusterView, { names, namespace, accepted }: StatusOpt
   const now = new Date();
   const { absentOperators = [], unreachableOperators = [] } = view;
   const agents = agentStates({ ...view, runtimes: named(view.runtimes, names, namespace) }, now);
-  const isOfAgents = ({ namespaces }: AbsentOperator) =>
-    namespaces.length === 0 || agents.some((agent) => namespaces.includes(agent.namespace));
+  // Without agents every operator counts: its failure may be why there are none.
+  const isRelevant = ({ namespaces }: AbsentOperator) =>
+    namespaces.length === 0 || agents.length === 0 || agents.some((agent) => namespaces.includes(agent.namespace));
   return {
     agents,
     unhealthy: agents.filter(({ state }) => !accepted.includes(state)),
     unread: view.unread,
-    isOperatorAway: absentOperators.some(isOfAgents),
-    // Such a failure may be why there is no AgentRuntime.
-    webhookFailures: unreachableOperators
-      .filter((operator) => agents.length === 0 || isOfAgents(operator))
-      .map(({ message }) => message),
+    isOperatorAway: absentOperators.some(isRelevant),
+    webhookFailures: unreachableOperators.filter(isRelevant).map(({ message }) => message),
     now,
   };
 }

@@ -8,12 +8,18 @@ import { peerOf } from './peers.ts';
 const ports: readonly NetworkPolicyPort[] = [53, 5353].flatMap(onBothProtocols);
 const servicePort: readonly NetworkPolicyPort[] = onBothProtocols(53);
 
+export const dnsPodLabels = {
+  kubeDns: { 'k8s-app': 'kube-dns' },
+  cache: { 'k8s-app': 'node-local-dns' },
+  openShift: { 'dns.operator.openshift.io/daemonset-dns': 'default' },
+} as const;
+
 /** The label that DNS pods have had since kube-dns; their namespace is each cluster's own choice. */
-const kubeDns = podsLabelled({ 'k8s-app': 'kube-dns' });
+const kubeDns = podsLabelled(dnsPodLabels.kubeDns);
 /** The address of the node-local cache, whose pods are on the host's network, where no selector finds them. */
 const nodeLocal: NetworkPolicyPeer = { ipBlock: { cidr: '169.254.20.10/32' } };
 /** The same cache as ordinary pods, as GKE's Dataplane V2 runs it. */
-const cachePods = podsLabelled({ 'k8s-app': 'node-local-dns' });
+const cachePods = podsLabelled(dnsPodLabels.cache);
 /** Cloud DNS answers at the address of the metadata server, of which no other port may be opened. */
 const metadataServer: NetworkPolicyPeer = { ipBlock: { cidr: '169.254.169.254/32' } };
 
@@ -29,7 +35,7 @@ const profiles: Readonly<Record<DnsProfile, Places>> = {
     peers: [
       {
         namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'openshift-dns' } },
-        podSelector: { matchLabels: { 'dns.operator.openshift.io/daemonset-dns': 'default' } },
+        podSelector: { matchLabels: dnsPodLabels.openShift },
       },
       nodeLocal,
     ],

@@ -2,10 +2,8 @@
 
 import { kinds } from '../../api/kinds.ts';
 import { spiffeCsiDriver } from '../../config/injection/components.ts';
-import { mergeLayers } from '../../config/merge.ts';
-import { layersOf } from '../../config/namespace-layers.ts';
 import { firstWithNativeSidecars, leastMinor, minorOf } from '../../operator/server-version.ts';
-import { readPlatformConfigMaps } from '../cluster/configuration.ts';
+import { readPlatformSettings } from '../cluster/configuration.ts';
 import { ifForbidden } from '../cluster/connection.ts';
 import { byCondition } from './agents.ts';
 import { type Cluster, failed, type Outcome, ok, unknown, warning } from './check.ts';
@@ -59,8 +57,7 @@ export async function installRights({ transport }: Cluster): Promise<Outcome> {
 
 export async function spire(cluster: Cluster): Promise<Outcome> {
   const { reader, operatorNamespace } = cluster;
-  const configMaps = await readPlatformConfigMaps(reader, operatorNamespace);
-  const { config, gates } = mergeLayers(layersOf({ operatorNamespace, namespace: '', configMaps }));
+  const { config, gates } = await readPlatformSettings(reader, operatorNamespace);
   if (!gates.spiffeHelper) return warning('The feature gate spiffeHelper is false, so pods get no SPIFFE identity.');
   const name = spiffeCsiDriver;
   const needsDriver = config.spiffe.volume === 'csi';

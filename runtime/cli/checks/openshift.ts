@@ -6,6 +6,7 @@ import { spiffeCsiDriver } from '../../config/injection/components.ts';
 import { csiLabelCommand, csiProfileLabel } from '../../config/injection/csi-driver.ts';
 import { isNotFound } from '../../engine/errors.ts';
 import type { Kind } from '../../engine/types.ts';
+import { readPlatformSettings } from '../cluster/configuration.ts';
 import { type Cluster, type Outcome, ok, warning } from './check.ts';
 
 const sccKind: Kind = {
@@ -15,7 +16,7 @@ const sccKind: Kind = {
   namespaced: false,
 };
 
-export async function openShift({ client, reader }: Cluster): Promise<Outcome> {
+export async function openShift({ client, reader, operatorNamespace }: Cluster): Promise<Outcome> {
   const listed = await client.list(sccKind).catch((error: unknown) => {
     if (!isNotFound(error)) throw error;
   });
@@ -23,10 +24,13 @@ export async function openShift({ client, reader }: Cluster): Promise<Outcome> {
   const scc = listed.items.find(({ metadata }) => metadata.name?.startsWith(proxyInitScc));
   const driver = await reader.get(kinds.csiDriver, { name: spiffeCsiDriver });
   const isMountable = driver === undefined || driver.metadata.labels?.[csiProfileLabel] === 'restricted';
-  const problems = [...(scc === undefined ? [noScc] : []), ...(isMountable ? [] : [unlabelledDriver])];
+  const { config } = await readPlatformSettings(reader, operatorNamespace);
+  const lacksScc = scc === undefined && config.authBridge.mode === 'envoy-sidecar';
+  const problems = [...(lacksScc ? [noScc] : []), ...(isMountable ? [] : [unlabelledDriver])];
   const found = 'The cluster is OpenShift: sidecars run as a user of their namespace’s range.';
   if (problems.length > 0) return warning([found, ...problems].join(' '));
-  return ok(`${found} The SCC ${scc?.metadata.name} admits proxy-init where it is bound.`);
+  if (scc === undefined) return ok(`${found} Mode proxy-sidecar needs no SCC of its own.`);
+  return ok(`${found} The SCC ${scc.metadata.name} admits proxy-init where it is bound.`);
 }
 
 const noScc = `It has no SCC ${proxyInitScc}, so pods with proxy-init are refused: list the agents’ namespaces in the platform’s proxyInitScc.namespaces, or use authBridgeMode: proxy-sidecar.`;

@@ -4,6 +4,8 @@ import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { ConfigMap } from '../../api/kubernetes.ts';
 import { configMaps, labels } from '../../api/names.ts';
+import { mergeLayers } from '../../config/merge.ts';
+import { layersOf } from '../../config/namespace-layers.ts';
 import { liveReader } from '../../engine/client/client.ts';
 import type { LiveReader } from '../../engine/types.ts';
 import { type Arguments, givenNamespace } from '../arguments.ts';
@@ -18,6 +20,12 @@ export async function readPlatformConfigMaps(reader: LiveReader, namespace: stri
     reader.get(kinds.configMap, { namespace, name }),
   );
   return (await Promise.all(read)).filter((configMap) => configMap !== undefined);
+}
+
+/** The configuration and the gates of a namespace without defaults of its own. */
+export async function readPlatformSettings(reader: LiveReader, operatorNamespace: string) {
+  const configMaps = await readPlatformConfigMaps(reader, operatorNamespace);
+  return mergeLayers(layersOf({ operatorNamespace, namespace: '', configMaps }));
 }
 
 export type Configured = Pick<ClusterState, 'agentRuntimes' | 'configMaps'>;

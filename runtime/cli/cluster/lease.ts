@@ -1,7 +1,7 @@
-/** Finds the operators by their Leases: whether each is running, and whether the API server can call it. */
+/** Finds the operators by their Leases and Deployments: whether each is running, and whether the API server can call it. */
 
 import { kinds } from '../../api/kinds.ts';
-import type { Lease } from '../../api/kubernetes.ts';
+import type { Deployment, Lease } from '../../api/kubernetes.ts';
 import { configMaps, install, operatorPodLabels } from '../../api/names.ts';
 import type { LiveReader } from '../../engine/types.ts';
 import { watchedBy } from '../../operator/install/installs.ts';
@@ -28,11 +28,16 @@ export interface UnreachableOperator extends AbsentOperator {
 
 /** Both lists are empty for a user who may not read Leases. */
 export async function readOperators(reader: LiveReader, now: Date) {
-  const leases = await reader.list(kinds.lease, { fields: `metadata.name=${install.lease}` }).catch(ifForbidden([]));
+  const labels = selectorText({ matchLabels: operatorPodLabels });
+  const [leases, operators] = await Promise.all([
+    reader.list(kinds.lease, { fields: `metadata.name=${install.lease}` }).catch(ifForbidden(undefined)),
+    reader.list(kinds.deployment, { labels }).catch(ifForbidden([])),
+  ]);
+  if (leases === undefined) return { absentOperators: [], unreachableOperators: [] };
   const held = leases.filter((lease) => isHeld(lease, now));
   const reports = await Promise.all(held.map(({ metadata }) => reportedWebhookFailure(reader, metadata.namespace)));
   return {
-    absentOperators: await absentOperators(leases, reader, now),
+    absentOperators: absentOperators(leases, operators, now),
     unreachableOperators: reports.filter((report) => report !== undefined),
   };
 }
@@ -48,18 +53,20 @@ export async function reportedWebhookFailure(
   return message === undefined ? undefined : { message, namespaces: watched.split(',').filter((each) => each !== '') };
 }
 
-/** Finds installs whose Lease is not held. If another install works, a Lease without a Deployment is just a leftover. */
-async function absentOperators(
+/**
+ * Finds installs whose Lease is not held, and those that have never started. If another install works, a Lease without a Deployment is
+ * just a leftover.
+ */
+function absentOperators(
   leases: readonly Lease[],
-  reader: LiveReader,
+  operators: readonly Deployment[],
   now: Date,
-): Promise<readonly AbsentOperator[]> {
-  const free = leases.filter((lease) => !isHeld(lease, now)).map(({ metadata }) => metadata.namespace);
-  if (free.length === 0) return [];
-  if (free.length === leases.length) return [{ namespaces: [] }];
-  const labels = selectorText({ matchLabels: operatorPodLabels });
-  const operators = await reader.list(kinds.deployment, { labels }).catch(ifForbidden([]));
-  return operators
-    .filter(({ metadata }) => free.includes(metadata.namespace))
-    .map((operator) => ({ namespaces: watchedBy(operator) }));
+): readonly AbsentOperator[] {
+  if (leases.length > 0 && !leases.some((lease) => isHeld(lease, now))) return [{ namespaces: [] }];
+  const isAbsent = ({ metadata, status }: Deployment) => {
+    const lease = leases.find((each) => each.metadata.namespace === metadata.namespace);
+    // A ready operator without a Lease runs without leader election.
+    return lease === undefined ? (status?.readyReplicas ?? 0) === 0 : !isHeld(lease, now);
+  };
+  return operators.filter(isAbsent).map((operator) => ({ namespaces: watchedBy(operator) }));
 }

@@ -26,6 +26,13 @@ export function otherObjectOf({ origin, apiVersion, kind, object }: InputDocumen
   return { origin, apiVersion, kind, name, namespace, makesPods, templateFrom };
 }
 
+/** One line that counts objects by kind. */
+export function summaryOf(others: readonly OtherObject[]): string {
+  const byKind = Map.groupBy(others, ({ kind }) => kind);
+  const counted = [...byKind].map(([kind, all]) => (all.length === 1 ? kind : `${kind} (${all.length})`));
+  return `${others.length} objects have no part in injection and are passed over: ${counted.join(', ')}; --explain names each`;
+}
+
 /** Why it is not printed. `isMeant`: an AgentRuntime is meant for its pods. */
 export function whyPassedOver(other: OtherObject, isMeant: boolean): string {
   const { origin, apiVersion, kind, name, namespace, templateFrom } = other;

@@ -72,7 +72,7 @@ export function unusableTarget(namespace: string, target: TargetRef, operatorNam
 export function passedOver({ others, agentRuntimes }: ClusterState) {
   return others.map((other) => {
     const isMeant = isMeantToBeEnrolled(other, agentRuntimes);
-    return { isMeant, line: whyPassedOver(other, isMeant) };
+    return { other, isMeant, line: whyPassedOver(other, isMeant) };
   });
 }
 

@@ -33,22 +33,9 @@ export function injectionResultOf(
     injected: decision.kind === 'mutate' || decision.reason === 'AlreadyInjected',
     ...(denied ? {} : { object }),
     line: `${subject}: ${words[decision.kind]} (${decision.reason}): ${decision.note}`,
-    warnings: [
-      ...(decision.warnings ?? []).filter((warning) => warning !== decision.note),
-      ...layers.warnings,
-      ...pullSecretWarnings(judgement),
-    ],
+    warnings: [...(decision.warnings ?? []).filter((warning) => warning !== decision.note), ...layers.warnings],
     explanation: () => explanation(judgement, layers),
   };
-}
-
-/** In a cluster the ServiceAccount's pull secrets are copied before injection. A printed pod that names any no longer gets them. */
-function pullSecretWarnings({ decision, effective }: Judgement): readonly string[] {
-  const { imagePullSecrets: all } = decision.kind === 'mutate' ? decision.object.spec : {};
-  if (!all?.length || !all.every(({ name = '' }) => effective?.config.images.pullSecrets.includes(name))) return [];
-  return [
-    'the output names only the pull secrets of images.pullSecrets, so if you apply it, its pods no longer get those of their ServiceAccount; list those in imagePullSecrets too',
-  ];
 }
 
 const words: Readonly<Record<Judgement['decision']['kind'], string>> = {

@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { NodeRequirement, PodSpec } from '../../../runtime/api/kubernetes.ts';
-import { injectionResultOf } from '../../../runtime/cli/offline/result.ts';
 import { csiRefusalOf } from '../../../runtime/config/injection/csi-driver.ts';
 import { idRangesOf } from '../../../runtime/config/injection/id-ranges.ts';
 import { otherSystem } from '../../../runtime/config/injection/operating-system.ts';
@@ -14,7 +13,6 @@ import {
   envOf,
   injectedPod,
   judged,
-  layers,
   type PodParts,
   proxySidecar,
   type SnapshotParts,
@@ -167,15 +165,6 @@ test('pull secrets follow those of the pod, each once', () => {
   const { spec } = injectedPod({ pod, config: { images: { pullSecrets: ['a', 'b', 'a'] } } });
   assert.deepEqual(spec.imagePullSecrets, [{ name: 'own' }, { name: 'b' }, { name: 'a' }]);
   assert.equal(injectedPod().spec.imagePullSecrets, undefined);
-});
-
-test('a printed pod is warned if ours would take the place of its ServiceAccount’s pull secrets', () => {
-  const warningsOf = (spec: Partial<PodSpec>) => {
-    const judgement = judged({ pod: agentPod({ spec }), config: { images: { pullSecrets: ['mirror'] } } });
-    return injectionResultOf('Pod', judgement, layers(), {}).warnings.join();
-  };
-  assert.match(warningsOf({}), /no longer get those of their ServiceAccount/);
-  assert.equal(warningsOf({ imagePullSecrets: [{ name: 'own' }] }), '');
 });
 
 const scraped = (more: Record<string, string>) => ({ 'prometheus.io/scrape': 'true', ...more });

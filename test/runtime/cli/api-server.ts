@@ -11,11 +11,15 @@ import { scratch } from './scratch.ts';
 export const listOf = (items: readonly object[] = []) => ({ metadata: { resourceVersion: '1' }, items });
 
 /** Serves until the test ends. Returns a function that runs a command against it. */
-export async function fakeCluster(t: TestContext, answer: (path: string) => readonly [status: number, body: object]) {
+export async function fakeCluster(
+  t: TestContext,
+  answer: (path: string, query: URLSearchParams) => readonly [status: number, body: object],
+) {
   // No request deadline expires, however slow the machine is.
   t.mock.method(systemClock, 'after', () => () => {});
   const server = createServer(({ url = '' }, response) => {
-    const [status, body] = answer(url.replace(/\?.*/, ''));
+    const [path = '', query] = url.split('?');
+    const [status, body] = answer(path, new URLSearchParams(query));
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   }).listen(0, '127.0.0.1');
   t.after(() => server.close().closeAllConnections());

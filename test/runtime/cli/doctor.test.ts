@@ -1,7 +1,7 @@
 /** `rossoctl doctor` against a fake API server: versions, and what an operator reports. */
 
 import assert from 'node:assert/strict';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
 import { fakeCluster, listOf } from './api-server.ts';
 
 const replica = {
@@ -74,3 +74,42 @@ for (const [gitVersion, kubelets, says] of versions) {
     assert.match((await run('doctor')).out, says);
   });
 }
+
+/** A cluster with this platform configuration and these lists, by resource or else by label selector. */
+function clusterWith(t: TestContext, config: string, lists: Readonly<Record<string, readonly object[]>>) {
+  const metadata = { namespace: 'rossoctl-system', name: 'rossoctl-platform-config' };
+  return fakeCluster(t, (path, query) => {
+    const last = path.split('/').at(-1) ?? '';
+    if (last === 'version') return [200, { gitVersion: 'v1.34.3' }];
+    if (last === metadata.name) return [200, { metadata, data: { 'config.yaml': config } }];
+    const items = lists[last] ?? lists[query.get('labelSelector') ?? ''];
+    return items !== undefined || path === '/api/v1/pods' ? [200, listOf(items)] : [404, { reason: 'NotFound' }];
+  });
+}
+
+const dnsPod = (hostNetwork = false) => [{ metadata: { name: 'dns' }, spec: { hostNetwork } }];
+const kubeDns = { 'k8s-app=kube-dns': dnsPod() };
+const openShiftDns = { 'dns.operator.openshift.io/daemonset-dns=default': dnsPod() };
+const resolvers: readonly (readonly [what: string, pods: object, settings: string, says: RegExp])[] = [
+  ['kube-dns', kubeDns, '{}', /^ok/],
+  ['kube-dns', kubeDns, '{profile: openshift}', /^warning .*profile: default/],
+  ['OpenShift', openShiftDns, '{}', /^warning .*profile: openshift/],
+  ['OpenShift', openShiftDns, '{profile: openshift}', /^ok/],
+  ['a cache in pods', { ...kubeDns, 'k8s-app=node-local-dns': dnsPod() }, '{}', /^warning .*profile: node-local/],
+  ['a cache on the host', { ...kubeDns, 'k8s-app=node-local-dns': dnsPod(true) }, '{}', /^ok/],
+  ['no pods', {}, '{}', /^warning .*networkPolicy\.dns\.peers/],
+  ['no pods', {}, '{peers: [{ipBlock: {cidr: 10.100.0.10/32}}]}', /^unknown/],
+  ['no pods and no policies', { networkpolicies: [] }, '{}', /^ok/],
+];
+for (const [what, pods, settings, says] of resolvers) {
+  test(`DNS by ${what}, with the settings ${settings}`, async (t) => {
+    const networkpolicies = [{ metadata: { name: 'weather-signature-policy' } }];
+    const run = await clusterWith(t, `networkPolicy: {dns: ${settings}}`, { networkpolicies, ...pods });
+    assert.match((await run('doctor')).out.match(/^\w+ +dns .*/m)?.[0] ?? '', says);
+  });
+}
+
+test('on OpenShift, a platform in mode proxy-sidecar is not asked for an SCC', async (t) => {
+  const run = await clusterWith(t, 'authBridge: {mode: proxy-sidecar}', { securitycontextconstraints: [] });
+  assert.match((await run('doctor')).out, /^ok +openshift +The cluster is OpenShift/m);
+});

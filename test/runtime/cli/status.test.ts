@@ -138,3 +138,22 @@ for (const command of ['status', 'uninstall']) {
     assertUsageError(await cli([command, '--kubeconfig', '/none/config']), noFile);
   });
 }
+
+const operatorIn = (namespace: string, readyReplicas: number, watched = '') => ({
+  metadata: { namespace, name: 'rossoctl-operator' },
+  spec: { template: { spec: { containers: [{ env: [{ name: 'NAMESPACES2WATCH', value: watched }] }] } } },
+  status: { readyReplicas },
+});
+const withoutLease: readonly (readonly [what: string, operator: object, agents: readonly object[], isAway: boolean])[] =
+  [
+    ['that has never started', operatorIn('rossoctl-system', 0), [], true],
+    ['of some namespaces that has never started', operatorIn('blue', 0, 'team2'), [], true],
+    ['of other agents that has never started', operatorIn('blue', 0, 'team2'), [agent('fine')], false],
+    ['that runs without leader election', operatorIn('rossoctl-system', 1), [], false],
+  ];
+for (const [what, operator, agentruntimes, isAway] of withoutLease) {
+  test(`an operator ${what} is ${isAway ? '' : 'not '}reported`, async (t) => {
+    const run = await serving(t, { agentruntimes, deployments: [operator] });
+    assert.equal(/^No operator is at work/m.test((await run('status')).out), isAway);
+  });
+}

@@ -104,3 +104,23 @@ test('of a key that is set twice the last counts, and a warning names it', async
   assert.deepEqual([code, out], [0, (await inject(stream(runtimeYaml, deploymentYaml))).out]);
   assert.match(err, /^standard input, line 13: warning: Deployment team1\/weather-agent: spec.replicas is set twice/);
 });
+
+test('many objects that concern no pod are counted in one line, and named by --explain', async () => {
+  const others = ['Service', 'Service', 'Service', 'Secret'].map(
+    (kind, at) => `apiVersion: v1\nkind: ${kind}\nmetadata: {name: n${at}}\n`,
+  );
+  const input = stream(deploymentYaml, runtimeYaml, ...others, borrower);
+  assert.match(
+    (await inject(input)).err,
+    /^4 objects have no part .*: Service \(3\), Secret; .*\nRollout team1\/canary/,
+  );
+  assert.equal((await inject(input, '--explain')).err.match(/is passed over/g)?.length, 4);
+});
+
+test('an AgentRuntime that declares an exemption from Pod Security is injected in a restricted namespace', async () => {
+  const namespace = `apiVersion: v1\nkind: Namespace\nmetadata: {name: team1, labels: {pod-security.kubernetes.io/enforce: restricted}}\n`;
+  const annotation = 'rossoctl.io/pod-security-exempt: "true"';
+  const exempt = runtimeYaml.replace('name: weather,', `name: weather, annotations: {${annotation}},`);
+  assert.ok((await inject(stream(namespace, deploymentYaml, runtimeYaml))).err.includes(annotation));
+  assert.match((await inject(stream(namespace, deploymentYaml, exempt))).err, injected);
+});
