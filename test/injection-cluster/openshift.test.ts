@@ -5,7 +5,10 @@ import { after, before, describe, test } from 'node:test';
 import type { AgentRuntimeSpec } from '../../runtime/api/agent-runtime.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Container, Pod, PodSpec } from '../../runtime/api/kubernetes.ts';
+import { member } from '../../runtime/encoding/json.ts';
 import { isInjected } from '../../runtime/workload/pods.ts';
+import { buildApp } from '../../stacks/app.ts';
+import { manifestsOf } from '../../stacks/tree.ts';
 import { allContainers, containerOf, envOf } from '../runtime/authbridge/fixtures.ts';
 import { cli } from '../runtime/cli/run-cli.ts';
 import { eventually } from '../support/engine-bed.ts';
@@ -74,8 +77,8 @@ describe('on OpenShift', { timeout: 600_000 }, () => {
       assert.match(JSON.stringify(status), words);
     });
   const doctor = async () => (await cli(['doctor', '--before-install', '--kubeconfig', bed.plane.kubeconfigPath])).out;
-  const tried = (spec: PodSpec) => {
-    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: bound, name: 'tried' }, spec };
+  const tried = (spec: PodSpec, namespace = bound) => {
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace, name: 'tried' }, spec };
     return bed.client.create<Pod>(kinds.pod, pod, { dryRun: true, retries: 0 });
   };
 
@@ -87,6 +90,15 @@ describe('on OpenShift', { timeout: 600_000 }, () => {
     );
     await bed.installRest();
   });
+
+  for (const certificates of ['self-managed', 'cert-manager'] as const) {
+    test(`the operator's own pod fits restricted-v2, with certificates: ${certificates}`, async () => {
+      const app = buildApp({ environment: 'test', platform: { image: 'example.test/rossoctl:1', certificates } });
+      const deployment = manifestsOf(app).find(({ kind }) => kind === 'Deployment');
+      const pod = await tried(member(deployment, 'spec', 'template', 'spec') as PodSpec, 'rossoctl-system');
+      assert.deepEqual([sccOf(pod), usersOf(pod)], ['restricted-v2', [['operator', 1_000_700_000]]]);
+    });
+  }
 
   test('mode proxy-sidecar fits restricted-v2; a CSI driver without a profile is left out, and the status says why', async () => {
     await enrol(unbound, 'explicit', { authBridgeMode: 'proxy-sidecar' });
