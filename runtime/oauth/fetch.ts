@@ -43,7 +43,7 @@ export interface IdpClientOptions {
   readonly maxBytes?: number;
   /** Concurrent connections per server. Further requests queue, and their timeouts keep running. Default 16. */
   readonly connections?: number;
-  /** PEM of CAs to trust in addition to Node's. */
+  /** PEM of CAs, roots or intermediates, to trust in addition to Node's. */
   readonly authorities?: string;
   /** Default: the system resolver. */
   readonly resolve?: (host: string) => Promise<readonly string[]>;
@@ -60,7 +60,7 @@ export function createIdpClient(options: IdpClientOptions = {}): IdpClient {
     maxHeaderSize: maxHeaderBytes,
     connect: {
       ...(resolve === undefined ? {} : { lookup: lookupBy(resolve) }),
-      ...(authorities === '' ? {} : { ca: [...getCACertificates(), authorities] }),
+      ...(authorities === '' ? {} : { ca: [...getCACertificates(), authorities], allowPartialTrustChain: true }),
     },
   });
   return {

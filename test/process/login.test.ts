@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
+import https from 'node:https';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -13,6 +14,7 @@ import { after, type TestContext, test } from 'node:test';
 import { stringify } from 'yaml';
 import { type Connection, kubeconfigConnection } from '../../runtime/engine/client/kubeconfig.ts';
 import { portOf } from '../../runtime/process/listen.ts';
+import { serverBelowIntermediate } from '../runtime/signature/pki.ts';
 import { type BedOptions, createBed } from '../support/engine-bed.ts';
 import { fakeClock } from '../support/fake-clock.ts';
 import { startForwardProxy } from '../support/forward-proxy.ts';
@@ -96,6 +98,52 @@ for (const [what, more, script, message] of [
   });
 }
 
+test('a login plugin may print YAML, or JSON with tabs and CRLF', async () => {
+  for (const output of [
+    'status:\\n  token: t\\n',
+    '{\\r\\n\\t"status": {\\r\\n\\t\\t"token": "t"\\r\\n\\t}\\r\\n}\\r\\n',
+  ]) {
+    const connection = await kubeconfigConnection(saved({ exec }, { script: `printf '${output}'` }), fakeClock());
+    assert.equal(await connection.authorization(), 'Bearer t');
+  }
+});
+
+/** A user of `gcp` or `azure` whose stored token has expired, and whose command is the script. */
+function withTokenCommand(name: string, script: string, config: object = {}) {
+  const { dir } = saved({}, { script });
+  const expired = { 'access-token': 'old', expiry: '1999-01-01T00:00:00Z', 'cmd-path': path.join(dir, 'login') };
+  return saved({ 'auth-provider': { name, config: { ...expired, ...config } } });
+}
+
+for (const name of ['gcp', 'azure']) {
+  test(`an expired token of ${name} is replaced by its command's, which lasts until its end`, async () => {
+    const clock = fakeClock();
+    const end = new Date(clock.now().getTime() + 3_600_000).toISOString();
+    const script = `printf x >> runs; echo '{"credential":{"access_token":"'"$2-$(cat runs)"'","token_expiry":"${end}"}}'`;
+    const keys = { 'token-key': '{.credential.access_token}', 'expiry-key': '{.credential.token_expiry}' };
+    const source = withTokenCommand(name, script, { ...keys, 'cmd-args': "config 'quoted'" });
+    const connection = await kubeconfigConnection(source, clock);
+    for (const [ms, header] of [
+      [0, 'Bearer quoted-x'],
+      [3_599_000, 'Bearer quoted-x'],
+      [1_000, 'Bearer quoted-xx'],
+    ] as const) {
+      await clock.advance(ms);
+      assert.equal(await connection.authorization(), header);
+    }
+  });
+}
+
+test('a token command that fails, or prints no token, is named without its output', async () => {
+  for (const [script, message] of [
+    ['echo secret; exit 1', /config: the command \S+login failed: see its output above, and log in again$/],
+    ['echo secret', /config: the command \S+login printed no JSON with a token: check cmd-args and token-key$/],
+  ] as const) {
+    const connection = await kubeconfigConnection(withTokenCommand('gcp', script), fakeClock());
+    await assert.rejects(connection.authorization(), { code: 'KUBECONFIG_INVALID', message });
+  }
+});
+
 const main = path.resolve(import.meta.dirname, '../../runtime/cli/run.ts');
 /** Ends the command before it sends anything. */
 const asking = 'echo "enter the code" >&2; read code; echo "$code $KUBERNETES_EXEC_INFO" > heard; exit 1';
@@ -146,6 +194,39 @@ test('an OIDC token that has ended is refreshed once, and the new tokens are sav
   await clock.advance(300_000);
   await assert.rejects(connection.authorization(), /the id-token cannot be refreshed: .* answered 400; log in again/);
   assert.match(forms[1] ?? '', /refresh_token=r2/);
+});
+
+for (const [where, expected] of [
+  ['header', `Basic ${btoa('k:s%3A')} grant_type=refresh_token&refresh_token=r`],
+  ['form', 'undefined grant_type=refresh_token&refresh_token=r&client_id=k&client_secret=s%3A'],
+]) {
+  test(`an OIDC issuer that takes the client's secret only in the ${where} refreshes the token`, async (t) => {
+    const issuer = http.createServer((request, response) => {
+      void text(request).then((form) => {
+        const isTaken = request.method === 'GET' || `${request.headers.authorization} ${form}` === expected;
+        return response.writeHead(isTaken ? 200 : 401).end(JSON.stringify({ token_endpoint: url, id_token: 'new' }));
+      });
+    });
+    const url: string = `http://${await listening(t, issuer)}`;
+    const config = { 'idp-issuer-url': url, 'client-id': 'k', 'client-secret': 's:', 'refresh-token': 'r' };
+    const connection = await kubeconfigConnection(saved({ 'auth-provider': { name: 'oidc', config } }), fakeClock());
+    assert.equal(await connection.authorization(), 'Bearer new');
+  });
+}
+
+test("a cluster's authority may be an intermediate CA, and no other is trusted for it", async (t) => {
+  const { authority, ...tls } = serverBelowIntermediate();
+  const server = `https://${await listening(
+    t,
+    https.createServer(tls, (_, response) => response.end('{}')),
+  )}`;
+  const trusting = async (pem: string) =>
+    get(t, await kubeconfigConnection(saved({}, { server, 'certificate-authority-data': btoa(pem) }), fakeClock()));
+  assert.deepEqual(await trusting(authority), {});
+  await assert.rejects(trusting(serverBelowIntermediate().authority), {
+    code: 'API_UNREACHABLE',
+    message: /certificate/,
+  });
 });
 
 test('plain HTTP, as kubectl proxy serves it, gets impersonation but no credentials', async (t) => {

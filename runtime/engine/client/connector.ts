@@ -50,7 +50,9 @@ export function createConnector(options: ConnectorOptions): buildConnector.conne
 
 async function open(target: buildConnector.Options, options: ConnectorOptions): Promise<Socket> {
   const { proxy, allowH2, connectMs: timeout } = options;
-  const { servername, ...tls } = await options.tls();
+  const { servername, ...material } = await options.tls();
+  // As in Go, an intermediate CA is trusted without its root.
+  const tls = { ...material, allowPartialTrustChain: true };
   const own = { ...tls, ...identityCheck(servername), allowH2, preferH2: allowH2, timeout };
   if (proxy === undefined) return dial(target, own);
   const httpSocket = await throughProxy(proxy, new URL(`${target.protocol}//${target.host}`), tls, options);

@@ -5,6 +5,7 @@ import type { Context, Environment } from './kubeconfig-files.ts';
 import type { Section } from './kubeconfig-section.ts';
 import { runLoginPlugin } from './login-plugin.ts';
 import { oidcToken } from './oidc-provider.ts';
+import { commandToken, type ProviderToken } from './token-command.ts';
 
 export interface Credentials {
   /** The value of the `Authorization` header. */
@@ -26,10 +27,14 @@ export async function credentialsOf(context: Context, env: Environment, clock: C
   const key = cert && user.content('client-key');
   if (cert !== undefined && key === undefined) throw user.error('a client certificate needs client-key: add it');
   const provider = user.section('auth-provider');
-  const authorization = storedAuthorization(user) ?? (provider && `Bearer ${await tokenOf(provider, env, clock)}`);
   const exec = user.section('exec');
-  if (exec === undefined || authorization !== undefined || cert !== undefined)
-    return { authorization, cert, key, untilMs: clock.now().getTime() + rereadMs };
+  const stored = { authorization: storedAuthorization(user), cert, key, untilMs: clock.now().getTime() + rereadMs };
+  if (stored.authorization !== undefined) return stored;
+  if (provider !== undefined) {
+    const { token, untilMs = stored.untilMs } = await tokenOf(provider, env, clock);
+    return { ...stored, authorization: `Bearer ${token}`, untilMs };
+  }
+  if (exec === undefined || cert !== undefined) return stored;
   const { token, ...rest } = await runLoginPlugin(exec, context, env);
   return { authorization: token && `Bearer ${token}`, ...rest };
 }
@@ -51,15 +56,16 @@ function tokenFileOf(user: Section): string | undefined {
   }
 }
 
-/** kubectl has dropped every provider but `oidc`. A token that another one left behind is used while it lasts. */
-async function tokenOf(provider: Section, env: Environment, clock: Clock): Promise<string> {
+/** kubectl has dropped every provider but `oidc`. Those such as `gcp` and `azure` still work here, if they name a command. */
+async function tokenOf(provider: Section, env: Environment, clock: Clock): Promise<ProviderToken> {
   const name = provider.text('name');
   const config = provider.section('config');
   if (config === undefined) throw provider.error('config is missing: log in again');
-  if (name === 'oidc') return oidcToken(config, env, clock);
+  if (name === 'oidc') return { token: await oidcToken(config, env, clock) };
   const expiresMs = Date.parse(config.text('expiry') ?? '') || Number(config.text('expires-on')) * 1000;
   const token = tokenFileOf(config)?.trim() ?? config.text('access-token');
-  if (token !== undefined && !(expiresMs < clock.now().getTime())) return token;
+  if (token !== undefined && !(expiresMs < clock.now().getTime())) return { token };
+  if (config.text('cmd-path') !== undefined) return commandToken(config, env);
   throw provider.error(
     `${name ?? 'it'} has no valid token: switch to a login plugin (exec), such as gke-gcloud-auth-plugin or kubelogin`,
   );

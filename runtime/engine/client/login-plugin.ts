@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { basename } from 'node:path';
 import { isatty } from 'node:tty';
 import { member } from '../../encoding/json.ts';
+import { kubeconfigDocument } from '../../encoding/kubeconfig-text.ts';
 import { errorCode, sentenceOf } from '../../process/errors.ts';
 import type { Context, Environment } from './kubeconfig-files.ts';
 import type { Section } from './kubeconfig-section.ts';
@@ -75,11 +76,11 @@ function clusterInfo({ cluster }: Context) {
   };
 }
 
-/** The parser's error is dropped, because it would quote the output, which may hold a token. */
+/** kubectl takes JSON or YAML. */
 function loginOf(output: Buffer): Login | undefined {
   let status: unknown;
   try {
-    status = member(JSON.parse(new TextDecoder().decode(output)), 'status');
+    status = member(kubeconfigDocument(output)?.toJS(), 'status');
   } catch {
     return undefined;
   }

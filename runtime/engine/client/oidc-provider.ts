@@ -42,13 +42,15 @@ function endOf(token: string): number {
   }
 }
 
+type Fields = Readonly<Record<string, string>>;
+
 async function refresh(config: Section, refreshToken: string, env: Environment): Promise<unknown> {
   const ca = config.content('idp-certificate-authority') ?? trustedAuthorities();
-  const ask = async (url: string, form?: Readonly<Record<string, string>>): Promise<unknown> => {
+  const ask = async (url: string, form?: Fields, more: Fields = {}): Promise<unknown> => {
     const proxy = proxyFromEnvironment(new URL(url), env);
     const connect = createConnector({ tls: () => Promise.resolve({ ca }), proxy, allowH2: false, connectMs: answerMs });
     const dispatcher = new Agent({ connect });
-    const headers = { 'content-type': 'application/x-www-form-urlencoded' };
+    const headers = { 'content-type': 'application/x-www-form-urlencoded', ...more };
     const post = form && { method: 'POST', headers, body: new URLSearchParams(form).toString() };
     try {
       const { statusCode, body } = await request(url, { ...post, dispatcher, signal: AbortSignal.timeout(answerMs) });
@@ -62,8 +64,13 @@ async function refresh(config: Section, refreshToken: string, env: Environment):
   if (issuer === undefined || id === undefined) throw new Error('idp-issuer-url or client-id is missing');
   const endpoint = member(await ask(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`), 'token_endpoint');
   if (typeof endpoint !== 'string') throw new Error(`${issuer} names no token_endpoint`);
-  const client = { client_id: id, ...(secret === undefined ? {} : { client_secret: secret }) };
-  return ask(endpoint, { grant_type: 'refresh_token', refresh_token: refreshToken, ...client });
+  const grant = { grant_type: 'refresh_token', refresh_token: refreshToken };
+  if (secret === undefined) return ask(endpoint, { ...grant, client_id: id });
+  // Some issuers take the secret only in the header, others only in the form.
+  const pair = Buffer.from([id, secret].map(encodeURIComponent).join(':')).toString('base64');
+  return ask(endpoint, grant, { authorization: `Basic ${pair}` }).catch(() =>
+    ask(endpoint, { ...grant, client_id: id, client_secret: secret }),
+  );
 }
 
 /** Changes every entry that holds the used refresh token. Comments and the other entries stay. */

@@ -7,6 +7,7 @@ import test, { type TestContext } from 'node:test';
 import { makeAuthority, makeLeaf } from '../../../runtime/engine/certificates/authority.ts';
 import { createIdpClient, type IdpClientOptions } from '../../../runtime/oauth/fetch.ts';
 import { hourMs, listening } from '../process/fixtures.ts';
+import { serverBelowIntermediate } from '../signature/pki.ts';
 
 async function asked(t: TestContext, listener: RequestListener, options: IdpClientOptions = {}, timeoutMs = hourMs) {
   const port = await listening(t, createServer(listener));
@@ -111,6 +112,20 @@ test('HTTPS trusts a configured CA, and still verifies the host name', async (t)
   assert.equal(await ask('keycloak.test', ''), untrusted);
   assert.equal(await ask('keycloak.test', stranger.certificate), untrusted);
   assert.equal(await ask('other.test', authority.certificate), 'has a certificate for another name');
+});
+
+test('an intermediate CA is trusted without its root', async (t) => {
+  const { authority, ...tls } = serverBelowIntermediate();
+  const port = await listening(
+    t,
+    createSecureServer(tls, (_, reply) => void reply.end()),
+  );
+  const client = createIdpClient({ authorities: authority });
+  t.after(() => client.close());
+  assert.equal(
+    (await client.ask({ method: 'GET', url: `https://127.0.0.1:${port}/`, timeoutMs: hourMs })).kind,
+    'answer',
+  );
 });
 
 test('Retry-After is seconds or a date in any of its three forms, counted by the server’s clock', async (t) => {

@@ -180,3 +180,11 @@ export async function signedBy(card: JsonObject, leaf: Issued, ...others: readon
 }
 
 export const bodyOf = (card: JsonObject): Buffer => Buffer.from(JSON.stringify(card));
+
+/** What a TLS server for 127.0.0.1 presents, and the intermediate CA that issued it. The root is thrown away. */
+export function serverBelowIntermediate() {
+  const intermediate = issueCa('CN=intermediate', { issuer: issueCa('CN=root') });
+  const address = extension('2.5.29.17', sequence(tlv(0x87, Buffer.from([127, 0, 0, 1]))));
+  const leaf = issue({ subject: 'CN=server', issuer: intermediate, extensions: [address] });
+  return { cert: leaf.pem, key: keyPem(leaf), authority: intermediate.pem };
+}

@@ -144,7 +144,7 @@ for (const [why, make, message] of [
   ['names a missing file', () => withUser({ tokenFile: 'gone' }), /user u: tokenFile cannot be read: ENOENT/],
   ['has a certificate without a key', () => withUser({ 'client-certificate-data': 'eA==' }), /needs client-key/],
   [
-    'has an outdated token of a provider that kubectl has dropped',
+    'has an expired gcp token and no command for a new one',
     () =>
       withUser({
         'auth-provider': { name: 'gcp', config: { 'access-token': 'secret-token', expiry: '1999-01-01T00:00:00Z' } },
