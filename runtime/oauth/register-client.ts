@@ -51,7 +51,7 @@ export async function registerClient(registration: Registration): Promise<Keyclo
     if ('problem' in found) return found;
   }
   const id = internalId(found.value, clientId);
-  if (id === undefined) return { problem: `Keycloak does not show the client ${clientId}, which it has taken` };
+  if (id === undefined) return { problem: `Keycloak created the client ${clientId} but does not list it` };
   const secret = await ask({ method: 'GET' }, `/${id}/client-secret`, [200]);
   return 'problem' in secret ? secret : secretIn(secret.value);
 }

@@ -31,18 +31,16 @@ export function tokenOutcome(spec: TokenSpec, answer: IdpAnswer | NoAnswer, nowS
   const body = 'value' in parsed && isObject(parsed.value) ? parsed.value : undefined;
   if (status === 200) return body === undefined ? unusable('answers with no JSON') : granted(spec, body, nowSeconds);
   const code = codeOf(body?.['error']);
-  if (code === undefined) {
-    return misconfigured(
-      '',
-      `the token URL answers with status ${status} and no OAuth error: check TOKEN_URL, or tokenUrl of the route`,
-    );
-  }
+  if (code === undefined) return misconfigured('', status === 401 ? remedies.credentials() : noOAuthError(status));
+  if (serverCodes.includes(code)) return unusable(`answers with the error ${code}`, retryAfterSeconds);
   return refused(spec, { status, code, description: body?.['error_description'] });
 }
 
 const limits = { bytes: 262_144, depth: 8 };
 
 const outageStatus: readonly number[] = [429, 502, 503, 504];
+/** Errors that blame neither the caller nor the configuration, whatever their status. */
+const serverCodes: readonly string[] = ['server_error', 'temporarily_unavailable'];
 /** A longer `Retry-After` is cut, so that one wrong header cannot stop an agent for hours. */
 const longestWaitSeconds = 300;
 
@@ -64,6 +62,9 @@ const misconfigured = (code: string, description: string): TokenOutcome => ({
   description,
 });
 
+const noOAuthError = (status: number): string =>
+  `the token URL answers with status ${status} and no OAuth error: check TOKEN_URL, or tokenUrl of the route`;
+
 /** The token is forwarded in a header, so only token68 characters are accepted. */
 const token68 = /^[A-Za-z0-9._~+/-]{1,16384}=*$/;
 
@@ -80,23 +81,25 @@ function granted(spec: TokenSpec, body: JsonObject, nowSeconds: number): TokenOu
   if (spec.subject !== undefined && !issuedTypes.includes(issued))
     return unusable('does not say that it gives an access token');
   const claims = unverifiedClaims(token);
-  if (claims !== undefined && lacksAudience(spec, claims)) return misconfigured('', remedies.otherAudience(spec));
+  if (claims !== undefined && isOnlyForKeycloak(spec, claims)) return misconfigured('', remedies.otherAudience(spec));
   return { kind: 'token', token, lifeSeconds: lifeOf(claims?.['exp'], expires, nowSeconds) };
 }
 
 /**
- * Keycloak ignores `audience` in a client credentials request. It does check that of an exchange, whose token may then be a
- * lightweight one without `aud`.
+ * Keycloak ignores `audience` in a client credentials request, and by default addresses the token to its own account API, so
+ * every other recipient must reject it (RFC 7519 section 4.1.3). Any other `aud` may be right: Entra ID, for one, answers a
+ * request for `api://NAME` with the application's id.
  */
-function lacksAudience({ audience, subject }: TokenSpec, { aud }: JsonObject): boolean {
-  if (audience === '' || (aud === undefined && subject !== undefined)) return false;
-  return ![aud].flat().includes(audience);
+function isOnlyForKeycloak({ audience }: TokenSpec, { aud }: JsonObject): boolean {
+  const [first, ...others] = [aud].flat();
+  return first === 'account' && others.length === 0 && audience !== '' && audience !== first;
 }
 
-/** The shorter of what the answer says and what the token says itself. */
+/** The shorter of what the answer says and what the token says itself. Some providers send `expires_in` as text. */
 function lifeOf(own: Json | undefined, expires: Json | undefined, nowSeconds: number): number | undefined {
+  const stated = typeof expires === 'string' && /^\d{1,15}$/.test(expires) ? Number(expires) : expires;
   const lives = [
-    typeof expires === 'number' ? expires : undefined,
+    typeof stated === 'number' ? stated : undefined,
     typeof own === 'number' ? own - nowSeconds : undefined,
   ];
   const known = lives.filter((it) => it !== undefined);
@@ -117,22 +120,22 @@ interface OAuthError {
 type Meaning = 'caller' | 'forbidden' | keyof typeof remedies;
 
 /**
- * Matches by code, and by description where Keycloak uses one code for different causes. The first match wins. Any other error
- * refuses the caller and names the code.
+ * Matches by code, and by description where one code has different causes. The first match wins. Of the other errors, a 401
+ * is about the client (RFC 6749 section 5.2), and the rest refuse the caller.
  */
 const meanings: readonly (readonly [code: RegExp, description: RegExp, meaning: Meaning])[] = [
-  [/^invalid_target$/, /^/, 'audience'],
+  [/^invalid_(target|resource)$/, /^/, 'audience'],
   [/^invalid_scope$/, /^missing consents/i, 'forbidden'],
   [/^invalid_scope$/, /^/, 'scopes'],
   [/^invalid_client$/, /^client disabled/i, 'disabled'],
   [/^invalid_client$/, /issued too far in the past/i, 'oldAssertion'],
   [/^invalid_client$/, /^invalid token audience/i, 'assertionAudience'],
-  [/^invalid_client$/, /^public client/i, 'exchange'],
-  [/^unauthorized_client$/, /service account/i, 'serviceAccount'],
+  [/^invalid_client$/, /^public client/i, 'grant'],
+  [/^unauthorized_client$/, /service account|grant/i, 'grant'],
   [/^invalid_client$/, /^audience not found/i, 'audience'],
   [/^invalid_request$/, /audience not available/i, 'audience'],
-  [/^invalid_request$/, /exchange is not enabled/i, 'exchange'],
-  [/^(unsupported_grant_type|unauthorized_grant)$/, /^/, 'exchange'],
+  [/^invalid_request$/, /exchange is not enabled/i, 'grant'],
+  [/^(unsupported_grant_type|unauthorized_grant)$/, /^/, 'grant'],
   [/^(invalid_client|unauthorized_client)$/, /^/, 'credentials'],
   [/^(invalid_grant|invalid_token|invalid_request)$/, /^/, 'caller'],
 ];
@@ -144,15 +147,17 @@ const remedies = {
   audience: ({ audience }: TokenSpec) =>
     `the identity provider knows no audience ${JSON.stringify(audience)} that this agent's client may ask for: check audience and scopes of the route, or tokenExchange.audience, and the client's scopes`,
   otherAudience: ({ audience }: TokenSpec) =>
-    `the identity provider gives a token that is not for the audience ${JSON.stringify(audience)}: put the client scope that adds it in scopes of the route, or in tokenExchange.scopes`,
+    `the identity provider gives a token that is not for the audience ${JSON.stringify(audience)}: put the client scope that adds it in scopes of the route, or name only scopes if the host checks no audience`,
   disabled: ({ audience }: TokenSpec) =>
     `the client of the audience ${JSON.stringify(audience)} is disabled in the identity provider: enable it`,
   scopes: ({ scopes }: TokenSpec) =>
     `this agent's client may not ask for all of the scopes ${JSON.stringify(scopes.join(' '))}: check scopes of the route, or tokenExchange.scopes, and the client's scopes`,
-  exchange: () =>
-    "the identity provider does not let this agent's client exchange tokens: turn on token exchange for the client, which must be confidential and needs Keycloak 26.2 or later, and check TOKEN_URL",
-  serviceAccount: () =>
-    "this agent's client has no service account, which noToken: client-credentials needs: turn it on in the identity provider",
+  grant: ({ subject }: TokenSpec) =>
+    subject === undefined
+      ? "the identity provider does not let this agent's client use the client credentials grant, which noToken: client-credentials needs: turn it on (in Keycloak, the client's service account)"
+      : "the identity provider does not let this agent's client exchange tokens: turn on token exchange for the client, which must be confidential and needs Keycloak 26.2 or later, and check TOKEN_URL",
+  ownRequest: () =>
+    "the identity provider gives this agent no token of its own: check audience and scopes of the route; the sidecar's log has the provider's answer",
   credentials: () =>
     `${credentialsRefused}: check the Secret with client-id.txt and client-secret.txt, or the client's SPIFFE ID`,
   oldAssertion: () =>
@@ -165,9 +170,9 @@ function refused(spec: TokenSpec, error: OAuthError): TokenOutcome {
   const { status, code, description } = error;
   const text = typeof description === 'string' ? description : '';
   const row = meanings.find(([ofCode, ofText]) => ofCode.test(code) && ofText.test(text));
-  const meaning = row?.[2] ?? (status === 401 ? 'caller' : 'forbidden');
+  const meaning = row?.[2] ?? (status === 401 ? 'credentials' : 'forbidden');
   if (meaning !== 'caller' && meaning !== 'forbidden') return misconfigured(code, remedies[meaning](spec));
-  // Without a caller, the agent's own client was refused: a configuration problem.
-  if (spec.subject === undefined) return misconfigured(code, remedies.credentials());
+  // Without a caller, only the configuration can be wrong.
+  if (spec.subject === undefined) return misconfigured(code, remedies[status === 401 ? 'credentials' : 'ownRequest']());
   return { kind: 'refused', status: meaning === 'caller' ? 401 : 403, code };
 }

@@ -124,7 +124,7 @@ function timesOf(
   if (outcome.kind !== 'token') return [Infinity, failureMs(outcome)];
   const ownMs = (outcome.lifeSeconds ?? 0) * 1000;
   const subjectMs = subject === undefined ? Infinity : subject.expiresAtMs - nowMs;
-  // It lasts as long as the caller's token, so another would be of no use.
+  // No refresh if it lasts as long as the caller's token, since a new one could not last longer.
   if (ownMs + roundingMs >= subjectMs) return [Infinity, Math.min(ownMs, subjectMs)];
   const lifeMs = ownMs - Math.min(reserveMs, ownMs * reservePart);
   return [lifeMs * refreshPart, lifeMs];

@@ -1,5 +1,6 @@
 /** Fetches tokens from the token endpoint, within a deadline and with at most one retry. */
 
+import { unverifiedClaims } from '../../oauth/bearer.ts';
 import { redactedError } from '../../oauth/error-description.ts';
 import type { IdpAnswer, IdpClient, IdpRequest, NoAnswer } from '../../oauth/fetch.ts';
 import { type ClientAuth, type TokenSpec, tokenRequest } from '../../oauth/token-request.ts';
@@ -39,6 +40,7 @@ export function createTokenFetcher(options: TokenFetcherOptions): FetchToken {
   const { clock, deadlineMs = 7_000 } = options;
   const circuit = createCircuit(deadlineMs);
   const meter = tokenMeter(options.metrics);
+  const checkAudience = audienceWarner(options.log);
   return async (spec) => {
     const begunMs = clock.monotonicMs();
     const auth = await authWithin(options);
@@ -53,11 +55,24 @@ export function createTokenFetcher(options: TokenFetcherOptions): FetchToken {
     if (outcome.kind !== 'unavailable' || outcome.isIsolated === true) circuit.succeeded(url);
     else circuit.failed(url, clock.monotonicMs(), outcome.description, outcome.retryAfterSeconds);
     meter(outcome.kind, (clock.monotonicMs() - begunMs) / 1000);
-    if (outcome.kind !== 'token') {
+    if (outcome.kind === 'token') checkAudience(spec, outcome.token);
+    else {
       const answered = answeredOf(answer, spec, auth);
       options.log.warn('no token for a call of the agent', { url, ...failureFields(spec, outcome), answered });
     }
     return outcome;
+  };
+}
+
+/** Warns once for each audience that its token does not name. Only the destination knows whether that matters. */
+function audienceWarner(log: Log): (spec: TokenSpec, token: string) => void {
+  const warned = new Set<string>();
+  return ({ audience }, token) => {
+    const claims = audience === '' || warned.has(audience) ? undefined : unverifiedClaims(token);
+    if (claims === undefined || [claims['aud']].flat().includes(audience)) return;
+    warned.add(audience);
+    const remedy = 'if the host answers 401, put the client scope that adds the audience in scopes of the route';
+    log.warn('a token does not name the audience that was asked for', { audience, aud: claims['aud'], remedy });
   };
 }
 
@@ -66,7 +81,7 @@ function unavailable(description: string, retryAfterSeconds: number): TokenOutco
 }
 
 async function authWithin({ auth, timeoutMs = defaultTimeoutMs }: TokenFetcherOptions): Promise<OwnAuth> {
-  const missing = "this agent's own credentials cannot be had now";
+  const missing = "this agent's own credentials are not available now";
   try {
     return (await untilAborted(Promise.resolve(auth()), AbortSignal.timeout(timeoutMs))) ?? { missing };
   } catch {
@@ -102,7 +117,7 @@ function failureFields({ subject, audience, scopes }: TokenSpec, outcome: Failur
 
 const refusals = {
   401: "the identity provider does not take the caller's token",
-  403: "the identity provider gives no token for this target for the caller's",
+  403: "the identity provider does not exchange the caller's token for this target",
 } as const;
 
 /** The provider's error text. For the log only, never for the caller. */

@@ -38,12 +38,12 @@ const rows = {
   forbidden: {
     status: 403,
     error: 'access_denied',
-    description: "the identity provider gives no token for this host for the caller's",
+    description: "the identity provider does not exchange the caller's token for this host",
   },
   misconfigured: {
     status: 503,
     error: 'not_configured',
-    description: 'no token for this host can be had as things are set',
+    description: 'the configuration allows no token for this host',
   },
   unavailable: { status: 503, error: 'idp_unavailable', description: 'the identity provider cannot be asked now' },
   itself: {

@@ -7,7 +7,7 @@ import { createTokenFetcher, type TokenFetcherOptions } from '../../../../runtim
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { telemetry } from '../../process/fixtures.ts';
 import { answer, json, type Reply, refusesConnections, scriptedIdp } from '../idp/scripted-idp.ts';
-import { callersToken, now, specFor } from './fixtures.ts';
+import { callersToken, now, specFor, tokenWith } from './fixtures.ts';
 
 const secret = 'the-secret-of-the-agent';
 const granted = json({
@@ -49,6 +49,15 @@ test('one retry where it may help, within a moment', async () => {
     assert.equal((await outcome()).kind, 'token');
     assert.equal(calls, 2);
   }
+});
+
+test('a token that names another audience is used, with one warning for each audience', async () => {
+  const { outcome, lines } = bed(
+    json({ ...JSON.parse(String(granted.body)), access_token: tokenWith({ aud: 'tool-x' }) }),
+  );
+  for (const audience of ['tool-x', 'tool-y', 'tool-y', '']) assert.equal((await outcome(audience)).kind, 'token');
+  assert.equal(lines.length, 1);
+  assert.match(lines.join(), /"audience":"tool-y","aud":"tool-x".*does not name the audience/);
 });
 
 test('no retry after a refusal, a server error or a timeout', async () => {

@@ -72,6 +72,7 @@ test('a token, and for how long', () => {
   assert.equal(life({ ...good, access_token: tokenWith({ exp: nowSeconds + 60 }) }), 60);
   assert.equal(life({ ...good, access_token: tokenWith({ exp: nowSeconds + 900 }) }), 300);
   assert.equal(life({ ...good, expires_in: -5 }), 0);
+  assert.equal(life({ ...good, expires_in: '3599' }), 3599);
   assert.equal(outcomeOf(json({ ...good, issued_token_type: undefined }), ownSpec).kind, 'token');
 });
 
@@ -88,6 +89,7 @@ const nonsense: readonly (readonly [what: string, reply: IdpAnswer | NoAnswer])[
   ['an error of its own', answer('oops', 500)],
   ['a gateway in between', answer('<html>', 502)],
   ['too many requests', answer('', 429)],
+  ['an overload with the status of a bad request', json({ error: 'temporarily_unavailable' }, 400)],
 ];
 
 for (const [what, reply] of nonsense) {
@@ -129,6 +131,8 @@ const rows: readonly (readonly [what: string, reply: IdpAnswer, expected: string
     'misconfigured invalid_request',
   ],
   ['a secret that is wrong', error(401, 'unauthorized_client'), 'misconfigured unauthorized_client'],
+  ['a 401 with any other code', error(401, 'access_denied', 'Unauthorized'), 'misconfigured access_denied'],
+  ['a resource that is not known', error(400, 'invalid_resource'), 'misconfigured invalid_resource'],
   ['a client that is not known', error(401, 'invalid_client'), 'misconfigured invalid_client'],
   ['a grant that is not known', error(400, 'unsupported_grant_type'), 'misconfigured unsupported_grant_type'],
   ['another address', answer('not here', 404), 'misconfigured '],
@@ -146,7 +150,8 @@ for (const [what, reply, expected] of rows) {
 }
 
 test('what is misconfigured is named', () => {
-  const description = (reply: IdpAnswer) => (outcomeOf(reply) as { readonly description: string }).description;
+  const description = (reply: IdpAnswer, of = spec) =>
+    (outcomeOf(reply, of) as { readonly description: string }).description;
   assert.match(description(error(400, 'invalid_target')), /"tool-x".*tokenExchange\.audience/);
   assert.match(description(error(400, 'invalid_scope')), /"tool-aud".*tokenExchange\.scopes/);
   assert.match(description(error(401, 'invalid_client')), /client-secret\.txt/);
@@ -157,25 +162,32 @@ test('what is misconfigured is named', () => {
   assert.match(ofClient('Token was issued too far in the past to be used now'), /own credentials.*lifetime to 5m/);
   assert.match(ofClient('Invalid token audience'), /own credentials.*fixed hostname/);
   assert.match(ofClient('Public client is not allowed to exchange token'), /must be confidential/);
-  assert.match(
-    description(error(401, 'unauthorized_client', 'Client not enabled to retrieve service account')),
-    /has no service account/,
-  );
+  assert.match(description(answer('', 401)), /own credentials/);
+  for (const reply of [
+    error(401, 'unauthorized_client', 'Client not enabled to retrieve service account'),
+    error(400, 'unauthorized_client', 'The client is not authorized to use the provided grant type.'),
+    error(400, 'unsupported_grant_type'),
+  ])
+    assert.match(description(reply, ownSpec), /client credentials grant.*service account/);
+  for (const reply of [error(400, 'invalid_request'), error(403, 'access_denied')])
+    assert.match(description(reply, ownSpec), /no token of its own: check audience and scopes/);
 });
 
-const audiences: readonly (readonly [aud: unknown, exchanged: string, own: string])[] = [
-  ['tool-x', 'token', 'token'],
-  [['account', 'tool-x'], 'token', 'token'],
-  ['account', 'misconfigured', 'misconfigured'],
-  ['tool-xy', 'misconfigured', 'misconfigured'],
-  [undefined, 'token', 'misconfigured'],
+const audiences: readonly (readonly [asked: string, aud: unknown, expected: string])[] = [
+  ['tool-x', ['account', 'tool-x'], 'token'],
+  ['tool-x', 'account', 'misconfigured'],
+  ['tool-x', ['account'], 'misconfigured'],
+  ['account', 'account', 'token'],
+  ['', 'account', 'token'],
+  ['tool-x', undefined, 'token'],
+  ['tool-x', ['account', 'team1/tool-x'], 'token'],
+  ['api://tool-x', '6e74172b-be56-4843-9ff4-e66a39bb12e3', 'token'],
 ];
 
-for (const [aud, exchanged, own] of audiences) {
-  test(`a token for ${JSON.stringify(aud) ?? 'nobody'} in place of tool-x: ${exchanged} if exchanged, else ${own}`, () => {
+for (const [audience, aud, expected] of audiences) {
+  test(`a token for ${JSON.stringify(aud) ?? 'nobody'}, asked for "${audience}": ${expected}`, () => {
     const reply = json({ ...good, access_token: tokenWith({ aud }) });
-    assert.deepEqual([outcomeOf(reply).kind, outcomeOf(reply, ownSpec).kind], [exchanged, own]);
-    assert.equal(outcomeOf(reply, { ...ownSpec, audience: '' }).kind, 'token');
+    for (const each of [spec, ownSpec]) assert.equal(outcomeOf(reply, { ...each, audience }).kind, expected);
   });
 }
 
