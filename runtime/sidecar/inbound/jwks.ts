@@ -1,7 +1,6 @@
 /** Reads the keys an issuer publishes (RFC 7517) and keeps those that a token can be checked with. */
 
 import { createLocalJWKSet, type JWK } from 'jose';
-import { bytesOfBase64Url } from '../../encoding/base64.ts';
 import { sha256Hex } from '../../encoding/digest.ts';
 import { isObject } from '../../encoding/json.ts';
 import { type Json, type JsonObject, parseStrictJson } from '../../encoding/strict-json.ts';
@@ -27,8 +26,8 @@ export function readKeySet(body: Uint8Array): { readonly keys: KeySet } | { read
   const usable = list.slice(0, maxKeys).filter(isUsable);
   if (usable.length === 0) return { problem: `has no key that can check a signature among its ${list.length}` };
   try {
-    // The cast is sound: jose checks each member when it makes a key of it.
-    const keyFor = createLocalJWKSet({ keys: usable as JWK[] });
+    // jose checks each member when it imports a key. It would refuse a public key whose `key_ops` also has `sign`.
+    const keyFor = createLocalJWKSet({ keys: usable.map((key) => ({ ...(key as JWK), key_ops: ['verify'] })) });
     return { keys: { keyFor, fingerprint: sha256Hex(JSON.stringify(usable)), count: usable.length } };
   } catch {
     return { problem: 'is no key set: a key in it has members that no key has' };
@@ -39,6 +38,8 @@ export function readKeySet(body: Uint8Array): { readonly keys: KeySet } | { read
 function isUsable(key: Json): key is JsonObject {
   if (!isObject(key) || Object.hasOwn(key, 'd')) return false;
   if (key['use'] !== undefined && key['use'] !== 'sig') return false;
-  const isLongEnough = typeof key['n'] === 'string' && (bytesOfBase64Url(key['n'])?.length ?? 0) >= minRsaBytes;
+  if (![key['key_ops'] ?? 'verify'].flat().includes('verify')) return false;
+  // Lenient, because some issuers pad the modulus or use the standard alphabet.
+  const isLongEnough = typeof key['n'] === 'string' && Buffer.from(key['n'], 'base64').length >= minRsaBytes;
   return key['kty'] === 'RSA' ? isLongEnough : key['kty'] === 'EC' || key['kty'] === 'OKP';
 }

@@ -52,7 +52,8 @@ export function createKeeper(options: KeeperOptions): Keeper {
   let failure: string | undefined;
   let failures = 0;
   let inFlight: Promise<void> | undefined;
-  let cooledAtMs = -Infinity;
+  /** An unknown key causes no fetch before this time. */
+  let coolUntilMs = -Infinity;
   let nextAtMs = 0;
   let cancel = (): void => undefined;
   let isStopped = false;
@@ -69,7 +70,7 @@ export function createKeeper(options: KeeperOptions): Keeper {
     const outcome = await fetchKeys(options);
     inFlight = undefined;
     settle(outcome);
-    scheduleNext();
+    scheduleNext('keys' in outcome ? 0 : Math.min((outcome.retryAfterSeconds ?? 0) * 1000, refreshMs));
   }
 
   function settle(outcome: Outcome): void {
@@ -88,12 +89,14 @@ export function createKeeper(options: KeeperOptions): Keeper {
     failures += 1;
   }
 
-  function scheduleNext(): void {
+  /** `waitMs` is how long the issuer asked to be left alone. */
+  function scheduleNext(waitMs: number): void {
     if (isStopped) return;
+    coolUntilMs = Math.max(coolUntilMs, clock.monotonicMs() + waitMs);
     const ms =
       failure === undefined
         ? refreshMs * (1 - refreshJitter * Math.random())
-        : delayMs(retries, failures - 1, Math.random);
+        : Math.max(waitMs, delayMs(retries, failures - 1, Math.random));
     nextAtMs = clock.monotonicMs() + ms;
     cancel = clock.after(ms, () => void fetchShared());
   }
@@ -105,8 +108,8 @@ export function createKeeper(options: KeeperOptions): Keeper {
 
   const outage = (): string | undefined => {
     if (known().kind === 'held') return undefined;
-    const since = held === undefined ? 'never were' : `are older than ${maxAgeMs / 60_000} min`;
-    return `no token can be checked: the issuer's keys ${since} fetched: ${url} ${failure ?? 'has not answered yet'}`;
+    const state = held === undefined ? 'were never fetched' : `are older than ${maxAgeMs / 60_000} min`;
+    return `no token can be checked: the issuer's keys ${state}: ${url} ${failure ?? 'has not answered yet'}`;
   };
 
   return {
@@ -118,8 +121,8 @@ export function createKeeper(options: KeeperOptions): Keeper {
     },
     refetched: async (signal) => {
       const now = clock.monotonicMs();
-      if (inFlight !== undefined || now - cooledAtMs >= coolDownMs) {
-        if (inFlight === undefined) cooledAtMs = now;
+      if (inFlight !== undefined || now >= coolUntilMs) {
+        if (inFlight === undefined) coolUntilMs = now + coolDownMs;
         await untilAborted(fetchShared(), signal);
       }
       return { keys: known(), isDoubtful: failure !== undefined };
@@ -138,14 +141,16 @@ export function createKeeper(options: KeeperOptions): Keeper {
 }
 
 /** `answered`: in the issuer's words, for the log. */
-type Outcome = { readonly keys: KeySet } | { readonly problem: string; readonly answered?: string };
+type Outcome =
+  | { readonly keys: KeySet }
+  | { readonly problem: string; readonly answered?: string; readonly retryAfterSeconds?: number | undefined };
 
 async function fetchKeys({ client, url, timeoutMs = 5_000 }: KeeperOptions): Promise<Outcome> {
   const answer = await client.ask({ method: 'GET', url, timeoutMs });
   if (answer.kind === 'no-answer') return { problem: answer.why };
-  if (answer.status !== 200)
-    return { problem: `answers with status ${answer.status}`, answered: redactedError(answer, []) };
-  return readKeySet(answer.body);
+  const { status, body, retryAfterSeconds } = answer;
+  if (status === 200) return readKeySet(body);
+  return { problem: `answers with status ${status}`, answered: redactedError(answer, []), retryAfterSeconds };
 }
 
 function keysMeter(metrics: Metrics, age: () => number | undefined) {

@@ -77,18 +77,29 @@ function headerViolation({ alg, typ }: ProtectedHeaderParameters): TokenViolatio
   return types.includes(typeof typ === 'string' ? typ.toLowerCase() : typ) ? undefined : 'type';
 }
 
-/** Any other jose error means a malformed token. */
-const violations: readonly (readonly [type: new (...parameters: never[]) => Error, violation: TokenViolation])[] = [
-  [errors.JWKSNoMatchingKey, 'key-unknown'],
-  [errors.JWKSMultipleMatchingKeys, 'key-unknown'],
-  [errors.JWSSignatureVerificationFailed, 'signature'],
-];
+/** How many keys are tried for one token, so that a forged one costs little. */
+const maxTries = 4;
 
 async function signatureViolation(token: string, keyFor: KeyFor): Promise<TokenViolation | undefined> {
   try {
     await compactVerify(token, keyFor, { algorithms });
     return undefined;
   } catch (error) {
-    return violations.find(([type]) => error instanceof type)?.[1] ?? 'malformed';
+    if (error instanceof errors.JWKSMultipleMatchingKeys)
+      return (await isSignedByOneOf(token, error)) ? undefined : 'key-unknown';
+    if (error instanceof errors.JWKSNoMatchingKey) return 'key-unknown';
+    if (!(error instanceof errors.JWSSignatureVerificationFailed)) return 'malformed';
+    // A token that names no key may be signed by a newer one.
+    return headerOf(token)?.kid === undefined ? 'key-unknown' : 'signature';
   }
+}
+
+/** Several keys fit if the token has no `kid`, or the issuer lists one `kid` twice. */
+async function isSignedByOneOf(token: string, keys: errors.JWKSMultipleMatchingKeys): Promise<boolean> {
+  let tries = 0;
+  for await (const key of keys) {
+    if ((await signatureViolation(token, () => key)) === undefined) return true;
+    if (++tries === maxTries) break;
+  }
+  return false;
 }

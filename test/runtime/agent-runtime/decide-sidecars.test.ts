@@ -21,7 +21,7 @@ const noAgent = 'no SPIFFE identity yet: the SPIRE agent does not answer at /run
 const noEntry = 'no SPIFFE identity yet: the SPIRE agent knows no entry for this pod; it needs a ClusterSPIFFEID';
 const withdrawn = noEntry.replace(/^[^:]+/, 'the SPIFFE identity spiffe://x was withdrawn at 2026-06-01T00:00:00Z');
 const reach = 'Look at the SPIRE agent on its node, and at spiffe.socketPath of the configuration.';
-const noKeys = "no token can be checked: the issuer's keys never were fetched: http://k refuses connections";
+const noKeys = "no token can be checked: the issuer's keys were never fetched: http://k refuses connections";
 const noClient = 'the OAuth client of this pod is not known: client-id.txt is not there yet';
 const secret = 'Create the Secret that the pod’s annotation names, with client-id.txt and client-secret.txt.';
 

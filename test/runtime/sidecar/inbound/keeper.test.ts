@@ -46,6 +46,20 @@ test('keys are fetched again every five minutes', async () => {
   assert.equal(client.asked.length, 2);
 });
 
+test('a busy issuer is not asked before its Retry-After, which counts for five minutes at most', async () => {
+  for (const [retryAfterSeconds, waitMs] of [
+    [60, 60_000],
+    [86_400, 300_000],
+  ] as const) {
+    const { keeper, client, clock } = await started(answer('', 503, { retryAfterSeconds }));
+    await clock.advance(waitMs - 1);
+    await keeper.refetched(noSignal);
+    assert.equal(client.asked.length, 1);
+    await clock.advance(1);
+    assert.equal(client.asked.length, 2);
+  }
+});
+
 test('an unknown key causes one fetch per cool-down, however many requests have it', async () => {
   const { keeper, client, clock } = await started(good);
   const before = await keeper.keys(noSignal);
@@ -106,7 +120,7 @@ for (const [what, reply, why] of nonsense) {
 test('a failed first fetch is retried within seconds, with back-off, and shows in metrics', async () => {
   const { keeper, client, clock, metrics } = await started(refusesConnections);
   assert.deepEqual(await keeper.keys(noSignal), { kind: 'none', retryAfterSeconds: 1 });
-  assert.match(keeper.outage() ?? '', /never were fetched.*refuses connections/);
+  assert.match(keeper.outage() ?? '', /were never fetched.*refuses connections/);
   await clock.advance(1_000);
   assert.equal(client.asked.length, 2);
   await clock.advance(600_000);

@@ -79,6 +79,24 @@ test('a token signed by another key of the same name', async () => {
   assert.equal(await violationOf(await signed(other)), 'signature');
 });
 
+const rsa = await testKey('r', 'RS256');
+const listedAs = (of: TestKey, members: object): TestKey => ({ ...of, jwk: { ...of.jwk, ...members } });
+const padded = Buffer.from(rsa.jwk.n ?? '', 'base64url').toString('base64');
+const noKid = { header: { kid: undefined } };
+
+for (const [what, token, keys, expected] of [
+  ['a modulus in padded base64', signed(rsa), [listedAs(rsa, { n: padded })], 'valid'],
+  ['a key whose key_ops also has sign', signed(key), [listedAs(key, { key_ops: ['sign', 'verify'] })], 'valid'],
+  ['a key that may not verify', signed(key), [listedAs(key, { key_ops: ['encrypt'] }), rsa], 'key-unknown'],
+  ['one kid twice', signed(key), [other, key], 'valid'],
+  ['no kid and two keys', signed(key, noKid), [listedAs(other, { kid: 'k2' }), key], 'valid'],
+  ['no kid and two other keys', signed(key, noKid), [other, other], 'key-unknown'],
+  ['no kid and an outdated key', signed(key, noKid), [other], 'key-unknown'],
+  ['no kid and too many keys to try', signed(key, noKid), [other, other, other, other, key], 'key-unknown'],
+] as const) {
+  test(`${what}: ${expected}`, async () => assert.equal(await violationOf(await token, keysOf(...keys)), expected));
+}
+
 test('a token whose claims were changed after it was signed', async () => {
   const [header = '', , signature = ''] = (await signed(key)).split('.');
   const claims = Buffer.from(JSON.stringify({ ...goodClaims, sub: 'admin' })).toString('base64url');
