@@ -1,7 +1,10 @@
-/** The condition `Reachable`: reports a card whose URL cannot lead other pods to the agent. */
+/** The condition `Reachable`: reports a card with a URL that cannot lead other pods to the agent. */
 
+import { interfacesOf } from '../api/a2a-card.ts';
+import type { AgentSummary } from '../api/agent-card.ts';
 import type { agentCardReasons, DesiredCondition } from '../api/conditions.ts';
 import type { Service } from '../api/kubernetes.ts';
+import type { JsonRecord } from '../encoding/json.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import type { PodEndpoint } from '../polling/types.ts';
 import { isHeadless } from './endpoint/service-port.ts';
@@ -12,16 +15,22 @@ type Reason = (typeof agentCardReasons.Reachable)[number];
 const local =
   /^(?:(?:.+\.)?localhost(?:\.localdomain)?\.?|0\.0\.0\.0|127(?:\.\d+){3}|\[::1?\]|\[::ffff:(?:0:0|7f..:.+)\])$/;
 
-/** Undefined where nothing is known to be wrong: the URL is never called, and may be that of a gateway. */
+/** Bounds the work that a hostile card causes. */
+const maxUrls = 16;
+
+/**
+ * Names the first URL that is known to be wrong, since a client may pick any interface. URLs are never called, and may be those of
+ * a gateway. Of a card that is too large to be stored, only the summary's URL is known.
+ */
 export function reachableCondition(
-  url: string,
+  { card = {}, agent }: { readonly card?: JsonRecord | undefined; readonly agent?: AgentSummary | undefined },
   endpoint: PodEndpoint,
   services: readonly Service[],
 ): DesiredCondition | undefined {
-  const parsed = parse(url);
-  const found = faultOf(parsed, services);
-  if (found === undefined) return undefined;
-  const [reason, why] = found;
+  const urls = [agent, ...interfacesOf(card).slice(1, maxUrls)].flatMap((each) => each?.url ?? []);
+  const [url, fault] = urls.map((each) => [each, faultOf(parse(each), services)] as const).find(([, it]) => it) ?? [];
+  if (url === undefined || fault === undefined) return undefined;
+  const [reason, why] = fault;
   // Without a Service the host is a pod's address, which does not last.
   const remedy = endpoint.host.includes('.svc:')
     ? `The card is served through ${endpoint.host}: make the agent advertise that address, or a public one`

@@ -22,8 +22,8 @@ export function conditionsOfCard(observed: Observed, verdict: SignatureVerdict):
 function urlCondition(observed: Observed): DesiredCondition | undefined {
   const { assessment, previousStatus, endpointResult, services = [] } = observed;
   if (endpointResult === undefined || !('found' in endpointResult)) return repeated('Reachable', observed);
-  const { agent } = assessment?.kind === 'read' ? assessment.document : previousStatus;
-  return agent?.url === undefined ? undefined : reachableCondition(agent.url, endpointResult.found[0], services);
+  const stored = assessment?.kind === 'read' ? assessment.document : previousStatus;
+  return reachableCondition(stored, endpointResult.found[0], services);
 }
 
 const isFalse = (type: string, reason: string, message: string): DesiredCondition => ({

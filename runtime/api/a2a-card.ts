@@ -21,36 +21,31 @@ const lengths = { name: 256, version: 128, url: 2048, transport: 256, protocolVe
  */
 export function agentSummary(card: object): AgentSummary {
   const members: JsonRecord = { ...card };
-  const { url, transport, protocolVersion } = interfaceOf(members) ?? {};
+  const { url, transport, protocolVersion } = interfacesOf(members)[0] ?? {};
   const spoken = protocolVersion ?? cardVersion(members);
   const found = { name: member(members, 'name'), version: member(members, 'version'), url, transport };
   return shown({ ...found, protocolVersion: spoken });
 }
 
-function interfaceOf(card: JsonRecord): Interface | undefined {
-  const own = member(card, 'url');
+/** Every interface that has a URL, in the order of precedence. */
+export function interfacesOf(card: JsonRecord): readonly Interface[] {
+  const url = member(card, 'url');
   // JSONRPC is the default since A2A 0.2.4, and was the only transport before.
   const transport = member(card, 'preferredTransport', 'preferred_transport') ?? 'JSONRPC';
-  return (
-    firstInterface(card['supportedInterfaces'] ?? card['supported_interfaces']) ??
-    (own === undefined ? undefined : { url: own, transport, protocolVersion: undefined }) ??
-    firstInterface(card['additionalInterfaces'] ?? card['additional_interfaces'])
-  );
+  return [
+    ...listed(card['supportedInterfaces'] ?? card['supported_interfaces']),
+    ...(url === undefined ? [] : [{ url, transport, protocolVersion: undefined }]),
+    ...listed(card['additionalInterfaces'] ?? card['additional_interfaces']),
+  ];
 }
 
-function firstInterface(list: unknown): Interface | undefined {
-  if (!Array.isArray(list)) return undefined;
-  for (const entry of list) {
-    if (!isObject(entry)) continue;
+function listed(list: unknown): readonly Interface[] {
+  return (Array.isArray(list) ? list : []).filter(isObject).flatMap((entry) => {
     const url = member(entry, 'url');
-    if (url === undefined) continue;
-    return {
-      url,
-      transport: member(entry, 'protocolBinding', 'protocol_binding', 'transport'),
-      protocolVersion: member(entry, 'protocolVersion', 'protocol_version'),
-    };
-  }
-  return undefined;
+    const transport = member(entry, 'protocolBinding', 'protocol_binding', 'transport');
+    const protocolVersion = member(entry, 'protocolVersion', 'protocol_version');
+    return url === undefined ? [] : [{ url, transport, protocolVersion }];
+  });
 }
 
 /** The card-level protocol version. Drafts of 1.0 have a list of them. */

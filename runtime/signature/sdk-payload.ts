@@ -23,6 +23,25 @@ const plain = (names: string): Shape => Object.fromEntries(names.split(' ').map(
 
 const securityRequirements: Shape = { schemes: { '*': plain('list') } };
 
+const flow = (names: string): Shape => plain(`${names} refreshUrl scopes`);
+
+const securityScheme: Shape = {
+  apiKeySecurityScheme: plain('description location name'),
+  httpAuthSecurityScheme: plain('description scheme bearerFormat'),
+  oauth2SecurityScheme: {
+    ...plain('description oauth2MetadataUrl'),
+    flows: {
+      authorizationCode: flow('authorizationUrl tokenUrl pkceRequired'),
+      clientCredentials: flow('tokenUrl'),
+      implicit: flow('authorizationUrl'),
+      password: flow('tokenUrl'),
+      deviceCode: flow('deviceAuthorizationUrl tokenUrl'),
+    },
+  },
+  openIdConnectSecurityScheme: plain('description openIdConnectUrl'),
+  mtlsSecurityScheme: plain('description'),
+};
+
 const agentCard: Shape = {
   ...plain('name description version documentationUrl iconUrl defaultInputModes defaultOutputModes'),
   supportedInterfaces: plain('url protocolBinding protocolVersion tenant'),
@@ -31,11 +50,7 @@ const agentCard: Shape = {
     ...plain('streaming pushNotifications extendedAgentCard'),
     extensions: plain('uri description required params'),
   },
-  securitySchemes: {
-    '*': plain(
-      'apiKeySecurityScheme httpAuthSecurityScheme oauth2SecurityScheme openIdConnectSecurityScheme mtlsSecurityScheme',
-    ),
-  },
+  securitySchemes: { '*': securityScheme },
   securityRequirements,
   skills: { ...plain('id name description tags examples inputModes outputModes'), securityRequirements },
 };
@@ -43,7 +58,7 @@ const agentCard: Shape = {
 function unknownIn(value: Json, shape: Shape, at: string): readonly string[] {
   if (Array.isArray(value))
     return (value as readonly Json[]).flatMap((item, n) => unknownIn(item, shape, `${at}/${n}`));
-  if (!isObject(value)) return [];
+  if (!isObject(value)) return [at];
   return Object.entries(value).flatMap(([name, member]) => {
     const inner = Object.hasOwn(shape, name) ? shape[name] : shape['*'];
     const pointer = `${at}/${pointerToken(name)}`;

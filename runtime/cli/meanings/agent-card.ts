@@ -73,7 +73,7 @@ export const agentCardMeanings: ConditionMeanings<typeof agentCardReasons> = {
   },
   Reachable: {
     about:
-      'Present, and False, only if the URL in the card cannot lead other pods to the agent. The message names the address to advertise. It affects neither `Ready` nor the verdict.',
+      'Present, and False, only if a URL in the card cannot lead other pods to the agent. The message names the address to advertise. It affects neither `Ready` nor the verdict.',
     reasons: {
       LocalAddress: 'The host is `0.0.0.0`, `[::]`, `localhost` or a loopback address, so each caller calls itself.',
       PortNotServed: 'The host is a Service of the agent, and that Service does not have the port.',

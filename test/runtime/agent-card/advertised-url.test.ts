@@ -48,6 +48,19 @@ for (const [expected, list] of Object.entries(urls)) {
   });
 }
 
+test('every interface counts, in each form of the card', () => {
+  const [good, bad] = [{ url: 'http://weather:8080/' }, { url: '0.0.0.0:50051' }];
+  for (const card of [
+    { supportedInterfaces: [good, bad] },
+    { supported_interfaces: [good], ...bad },
+    { ...good, additionalInterfaces: [good, bad] },
+  ] as const) {
+    const document = { card, cardHash: 'h', agent: good };
+    const plan = decide(observed({ services, assessment: { kind: 'read', document, verification: valid } }), now);
+    assert.match(messageOf(plan, 'Reachable'), /URL 0\.0\.0\.0:50051 leads each caller to itself/);
+  }
+});
+
 test('the message names the Service, or asks for one', () => {
   const message = (more: Partial<Observed>) =>
     messageOf(decide(advertising('http://0.0.0.0:8000/', more), now), 'Reachable');

@@ -101,6 +101,10 @@ test('a warning says when the SDKs will refuse the signature', () => {
   const last = (card: JsonObject) => signCard(bodyOf(card), own).warnings.at(-1) ?? '';
   const older = { name: 'a', url: 'http://a', skills: [{ id: 'a', input_modes: ['text'] }], vendor: null };
   assert.match(last(older), /A2A SDKs .* these are not: \/url, \/skills\/0\/input_modes; remove/);
+  const securitySchemes = { key: { apiKeySecurityScheme: { in: 'header', name: 'k' } } };
+  assert.match(last({ securitySchemes }), /are not: \/securitySchemes\/key\/apiKeySecurityScheme\/in;/);
+  const securityRequirements = [{ schemes: { oidc: ['read'] } }];
+  assert.match(last({ securityRequirements }), /are not: \/securityRequirements\/0\/schemes\/oidc\/0;/);
   assert.match(last({ ...sparse, signatures: Array.from({ length: 7 }, () => ({})) }), /no room for a second/);
 });
 
