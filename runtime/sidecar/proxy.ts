@@ -110,8 +110,8 @@ function intentOf(settings: ProxySettings, { ipv6, memoryBytes }: ProxyHost): In
 }
 
 function snapshotAt(intent: Intent, state: IdentityState | undefined): XdsSnapshot {
-  const hasCome = state !== undefined && state.kind !== 'none';
-  return snapshot(intent, tlsIdentity(state), hasCome);
+  const servesTls = state !== undefined && state.kind !== 'none';
+  return snapshot(intent, tlsIdentity(state), servesTls);
 }
 
 /** Undefined after the identity expires; Envoy then keeps its last certificate. */

@@ -187,8 +187,8 @@ export async function startBed(options: BedOptions = {}) {
     /** One of Envoy's counters or gauges. */
     stat: async (name: string) => (await admin.stats(`^${name}$`)).get(name) ?? Number.NaN,
     /** Resolves when Envoy has accepted it. */
-    setIdentity: async (next: TlsIdentity | undefined, hasCome?: boolean) => {
-      discovery.publish(snapshot(intent, next, hasCome));
+    setIdentity: async (next: TlsIdentity | undefined, servesTls?: boolean) => {
+      discovery.publish(snapshot(intent, next, servesTls));
       await until(() => discovery.isSettled);
     },
     stop: () => resources.disposeAsync(),

@@ -19,18 +19,18 @@ export interface Resource {
 export type XdsSnapshot = ReadonlyMap<string, readonly Resource[]>;
 
 /**
- * Inbound TLS stays enabled after the identity expires (`hasCome` without `identity`): Envoy keeps its certificate, and callers
+ * Inbound TLS stays enabled after the identity expires (`servesTls` without `identity`): Envoy keeps its certificate, and callers
  * see that it expired. Throws on an invalid field, naming it.
  */
 export function snapshot(
   intent: Intent,
   identity: TlsIdentity | undefined,
-  hasCome = identity !== undefined,
+  servesTls = identity !== undefined,
 ): XdsSnapshot {
   return new Map([
     kind(types.cluster, clustersOf(intent, identity)),
     kind(types.secret, intent.mtls === 'disabled' ? [] : secrets(identity)),
-    kind(types.listener, listenersOf(intent, hasCome)),
+    kind(types.listener, listenersOf(intent, servesTls)),
   ]);
 }
 

@@ -20,9 +20,9 @@ const maxEntries = 64;
 const most = { audiences: 16, characters: 2048 };
 /** Failures are cached this long to protect the SPIRE agent. */
 const failureMs = 1_000;
-/** By default Keycloak refuses a token five minutes after it was issued, whatever its expiry. */
+/** A token counts as old at this age, because Keycloak by default refuses it at five minutes, whatever its expiry. */
 const oldMs = 240_000;
-/** The SPIRE agent repeats a token for half its life, so an old one is asked about again this often. */
+/** How often a successor of an old token is requested. The SPIRE agent returns the same token for half its life. */
 const againMs = 15_000;
 
 interface Entry {

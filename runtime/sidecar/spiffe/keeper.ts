@@ -38,11 +38,11 @@ export interface IdentityKeeper {
 
 /** Short, because the agent is on the same node and the pod may be waiting. Every message resets it. */
 const backOff: BackOff = { baseMs: 1_000, capMs: 5_000, jitter: 0.5 };
-/** After a request that the agent will never accept. Only another agent can help. */
+/** The pause after the agent rejects the request as invalid. It is repeated only in case the agent is replaced. */
 const rejectedMs = 300_000;
 /** An agent that cannot reach the kubelet denies new streams too, so such denials must last this long to count. */
 const denialMs = 60_000;
-/** Each answer lists all that the pod is entitled to, and these leave out the SVID that is held. */
+/** An answer lists every SVID of the pod, so one that is refused for these reasons withdraws the current SVID. */
 const withdrawing: readonly SvidReason[] = ['no-svid', 'trust-domain-mismatch'];
 
 /** Asks nothing before `run`. */
@@ -73,18 +73,18 @@ export function createIdentityKeeper(options: KeeperOptions): IdentityKeeper {
 /** A denial that ends a stream which was served withdraws the identity at once (SPIFFE Workload API, section 5.2.1). */
 async function follow({ api, clock, random = Math.random }: KeeperOptions, memory: Memory, signal: AbortSignal) {
   let failures = 0;
-  /** Monotonic: from then on a denial counts. Undefined unless the last answer was a message or a denial. */
-  let countsFromMs: number | undefined;
+  /** Monotonic: a denial at or after this time withdraws the identity. Undefined after any other failure. */
+  let withdrawAtMs: number | undefined;
   const take = (bytes: Uint8Array): void => {
     failures = 0;
-    countsFromMs = -Infinity;
+    withdrawAtMs = -Infinity;
     memory.take(bytes);
   };
   while (!signal.aborted) {
     const ending = await api.x509Svids(take, signal);
     const nowMs = clock.monotonicMs();
-    countsFromMs = ending.kind === 'no-entry' ? (countsFromMs ?? nowMs + denialMs) : undefined;
-    if (!signal.aborted) memory.lose(ending, nowMs >= (countsFromMs ?? Infinity));
+    withdrawAtMs = ending.kind === 'no-entry' ? (withdrawAtMs ?? nowMs + denialMs) : undefined;
+    if (!signal.aborted) memory.lose(ending, nowMs >= (withdrawAtMs ?? Infinity));
     await pause(clock, ending.isRejected === true ? rejectedMs : delayMs(backOff, failures++, random), signal);
   }
 }
@@ -172,7 +172,7 @@ function createMemory({ trustDomain, pod, clock, log, metrics }: KeeperOptions) 
       }
       meters.taken(read.notAfter);
       log.info('SPIFFE identity taken', { spiffeId: read.spiffeId, notAfter: timeText(new Date(read.notAfter)) });
-      for (const warning of read.warnings) log.warn('part of a trust bundle left out', { warning });
+      for (const warning of read.warnings) log.warn("part of the SPIRE agent's answer is not used", { warning });
       become({ ...known, svid: read, came: clock.now(), failure: undefined });
       return awaitEnd(read);
     },
