@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { decide } from '../../../runtime/agent-card/decide.ts';
 import type { Observed } from '../../../runtime/agent-card/observed.ts';
+import type { JsonObject } from '../../../runtime/encoding/strict-json.ts';
 import { after, condition, endpoint, messageOf, now, observed, valid } from './card-fixtures.ts';
 import { service } from './endpoint-fixtures.ts';
 
@@ -50,11 +51,12 @@ for (const [expected, list] of Object.entries(urls)) {
 
 test('every interface counts, in each form of the card', () => {
   const [good, bad] = [{ url: 'http://weather:8080/' }, { url: '0.0.0.0:50051' }];
-  for (const card of [
+  const cards: readonly JsonObject[] = [
     { supportedInterfaces: [good, bad] },
     { supported_interfaces: [good], ...bad },
     { ...good, additionalInterfaces: [good, bad] },
-  ] as const) {
+  ];
+  for (const card of cards) {
     const document = { card, cardHash: 'h', agent: good };
     const plan = decide(observed({ services, assessment: { kind: 'read', document, verification: valid } }), now);
     assert.match(messageOf(plan, 'Reachable'), /URL 0\.0\.0\.0:50051 leads each caller to itself/);
