@@ -62,9 +62,10 @@ export interface AgentProps extends Scheduling {
   readonly args?: readonly string[];
   /**
    * Environment variables: each is text, or a key of a Secret or ConfigMap, such as `{ secret: 'openai', key: 'api-key' }`.
+   * `$(NAME)` in a text is replaced by the value of that variable.
    * @default none
    */
-  readonly env?: Readonly<Record<string, string>> | Readonly<Record<string, EnvValue>>;
+  readonly env?: Readonly<Record<string, string>> | (Readonly<Record<string, EnvValue>> & ReadableAsText);
   /**
    * Secrets whose keys become environment variables, for example an API key of a model.
    * @default none
@@ -157,6 +158,13 @@ export interface AgentWorkloadProps extends Pick<AgentProps, 'protocols' | 'runt
    */
   readonly port?: number;
 }
+
+/**
+ * In an intersection, this leaves the check of written values as it is, and makes a value that is read `any`. Programs
+ * from before `KeyReference` read each one as a string, and no sound type lets both kinds of program compile.
+ */
+// oxlint-disable-next-line typescript/no-explicit-any -- see above
+type ReadableAsText = Readonly<Record<string, any>>;
 
 /** The value of an environment variable. */
 export type EnvValue = string | KeyReference;

@@ -49,7 +49,11 @@ function members(): Entry[] {
     const type = quoted(cells['type'])[0] ?? /^\w+: (.*)/.exec(name)?.[1];
     return [
       `member ${title}.${/(\w+)(?:[(:?<]|$)/.exec(name)?.[1]}`,
-      ...(type?.replaceAll('readonly ', '').replaceAll('"', "'").split(' \\| ') ?? []),
+      ...(type
+        ?.replaceAll('readonly ', '')
+        .replaceAll('"', "'")
+        .split(/ \\\| \(?| & \w+\)/)
+        .filter(Boolean) ?? []),
       ...((cells['default'] ?? 'required') === 'required' ? [] : ['optional']),
       ...defaultOf(cells['default']),
     ];
