@@ -51,7 +51,10 @@ export function fleetApp(text: string, file: string): App {
 
 function readRows(text: string, file: string) {
   try {
-    return rowsOf(text, columns, optional);
+    const rows = rowsOf(text, columns, optional);
+    // An export that went wrong must not remove every agent and its namespace.
+    if (rows.length === 0) throw new Error('has a header but no row; add at least one agent');
+    return rows;
   } catch (error) {
     throw new Error(`${file}: ${messageOf(error)}`, { cause: error });
   }
@@ -61,6 +64,9 @@ function propsOf(cells: Cells): AgentProps {
   const { namespace, name, image } = cells;
   for (const column of columns) refuseArtefact(column, cells[column]);
   const own = (column: keyof typeof defaults) => cells[column] || defaults[column];
+  if (/^[\d.]{1,7}m?$/.test(cells.memory)) {
+    throw new Error(`memory: Kubernetes reads "${cells.memory}" as a few bytes; write Mi or Gi after the number`);
+  }
   return {
     namespace,
     name,
@@ -68,19 +74,25 @@ function propsOf(cells: Cells): AgentProps {
     port: numberIn('port', own('port')),
     replicas: numberIn('replicas', own('replicas')),
     user: 1000,
-    env: { MODEL: own('model'), ...Object.fromEntries(wordsIn(cells.secretEnv).map(secretVariable)) },
+    env: { MODEL: own('model'), ...byKey('secretEnv', wordsIn(cells.secretEnv).map(secretVariable)) },
     // One Secret per namespace, which you create separately.
     envFromSecrets: ['model-credentials'],
     resources: { requests: { cpu: '50m', memory: own('memory') }, limits: { memory: own('memory') } },
     runtime: { skills: wordsIn(cells.skills) },
     ...(cells.pullSecrets && { imagePullSecrets: wordsIn(cells.pullSecrets) }),
-    ...(cells.nodeSelector && { nodeSelector: Object.fromEntries(wordsIn(cells.nodeSelector).map(nodeLabel)) }),
+    ...(cells.nodeSelector && { nodeSelector: byKey('nodeSelector', wordsIn(cells.nodeSelector).map(nodeLabel)) }),
     ...(cells.tolerations && { tolerations: wordsIn(cells.tolerations).map((key) => ({ key, operator: 'Exists' })) }),
   };
 }
 
 function wordsIn(cell: string): readonly string[] {
   return cell.split(/[\s,;|]+/).filter((word) => word !== '');
+}
+
+function byKey<Value>(column: string, entries: readonly (readonly [string, Value])[]): Record<string, Value> {
+  const twice = entries.map(([key]) => key).find((key, at, keys) => keys.indexOf(key) < at);
+  if (twice !== undefined) throw new Error(`${column}: ${twice} is set twice; keep one`);
+  return Object.fromEntries(entries);
 }
 
 function secretVariable(word: string) {

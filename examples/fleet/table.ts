@@ -69,7 +69,8 @@ function misfit(cells: readonly string[], names: readonly string[], separator: s
 /** The lines that hold something. A cell in quotes may hold separators, line breaks and doubled quotes. */
 function linesOf(text: string, separator: Separator): readonly Line[] {
   const cell = new RegExp(`(?: *"((?:[^"]|"")*)" *|([^"${separator}\\n]*))([${separator}\\n]|$)`, 'y');
-  const uncommented = text.replaceAll(/^#.*/gm, '');
+  // A spreadsheet's error value, such as #N/A or #REF!, begins a row and no comment.
+  const uncommented = text.replaceAll(/^#(?!N\/A|[A-Z/0]+[!?]).*/gm, '');
   const lines: Line[] = [];
   let cells: string[] = [];
   for (let line = 1, first = 1; ; ) {

@@ -17,6 +17,10 @@ const wrong: readonly (readonly [title: string, lines: readonly string[], says: 
   ],
   ['a missing column', ['namespace,name'], [/^t\.csv: line 1: no column image, no column model/]],
   ['a column twice', [`${header},port`], [/^t\.csv: line 1: column port is there twice/]],
+  ['a header alone', [header, '', ',,,,,,,'], [/^t\.csv: has a header but no row/]],
+  ['a spreadsheet’s error', [header, row('a'), '#REF!,b,a:1,,,,,'], [/^t\.csv:3: namespace: "#REF!" stands for/]],
+  ['memory without its unit', [header, 'sales,a,a:1,,,,,512'], [/^t\.csv:2: memory: .* write Mi or Gi/]],
+  ['a label twice', [`${header},nodeSelector`, `${row('a')},gpu=l4 gpu=t4`], [/nodeSelector: gpu is set twice/]],
   ['a short row', [header, '', 'sales,a'], [/^t\.csv: line 3: 2 cells for 8 columns: write a comma/]],
   [
     'a quote that is not closed',
