@@ -29,11 +29,12 @@ const nodePorts = [10248, 10249, 10250, 10256];
 
 /** Expects schema-valid props. */
 export function networkViolations(props: NetworkProps): readonly Violation[] {
-  const given = Object.entries(portsOf(props)).filter(([name]) => `${name}Port` in props);
+  const ports = Object.entries(portsOf(props));
+  const given = ports.filter(([name]) => `${name}Port` in props);
   const taken = given.flatMap(([name, port]) => {
-    const other = Object.entries(portsOf(props)).find(([each, same]) => each !== name && same === port)?.[0];
-    const isNodes = props.hostNetwork === true && nodePorts.includes(port);
-    const by = isNodes ? 'Kubernetes on every node, whose ports hostNetwork shares' : other && `${other}Port`;
+    const other = ports.find(([otherName, otherPort]) => otherName !== name && otherPort === port)?.[0];
+    const isTakenOnNode = props.hostNetwork === true && nodePorts.includes(port);
+    const by = isTakenOnNode ? 'Kubernetes on every node, whose ports hostNetwork shares' : other && `${other}Port`;
     return by === undefined ? [] : [{ path: `${name}Port`, message: `${port} is taken by ${by}; choose another` }];
   });
   return [...taken, ...policyViolations(props)];
@@ -41,8 +42,9 @@ export function networkViolations(props: NetworkProps): readonly Violation[] {
 
 /** A pod on the host's network has its node's address, and no pod selector of a NetworkPolicy matches it. */
 function policyViolations({ hostNetwork, networkPolicies, verification }: NetworkProps): readonly Violation[] {
-  if (hostNetwork !== true || networkPolicies?.enforce !== true || verification?.audit === true) return [];
+  const isEnforced = networkPolicies?.enforce === true && verification?.audit !== true;
+  if (hostNetwork !== true || !isEnforced || networkPolicies.nodesAdmitted === true) return [];
   const message =
-    "NetworkPolicies cannot tell an operator on the host's network from its node, so it could fetch no card and every agent would stay closed; leave out hostNetwork or networkPolicies.enforce";
+    "with networkPolicies.enforce, agents on other nodes would refuse the operator's card fetches and stay closed; let nodes reach the agents with a policy of Calico or Cilium, then set networkPolicies.nodesAdmitted: true (docs/network-policies.md)";
   return [{ path: 'hostNetwork', message }];
 }

@@ -91,6 +91,12 @@ export interface NetworkPolicyProps {
    * @default false
    */
   readonly enforce?: boolean;
+  /**
+   * Confirms that a policy of your network plug-in lets nodes reach the agents. Required for `enforce` with `hostNetwork`,
+   * where the operator fetches cards from its node's address.
+   * @default false
+   */
+  readonly nodesAdmitted?: boolean;
 }
 
 const optional = Type.Optional;
@@ -127,7 +133,9 @@ export const verificationSchemas = {
       timeoutSeconds: optional(Type.Number({ minimum: 1, maximum: 300 })),
     }),
   ),
-  networkPolicies: optional(Type.Object({ enforce: optional(Type.Boolean()) })),
+  networkPolicies: optional(
+    Type.Object({ enforce: optional(Type.Boolean()), nodesAdmitted: optional(Type.Boolean()) }),
+  ),
 } as const;
 
 export interface CardProps {

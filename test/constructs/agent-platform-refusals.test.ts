@@ -36,7 +36,7 @@ testRefusedProps('AgentPlatform', platform, [
   [{ hostNetwork: true, webhookPort: 10250 }, /webhookPort: 10250 is taken by Kubernetes on every node/],
   [
     { hostNetwork: true, verification: { requireSignature: true }, networkPolicies: { enforce: true } },
-    /hostNetwork: .*every agent would stay closed; leave out hostNetwork or networkPolicies\.enforce/,
+    /hostNetwork: .*stay closed; let nodes reach .* set networkPolicies\.nodesAdmitted: true/,
   ],
   [{ nodeSelector: { 'kubernetes.io/os': 'windows' } }, /nodeSelector\.kubernetes\.io\/os: .*Linux only/],
   [{ tolerations: [{ value: 'platform' }] }, /tolerations\[0\]\.key: is missing/],

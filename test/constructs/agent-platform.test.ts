@@ -100,6 +100,12 @@ test('on the host’s network an update needs no spare node', () => {
   assert.partialDeepStrictEqual(template.spec, { hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' });
 });
 
+test('on the host’s network policies are enforced once the nodes are admitted', () => {
+  const networkPolicies = { enforce: true, nodesAdmitted: true };
+  const objects = platform({ hostNetwork: true, verification: { requireSignature: true }, networkPolicies });
+  assert.ok(container(objects).args.includes('--enforce-network-policies=true'));
+});
+
 test('the pod names no user or group, which OpenShift assigns, and any user can read its certificate', () => {
   const { spec } = one(platform({ certificates: 'cert-manager' }), 'Deployment')['spec'].template;
   assert.doesNotMatch(JSON.stringify(spec), /runAsUser|runAsGroup|fsGroup|supplementalGroups|seLinuxOptions/);
