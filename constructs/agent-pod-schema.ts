@@ -109,7 +109,7 @@ function repeated(path: string, entries: readonly unknown[], key: string): reado
   return keys.flatMap((value, index) => {
     const first = keys.indexOf(value);
     if (value === undefined || first === index) return [];
-    return [{ path: `${path}[${index}].${key}`, message: `is that of ${path}[${first}] too; change or remove one` }];
+    return [{ path: `${path}[${index}].${key}`, message: `is the same as in ${path}[${first}]; change or remove one` }];
   });
 }
 
@@ -133,7 +133,7 @@ function specViolations(path: string, spec: Readonly<Record<string, unknown>>): 
     }),
   );
   if (malformed.length > 0) return malformed;
-  const own = `the agent's own is named ${containerName}, in containers`;
+  const own = `to change the agent's container, name it ${containerName} and list it in containers`;
   return [
     ...containersOf({ path, spec, annotations: {} })
       .filter(({ value }) => recordOf(value)['image'] === undefined)
@@ -141,7 +141,7 @@ function specViolations(path: string, spec: Readonly<Record<string, unknown>>): 
       .map((each) => ({ path: each.path, message: `adds a container, which needs an image; ${own}` })),
     ...['serviceAccountName', 'serviceAccount']
       .filter((key) => spec[key] !== undefined)
-      .map((key) => ({ path: `${path}.${key}`, message: 'is a prop of its own; set serviceAccountName beside image' })),
+      .map((key) => ({ path: `${path}.${key}`, message: 'cannot be set here; use the prop serviceAccountName' })),
     ...directiveViolations(path, spec),
   ];
 }

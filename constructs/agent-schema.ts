@@ -121,9 +121,9 @@ function userViolations({ user }: NamedAgentProps): readonly Violation[] {
 
 /** Rejects nested props that the construct sets itself and would silently overwrite. */
 function ownViolations(props: Enrolment): readonly Violation[] {
-  const target = 'is the workload that is made here; leave it out';
+  const target = 'is set by the construct; leave it out';
   const rows = [
-    ['runtime', 'type', 'is what the construct says: use Agent for an agent, Tool for a tool'],
+    ['runtime', 'type', 'is set by the construct: use Agent for an agent, Tool for a tool'],
     ['runtime', 'target', target],
     ['card', 'target', target],
   ] as const;
@@ -140,7 +140,7 @@ function cardViolations({ card = false, protocols }: Enrolment, type: 'agent' | 
   if (card === false) return [];
   if (type === 'tool') return refused('is for agents: a tool is never asked for a card; leave it out, or use Agent');
   if (protocols?.length !== 0) return [];
-  return refused('needs a protocol to be asked for by; name one in protocols, or leave that out for a2a');
+  return refused('is fetched only from an agent with a protocol; name one in protocols, or leave that out for a2a');
 }
 
 function labelViolations(props: NamedAgentProps): readonly Violation[] {

@@ -165,7 +165,7 @@ function container(props: NamedAgentProps, { portName }: AgentShape): Json {
     imagePullPolicy: props.imagePullPolicy ?? 'IfNotPresent',
     command: props.command,
     args: props.args,
-    env: Object.entries({ PORT: String(port), ...env }).map(([name, value]) => variable(name, value)),
+    env: referencedFirst({ PORT: String(port), ...env }).map(([name, value]) => variable(name, value)),
     ...(envFrom.length === 0 ? {} : { envFrom }),
     ports: [{ name: portName, containerPort: port, protocol: 'TCP' }],
     resources,
@@ -178,6 +178,19 @@ function container(props: NamedAgentProps, { portName }: AgentShape): Json {
     lifecycle,
     volumeMounts: [{ name: 'tmp', mountPath: '/tmp' }],
   };
+}
+
+/** Kubernetes expands `$(NAME)` only after NAME is defined, and Pulumi sorts the keys of a stack's configuration. */
+function referencedFirst(env: Readonly<Record<string, EnvValue>>): readonly (readonly [string, EnvValue])[] {
+  const waiting = new Map(Object.entries(env));
+  const take = (name: string): (readonly [string, EnvValue])[] => {
+    const value = waiting.get(name) as EnvValue;
+    if (!waiting.delete(name)) return [];
+    // `$$` is an escaped dollar sign.
+    const references = typeof value === 'string' ? [...value.matchAll(/\$\$|\$\(([^)]+)\)/g)] : [];
+    return [...references.flatMap(([, other = '']) => take(other)), [name, value]];
+  };
+  return Object.keys(env).flatMap(take);
 }
 
 function variable(name: string, value: EnvValue): Json {

@@ -15,6 +15,8 @@ interface Spec {
   readonly ports?: readonly { readonly port: number }[];
 }
 
+type Port = Omit<kplus.ContainerPort, 'number'> & { readonly containerPort: number };
+
 const specOf = (object: ApiObject) => (object.toJson() as { readonly spec: Spec }).spec;
 
 /** Takes the object that cdk8s-plus has made out of the app, and puts the agent's in its place. */
@@ -36,7 +38,7 @@ export class PlusWorkload extends kplus.Deployment {
     if (known instanceof PlusWorkload) return known;
     // `instanceof` is true of every ApiObject.
     if ('merge' in agent.workload) return new PlusWorkload(agent, agent.workload as AgentWorkload);
-    throw new Error(`[${agent.node.path}] was given its workload: go on with that one`);
+    throw new Error(`[${agent.node.path}] was given its workload: use that construct`);
   }
 
   protected override readonly apiObject: ApiObject;
@@ -54,11 +56,11 @@ export class PlusWorkload extends kplus.Deployment {
     const unused = replaceObject(this, workload);
     this.apiObject = workload;
     super.select(kplus.LabelSelector.of({ labels: selector.matchLabels }));
-    const ports = valuesAt({ path: '', value: template.spec.containers[0] }, 'ports.*.containerPort');
+    const ports = valuesAt({ path: '', value: template.spec.containers[0] }, 'ports.*');
     this.container = this.addContainer({
       name: containerName,
       image: template.spec.containers[0]?.image ?? '',
-      ports: ports.map(({ value }) => ({ number: value as number })),
+      ports: ports.map(({ value }) => value as Port).map(({ containerPort: number, ...port }) => ({ ...port, number })),
     });
     workload.merge(() => additionsIn(recordAt(unused.toJson(), ['spec', 'template'])));
   }
@@ -66,6 +68,15 @@ export class PlusWorkload extends kplus.Deployment {
   /** Selects the pods by the agent's name. */
   override toPodSelectorConfig(): kplus.PodSelectorConfig {
     return { ...super.toPodSelectorConfig(), labelSelector: kplus.LabelSelector.of({ labels: this.matchLabels }) };
+  }
+
+  /** A new Ingress gets the agent's namespace, like the new Service. cdk8s-plus would put it in the chart's. */
+  override exposeViaIngress(path: string, options: kplus.ExposeDeploymentViaIngressOptions = {}): kplus.Ingress {
+    const ingress = super.exposeViaIngress(path, options);
+    const { namespace } = this.metadata;
+    if (options.ingress === undefined && namespace !== undefined)
+      ApiObject.of(ingress).addJsonPatch(JsonPatch.add('/metadata/namespace', namespace));
+    return ingress;
   }
 
   /** Throws, because Kubernetes refuses to change a selector. */

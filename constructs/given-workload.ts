@@ -35,7 +35,7 @@ export function readGivenWorkload(
     path,
     message:
       path in AgentPropsSchema.properties && !(path in Schema.properties)
-        ? 'describes a workload that is made here; set it on the given workload'
+        ? 'cannot be combined with workload; set it on the given workload'
         : message,
   }));
   if (object === undefined || groupOf(object.apiVersion) !== 'apps' || !servedKinds.includes(object.kind)) {
@@ -88,9 +88,13 @@ function newServiceViolations({ object, name, selector, port: found }: GivenWork
     [
       Object.keys(selector).length === 0,
       'service',
-      `is missing, and ${what} has no matchLabels for a new one; give one`,
+      `is missing, and ${what} has no matchLabels for a new Service to select; pass your own`,
     ],
-    [propViolations(Schema, { name }).length > 0, 'name', `is missing, and no Service can be named ${name}; set it`],
+    [
+      propViolations(Schema, { name }).length > 0,
+      'name',
+      `is missing, and the workload's name ${name} is not valid for a Service; set it`,
+    ],
   ] as const;
   return rows.filter(([isWrong]) => isWrong).map(([, path, message]) => ({ path, message }));
 }
@@ -99,5 +103,5 @@ function givenServiceViolations({ object, service }: GivenWorkload, asked: numbe
   if (service?.kind !== 'Service') return [{ path: 'service', message: 'must be a construct of kind Service' }];
   if (service.metadata.namespace !== object.metadata.namespace)
     return [{ path: 'service', message: `is not in the namespace of ${object.kind} ${object.name}; move it there` }];
-  return asked === undefined ? [] : [{ path: 'port', message: 'is for a Service that is made here; leave it out' }];
+  return asked === undefined ? [] : [{ path: 'port', message: 'cannot be combined with service; leave it out' }];
 }

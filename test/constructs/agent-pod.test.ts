@@ -45,6 +45,18 @@ const rows: readonly (readonly [what: string, props: Partial<AgentProps>, path: 
     ],
   ],
   [
+    'a variable comes after those that it refers to',
+    { env: { A: '$(C)$(NONE)', B: '$$(D)', C: '$(A)', D: '$(PORT)' } },
+    'agent.env',
+    [
+      port,
+      ...Object.entries({ C: '$(A)', A: '$(C)$(NONE)', B: '$$(D)', D: '$(PORT)' }).map(([name, value]) => ({
+        name,
+        value,
+      })),
+    ],
+  ],
+  [
     'Secrets come after ConfigMaps, and so win',
     { envFromSecrets: ['s'], envFromConfigMaps: ['c'] },
     'agent.envFrom',
@@ -160,14 +172,14 @@ testRefusedProps('Agent', templateOf, [
   [{ volumes: [{ ...volume, mountPath: 'v' }] }, /mountPath: "v" is not allowed; .*absolute path/],
   [{ volumes: [{ ...volume, subPath: 'a/../..' }] }, /subPath: .* stays in the volume/],
   [{ volumes: [{ ...volume, name: 'tmp' }] }, /volumes\[0\]\.name: tmp is the volume at \/tmp/],
-  [{ volumes: [volume, { ...volume, name: 'w' }] }, /volumes\[1\]\.mountPath: is that of volumes\[0\] too/],
+  [{ volumes: [volume, { ...volume, name: 'w' }] }, /volumes\[1\]\.mountPath: is the same as in volumes\[0\]/],
   [{ podTemplate: { hostname: 'x' } }, /podTemplate\.hostname: unknown key; allowed are metadata, spec/],
   [{ podTemplate: { metadata: { labels: { 'app.kubernetes.io/name': 'x' } } } }, /is the agent's name/],
   [{ podTemplate: { metadata: { labels: { 'rossoctl.io/type': 'agent' } } } }, /the operator sets it/],
-  [piece({ containers: [{ name: 'a' }] }), /containers\[0\]: adds a container, which needs an image; .* named agent/],
+  [piece({ containers: [{ name: 'a' }] }), /containers\[0\]: adds a container, which needs an image; .* name it agent/],
   [piece({ containers: { agent: {} } }), /spec\.containers: must be a list of sections, each with name/],
   [own({ env: { A: 'b' } }), /containers\[0\]\.env: must be a list of sections, each with name/],
-  [own({ env: [port, port] }), /env\[1\]\.name: is that of .*env\[0\] too/],
+  [own({ env: [port, port] }), /env\[1\]\.name: is the same as in .*env\[0\]/],
   [own({ $patch: 'replace' }), /containers\[0\]\.\$patch: is not supported/],
-  [piece({ serviceAccountName: 'x' }), /spec\.serviceAccountName: is a prop of its own/],
+  [piece({ serviceAccountName: 'x' }), /spec\.serviceAccountName: cannot be set here; use the prop/],
 ]);

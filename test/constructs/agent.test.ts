@@ -133,11 +133,11 @@ test('refused: two agents with one name', () => {
 testRefusedProps('Agent', agent, [
   [
     { runtime: { type: 'tool' }, card: true },
-    /runtime\.type: is what the construct says: use Agent for an agent, Tool for a tool/,
+    /runtime\.type: is set by the construct: use Agent for an agent, Tool for a tool/,
   ],
   [
     { card: { target: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'w' } } },
-    /card\.target: is the workload that is made here; leave it out/,
+    /card\.target: is set by the construct; leave it out/,
   ],
   [{ labels: { 'rossoctl.io/type': 'agent' } }, /sets rossoctl\.io\/type on its metadata/],
   [{ name: '1weather' }, /\[test\/agent\] name: "1weather" is not allowed/],
@@ -170,7 +170,10 @@ testRefusedProps('Agent', agent, [
   ],
   [{ card: '1m' }, /\[test\/agent\] card: "1m" is not allowed; must be true, false, or a section such as/],
   [{ card: { syncPeriod: '1s' } }, /\[test\/agent\/card\] syncPeriod: 1s is too short; the shortest is 5s/],
-  [{ card: true, protocols: [] }, /\[test\/agent\] card: needs a protocol to be asked for by; name one in protocols/],
+  [
+    { card: true, protocols: [] },
+    /\[test\/agent\] card: is fetched only from an agent with a protocol; name one in protocols/,
+  ],
 ]);
 
 const refused: readonly (readonly [what: string, act: () => unknown, says: RegExp])[] = [

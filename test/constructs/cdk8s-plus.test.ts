@@ -69,7 +69,7 @@ const refused: readonly (readonly [what: string, props: (chart: Chart) => object
   [
     'a name that no Service can have',
     (chart) => ({ workload: deployment(chart, { metadata: { name: 'a.b' } }) }),
-    /name: is missing, and no Service can be named a\.b/,
+    /name: is missing, and the workload's name a\.b is not valid for a Service/,
   ],
   [
     'a Service in another namespace',
@@ -130,6 +130,20 @@ test('an Ingress is in the agent’s namespace and leads to its Service, which t
   assert.deepEqual(labels, { ...selector.matchLabels, 'example.com/track': 'stable' });
 });
 
+test('the workload’s own Ingress is in the agent’s namespace too', () => {
+  const objects = weather((agent) => PlusWorkload.of(agent).exposeViaIngress('/a'));
+  assert.equal(one(objects, 'Ingress').metadata.namespace, 'team1');
+});
+
+test('the ports of a pod template keep their protocols', () => {
+  const ports = [8080, 8125].map((containerPort) => ({ containerPort, protocol: 'UDP' }));
+  const props = { podTemplate: { spec: { containers: [{ name: 'agent', ports }] } } };
+  assert.deepEqual(
+    weather((agent) => PlusWorkload.of(agent), props),
+    weather(() => {}, props),
+  );
+});
+
 test('scheduling, volumes, variables and labels are added to those of the props', () => {
   const spot = { key: 'spot', operator: 'Exists' } as const;
   const objects = weather(
@@ -178,5 +192,5 @@ test('what could not take effect is refused', () => {
   assert.throws(() => weather((agent) => PlusService.of(agent).select()), /narrow that with selectLabel/);
   assert.throws(() => weather((agent) => PlusService.of(agent).bind(1)), /port 1 needs a name/);
   const given = (chart: Chart) => PlusWorkload.of(new Agent(chart, 'a', { workload: deployment(chart) }));
-  assert.throws(() => synthesized(given), /was given its workload: go on with that one/);
+  assert.throws(() => synthesized(given), /was given its workload: use that construct/);
 });
