@@ -1,62 +1,84 @@
-/** Checks that a stack's kubeconfig and context exist. Otherwise a preview would succeed and only `up` would fail. */
+/** Reads a stack's kubeconfig: whether it and the context exist, and to which cluster they lead. */
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
+import { listOf, type PlainObject, recordAt, recordOf } from '../constructs/pods-in-object.ts';
 import { suggestion } from '../runtime/config/suggest.ts';
 import { parseKubeconfig } from '../runtime/encoding/kubeconfig-text.ts';
 
-/** The relevant keys of `rossoctl:cluster`. */
-interface Named {
+/** The keys of `rossoctl:cluster` that choose the cluster. */
+export interface ClusterChoice {
   readonly context?: string | undefined;
-  /** Path of one file, which may begin with ~/. */
+  /** A path, which may begin with ~/. */
   readonly kubeconfig?: string | undefined;
 }
 
 const section = 'config.rossoctl:cluster';
 
+const shellKubeconfig = () => process.env['KUBECONFIG'] || '~/.kube/config';
+
 /**
- * Reports an unreadable kubeconfig or a missing context. If the stack names no kubeconfig, those in `shell` that exist
- * are used, and being unable to read them is not an error, because a preview needs no cluster.
+ * Reports an unreadable kubeconfig or a missing context, with which a preview would succeed and only `up` fail. If the
+ * stack names no kubeconfig, those in `shell` are used. They may be unreadable, because a preview needs no cluster.
  */
-export function clusterProblem(
-  { context, kubeconfig }: Named,
-  shell = process.env['KUBECONFIG'] || path.join(homedir(), '.kube', 'config'),
-): string | undefined {
+export function clusterProblem({ context, kubeconfig }: ClusterChoice, shell = shellKubeconfig()): string | undefined {
   if (kubeconfig === undefined) {
-    const found = shell.split(path.delimiter).flatMap((file) => (hasContent(file) ? [contextsIn(file)] : []));
-    const isKnown = found.length > 0 && found.every((each) => typeof each !== 'string');
-    return isKnown ? contextProblem(context, shell, found.flat()) : undefined;
+    const found = readAll(shell);
+    return found.length > 0 ? contextProblem(context, shell, found) : undefined;
   }
-  const found = contextsIn(path.resolve(kubeconfig.replace(/^~(?=\/|$)/, homedir())));
-  if (typeof found !== 'string') return contextProblem(context, kubeconfig, found);
+  const found = read(resolved(kubeconfig));
+  if (typeof found !== 'string') return contextProblem(context, kubeconfig, [found]);
   return `${section}.kubeconfig: ${found}: write the path of a kubeconfig, or leave the key out for that of your shell`;
 }
 
-function hasContent(file: string): boolean {
-  return existsSync(file) && statSync(file).size > 0;
-}
-
-function contextProblem(context: string | undefined, where: string, known: readonly string[]): string | undefined {
+function contextProblem(context: string | undefined, where: string, files: readonly PlainObject[]): string | undefined {
+  const known = entriesOf(files, 'contexts').map(({ name }) => String(name));
   if (context === undefined || known.includes(context)) return undefined;
   const close = suggestion(context, known);
   const hint = close === undefined ? `there are ${known.join(', ') || 'none'}` : `did you mean ${close}?`;
   return `${section}.context: ${where} has no context ${JSON.stringify(context)}: ${hint}`;
 }
 
-/** Returns the context names, or the reason why the file cannot be read. */
-function contextsIn(file: string): readonly string[] | string {
+/** False in doubt. One cluster can have several addresses, so a shared certificate authority counts as the same cluster. */
+export function areDifferentClusters(one: ClusterChoice, other: ClusterChoice): boolean {
+  const [a, b] = [clusterOf(one), clusterOf(other)];
+  const share = (key: string) => Boolean(a[key]) && a[key] === b[key];
+  const areKnown = Boolean(a['server'] && b['server']);
+  return areKnown && !['server', 'certificate-authority', 'certificate-authority-data'].some(share);
+}
+
+/** The kubeconfig's entry for the cluster; empty if there is none. Of several files, the first with a name counts. */
+function clusterOf({ context, kubeconfig = shellKubeconfig() }: ClusterChoice): PlainObject {
+  const files = readAll(kubeconfig);
+  const named = (list: string, wanted: unknown) => entriesOf(files, list).find(({ name }) => name === wanted);
+  const chosen = context ?? files.map((file) => file['current-context']).find(Boolean);
+  const { cluster } = recordAt(named('contexts', chosen), ['context']);
+  return recordAt(named('clusters', cluster), ['cluster']);
+}
+
+function entriesOf(files: readonly PlainObject[], list: string): readonly PlainObject[] {
+  return files.flatMap((file) => listOf(file[list]).map(recordOf));
+}
+
+const resolved = (file: string) => path.resolve(file.replace(/^~(?=\/|$)/, homedir()));
+
+/** The files of a list like KUBECONFIG, without missing and empty ones. None if one of them cannot be read. */
+function readAll(list: string): readonly PlainObject[] {
+  const files = list.split(path.delimiter).filter(Boolean).map(resolved);
+  const found = files.filter((file) => existsSync(file) && statSync(file).size > 0).map(read);
+  return found.every((each) => typeof each !== 'string') ? found : [];
+}
+
+/** Returns the kubeconfig, or the reason why it cannot be read. */
+function read(file: string): PlainObject | string {
   try {
-    const read: Kubeconfig = parseKubeconfig(readFileSync(file));
-    return Object.keys(read).length === 0 ? `${file} is no kubeconfig` : (read.contexts ?? []).map(({ name }) => name);
+    const found = parseKubeconfig(readFileSync(file));
+    return Object.keys(found).length === 0 ? `${file} is no kubeconfig` : found;
   } catch (error) {
     const { code = '' } = error as { readonly code?: string };
     return `${file} ${unreadable[code] ?? 'is no kubeconfig'}`;
   }
-}
-
-interface Kubeconfig {
-  readonly contexts?: readonly { readonly name: string }[] | null;
 }
 
 const unreadable: Readonly<Record<string, string>> = {

@@ -95,7 +95,7 @@ export const ClusterSettings = Type.Object({
       minLength: 1,
       maxLength: 253,
       description:
-        'Name of the cluster. While it is unchanged, a different kubeconfig replaces no resource. Default: the stack’s name.',
+        'Name of the cluster. While it is unchanged, a different kubeconfig replaces no resource. Change it together with `context` to move the stack to another cluster. Default: the stack’s first name.',
     }),
   ),
   providerVersion: optional(

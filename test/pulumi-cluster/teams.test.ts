@@ -117,8 +117,9 @@ describe('the example of a component', () => {
 });
 
 test('a renamed agent is a new one and the old one gone, and nothing else', async () => {
-  teamStack.configure(teamOf('weather', 'billing'));
+  teamStack.configure({ ...teamOf('weather', 'billing'), cluster: { identifier: 'first' } });
   await teamStack.run('up');
+  // The stack keeps that identifier when the setting goes.
   teamStack.configure(teamOf('forecast', 'billing'));
   const planned = (await teamStack.preview()).map(({ op, urn }) => `${op} ${urn.slice(urn.lastIndexOf(':') + 1)}`);
   const four = (op: string, name: string) => Array.from({ length: 4 }, () => `${op} team1/${name}`);
@@ -126,6 +127,11 @@ test('a renamed agent is a new one and the old one gone, and nothing else', asyn
   await teamStack.run('up');
   const { items } = await bed.client.list(kinds.agentRuntime, { namespace: 'team1' });
   assert.deepEqual(items.map(({ metadata }) => metadata.name ?? '').sort(), ['billing', 'forecast']);
+});
+
+test('a new identifier for the same cluster is refused, because Pulumi would delete every object', async () => {
+  teamStack.configure({ ...teamOf('forecast', 'billing'), cluster: { identifier: 'production' } });
+  await assert.rejects(teamStack.run('up'), /identifier: was "first", .*: set it back or leave it out/);
 });
 
 test('a platform that goes before its teams takes their resources along, and their stacks end as well', async () => {

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after } from 'node:test';
-import { clusterProblem } from '../../stacks/context.ts';
+import { areDifferentClusters, clusterProblem } from '../../stacks/context.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'rossoctl-context-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -67,3 +67,20 @@ for (const [what, kubeconfig, says] of unusable) {
     assert.match(problem, says);
   });
 }
+
+const entries = {
+  old: { server: 'https://a.test', 'certificate-authority-data': 'A' },
+  renamed: { server: 'https://a.test' },
+  private: { server: 'https://private.a.test', 'certificate-authority-data': 'A' },
+  other: { server: 'https://b.test', 'certificate-authority-data': 'B' },
+};
+const clusters = Object.entries(entries).map(([name, cluster]) => ({ name, cluster }));
+const contexts = clusters.map(({ name }) => ({ name, context: { cluster: name } }));
+const current = file('current', 'current-context: old\n');
+const kubeconfig = [current, file('all', JSON.stringify({ clusters, contexts }))].join(path.delimiter);
+
+test('two clusters are different only if both are known, and share neither address nor certificate authority', () => {
+  const differs = (context: string) => areDifferentClusters({ kubeconfig }, { kubeconfig, context });
+  assert.deepEqual([...Object.keys(entries), 'gone'].filter(differs), ['other']);
+  assert.equal(areDifferentClusters({ kubeconfig: `${folder}/absent` }, { kubeconfig }), false);
+});
