@@ -29,6 +29,9 @@ export function readSettings(environment: string, overrides: Overrides = {}): Se
   const where = `stacks/${path.basename(file)}`;
   const text = savedText(readFileSync(file));
   if (text === undefined) throw new SettingsError(`${where} is no text; save it as UTF-8`);
+  // With --image, a file that a failed write has emptied would be a platform without namespaces.
+  if (text.trim() === '')
+    throw new SettingsError(`${where} is empty; restore it, or write config: {} for all defaults`);
   return parseSettings(text, where, { ...overrides, environment });
 }
 

@@ -1,10 +1,10 @@
 /** What `pulumi up` runs: the layer of the stack's environment, the platform or a team's agents. */
 
 import { Provider } from '@pulumi/kubernetes';
-import { getProject, getStack, log, RunError, runtime } from '@pulumi/pulumi';
+import { getStack, log, RunError, runtime } from '@pulumi/pulumi';
 import type { App } from 'cdk8s';
-import { pastedValues } from '../runtime/config/rules/pasted-values.ts';
 import { buildApp } from './app.ts';
+import { identifierOptions, identifierProblem } from './cluster-identifier.ts';
 import { clusterProblem } from './context.ts';
 import { KubernetesApp } from './kubernetes-app.ts';
 import { type PlatformFacts, platformFacts } from './platform-facts.ts';
@@ -12,6 +12,7 @@ import { isProviderKey } from './provider-keys.ts';
 import { providerOptions } from './provider-options.ts';
 import { referencedPlatform } from './referenced-platform.ts';
 import { type AgentsLayer, refusedAgents, type Settings, SettingsError, settingsKeys, settingsOf } from './settings.ts';
+import { namespaceNote, warningsOf } from './warnings.ts';
 
 /** A platform stack exports its facts for the teams' stacks. An agents stack exports nothing. */
 interface Outputs {
@@ -20,8 +21,7 @@ interface Outputs {
 
 async function run(): Promise<Outputs> {
   const settings = pulumiSettings();
-  for (const line of pastedValues(settings)) await log.warn(line);
-  const install = installer(settings);
+  const install = await installer(settings);
   if ('platform' in settings) {
     const platform = platformFacts(settings.environment, settings.platform);
     install('platform', buildApp(settings), platform);
@@ -29,6 +29,8 @@ async function run(): Promise<Outputs> {
   }
   const platform = await platformOf(settings);
   install('agents', buildApp(settings, platform), platform);
+  const note = namespaceNote(settings.agents, platform);
+  if (note !== undefined) await log.info(note);
   return {};
 }
 
@@ -41,21 +43,25 @@ async function platformOf({ agents, environment, where = environment }: AgentsLa
   }
 }
 
-function installer({ cluster = {} }: Settings): (layer: string, app: App, platform: PlatformFacts) => void {
-  const { context, kubeconfig, identifier, providerVersion, ...treatment } = cluster;
-  const problem = clusterProblem({ context, kubeconfig });
+async function installer(settings: Settings): Promise<(layer: string, app: App, platform: PlatformFacts) => void> {
+  const { cluster = {} } = settings;
+  const { context, kubeconfig, identifier: _, providerVersion, ...treatment } = cluster;
+  const problem = clusterProblem(cluster) ?? (await identifierProblem(cluster));
   if (problem !== undefined) throw new RunError(problem);
+  const { clusterIdentifier, ignoreChanges } = identifierOptions(cluster);
   const provider = new Provider(
     'cluster',
     {
       ...(context === undefined ? {} : { context }),
       ...(kubeconfig === undefined ? {} : { kubeconfig }),
-      clusterIdentifier: identifier ?? `${getProject()}/${getStack()}`,
+      clusterIdentifier,
       ...providerOptions,
     },
-    providerVersion === undefined ? {} : { version: providerVersion },
+    { ignoreChanges, ...(providerVersion === undefined ? {} : { version: providerVersion }) },
   );
-  return (layer, app, { injects }) => {
+  return (layer, app, platform) => {
+    for (const line of warningsOf(settings, platform)) void log.warn(line);
+    const { injects } = platform;
     new KubernetesApp(layer, { app, providerVersion, injects, ...treatment }, { providers: { kubernetes: provider } });
   };
 }

@@ -28,12 +28,20 @@ export interface PlatformFacts {
     /** Absent: in every namespace. */
     readonly namespaces?: readonly string[];
   };
+  /** The namespaces that the platform's settings list. */
+  readonly namespaces?: readonly string[];
+  /** Present if the settings are those for OpenShift. */
+  readonly openShift?: {
+    /** The only namespaces that admit an agent which sets no mode. Absent if the settings do not tell. */
+    readonly defaultModeIn?: readonly string[];
+  };
 }
 
 /** Derives the facts from a platform's settings. */
 export function platformFacts(environment: string, settings: PlatformSettings): PlatformFacts {
   const { namespace = install.namespace, mode = 'cluster', namespaces = [], requireImageDigest = false } = settings;
-  const watched = mode === 'cluster' ? {} : { watched: namespaces.map(({ name }) => name) };
+  const names = namespaces.map(({ name }) => name);
+  const watched = mode === 'cluster' ? {} : { watched: names };
   const { globalEnabled, injectTools } = { ...gateDefaults, ...settings.featureGates };
   const labelled = namespaces.filter(({ create }) => create !== false).map(({ name }) => name);
   const injects = {
@@ -43,7 +51,18 @@ export function platformFacts(environment: string, settings: PlatformSettings): 
   };
   const withoutIdentity = (['agent', 'tool'] as const).filter((type) => lacksIdentity(settings.featureGates, type));
   const strict = withoutIdentity.length === 0 ? {} : { refusesStrict: withoutIdentity };
-  return { environment, namespace, requireImageDigest, injects, ...watched, ...strict };
+  const always = { environment, namespace, requireImageDigest, injects, namespaces: names };
+  return { ...always, ...watched, ...strict, ...openShiftFacts(settings) };
+}
+
+function openShiftFacts(settings: PlatformSettings): Pick<PlatformFacts, 'openShift'> {
+  const { proxyInitScc, config = {}, featureGates, namespaces = [] } = settings;
+  if (proxyInitScc === undefined) return config.networkPolicy?.dns?.profile === 'openshift' ? { openShift: {} } : {};
+  if (config.authBridge?.mode === 'proxy-sidecar' || featureGates?.envoyProxy === false) return { openShift: {} };
+  const needNoScc = namespaces.filter(({ defaults }) => defaults?.authBridge?.mode === 'proxy-sidecar');
+  // A file may leave out even a required key.
+  const { namespaces: bound = [] } = proxyInitScc as Partial<typeof proxyInitScc>;
+  return { openShift: { defaultModeIn: [...bound, ...needNoScc.map(({ name }) => name)] } };
 }
 
 /** Checks agents against the platform. Paths are relative to the agents section. */

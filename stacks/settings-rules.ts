@@ -4,6 +4,7 @@ import { operatorPodViolations } from '../constructs/agent-platform-schema.ts';
 import { agentNameViolations } from '../constructs/agent-schema.ts';
 import { installViolations } from '../constructs/platform/installs.ts';
 import { leaderElectionViolations } from '../constructs/platform/leader-election.ts';
+import { sccViolations } from '../constructs/platform/proxy-init-scc.ts';
 import { verificationViolations } from '../constructs/platform/verification.ts';
 import { agentNamespaceViolations } from '../constructs/platform/watched-namespaces.ts';
 import { below } from '../constructs/props/refusal.ts';
@@ -22,6 +23,7 @@ export function settingsViolations(settings: PlatformSettings): readonly Violati
     ...verificationViolations(settings),
     ...operatorPodViolations(settings),
     ...leaderElectionViolations(settings),
+    ...sccViolations(settings.proxyInitScc, settings.namespace ?? install.namespace),
     ...identityViolations(settings),
   ];
 }

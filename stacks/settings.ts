@@ -10,6 +10,7 @@ import type { Violation } from '../runtime/config/violation.ts';
 import { readYaml } from '../runtime/config/yaml-tree.ts';
 import { isObject, type JsonRecord } from '../runtime/encoding/json.ts';
 import { injectedImageViolations, pinningProblem } from './image-pinning.ts';
+import { withOctalModes } from './octal-modes.ts';
 import { providerKeyViolations } from './provider-keys.ts';
 import { agentNamesViolations, settingsViolations } from './settings-rules.ts';
 import { AgentsSettings, ClusterSettings, PlatformSettings } from './settings-schema.ts';
@@ -64,7 +65,7 @@ const topLevelKeys = ['config', 'secretsprovider', 'encryptionsalt', 'encryptedk
 
 /** Parses one environment's file, which messages call `where`. Throws like `settingsOf`, with line numbers. */
 export function parseSettings(text: string, where: string, overrides: Wanted): Settings {
-  const tree = readYaml(text);
+  const tree = readYaml(withOctalModes(text));
   if (!('lineOf' in tree)) throw refused(where, tree);
   return settingsOf(tree.value ?? {}, where, overrides, (path) => tree.lineOf(path));
 }

@@ -2,12 +2,13 @@
 
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { pastedValues } from '../runtime/config/rules/pasted-values.ts';
 import { buildApp } from './app.ts';
 import { environments, readPlatformFacts, readSettings } from './environments.ts';
 import { gitOpsFiles } from './gitops/files.ts';
 import { gitOpsOf, gitOpsTools, UsageError } from './gitops/flags.ts';
+import type { Settings } from './settings.ts';
 import { identitiesOf, manifestsOf, streamOf, treeOf } from './tree.ts';
+import { namespaceNote, warningsOf } from './warnings.ts';
 import { writeTree } from './write-tree.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
@@ -69,8 +70,7 @@ function main(argv: readonly string[]): number {
       `--image is the operator's, and ${values.env} is a layer of agents: set theirs in its settings`,
     );
   }
-  for (const line of pastedValues(settings)) process.stderr.write(`warning: ${settings.where}: ${line}\n`);
-  const manifests = manifestsOf(buildApp(settings, readPlatformFacts(settings)));
+  const manifests = synthesize(settings);
   if (values.stdout) {
     process.stdout.write(streamOf(values.identities ? identitiesOf(manifests) : manifests));
     process.stderr.write(`${values.env}: ${manifests.length} objects\n`);
@@ -87,6 +87,16 @@ function main(argv: readonly string[]): number {
     `${values.env}: ${manifests.length} objects in ${where} (${changed} files changed, ${removed} removed)\n`,
   );
   return 0;
+}
+
+/** Prints the warnings too, unless the settings are refused. */
+function synthesize(settings: Settings) {
+  const platform = readPlatformFacts(settings);
+  const manifests = manifestsOf(buildApp(settings, platform));
+  for (const line of warningsOf(settings, platform)) process.stderr.write(`warning: ${settings.where}: ${line}\n`);
+  const note = 'agents' in settings ? namespaceNote(settings.agents, platform) : undefined;
+  if (note !== undefined) process.stderr.write(`note: ${note}\n`);
+  return manifests;
 }
 
 /** Only --gitops may be repeated. */

@@ -175,7 +175,7 @@ test('the GitOps CI script passes on what was generated and names a file that wa
   assert.ok(edited.stderr.includes(` M ${deployment}`), edited.stderr);
 });
 
-test('synth warns of a pasted value with its file and path, and still prints the manifests', () => {
+test('synth warns of a pasted value with its file and path, and refuses an empty file', () => {
   cpSync(path.join(root, 'stacks'), path.join(work, 'stacks'), { recursive: true });
   for (const name of ['constructs', 'runtime', 'node_modules', 'package.json']) {
     symlinkSync(path.join(root, name), path.join(work, name));
@@ -184,8 +184,16 @@ test('synth warns of a pasted value with its file and path, and still prints the
   writeFileSync(path.join(work, 'stacks/Pulumi.pasted.yaml'), JSON.stringify({ config: { 'rossoctl:agents': team } }));
   const { status, stdout, stderr } = shell('node stacks/synth.ts --env pasted --stdout');
   assert.equal(status, 0, stderr);
-  assert.match(stderr, /^warning: stacks\/Pulumi\.pasted\.yaml: agents\.agents\.a\.env\.MODEL: its curly quotes /);
+  assert.match(
+    stderr,
+    /^warning: stacks\/Pulumi\.pasted\.yaml: config\.rossoctl:agents\.agents\.a\.env\.MODEL: its curly quotes /,
+  );
   assert.match(stdout, /“small”/);
+  writeFileSync(path.join(work, 'stacks/Pulumi.pasted.yaml'), '\n');
+  assert.match(
+    shell('node stacks/synth.ts --env pasted --stdout --image r:1').stderr,
+    /pasted\.yaml is empty; restore/,
+  );
 });
 
 test('released examples, stack files and command lines give what they gave', () => {

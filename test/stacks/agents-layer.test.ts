@@ -37,6 +37,7 @@ test('the platform facts come from the platform’s own file', () => {
   assert.deepEqual(readPlatformFacts(settings), {
     environment: 'dev',
     namespace: 'rossoctl-system',
+    namespaces: ['team1', 'team2'],
     watched: ['team1', 'team2'],
     requireImageDigest: false,
     injects: { agent: true, tool: false },
@@ -223,4 +224,16 @@ test('the images in a piece of pod template need a digest too', () => {
     const text = layer(`agents:\n  a:\n    image: ${pinned}\n    podTemplate: {spec: {${spec}}}`);
     assert.throws(() => synth(text, { ...facts, requireImageDigest: true }), /podTemplate\.spec\..*"b" is not pinned/);
   }
+});
+
+test('a file mode with a leading zero is octal, as for kubectl and Pulumi', () => {
+  const text = layer(`agents:
+  a:
+    image: a:1
+    env: {NOTE: 'mode: 0440'}
+    podTemplate:
+      spec:
+        volumes: [{name: v, secret: {defaultMode: 0440, items: [{key: k, mode: 0400}, {key: l, mode: 420}]}}]`);
+  const made = JSON.stringify(synth(text));
+  assert.deepEqual(made.match(/ode"?: ?\d+/g), ['ode: 0440', 'ode":288', 'ode":256', 'ode":420']);
 });

@@ -1,0 +1,129 @@
+/** Finds valid settings that will not do what their author expects. They are not refused, because each has a rare good use. */
+
+import { recordOf, valuesAt } from '../constructs/pods-in-object.ts';
+import { below, sentence } from '../constructs/props/refusal.ts';
+import { labels } from '../runtime/api/names.ts';
+import { stringsOf } from '../runtime/config/overlay.ts';
+import { pastedValues } from '../runtime/config/rules/pasted-values.ts';
+import { compiledDefaults } from '../runtime/config/schema/platform.ts';
+import { suggestion } from '../runtime/config/suggest.ts';
+import type { Violation } from '../runtime/config/violation.ts';
+import { type PlatformFacts, platformFacts } from './platform-facts.ts';
+import type { Settings } from './settings.ts';
+import { workloadsIn } from './settings-rules.ts';
+import type { AgentsSettings, PlatformSettings } from './settings-schema.ts';
+
+/** One sentence per warning, beginning with the setting's path. `platform` is the one that a team's agents run on. */
+export function warningsOf(settings: Settings, platform?: PlatformFacts): readonly string[] {
+  const [path, section, found] =
+    'platform' in settings
+      ? ['config.rossoctl:platform', settings.platform, platformWarnings(settings.platform)]
+      : ['config.rossoctl:agents', settings.agents, teamWarnings(settings.agents, platform)];
+  return [...pastedValues(section, path), ...below(path, [...rewrittenDates(section), ...found]).map(sentence)];
+}
+
+/** A note, and no warning, on a namespace that the platform does not list: someone else may create it. */
+export function namespaceNote({ namespace }: AgentsSettings, platform: PlatformFacts | undefined): string | undefined {
+  if (platform?.namespaces === undefined || [...platform.namespaces, 'default'].includes(namespace)) return undefined;
+  const close = suggestion(namespace, platform.namespaces);
+  const label = platform.injects.namespaces === undefined ? '' : ` with the label ${labels.enabled}=true`;
+  const hint = close === undefined ? 'create it, or add it to namespaces there' : `did you mean ${close}?`;
+  return `namespace ${namespace} must exist${label}, and the platform ${platform.environment} does not create it: ${hint}`;
+}
+
+/** Pulumi reads an unquoted date as a time, and hands it to the program in Go's format. */
+function rewrittenDates(section: unknown): readonly Violation[] {
+  return stringsOf(section)
+    .filter(([, text]) => /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d+)? [-+]\d{4} \S+$/.test(text))
+    .map(([path, text]) => ({ path, message: `Pulumi has rewritten this date as "${text}"; put it in quotes` }));
+}
+
+function platformWarnings(settings: PlatformSettings): readonly Violation[] {
+  const { openShift } = platformFacts('', settings);
+  const unbound = (settings.namespaces ?? [])
+    .filter(({ name }) => openShift?.defaultModeIn?.includes(name) === false)
+    .map(({ name }) => ({
+      path: 'proxyInitScc.namespaces',
+      message: `does not list ${name}, so OpenShift will refuse its agents' pods; add it, or set authBridge.mode: proxy-sidecar in its defaults`,
+    }));
+  return [...builtInImages(settings), ...unbound];
+}
+
+/** One image serves all injected containers, but each has its own key. Nearly every pod gets these two containers. */
+function builtInImages({ config = {} }: PlatformSettings): readonly Violation[] {
+  const { images = {}, authBridge } = config;
+  const own = images.sidecar ?? images.envoyProxy ?? images.proxyInit;
+  if (own === undefined || own === compiledDefaults.images.sidecar) return [];
+  const used =
+    authBridge?.mode === 'proxy-sidecar' ? (['envoyProxy'] as const) : (['envoyProxy', 'proxyInit'] as const);
+  return used
+    .filter((key) => images[key] === undefined)
+    .map((key) => ({
+      path: `config.images.${key}`,
+      message: `is not set, so pods still pull ${compiledDefaults.images[key]} for that container; set it to ${own} too`,
+    }));
+}
+
+type Workload = ReturnType<typeof workloadsIn>[number];
+
+function teamWarnings(team: AgentsSettings, platform: PlatformFacts | undefined): readonly Violation[] {
+  return workloadsIn(team).flatMap((workload) => [
+    ...plainCredentials(workload),
+    ...(platform === undefined ? [] : refusedByOpenShift(workload, team.namespace, platform)),
+  ]);
+}
+
+/** OpenShift allots the ranges of users from here on. */
+const firstAllottedUser = 1_000_000_000;
+
+function refusedByOpenShift({ path, type, props }: Workload, namespace: string, platform: PlatformFacts) {
+  const { environment, openShift, injects } = platform;
+  if (openShift === undefined) return [];
+  const { user = firstAllottedUser, runtime, labels: own = {} } = props;
+  const optsOut = own[labels.inject] === 'disabled' || own[labels.envoyProxyInject] === 'false';
+  const getsProxyInit = injects[type] && !optsOut && runtime?.authBridgeMode !== 'proxy-sidecar';
+  const rows = [
+    [
+      user < firstAllottedUser,
+      `${path}.user`,
+      `the platform ${environment} is set up for OpenShift, which refuses a user outside the namespace's range; leave it out`,
+    ],
+    [
+      getsProxyInit && openShift.defaultModeIn?.includes(namespace) === false,
+      path,
+      `OpenShift will refuse its pods, because proxyInitScc.namespaces of the platform ${environment} does not list ${namespace}; have it added, or set runtime.authBridgeMode: proxy-sidecar`,
+    ],
+  ] as const;
+  return rows.filter(([holds]) => holds).map(([, at, message]) => ({ path: at, message }));
+}
+
+/** The message never shows the value. */
+function plainCredentials({ path, props }: Workload): readonly Violation[] {
+  const inTemplate = ['containers', 'initContainers']
+    .flatMap((list) => valuesAt({ path, value: props }, `podTemplate.spec.${list}.*.env.*`))
+    .map(({ path: at, value }) => [at, recordOf(value)['name'], recordOf(value)['value'], 'valueFrom'] as const);
+  const inEnv = Object.entries<unknown>(props.env ?? {}).map(
+    ([name, value]) => [`${path}.env.${name}`, name, value, '{ secret: NAME, key: KEY }'] as const,
+  );
+  return [...inEnv, ...inTemplate]
+    .filter(([, name, value]) => typeof value === 'string' && isCredential(String(name), value))
+    .map(([at, , , form]) => ({
+      path: at,
+      message: `looks like a credential, which anyone who reads this file or the workload can see; put it in a Secret and name that with ${form}`,
+    }));
+}
+
+/** Keys of OpenAI and Anthropic, GitHub, Hugging Face, Slack, AWS and Google; a private key; a URL with a password. */
+const credentialFormats = [
+  /^(sk-|gh[opsu]_|github_pat_|hf_|xox[abp]-|AKIA|AIza)(?=.*[A-Z])[-\w]{16,}$/,
+  /-----BEGIN [A-Z ]*PRIVATE KEY-----/,
+  /^[a-z][-+a-z0-9]*:\/\/[^/:@\s]*:(?!\$)[^/@\s]+@/,
+];
+const credentialName = /(^|_)(API_?KEY|PASSWORD|(SECRET|ACCESS)_KEY|CLIENT_SECRET|(ACCESS|API|AUTH|BOT)_TOKEN)$/i;
+/** Local model servers need some key to be set. Other values are switches, paths, or references that are resolved later. */
+const harmless =
+  /^(|true|false|yes|no|on|off|[01]|empty|none|ollama|lm-studio|(sk-)?(dummy|fake|unused|not?[-_ ]).*|[$/].*|\w+:\/.*)$/i;
+
+function isCredential(name: string, value: string): boolean {
+  return credentialFormats.some((format) => format.test(value)) || (credentialName.test(name) && !harmless.test(value));
+}
