@@ -1,6 +1,6 @@
 /** Type checks for the fields that injection reads, since no API server may have validated the object yet. */
 
-import { Check, Compile } from 'typebox/schema';
+import { Compile } from 'typebox/schema';
 import { isObject, member } from '../encoding/json.ts';
 
 const typeNames = {
@@ -11,9 +11,11 @@ const typeNames = {
   object: 'a map',
 };
 
+type Type = keyof typeof typeNames;
+
 /** A JSON schema. Unknown fields pass, and `null` stands for an absent field, as in Kubernetes. Messages name the first type. */
 interface Shape {
-  readonly type: [keyof typeof typeNames, ...string[]];
+  readonly type: [Type, ...(Type | 'null')[]];
   readonly properties?: Record<string, Shape>;
   readonly required?: string[];
   readonly additionalProperties?: Shape;
@@ -137,13 +139,18 @@ function checker(shape: Shape, root = ''): (value: unknown, path?: string) => st
 function firstProblem(shape: Shape, value: unknown, path: string): string | undefined {
   if (value === undefined || value === null) return isRequired(shape) ? `${path} is missing` : undefined;
   const { type, minItems = 0, minLength = 0 } = shape;
-  if (!Check({ type } as object, value)) return `${path || 'the object'} ${wrongType(shape, value)}`;
-  if (!Check({ minItems, minLength }, value)) return `${path} is empty`;
+  if (!type.some((each) => each === typeOf(value))) return `${path || 'the object'} ${wrongType(shape, value)}`;
+  if (Array.isArray(value) ? value.length < minItems : value === '' && minLength > 0) return `${path} is empty`;
   for (const child of childrenOf(shape, value, path)) {
     const problem = firstProblem(...child);
     if (problem !== undefined) return problem;
   }
   return undefined;
+}
+
+function typeOf(value: unknown): string {
+  if (Array.isArray(value)) return 'array';
+  return Number.isInteger(value) ? 'integer' : typeof value;
 }
 
 function childrenOf(shape: Shape, value: unknown, path: string): readonly Parameters<typeof firstProblem>[] {

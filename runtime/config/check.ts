@@ -1,7 +1,7 @@
 /** Compares what a layer sets with the schema: unknown keys, wrong types and values out of bounds, each with a remedy. */
 
 import type { TSchema } from 'typebox';
-import { Errors } from 'typebox/value';
+import { Errors } from 'typebox/schema';
 import { isObject } from '../encoding/json.ts';
 import type { Section } from './overlay.ts';
 import { shortened, shown } from './problem.ts';
@@ -76,7 +76,7 @@ function checkList(node: Node, items: readonly unknown[], path: string, hint: Hi
 }
 
 function checkScalar(node: Node, value: unknown, path: string): readonly Violation[] {
-  const [error] = Errors(node as TSchema, value);
+  const [, [error]] = Errors(node as TSchema, value);
   if (error === undefined) return [];
   const message =
     error.keyword === 'type'

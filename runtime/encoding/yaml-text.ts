@@ -30,7 +30,7 @@ function documentText(value: unknown): string {
  */
 function mustQuote(text: string): boolean {
   if (/^\s/.test(text) && text.includes('\n')) return true;
-  return new RegExp(unprintable).test(text) || kubectlNumber(text) !== text;
+  return unprintable.test(text) || kubectlNumber(text) !== text;
 }
 
-const unprintable = '[\\u007f-\\u009f\\u2028\\u2029\\ufeff\\ufffe\\uffff]';
+const unprintable = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/;

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ApiObject, type Chart } from 'cdk8s';
-import { Check } from 'typebox/value';
+import { Check } from 'typebox/schema';
 import { AgentCard, type AgentCardProps, AgentRuntime } from '../../constructs/index.ts';
 import { AgentCardSpec } from '../../runtime/api/agent-card.ts';
 import { generatedCardName } from '../../runtime/api/names.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ApiObject, type Chart } from 'cdk8s';
 import * as kplus from 'cdk8s-plus-28';
-import { Check } from 'typebox/value';
+import { Check } from 'typebox/schema';
 import { AgentRuntime, type AgentRuntimeProps } from '../../constructs/index.ts';
 import { AgentRuntimeSpec } from '../../runtime/api/agent-runtime.ts';
 import { one, synthesized, testRefusedProps } from './synthesized.ts';

@@ -22,25 +22,25 @@ export function jsonValues(text: string, firstLine: number): readonly ParsedValu
     line += newlines(text.slice(last, at));
     const end = endOfValue(text, at) ?? text.length;
     const document = text.slice(at, end);
-    const violation = violationIn(document);
-    if (violation !== undefined) {
+    const read = parsed(document);
+    if ('violation' in read) {
       // Parse it again behind padding, so that the error has its position in the file.
       const padding = '\n'.repeat(firstLine + line - 2) + ' '.repeat(at - text.lastIndexOf('\n', at) - 1);
-      const { kind, message } = violationIn(padding + document) ?? violation;
+      const again = parsed(padding + document);
+      const { kind, message } = ('violation' in again ? again : read).violation;
       return { before: values.length, kind, problem: message };
     }
-    // A reviver is slow, and only integers of 16 digits or more need it.
-    values.push({ value: JSON.parse(document, /\d{16}/.test(document) ? exactIntegers : undefined), line });
+    // Only integers of 16 digits or more can have been rounded.
+    values.push({ value: /\d{16}/.test(document) ? JSON.parse(document, exactIntegers) : read.value, line });
     line += newlines(document);
     last = end;
   }
   return values;
 }
 
-function violationIn(text: string): JsonViolation | undefined {
+function parsed(text: string): ReturnType<typeof parseStrictJson> {
   const bytes = Buffer.from(text);
-  const read = parseStrictJson(bytes, { bytes: bytes.length, depth: mostDepth });
-  return 'violation' in read ? read.violation : undefined;
+  return parseStrictJson(bytes, { bytes: bytes.length, depth: mostDepth });
 }
 
 function nextText(text: string, from: number): number {

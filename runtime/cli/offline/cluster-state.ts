@@ -12,6 +12,7 @@ import { metadataMalformation, textsMalformation, workloadMalformation } from '.
 import { violationsOf } from '../../config/check.ts';
 import { suggestion } from '../../config/suggest.ts';
 import { isObject, type JsonRecord, member } from '../../encoding/json.ts';
+import { type Json, setMember } from '../../encoding/strict-json.ts';
 import type { Kind, KubeObject, ObjectMeta } from '../../engine/types.ts';
 import { workloadRows } from '../../workload/kinds.ts';
 import { CliError } from '../cli-error.ts';
@@ -77,6 +78,7 @@ export function clusterState(documents: readonly InputDocument[], defaultNamespa
   const workloads = placed('workload');
   const between = workloads.filter(({ object }) => object.kind === 'ReplicaSet' || object.kind === 'Job');
   const cards = of('agentCard').map((document) => agentCardOf(document, defaultNamespace));
+  const reviews = of('review');
   return {
     agentRuntimes: placed('agentRuntime').map(agentRuntimeOf),
     agentCards: cards.filter((card) => typeof card !== 'string'),
@@ -85,8 +87,8 @@ export function clusterState(documents: readonly InputDocument[], defaultNamespa
     namespaces: new Map(placed('namespace').map(({ object }) => [object.metadata.name ?? '', object.metadata])),
     pods: placed('pod'),
     workloads,
-    reviews: of('review'),
-    reviewedPods: of('review').map((document) => reviewedPodOf(document, defaultNamespace)),
+    reviews,
+    reviewedPods: reviews.map((document) => reviewedPodOf(document, defaultNamespace)),
     between: new Map(
       between.map(({ object, namespace }) => [`${object.kind}/${namespace}/${object.metadata.name}`, object]),
     ),
@@ -174,8 +176,12 @@ function withoutNulls(value: unknown, name = ''): unknown {
   if (Array.isArray(value)) return value.map((each) => withoutNulls(each, name));
   if (!isObject(value) || quantityMaps.has(name)) return value;
   const isTexts = textMaps.has(name);
-  const entries = Object.entries(value).filter(([, each]) => isTexts || (each !== null && each !== undefined));
-  return Object.fromEntries(entries.map(([key, each]) => [key, isTexts ? (each ?? '') : withoutNulls(each, key)]));
+  const kept: Record<string, Json> = {};
+  for (const key of Object.keys(value)) {
+    const each = isTexts ? (value[key] ?? '') : withoutNulls(value[key], key);
+    if (each !== null && each !== undefined) setMember(kept, key, each as Json);
+  }
+  return kept;
 }
 
 /** The keywords that matter here. */

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Check } from 'typebox/value';
+import { Check } from 'typebox/schema';
 import { Endpoint, HttpUrl, TrustDomain } from '../../../runtime/api/agent-runtime.ts';
 import { TargetRef } from '../../../runtime/api/target-ref.ts';
 
