@@ -1,6 +1,7 @@
 /** Runs the test suite: pure tests in one process a core, whole programs and cluster tests file by file; ends with one plain line. */
 
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { globSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, constants, setPriority } from 'node:os';
 import path from 'node:path';
@@ -12,7 +13,7 @@ import { startPool } from './lab/control-plane-pool.ts';
 import { makeOwnedDir } from './lab/owned-dir.ts';
 import { type Part, runAfter } from './support/after-build.ts';
 import { runWhileIdle } from './support/pool.ts';
-import { createTally, type Tally } from './support/tally.ts';
+import { type Counts, createTally, type Tally } from './support/tally.ts';
 import { measureTimes } from './support/times.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
@@ -108,14 +109,23 @@ function longestFirst(names: readonly string[]): string[] {
 /** Most code runs too briefly to repay the last compiler tier, and no core is free for a parallel collector. */
 const nodeFlags = ['--no-turbofan', '--single-threaded-gc'];
 
-/** Pure tests share one process a core, up to two; every second file goes to the other. */
+/** Pure tests share one process a core, up to two. The halves take equally long, and need different libraries. */
 async function runUnit(tally: Tally): Promise<void> {
-  const chosen = files(unitPatterns);
-  const parts = Math.min(2, availableParallelism(), chosen.length);
-  const shares = Array.from({ length: parts }, (_, part) => chosen.filter((_file, index) => index % parts === part));
-  const load = path.join(root, 'test/support/unit-part.ts');
-  const execArgv = [...nodeFlags, '--min-semi-space-size=64', '--max-semi-space-size=64'];
-  await Promise.all(shares.map((argv) => tally.follow(run({ files: [load], cwd: root, argv, execArgv }))));
+  const isFirst = (file: string) =>
+    availableParallelism() < 2 || /^test\/runtime\/(agent-runtime|authbridge|cli|config|encoding)\//.test(file);
+  const flags = [...nodeFlags, '--min-semi-space-size=64', '--max-semi-space-size=64'];
+  const runPart = async (part: readonly string[]): Promise<void> => {
+    const child = spawn(process.execPath, [...flags, 'test/support/unit-part.ts', ...part], {
+      cwd: root,
+      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    });
+    let counts: Counts | undefined;
+    child.on('message', (message) => (counts = message as Counts));
+    const [code, signal] = await once(child, 'close');
+    if (counts !== undefined) tally.add(counts);
+    if (counts === undefined || code !== 0) tally.fail('unit tests', `their process ended with ${signal ?? code}`);
+  };
+  await Promise.all([...Map.groupBy(files(unitPatterns), isFirst).values()].map(runPart));
 }
 
 /** Each file is a run of its own, so that it is reported as it goes and a hanging one hides no other. */

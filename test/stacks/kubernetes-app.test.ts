@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test, { before } from 'node:test';
-import { Provider, type ProviderArgs } from '@pulumi/kubernetes';
+import { Provider, type ProviderArgs } from '@pulumi/kubernetes/provider.js';
 import { type ComponentResourceOptions, runtime } from '@pulumi/pulumi';
 import { App, Chart } from 'cdk8s';
 import { Agent, Tool } from '../../constructs/index.ts';

@@ -2,9 +2,19 @@
 
 import { inspect } from 'node:util';
 
+export interface Counts {
+  readonly passed: number;
+  readonly skipped: number;
+  /** The name of each, and how its error begins. */
+  readonly failures: readonly string[];
+}
+
 export interface Tally {
   readonly passed: number;
   readonly failed: number;
+  readonly counts: Counts;
+  /** Adds what the tally of another process has counted and printed. */
+  add(counts: Counts): void;
   /** Consumes one run's events to its end. */
   follow(events: AsyncIterable<TestEvent>): Promise<void>;
   /** Counts a failure of the run itself. */
@@ -38,7 +48,6 @@ function isBrokenHook(error: unknown): boolean {
 
 export function createTally(out: { write(text: string): unknown }): Tally {
   let passed = 0;
-  let failed = 0;
   let skipped = 0;
   const failures: string[] = [];
 
@@ -50,7 +59,6 @@ export function createTally(out: { write(text: string): unknown }): Tally {
   /** The closing list repeats how each error begins, for whoever has only the end of a log. */
   function fail(name: string, error: unknown): void {
     const text = described(error);
-    failed++;
     failures.push(`${name}\n    ${text.replaceAll(/\s+/g, ' ').slice(0, 400)}`);
     out.write(`FAILED: ${name}\n${text}\n`);
   }
@@ -75,7 +83,15 @@ export function createTally(out: { write(text: string): unknown }): Tally {
       return passed;
     },
     get failed() {
-      return failed;
+      return failures.length;
+    },
+    get counts() {
+      return { passed, skipped, failures };
+    },
+    add(counts) {
+      passed += counts.passed;
+      skipped += counts.skipped;
+      failures.push(...counts.failures);
     },
     async follow(events) {
       for await (const event of events) {
@@ -89,7 +105,7 @@ export function createTally(out: { write(text: string): unknown }): Tally {
     skip,
     close() {
       if (failures.length > 0) out.write(`\nfailed:\n${failures.map((name) => `  ${name}\n`).join('')}`);
-      out.write(`\n${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}\n`);
+      out.write(`\n${passed} passed, ${failures.length} failed${skipped > 0 ? `, ${skipped} skipped` : ''}\n`);
     },
   };
 }

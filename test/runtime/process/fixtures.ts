@@ -55,9 +55,10 @@ export function closed(socket: Socket): Promise<unknown> {
 }
 
 export async function until(isTrue: () => boolean | Promise<boolean>, why = () => String(isTrue)): Promise<void> {
-  const end = performance.now() + 120_000;
+  const start = performance.now();
   while (!(await isTrue())) {
-    if (performance.now() > end) throw new Error(`not within 120 s: ${why()}`);
-    await sleep(20);
+    const waitedMs = performance.now() - start;
+    if (waitedMs > 120_000) throw new Error(`not within 120 s: ${why()}`);
+    await sleep(Math.min(20, waitedMs / 10));
   }
 }
