@@ -36,7 +36,9 @@ const { values, positionals } = parseArgs({
 });
 
 /** Programs and servers of ours as they run, without a cluster. */
-const processPatterns = ['test/process/**/*.test.ts', 'test/sidecar-{capture,envoy}/**/*.test.ts'];
+const processPatterns = ['test/process/*.test.ts', 'test/sidecar-{capture,envoy}/**/*.test.ts'];
+/** Modules on real sockets and timers. They start no program, so they share the processes of the pure tests. */
+const ioPatterns = ['test/process/io/*.test.ts'];
 const unitPatterns = [
   'test/security/*.test.ts',
   'test/*.test.ts',
@@ -112,7 +114,7 @@ const nodeFlags = ['--no-turbofan', '--single-threaded-gc'];
 /** Pure tests share one process a core, up to two. The halves take equally long, and need different libraries. */
 async function runUnit(tally: Tally): Promise<void> {
   const isFirst = (file: string) =>
-    availableParallelism() < 2 || /^test\/runtime\/(agent-runtime|authbridge|cli|config|encoding)\//.test(file);
+    availableParallelism() < 2 || /^test\/runtime\/(agent-runtime|authbridge|cli|config)\//.test(file);
   const flags = [...nodeFlags, '--min-semi-space-size=64', '--max-semi-space-size=64'];
   const runPart = async (part: readonly string[]): Promise<void> => {
     const child = spawn(process.execPath, [...flags, 'test/support/unit-part.ts', ...part], {
@@ -125,7 +127,8 @@ async function runUnit(tally: Tally): Promise<void> {
     if (counts !== undefined) tally.add(counts);
     if (counts === undefined || code !== 0) tally.fail('unit tests', `their process ended with ${signal ?? code}`);
   };
-  await Promise.all([...Map.groupBy(files(unitPatterns), isFirst).values()].map(runPart));
+  const chosen = files(values.unit ? unitPatterns : [...unitPatterns, ...ioPatterns]);
+  await Promise.all([...Map.groupBy(chosen, isFirst).values()].map(runPart));
 }
 
 /** Each file is a run of its own, so that it is reported as it goes and a hanging one hides no other. */

@@ -32,7 +32,7 @@ promises:
     sidecar-capture/capture.test.ts:
       - "a neighbour with the address of ambient's probes"
   No port scan:
-    runtime/sidecar/probes/client.test.ts:
+    process/io/probes.test.ts:
       - "a port that no container is probed at is not connected to"
   Mutual TLS:
     sidecar-envoy/mutual-tls.test.ts:
@@ -49,7 +49,7 @@ promises:
   Bounded resources:
     runtime/sidecar/ext-proc/server.test.ts:
       - "above the concurrency limit a request is refused with 503, only in its own direction"
-    runtime/process/status-server.test.ts:
+    process/io/status-server.test.ts:
       - "idle connections lock no client out: the oldest are closed, per address and overall"
       - "scrapes within the cache time share one collection"
     runtime/sidecar/inbound/decide.test.ts:
@@ -144,16 +144,17 @@ promises:
       - "a volume of the user with our name"
       - "an init container that mounts an injected volume"
   Read-only admin pages:
-    runtime/sidecar/envoy/admin.test.ts:
+    process/io/envoy-admin.test.ts:
       - "renders two pages at a time: further requests get a 503, and succeed later"
       - "serves only read-only admin pages of Envoy, with only their display parameters"
   No request forgery:
-    runtime/agent-card/fetching/fetch.test.ts:
+    runtime/agent-card/fetching/response.test.ts:
       - "a redirect to the cloud’s metadata"
+    process/io/card-fetch.test.ts:
       - "a redirect to another port of its own host"
       - "no request is sent to"
   Bounded fetches:
-    runtime/agent-card/hostile.test.ts:
+    process/io/hostile-agents.test.ts:
       - "a bomb is not inflated to its end, and a stream is not read to its end"
       - "what an agent sends is quoted without its escapes"
     runtime/polling/isolation.test.ts:
@@ -212,7 +213,7 @@ promises:
       - "no text is valid that was not signed, and none throws"
     runtime/sidecar/spiffe/svid.test.ts:
       - "random bytes never throw"
-    runtime/oauth/fetch.test.ts:
+    process/io/oauth-fetch.test.ts:
       - "a body that is too large ends the request, with or without Content-Length"
   Fail closed:
     sidecar-envoy/faults.test.ts:
@@ -243,7 +244,7 @@ promises:
     runtime/sidecar/spiffe/keeper.test.ts:
       - "while the agent is down the last SVID stays and is degraded, and it expires without a further message"
       - "a missing registration entry is reported with a reason, retried indefinitely, and logged once"
-    runtime/sidecar/spiffe/client.test.ts:
+    process/io/spiffe-client.test.ts:
       - "the next call reconnects to a restarted agent"
     sidecar-cluster/spire.suite.ts:
       - "while the SPIRE agent is away calls go on and health says so"

@@ -3,12 +3,21 @@ import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { status } from '@grpc/grpc-js';
-import { createHealth } from '../../../../runtime/process/health.ts';
-import { writeSvidFiles } from '../../../../runtime/sidecar/spiffe/files.ts';
-import { runSpiffeHelper, type SpiffeHelperSettings } from '../../../../runtime/sidecar/spiffe/helper.ts';
-import { fakeClock } from '../../../support/fake-clock.ts';
-import { hourMs, telemetry, tempDir, until } from '../../process/fixtures.ts';
-import { id, intermediate, jwtResponse, keyPem, leafOf, root, svidFields, svidResponse } from './answers.ts';
+import { createHealth } from '../../../runtime/process/health.ts';
+import { writeSvidFiles } from '../../../runtime/sidecar/spiffe/files.ts';
+import { runSpiffeHelper, type SpiffeHelperSettings } from '../../../runtime/sidecar/spiffe/helper.ts';
+import { hourMs, telemetry, tempDir, until } from '../../runtime/process/fixtures.ts';
+import {
+  id,
+  intermediate,
+  jwtResponse,
+  keyPem,
+  leafOf,
+  root,
+  svidFields,
+  svidResponse,
+} from '../../runtime/sidecar/spiffe/answers.ts';
+import { fakeClock } from '../../support/fake-clock.ts';
 import { type Methods, type Once, type Streams, scriptedAgent } from './scripted-agent.ts';
 
 const start = new Date('2026-06-01T00:00:00Z');

@@ -3,7 +3,7 @@ import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { type LiveFileOptions, openLiveFile } from '../../../runtime/process/live-file.ts';
-import { telemetry, tempDir, until } from './fixtures.ts';
+import { telemetry, tempDir, until } from '../../runtime/process/fixtures.ts';
 
 /** A directory as the kubelet mounts a ConfigMap: files are links through `..data`, which is swapped as a whole. */
 async function mounted(t: TestContext) {

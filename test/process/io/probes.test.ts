@@ -6,12 +6,12 @@ import type { IncomingMessage, RequestListener } from 'node:http';
 import https from 'node:https';
 import net from 'node:net';
 import { type TestContext, test } from 'node:test';
-import type { ApplicationProbe } from '../../../../runtime/config/injection/application-probes.ts';
-import { createHealth } from '../../../../runtime/process/health.ts';
-import { serveStatus } from '../../../../runtime/process/status-server.ts';
-import { askApplication } from '../../../../runtime/sidecar/probes/client.ts';
-import { testAuthority } from '../../engine/admission-fixtures.ts';
-import { closed, hourMs, listening, telemetry } from '../../process/fixtures.ts';
+import type { ApplicationProbe } from '../../../runtime/config/injection/application-probes.ts';
+import { createHealth } from '../../../runtime/process/health.ts';
+import { serveStatus } from '../../../runtime/process/status-server.ts';
+import { askApplication } from '../../../runtime/sidecar/probes/client.ts';
+import { testAuthority } from '../../runtime/engine/admission-fixtures.ts';
+import { closed, hourMs, listening, telemetry } from '../../runtime/process/fixtures.ts';
 
 const address = '127.0.0.1';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { type handleServerStreamingCall, type handleUnaryCall, Server, ServerCredentials } from '@grpc/grpc-js';
-import { tempDir } from '../../process/fixtures.ts';
+import { tempDir } from '../../runtime/process/fixtures.ts';
 
 export type Streams = handleServerStreamingCall<Buffer, Buffer>;
 export type Once = handleUnaryCall<Buffer, Buffer>;

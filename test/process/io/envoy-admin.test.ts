@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import path from 'node:path';
 import { test } from 'node:test';
-import { adminClient } from '../../../../runtime/sidecar/envoy/admin/client.ts';
-import { serveAdmin } from '../../../../runtime/sidecar/envoy/admin/server.ts';
-import { hourMs, tempDir } from '../../process/fixtures.ts';
+import { adminClient } from '../../../runtime/sidecar/envoy/admin/client.ts';
+import { serveAdmin } from '../../../runtime/sidecar/envoy/admin/server.ts';
+import { hourMs, tempDir } from '../../runtime/process/fixtures.ts';
 
 test('serves only read-only admin pages of Envoy, with only their display parameters', async (t) => {
   const asked: string[] = [];

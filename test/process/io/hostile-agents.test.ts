@@ -4,9 +4,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { createFetcher } from '../../../runtime/agent-card/fetching/fetch.ts';
-import { failureMessage } from '../../../runtime/polling/failure.ts';
 import type { FetchResult } from '../../../runtime/polling/types.ts';
-import { type Agent, type Answering, agent, rawAgent, send, withoutEnd } from './agents.ts';
+import { type Agent, type Answering, agent, rawAgent, send, withoutEnd } from '../../runtime/agent-card/agents.ts';
 import { mebibyte, rows, zeros } from './hostile-rows.ts';
 
 const newPath = '/.well-known/agent-card.json';
@@ -78,21 +77,6 @@ test('a port that nobody listens on refuses the connection', async (t) => {
     reason: 'ConnectionFailed',
     message: `http://127.0.0.1:${one.endpoint.port}${newPath} (pod weather-1, Service weather, port a2a) cannot be reached: the connection is refused`,
   });
-});
-
-test('a failure names the polled pod and its port, not the Service’s, and stays short for any names', () => {
-  const endpoint = { pod: 'roll-7d9f-x', revision: '7d9f', address: '10.244.0.14', port: 8081, host: 'roll.t4.svc:80' };
-  const via = 'Service roll, port http 80';
-  assert.equal(
-    failureMessage({ ...endpoint, via }, newPath, 'answered 500'),
-    `http://10.244.0.14:8081${newPath} (pod roll-7d9f-x, Service roll, port http 80) answered 500`,
-  );
-  assert.match(
-    failureMessage({ ...endpoint, via, address: 'fd00::1' }, '', 'answered 500'),
-    /^http:\/\/\[fd00::1\]:8081 \(pod /,
-  );
-  const long = failureMessage({ ...endpoint, pod: 'p'.repeat(253), via }, `/${'x'.repeat(9_000)}`, 'answered 500');
-  assert.match(long, /^http:.*… \(pod p+…\) answered 500$/);
 });
 
 function reasonOf(result: FetchResult): string {

@@ -1,13 +1,10 @@
-/** Fetching a card: paths, versions, ETags, redirects. What hostile agents do is in `hostile.test.ts`. */
+/** Fetching a card: paths, versions, ETags, redirects. What hostile agents do is in `hostile-agents.test.ts`. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createFetcher } from '../../../../runtime/agent-card/fetching/fetch.ts';
-import { nextStepOf } from '../../../../runtime/agent-card/fetching/response.ts';
-import { isForbidden } from '../../../../runtime/polling/fetch.ts';
-import type { FetchOnce, FetchResult, KnownEtag } from '../../../../runtime/polling/types.ts';
-import { type Agent, agent, json, status } from '../agents.ts';
-import { endpoint } from '../card-fixtures.ts';
+import { createFetcher } from '../../../runtime/agent-card/fetching/fetch.ts';
+import type { FetchOnce, FetchResult, KnownEtag } from '../../../runtime/polling/types.ts';
+import { type Agent, agent, json, status } from '../../runtime/agent-card/agents.ts';
 
 const newPath = '/.well-known/agent-card.json';
 const oldPath = '/.well-known/agent.json';
@@ -179,19 +176,6 @@ test('a redirect to another port of its own host is not followed', async (t) => 
   await one.quiet();
 });
 
-for (const [what, location, shown] of [
-  ['a redirect to the cloud’s metadata', 'http://169.254.169.254/latest/meta-data', 'http://169.254.169.254'],
-  ['a redirect to another port of its Service', 'http://weather.team1.svc:1/', 'http://weather.team1.svc:1'],
-  ['a redirect to TLS', `https://${endpoint.host}/`, `https://${endpoint.host}`],
-  ['a redirect to a host that only begins like its own', `http://${endpoint.host}@evil/`, 'http://evil'],
-  ['a redirect to no URL', 'http://[::', 'http://[::'],
-])
-  test(`${what} is refused`, () => {
-    const request = { endpoint, path: newPath, isVersioned: true, isConditional: false };
-    const refusal = { kind: 'failed', reason: 'Redirected', cause: `redirects to ${shown}, which is not followed` };
-    for (const code of [301, 302, 308]) assert.deepEqual(nextStepOf(request, code, location), refusal);
-  });
-
 test('a redirect from the new path to a 404 counts as not found', async (t) => {
   const one = await agent(t, { [newPath]: status(302, { location: '/gone' }), [oldPath]: json(card) });
   assert.equal(summary(await fetched(one)), `${oldPath} {"name":"Weather"}`);
@@ -222,16 +206,6 @@ test('a call that is aborted ends at once', async (t) => {
   await one.quiet();
   assert.equal((await ask(one.endpoint, undefined, asked.signal)).kind, 'failed');
   assert.equal(one.requests.length, 1);
-});
-
-const v4 = ['127.0.0.1', '127.9.9.9', '0.0.0.0', '169.254.169.254', '224.0.0.1', '255.255.255.255'];
-const v6 = ['::1', '::', 'fe80::1', 'ff02::1', '::ffff:127.0.0.1', '::ffff:169.254.169.254', 'fd00:ec2::254'];
-const names = ['localhost', 'weather.team1.svc', '', '127.0.0.1 ', '0177.0.0.1'];
-test('loopback, link-local and multicast addresses and all names are forbidden', () => {
-  assert.deepEqual(
-    [...v4, ...v6, ...names].filter((address) => !isForbidden(address)),
-    [],
-  );
 });
 
 for (const address of ['127.0.0.1', '::ffff:127.0.0.1', 'localhost'])

@@ -4,7 +4,7 @@ import net from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { createHealth } from '../../../runtime/process/health.ts';
 import { type StatusServerOptions, serveStatus } from '../../../runtime/process/status-server.ts';
-import { hourMs, telemetry, until } from './fixtures.ts';
+import { hourMs, telemetry, until } from '../../runtime/process/fixtures.ts';
 
 async function served(t: TestContext, options: Partial<StatusServerOptions> = {}) {
   const health = createHealth({ stallMs: hourMs });

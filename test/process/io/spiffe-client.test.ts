@@ -4,11 +4,11 @@ import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { status } from '@grpc/grpc-js';
-import { bytesOf } from '../../../../runtime/sidecar/grpc/messages.ts';
-import { createWorkloadApi, type Ending } from '../../../../runtime/sidecar/spiffe/client.ts';
-import { fakeClock } from '../../../support/fake-clock.ts';
-import { tempDir, until } from '../../process/fixtures.ts';
-import { jwtResponse, svidResponse } from './answers.ts';
+import { bytesOf } from '../../../runtime/sidecar/grpc/messages.ts';
+import { createWorkloadApi, type Ending } from '../../../runtime/sidecar/spiffe/client.ts';
+import { tempDir, until } from '../../runtime/process/fixtures.ts';
+import { jwtResponse, svidResponse } from '../../runtime/sidecar/spiffe/answers.ts';
+import { fakeClock } from '../../support/fake-clock.ts';
 import { type Methods, type Once, type Streams, scriptedAgent } from './scripted-agent.ts';
 
 /** A client of an agent that answers as a test says. */

@@ -4,11 +4,11 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { createSidecarFetcher } from '../../../../runtime/agent-runtime/sidecar-health/fetch.ts';
-import type { FetchResult, PodEndpoint } from '../../../../runtime/polling/types.ts';
-import { createHealth } from '../../../../runtime/process/health.ts';
-import { createMetrics } from '../../../../runtime/process/metrics.ts';
-import { serveStatus } from '../../../../runtime/process/status-server.ts';
+import { createSidecarFetcher } from '../../../runtime/agent-runtime/sidecar-health/fetch.ts';
+import type { FetchResult, PodEndpoint } from '../../../runtime/polling/types.ts';
+import { createHealth } from '../../../runtime/process/health.ts';
+import { createMetrics } from '../../../runtime/process/metrics.ts';
+import { serveStatus } from '../../../runtime/process/status-server.ts';
 
 const endpoint = (port: number, address = '127.0.0.1'): PodEndpoint => ({
   pod: 'weather-1',

@@ -6,8 +6,8 @@ import { createServer as createSecureServer } from 'node:https';
 import test, { type TestContext } from 'node:test';
 import { makeAuthority, makeLeaf } from '../../../runtime/engine/certificates/authority.ts';
 import { createIdpClient, type IdpClientOptions } from '../../../runtime/oauth/fetch.ts';
-import { hourMs, listening } from '../process/fixtures.ts';
-import { serverBelowIntermediate } from '../signature/pki.ts';
+import { hourMs, listening } from '../../runtime/process/fixtures.ts';
+import { serverBelowIntermediate } from '../../runtime/signature/pki.ts';
 
 async function asked(t: TestContext, listener: RequestListener, options: IdpClientOptions = {}, timeoutMs = hourMs) {
   const port = await listening(t, createServer(listener));
