@@ -25,9 +25,9 @@ export function fakeClock(start = new Date('2026-01-02T03:04:05.678Z')): FakeClo
     monotonicMs: () => nowMs,
     after: (ms, fn) => {
       const timer = { at: nowMs + Math.max(0, ms), fn };
-      timers.splice(timers.findLastIndex(({ at }) => at > timer.at) + 1, 0, timer);
+      timers.splice(countLater(timers, timer.at), 0, timer);
       return () => {
-        const index = timers.indexOf(timer);
+        const index = timers.indexOf(timer, countLater(timers, timer.at));
         if (index >= 0) timers.splice(index, 1);
       };
     },
@@ -51,4 +51,15 @@ export function fakeClock(start = new Date('2026-01-02T03:04:05.678Z')): FakeClo
       return timers.length;
     },
   };
+}
+
+/** How many of the sorted timers are due after `at`. Tests of the poller set thousands, hence a binary search. */
+function countLater(timers: readonly { readonly at: number }[], at: number): number {
+  let low = 0;
+  for (let high = timers.length; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if ((timers[middle]?.at ?? at) > at) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
