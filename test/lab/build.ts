@@ -8,7 +8,7 @@ import { LabError } from './lab-error.ts';
 import { installPrebuiltKubernetes } from './prebuilt-kubernetes.ts';
 import { prepareSource } from './prepared-source.ts';
 import { type Report, secondsSince } from './progress.ts';
-import { runCommand } from './run-command.ts';
+import { runCommand, runGo } from './run-command.ts';
 
 const reminderMs = 30_000;
 
@@ -68,7 +68,7 @@ async function buildBinary(binary: Binary, path: string, report: Report): Promis
     const reminder = setInterval(() => report(`  building ${binary.name} … ${secondsSince(startMs)}`), reminderMs);
     try {
       const sourceDir = await prepareSource(binary.module, join(dirname(path), 'source'));
-      await runCommand('go', ['build', ...buildFlags(binary.module), '-o', `${path}.partial`, binary.package], {
+      await runGo(['build', ...buildFlags(binary.module), '-o', `${path}.partial`, binary.package], {
         cwd: sourceDir,
         // The compiler spends less time collecting garbage when its heap may grow. It takes all cores, in a test run too.
         env: { CGO_ENABLED: hasC(binary.module) ? '1' : '0', GOGC: '400', GOMEMLIMIT: '2GiB', GOMAXPROCS: '' },

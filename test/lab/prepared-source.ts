@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type GoModuleName, pulumiKubernetesVersion } from './binaries.ts';
 import { LabError } from './lab-error.ts';
 import { goModulesDir } from './locations.ts';
-import { runCommand } from './run-command.ts';
+import { runCommand, runGo } from './run-command.ts';
 
 interface Change {
   /** The library that is replaced by a changed copy, or that something is made from. */
@@ -40,10 +40,9 @@ export async function prepareSource(module: GoModuleName, workDir: string): Prom
 }
 
 async function libraryDir(library: string, workDir: string): Promise<string> {
-  const told = await runCommand('go', ['mod', 'download', '-json', library], { cwd: workDir });
-  const dir = told.match(/"Dir": "(.*)"/)?.[1];
-  if (dir === undefined) throw new LabError(`go mod download did not say where ${library} is`);
-  return dir;
+  await runGo(['mod', 'download', library], { cwd: workDir });
+  const told = await runCommand('go', ['list', '-m', '-f', '{{.Dir}}', library], { cwd: workDir });
+  return told.trim();
 }
 
 // The library's own encoding of "hand this packet to user space" needs a kernel option many kernels lack. In the

@@ -1,5 +1,6 @@
 // Runs a program to its end and returns what it printed, or throws with its last words.
 import { execFile } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { LabError } from './lab-error.ts';
 
@@ -28,6 +29,13 @@ export async function runCommand(
   } catch (cause) {
     throw new LabError(`${program} ${parameters.join(' ')} failed: ${lastWords(cause)}`, { cause });
   }
+}
+
+/** Runs `go` up to three times: it does not retry a failed download itself, and its caches keep what succeeded. */
+export async function runGo(parameters: readonly string[], options: CommandOptions): Promise<string> {
+  const run = () => runCommand('go', parameters, options);
+  const again = () => sleep(5_000).then(run);
+  return run().catch(again).catch(again);
 }
 
 function lastWords(cause: unknown): string {
