@@ -39,29 +39,30 @@ export interface DockerArchive {
   readonly file: string;
   /** The image's name with its tag. */
   readonly tag: string;
+  /** Layers below `entries`, lowest first. Registries and nodes keep one copy of a layer that images share. */
+  readonly base?: readonly (readonly ImageEntry[])[];
   readonly entries: readonly ImageEntry[];
   readonly config: ImageConfig;
   /** The Go name of the architecture. Default: the host's. */
   readonly architecture?: 'amd64' | 'arm64';
 }
 
-/** Writes the image of one layer and returns its id (the digest of its configuration). */
+/** Writes the image and returns its id (the digest of its configuration). */
 export function writeDockerArchive(archive: DockerArchive): string {
-  const layer = tar(layerEntries(archive.entries));
-  const layerDigest = layer.reduce((hash, chunk) => hash.update(chunk), createHash('sha256')).digest('hex');
+  const layers = [...(archive.base ?? []), archive.entries].filter(({ length }) => length > 0).map(layerOf);
   const configuration = JSON.stringify({
     architecture: archive.architecture ?? hostArchitecture(),
     os: 'linux',
     config: archive.config,
-    rootfs: { type: 'layers', diff_ids: [`sha256:${layerDigest}`] },
-    history: [{ created_by: 'docker-archive', created: '1970-01-01T00:00:00Z' }],
+    rootfs: { type: 'layers', diff_ids: layers.map(({ digest }) => `sha256:${digest}`) },
+    history: layers.map(() => ({ created_by: 'docker-archive', created: '1970-01-01T00:00:00Z' })),
     created: '1970-01-01T00:00:00Z',
   });
   const id = sha256Hex(configuration);
-  const manifest = [{ Config: `${id}.json`, RepoTags: [archive.tag], Layers: [`${layerDigest}/layer.tar`] }];
+  const manifest = [{ Config: `${id}.json`, RepoTags: [archive.tag], Layers: layers.map(({ file }) => file.path) }];
   const outer = tar([
     { path: `${id}.json`, type: 'file', mode: 0o644, content: [Buffer.from(configuration)] },
-    { path: `${layerDigest}/layer.tar`, type: 'file', mode: 0o644, content: layer },
+    ...layers.map(({ file }) => file),
     { path: 'manifest.json', type: 'file', mode: 0o644, content: [Buffer.from(JSON.stringify(manifest))] },
   ]);
   const partial = openSync(`${archive.file}.partial`, 'w');
@@ -72,6 +73,12 @@ export function writeDockerArchive(archive: DockerArchive): string {
   }
   renameSync(`${archive.file}.partial`, archive.file);
   return `sha256:${id}`;
+}
+
+function layerOf(entries: readonly ImageEntry[]): { readonly digest: string; readonly file: TarEntry } {
+  const content = tar(layerEntries(entries));
+  const digest = content.reduce((hash, chunk) => hash.update(chunk), createHash('sha256')).digest('hex');
+  return { digest, file: { path: `${digest}/layer.tar`, type: 'file', mode: 0o644, content } };
 }
 
 function layerEntries(entries: readonly ImageEntry[]): readonly TarEntry[] {

@@ -94,7 +94,8 @@ export async function buildImage(options: {
     writeDockerArchive({
       file: options.out,
       tag: options.tag,
-      entries: [...entriesOf(recipe, file), ...(await recipe.more())],
+      base: [nodeEntries(), await recipe.more()],
+      entries: entriesOf(recipe, file),
       config: configOf(recipe),
     });
     writeFileSync(madeFrom, key);
@@ -104,14 +105,15 @@ export async function buildImage(options: {
 
 function keyOf({ moreKey }: Recipe, program: string, tag: string): string {
   const { size, mtimeMs } = statSync(process.execPath);
-  const scripts = ['image.ts', 'image-files.ts'].map((name) => readFileSync(path.join(import.meta.dirname, name)));
+  const scripts = ['image.ts', 'image-files.ts', 'docker-archive.ts'].map((name) =>
+    readFileSync(path.join(import.meta.dirname, name)),
+  );
   const parts = [readFileSync(program), ...scripts, `${tag} ${process.version} ${size} ${mtimeMs} ${moreKey}`];
   return parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest('hex');
 }
 
 function entriesOf({ program, user }: Recipe, file: string): readonly ImageEntry[] {
   return [
-    ...nodeEntries(),
     { path: `app/${program}`, mode: 0o644, source: file },
     { path: 'etc/passwd', mode: 0o644, content: `rossoctl:x:${user}:${user}::/app:/sbin/nologin\n` },
     { path: 'etc/group', mode: 0o644, content: `rossoctl:x:${user}:\n` },
@@ -135,7 +137,8 @@ async function buildProgramImage(program: string, tag: string, out: string): Pro
   writeDockerArchive({
     file: out,
     tag,
-    entries: [...nodeEntries(), ...files.entries],
+    base: [nodeEntries()],
+    entries: files.entries,
     config: {
       Entrypoint: ['/usr/bin/node', files.program],
       Env: ['NODE_ENV=production', 'PATH=/usr/bin'],

@@ -36,6 +36,20 @@ test('other content makes another id', () => {
   assert.notEqual(write('a.tar', entries).id, write('b.tar', [...entries, { path: 'more', content: '' }]).id);
 });
 
+test('images with the same base share its layer, which comes first; an empty layer is left out', () => {
+  const [one, two] = ['one', 'two'].map((content) => {
+    const file = join(dir, `${content}-on-base.tar`);
+    const own = [{ path: 'app', content }];
+    writeDockerArchive({ file, tag: 'lab.local/test:1', base: [entries, []], entries: own, config: {} });
+    const manifest = execFileSync('tar', ['-xOf', file, 'manifest.json'], { encoding: 'utf8' });
+    return (JSON.parse(manifest) as [{ Layers: string[] }])[0].Layers;
+  });
+  assert.deepEqual(
+    one?.map((layer, index) => layer === two?.[index]),
+    [true, false],
+  );
+});
+
 test('the manifest names configuration, tag and layer, and the layer holds what was listed', () => {
   const { file, id } = write('read.tar', entries);
   const extract = (...names: readonly string[]): Buffer => execFileSync('tar', ['-xOf', file, ...names]);
