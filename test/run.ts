@@ -47,9 +47,8 @@ const unitPatterns = [
 ];
 /** Files that take longest, or mostly wait: begun first, in this order, so that no core waits for them at the end. */
 const longest = [
+  'examples-cluster/newcomer',
   'pulumi-cluster/platform',
-  'examples-cluster/first-agent',
-  'examples-cluster/demo',
   'sidecar-cluster/sidecar',
   'node-cluster/operator',
   'operator-cluster/leader',
@@ -85,7 +84,7 @@ const slowParts = [
       'test/sidecar-keycloak/**/*.test.ts',
       // They need SPIRE too, which is built before.
       'test/sidecar-cluster/**/*.test.ts',
-      'test/examples-cluster/{demo,first-agent}.test.ts',
+      'test/examples-cluster/newcomer.test.ts',
     ],
     mayBeMissing: false,
   },

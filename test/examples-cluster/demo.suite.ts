@@ -1,21 +1,15 @@
 /** `npm run demo` as a user runs it, with a real Keycloak, SPIRE and sidecars: what it tells is so, and nothing of it is left. */
 
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { after, before, describe, test } from 'node:test';
-import { down } from '../lab/down.ts';
-import { labToken } from '../lab/keycloak/lab-keycloak.ts';
-import { leftovers } from '../lab/leftovers.ts';
-import { besideLab } from '../lab/owner.ts';
-import { canRunNode } from '../lab/up.ts';
+import { after, before, test } from 'node:test';
+import type * as LabKeycloak from '../lab/keycloak/lab-keycloak.ts';
+import type * as Owner from '../lab/owner.ts';
 import { runToEnd } from './run-to-end.ts';
 
-const skip = !canRunNode() && 'a node needs root on Linux';
-const lab = `demo-${randomBytes(3).toString('hex')}`;
-const program = path.resolve(import.meta.dirname, '../../examples/demo/main.ts');
+const lab = 'demo';
 
 /** What each step must show; the demo throws by itself where a call is not answered as expected, so this is that it made them all. */
 const expected: readonly (readonly [what: string, text: RegExp])[] = [
@@ -45,19 +39,16 @@ const expected: readonly (readonly [what: string, text: RegExp])[] = [
   ],
 ];
 
-describe('the demo', { skip }, () => {
+export function demoSuite(checkout: string): void {
   let out = '';
   // What Keycloak, SPIRE and the demo itself put down lies here.
   const work = mkdtempSync(path.join(tmpdir(), 'rossoctl-demo-test-'));
 
   before(async () => {
     const env = { ...process.env, TMPDIR: work };
-    out = await runToEnd(process.execPath, [program, '--lab', lab], { env });
+    out = await runToEnd(process.execPath, ['examples/demo/main.ts'], { env, cwd: checkout });
   });
-  after(async () => {
-    await down(lab);
-    rmSync(work, { recursive: true, force: true });
-  });
+  after(() => rmSync(work, { recursive: true, force: true }));
 
   for (const [what, text] of expected) {
     test(what, () => assert.match(out, text));
@@ -69,6 +60,8 @@ describe('the demo', { skip }, () => {
   });
 
   test('a token is to be had afterwards: Keycloak starts again, and knows whom it knew', async () => {
+    const { besideLab } = (await import(path.join(checkout, 'test/lab/owner.ts'))) as typeof Owner;
+    const { labToken } = (await import(path.join(checkout, 'test/lab/keycloak/lab-keycloak.ts'))) as typeof LabKeycloak;
     assert.deepEqual(besideLab(lab), []);
     const [, claims = ''] = (await labToken(lab, 'team3/assistant', () => {})).split('.');
     const { aud, iss } = JSON.parse(String(Buffer.from(claims, 'base64url'))) as Readonly<Record<string, unknown>>;
@@ -80,10 +73,5 @@ describe('the demo', { skip }, () => {
     );
   });
 
-  test('nothing is left, but for the cluster until it is taken down', async () => {
-    assert.deepEqual(readdirSync(work), []);
-    assert.notDeepEqual(await leftovers(lab), []);
-    await down(lab);
-    assert.deepEqual(await leftovers(lab), []);
-  });
-});
+  test('no temporary file is left', () => assert.deepEqual(readdirSync(work), []));
+}

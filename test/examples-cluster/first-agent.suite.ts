@@ -1,20 +1,13 @@
-/** The page of the first agent: every command of it, run in its order in a checkout of its own, shows what the page says. */
+/** The page of the first agent: every command of it, run in its order, shows what the page says. */
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { before, test } from 'node:test';
 import { certificates } from '../../examples/demo/programs.ts';
-import type * as Down from '../lab/down.ts';
-import type * as Leftovers from '../lab/leftovers.ts';
-import { canRunNode } from '../lab/up.ts';
 import { runToEnd } from './run-to-end.ts';
 
-const root = path.resolve(import.meta.dirname, '../..');
-const page = readFileSync(path.join(root, 'docs/first-agent.md'), 'utf8');
-const skip = !canRunNode() && 'a node needs root on Linux';
+const page = readFileSync(path.resolve(import.meta.dirname, '../../docs/first-agent.md'), 'utf8');
 
 interface Step {
   readonly commands: string;
@@ -33,25 +26,14 @@ const mark = '=== done ===';
 /** Asked while the agent of the page runs: whose certificate the pod's Envoy holds. */
 const identity = `lab kubectl -n kitchen exec deploy/recipes -c agent -- node -e ${JSON.stringify(certificates)}; echo '${mark}'`;
 
-describe('the page of the first agent', { skip }, () => {
-  const checkout = path.join(mkdtempSync(path.join(tmpdir(), 'first-agent-')), 'rossoctl');
+export function firstAgentSuite(checkout: string): void {
   let printed: readonly string[] = [];
 
   before(async () => {
-    const files = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '-z'], { cwd: root, encoding: 'utf8' });
-    for (const file of files.split('\0').filter((name) => name !== '' && existsSync(path.join(root, name)))) {
-      cpSync(path.join(root, file), path.join(checkout, file));
-    }
-    symlinkSync(path.join(root, 'node_modules'), path.join(checkout, 'node_modules'));
     const run = steps.map(({ commands }) => `${commands}echo '${mark}'`);
     const script = [installed, ...run.slice(0, -1), identity, ...run.slice(-1)].join('\n');
     const out = await runToEnd('bash', ['-euo', 'pipefail', '-c', script], { cwd: checkout });
     printed = out.split(`${mark}\n`);
-  });
-  after(async () => {
-    const { down } = (await import(path.join(checkout, 'test/lab/down.ts'))) as typeof Down;
-    await down('demo');
-    rmSync(path.dirname(checkout), { recursive: true, force: true });
   });
 
   for (const [index, { commands, shown }] of steps.entries()) {
@@ -70,10 +52,4 @@ describe('the page of the first agent', { skip }, () => {
   test('the agent’s pod has the identity of its account', () => {
     assert.match(printed.at(-3) ?? '', /"uri": "spiffe:\/\/lab\.local\/ns\/kitchen\/sa\/recipes"/);
   });
-
-  test('nothing is left when the lab is taken down', async () => {
-    const here = path.join(checkout, 'test/lab/leftovers.ts');
-    const { leftovers } = (await import(here)) as typeof Leftovers;
-    assert.deepEqual(await leftovers('demo'), []);
-  });
-});
+}

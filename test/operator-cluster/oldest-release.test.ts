@@ -10,6 +10,7 @@ import { olderReleases } from '../lab/older-releases.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { carriedBy, nothingCarried, untilDeleted } from '../support/enrolments.ts';
 import { operatorBedOn } from '../support/operator-bed.ts';
+import { kindOf } from '../support/operator-platform.ts';
 import { createNamespace, runtimeFor, workload } from '../support/workload-objects.ts';
 
 const [release] = olderReleases;
@@ -26,7 +27,7 @@ test(`on Kubernetes ${release} the platform installs, injects, refuses and relea
   const namespace = await createNamespace(client, 'team');
   const weather = workload('Deployment', namespace, 'weather', { replicas: 1 });
   const runtime = runtimeFor(weather);
-  await client.create(kinds.deployment, weather);
+  await client.create(kindOf(weather), weather);
   await client.create(kinds.agentRuntime, runtime);
   await eventually(async () => {
     const { items } = await client.list(kinds.pod, { namespace, labels: labels.type });
@@ -41,7 +42,7 @@ test(`on Kubernetes ${release} the platform installs, injects, refuses and relea
   await assert.rejects(client.create(kinds.agentRuntime, second), /denied the request.*weather/);
   const byHand = { ...weather, metadata: { namespace, name: 'by-hand', labels: { [labels.type]: 'agent' } } };
   await eventually(() =>
-    assert.rejects(client.create(kinds.deployment, byHand, { dryRun: true }), /agent-label-protection/),
+    assert.rejects(client.create(kindOf(byHand), byHand, { dryRun: true }), /agent-label-protection/),
   );
 
   await untilDeleted(client, runtime);
