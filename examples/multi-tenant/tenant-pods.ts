@@ -152,7 +152,7 @@ const containerRows = ({
   ],
 ];
 
-const refusal = 'a tenant’s pods take nothing of the node and push nobody aside';
+const refusal = 'a tenant’s pods may not access the node or preempt other pods';
 
 function podRules(props: TenantPodsProps): readonly Rule[] {
   const sentence = (field: string, remedy: string) => `${field}: ${refusal}: ${remedy}`;

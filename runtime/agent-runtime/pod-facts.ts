@@ -3,7 +3,7 @@
 import type { Pod } from '../api/kubernetes.ts';
 import { annotations } from '../api/names.ts';
 import { defaultsHash } from '../config/config-hash.ts';
-import { notedSettings } from '../config/injection/pod-settings.ts';
+import { parseSettingsAnnotation } from '../config/injection/pod-settings.ts';
 import { runtimeVariables } from '../workload/keep-pod.ts';
 import { isInjected } from '../workload/pods.ts';
 import { troublesOf } from '../workload/readiness/pod-trouble.ts';
@@ -16,7 +16,7 @@ export function podFacts(pod: Pod): PodFacts {
     isInjected: isInjected(pod),
     hash: metadata.annotations?.[annotations.configHash],
     hasOurDefaults: metadata.annotations?.[annotations.defaultsHash] === defaultsHash,
-    settings: notedSettings(metadata.annotations?.[annotations.settings]),
+    settings: parseSettingsAnnotation(metadata.annotations?.[annotations.settings]),
     variables: variablesOf(pod),
     createdAt: metadata.creationTimestamp ?? '',
     troubles: troublesOf(pod),

@@ -42,7 +42,7 @@ import { hasForeignReplicaSet } from './borrowed-template.ts';
 import { networkOpen } from './conditions/network-open.ts';
 import { podFacts } from './pod-facts.ts';
 import { isMadeByUs } from './prerequisites.ts';
-import { decisiveParts } from './rollout/template-refusal.ts';
+import { fieldsAffectingRefusal } from './rollout/template-refusal.ts';
 import type { Sidecars } from './sidecar-health/poller.ts';
 
 const { targeting, siblings } = targetQueries(agentRuntimes);
@@ -106,7 +106,7 @@ function workloadFields(row: WorkloadRow, object: KubeObject): unknown {
     workload.templateLabels,
     workload.templateAnnotations[annotations.configHash],
     workload.serviceAccount ?? '',
-    decisiveParts(workload),
+    fieldsAffectingRefusal(workload),
     workload.rollout,
     row.pods(object),
     spec?.replicas,

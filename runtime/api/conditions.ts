@@ -19,7 +19,7 @@ export function conditionOf(status: { readonly conditions?: readonly Condition[]
   return status?.conditions?.find((condition) => condition.type === type);
 }
 
-/** Why a pod cannot be injected, or a workload's template is certain not to be. */
+/** Why a pod is refused, or why the pods of a workload's template would be. */
 export const conflictReasons = [
   'UnsupportedOS',
   'ContainerNameTaken',

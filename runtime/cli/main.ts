@@ -73,7 +73,7 @@ async function help(name: string | undefined, terminal: Terminal): Promise<numbe
 }
 
 async function meaningOf(word: string): Promise<string> {
-  const { reasonHelp, reasonWords } = await import('./reason.ts');
+  const { reasonHelp, reasonWords } = await import('./help-reason.ts');
   const lines = reasonHelp(word);
   if (lines !== undefined) return `${lines.join('\n')}\n`;
   const close = suggestion(word, reasonWords);

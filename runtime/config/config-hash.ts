@@ -5,7 +5,7 @@ import { sha256Hex } from '../encoding/digest.ts';
 import type { Layers } from './layers.ts';
 import { mergedValues, type Section } from './overlay.ts';
 import { type GateName, gateDefaults } from './schema/feature-gates.ts';
-import { compiledDefaults, podNeutral } from './schema/platform.ts';
+import { compiledDefaults, sectionsNotAffectingPods } from './schema/platform.ts';
 
 /** Gates that cannot change a pod of the type. Skill discovery only reports, and `injectTools` does not affect agents. */
 const gatesWithoutEffect: Readonly<Record<'agent' | 'tool', readonly GateName[]>> = {
@@ -20,7 +20,7 @@ const gatesWithoutEffect: Readonly<Record<'agent' | 'tool', readonly GateName[]>
  * one.
  */
 export function configHash(layers: Layers, type: 'agent' | 'tool'): string {
-  const config = without(mergedValues(layers.config), podNeutral);
+  const config = without(mergedValues(layers.config), sectionsNotAffectingPods);
   const gates = without(mergedValues(layers.gates), gatesWithoutEffect[type]);
   return sha256Hex(canonicalJson({ config, gates }));
 }
@@ -30,7 +30,10 @@ const { pullSecrets: _, ...images } = compiledDefaults.images;
 
 /** 16 hex characters over the compiled defaults that can change a pod. It identifies the defaults of a release. */
 export const defaultsHash: string = sha256Hex(
-  canonicalJson({ config: without({ ...compiledDefaults, images } as Section, podNeutral), gates: gateDefaults }),
+  canonicalJson({
+    config: without({ ...compiledDefaults, images } as Section, sectionsNotAffectingPods),
+    gates: gateDefaults,
+  }),
 ).slice(0, 16);
 
 function without(section: Section, names: readonly string[]): Section {

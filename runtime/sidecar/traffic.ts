@@ -42,9 +42,9 @@ export interface Traffic {
 export async function openTraffic(settings: ProxySettings, parts: TrafficParts): Promise<Traffic> {
   const { clock, log, metrics, health, identity } = parts;
   const resolve = await openFinder();
-  const asked = { resolve, authorities: settings.idpAuthorities };
+  const clientOptions = { resolve, authorities: settings.idpAuthorities };
   // Two, so that exchanges cannot crowd out the keys.
-  const [keyClient, client] = [createIdpClient(asked), createIdpClient(asked)];
+  const [keyClient, client] = [createIdpClient(clientOptions), createIdpClient(clientOptions)];
   const keeper = createKeeper({ url: settings.jwksUrl, client: keyClient, clock, log, metrics });
   const { credentialsDir: directory } = settings;
   const maker = makerOf(settings.pod.namespace, settings.credentialsSecret);

@@ -19,9 +19,9 @@ import {
   eventually,
   makeNamespace,
   metric,
-  patienceMs,
   portOf,
   reach,
+  waitTimeoutMs,
 } from '../support/engine-bed.ts';
 import { startFaultProxy } from '../support/fault-proxy.ts';
 import type { HttpProxy, Recorded } from '../support/http-proxy.ts';
@@ -52,7 +52,7 @@ let count = 0;
 beforeEach(async () => {
   count += 1;
   proxy = closedAfterTest(await startHttpProxy(plane, { dir: plane.certificatesDir, name: 'kube-apiserver' }));
-  direct = connect({ port: portOf(plane) }, { deadlineMs: patienceMs });
+  direct = connect({ port: portOf(plane) }, { deadlineMs: waitTimeoutMs });
   bed = connect(proxy);
   if (count === 1) await installWidgets(direct.client, kind);
   namespace = await makeNamespace(direct.client, `test-${count}`);

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Controller, Watch } from '../../runtime/engine/types.ts';
-import { configMaps, eventually, metric, patienceMs } from '../support/engine-bed.ts';
+import { configMaps, eventually, metric, waitTimeoutMs } from '../support/engine-bed.ts';
 import { finalizer, installWidgets, widgetController, widgetKind } from '../support/widget.ts';
 import { bed, direct, hourMs, kind, make, namespace, newManager, proxy, runs } from './bed.ts';
 
@@ -42,12 +42,12 @@ describe('releaseAll', () => {
     await eventually(() => runs(manager));
     assert.equal(await manager.releaseAll(400), 1);
     fails = false;
-    assert.equal(await manager.releaseAll(patienceMs), 0);
+    assert.equal(await manager.releaseAll(waitTimeoutMs), 0);
   });
 
   test('with nothing to hold it is over at once, also where a kind is not served', async () => {
     const manager = await managerWith({ reads: [missing] });
-    assert.equal(await manager.releaseAll(patienceMs), 0);
+    assert.equal(await manager.releaseAll(waitTimeoutMs), 0);
   });
 });
 

@@ -92,7 +92,7 @@ describe('a developer of one tenant', () => {
         await create(`${own}/pods`, podOf({ hostPID: true })),
         await create(`${own}/services`, serviceOf({ type: 'NodePort' })),
       ];
-      for (const answer of asked) forbidden(answer, /platform team|the operator’s|nothing of the node/);
+      for (const answer of asked) forbidden(answer, /platform team|the operator’s|may not access the node/);
       // A pod also needs the default ServiceAccount, the LimitRange and the status of the quota.
       allowed(await create(`${own}/pods`, podOf()));
       for (const [url, body] of admittedRows) allowed(await create(url, body));

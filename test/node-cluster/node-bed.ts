@@ -28,7 +28,7 @@ import { ensureBusybox } from '../lab/node/debian-program.ts';
 import { reportToStderr } from '../lab/progress.ts';
 import { runCommand } from '../lab/run-command.ts';
 import { up } from '../lab/up.ts';
-import { createBed, eventually, patienceMs } from '../support/engine-bed.ts';
+import { createBed, eventually, waitTimeoutMs } from '../support/engine-bed.ts';
 import { applyAll } from '../support/operator-platform.ts';
 import { untilFound } from '../support/until.ts';
 import { type WorkloadOptions, type Written, workload } from '../support/workload-objects.ts';
@@ -69,7 +69,7 @@ export async function startEmptyNode() {
     stopped: stopping.signal,
     kubectlPath: kubectl,
     kubectl: (...parameters: readonly string[]) =>
-      runCommand(kubectl, [`--kubeconfig=${kubeconfig}`, ...parameters], { timeoutMs: patienceMs }),
+      runCommand(kubectl, [`--kubeconfig=${kubeconfig}`, ...parameters], { timeoutMs: waitTimeoutMs }),
     /** Pods that are not terminating. */
     podsOf: async (namespace: string, app?: string): Promise<readonly Pod[]> => {
       const { items } = await bed.client.list(kinds.pod, { namespace, ...(app && { labels: `app=${app}` }) });

@@ -8,7 +8,7 @@ import { configMaps, install } from '../../runtime/api/names.ts';
 import type { KubeObject } from '../../runtime/engine/types.ts';
 import type { WorkloadKind } from '../../runtime/workload/kinds.ts';
 import { isWrite, textOf } from '../support/audit-log.ts';
-import { eventually, patienceMs } from '../support/engine-bed.ts';
+import { eventually, waitTimeoutMs } from '../support/engine-bed.ts';
 import { carriedBy, standingOf, untilDeleted, untilGone, untilSays } from '../support/enrolments.ts';
 import type { Recorded } from '../support/http-proxy.ts';
 import { startOutageBed, untilIdle, untilLeading } from '../support/operator-bed.ts';
@@ -135,7 +135,12 @@ describe('the operator and an API server that is away', () => {
   }
 
   /** Every AgentRuntime of the namespace is Active and shows one hash, other than `former`, which every workload carries. */
-  async function settled(namespace: string, kind: WorkloadKind, former = '', withinMs = patienceMs): Promise<string> {
+  async function settled(
+    namespace: string,
+    kind: WorkloadKind,
+    former = '',
+    withinMs = waitTimeoutMs,
+  ): Promise<string> {
     let hash = '';
     await eventually(async () => {
       const { items } = await client.list(kinds.agentRuntime, { namespace });

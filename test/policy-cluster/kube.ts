@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { Pool } from 'undici';
 import type { KubeObject } from '../../runtime/engine/types.ts';
-import { eventually, patienceMs } from '../support/engine-bed.ts';
+import { eventually, waitTimeoutMs } from '../support/engine-bed.ts';
 
 /** Who asks: a user name, with `system:masters` rights unless `groups` says otherwise. */
 export interface Who {
@@ -35,7 +35,7 @@ export function kubeOf({ kubeconfigPath }: { readonly kubeconfigPath: string }) 
   const fields: Record<string, string> = { ...clusters[0].cluster, ...users[0].user };
   const pem = (name: string) => Buffer.from(fields[`${name}-data`] ?? '', 'base64');
   const tls = { ca: pem('certificate-authority'), cert: pem('client-certificate'), key: pem('client-key') };
-  const pool = new Pool(fields['server'] ?? '', { connections: 4, connect: { ...tls, timeout: patienceMs } });
+  const pool = new Pool(fields['server'] ?? '', { connections: 4, connect: { ...tls, timeout: waitTimeoutMs } });
   const impersonating = (who?: Who) =>
     who && { 'Impersonate-User': who.user, 'Impersonate-Group': [...(who.groups ?? ['system:masters'])] };
 

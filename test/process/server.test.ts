@@ -19,7 +19,7 @@ import {
   testAuthority,
 } from '../runtime/engine/admission-fixtures.ts';
 import { type Answer, type Call, call } from '../runtime/engine/https-call.ts';
-import { eventually, patienceMs } from '../support/engine-bed.ts';
+import { eventually, waitTimeoutMs } from '../support/engine-bed.ts';
 
 type Running = Awaited<ReturnType<typeof runningServer>>;
 
@@ -182,7 +182,7 @@ function beginShutdown(t: TestContext, { server }: Running): () => Promise<void>
   const linger = Promise.withResolvers<void>();
   const timer = t.mock.method(timers, 'setTimeout', () => linger.promise);
   syncBuiltinESMExports();
-  const closed = server.close({ graceMs: patienceMs });
+  const closed = server.close({ graceMs: waitTimeoutMs });
   timer.mock.restore();
   syncBuiltinESMExports();
   cleanups.push(linger.resolve);

@@ -13,7 +13,7 @@ import { proxySettings } from '../../runtime/sidecar/settings.ts';
 import type { Identity } from '../../runtime/sidecar/spiffe/identity.ts';
 import { openTraffic } from '../../runtime/sidecar/traffic.ts';
 import { listening, telemetry, tempDir } from '../runtime/process/fixtures.ts';
-import { eventually, patienceMs } from '../support/engine-bed.ts';
+import { eventually, waitTimeoutMs } from '../support/engine-bed.ts';
 import { bearer, head, outcomeOf, sentClaims } from './bed.ts';
 import { keycloak, realm } from './server.ts';
 
@@ -56,7 +56,7 @@ async function proxy(t: TestContext, ageSeconds: number, clientId?: string) {
   t.after(() => traffic.close());
   return {
     decided: async (direction: 'inbound' | 'outbound', headers = {}) =>
-      traffic.rules[direction](head(direction, '10.0.0.7', headers), AbortSignal.timeout(patienceMs)),
+      traffic.rules[direction](head(direction, '10.0.0.7', headers), AbortSignal.timeout(waitTimeoutMs)),
     degraded: () => health.readyz().degraded.map(({ name, reason }) => `${name}: ${reason}`),
   };
 }

@@ -19,7 +19,7 @@ import { createTokenFetcher, type TokenFetcherOptions } from '../../runtime/side
 import { readRoutes } from '../../runtime/sidecar/outbound/routes.ts';
 import type { ClientCredentials } from '../lab/keycloak/admin.ts';
 import type { Keycloak } from '../lab/keycloak/keycloak.ts';
-import { patienceMs } from '../support/engine-bed.ts';
+import { waitTimeoutMs } from '../support/engine-bed.ts';
 import { fakeClock } from '../support/fake-clock.ts';
 
 export interface Realm {
@@ -59,7 +59,7 @@ export function patientClient(t: TestContext, options: Parameters<typeof createI
   const real = createIdpClient(options);
   t.after(() => real.close());
   /** `requestedMs`: the sidecar's own timeout of each request so far. */
-  const timeouts = { appliedMs: patienceMs, requestedMs: [] as number[] };
+  const timeouts = { appliedMs: waitTimeoutMs, requestedMs: [] as number[] };
   const ask: IdpClient['ask'] = (request) => {
     timeouts.requestedMs.push(request.timeoutMs);
     return real.ask({ ...request, timeoutMs: timeouts.appliedMs });

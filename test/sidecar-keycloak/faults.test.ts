@@ -5,7 +5,7 @@ import { createServer, type RequestListener, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import test, { type TestContext } from 'node:test';
 import { jwksOf, nowSeconds, signed, testKey } from '../runtime/sidecar/inbound/fixtures.ts';
-import { eventually, patienceMs } from '../support/engine-bed.ts';
+import { eventually, waitTimeoutMs } from '../support/engine-bed.ts';
 import { bearer, inbound, outbound, patientClient, type Realm } from './bed.ts';
 
 const key = await testKey('k1');
@@ -41,7 +41,7 @@ async function provider(t: TestContext) {
     else if (request.method === 'GET') reply.end(jwksOf(key));
     else reply.end(JSON.stringify({ ...granted, access_token: `token-${calls}` }));
   };
-  const server = createServer({ keepAliveTimeout: patienceMs }, listener);
+  const server = createServer({ keepAliveTimeout: waitTimeoutMs }, listener);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   t.after(() => {
     server.closeAllConnections();
@@ -80,7 +80,7 @@ for (const [what, fault] of Object.entries(faults)) {
     assert.equal(await ask(token), '503 keys_unavailable keys-unavailable');
     assert.notEqual(keeper.outage(), undefined);
     show(undefined);
-    client.timeouts.appliedMs = patienceMs;
+    client.timeouts.appliedMs = waitTimeoutMs;
     await time.advance(30_000);
     assert.equal(await ask(token), 'token');
     show(fault);
@@ -100,7 +100,7 @@ for (const [what, fault] of Object.entries(faults)) {
     assert.deepEqual(new Set(crowd), new Set(['503 idp_unavailable unavailable']));
     assert.match(timeouts.requestedMs.join(), /^5000(,5000)?$/, 'one request with a timeout, and at most one retry');
     show(undefined);
-    timeouts.appliedMs = patienceMs;
+    timeouts.appliedMs = waitTimeoutMs;
     await time.advance(15_000);
     const passed = await decision(bearer(token));
     assert.ok(passed.kind === 'pass' && passed.set?.['authorization']?.startsWith('Bearer token-') === true);

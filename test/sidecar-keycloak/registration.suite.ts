@@ -20,7 +20,7 @@ import { startRegistrar } from '../../runtime/sidecar/registrar.ts';
 import { proxySettings, registrationSettings } from '../../runtime/sidecar/settings.ts';
 import { openTraffic } from '../../runtime/sidecar/traffic.ts';
 import type { ClientCredentials } from '../lab/keycloak/admin.ts';
-import { eventually, patienceMs } from '../support/engine-bed.ts';
+import { eventually, waitTimeoutMs } from '../support/engine-bed.ts';
 import { bearer, head, makeRealm, outcomeOf, patientClient, type Realm, sentClaims } from './bed.ts';
 import { authority, keycloak } from './server.ts';
 
@@ -192,7 +192,7 @@ test('by HTTPS the proxy checks and exchanges tokens where identity.ca names the
     const traffic = await openTraffic(settings, { clock: systemClock, log, metrics, health, identity: undefined });
     t.after(() => traffic.close());
     const decided = async (direction: 'inbound' | 'outbound', token: string) =>
-      traffic.rules[direction](head(direction, '10.0.0.7', bearer(token)), AbortSignal.timeout(patienceMs));
+      traffic.rules[direction](head(direction, '10.0.0.7', bearer(token)), AbortSignal.timeout(waitTimeoutMs));
     return { decided, lines, degraded: () => JSON.stringify(health.readyz().degraded) };
   };
   const [without, named] = [await opened(''), await opened(authority.certificate)];

@@ -9,7 +9,7 @@ import { createLog } from '../../runtime/process/log.ts';
 import { createOwnAuth, noCredentials } from '../../runtime/sidecar/outbound/credentials.ts';
 import { startSpire } from '../lab/spire/spire.ts';
 import { keptIdentity } from '../spire-cluster/workload-identity-bed.ts';
-import { eventually, patienceMs } from '../support/engine-bed.ts';
+import { eventually, waitTimeoutMs } from '../support/engine-bed.ts';
 import { fakeClock } from '../support/fake-clock.ts';
 import { bearer, inbound, makeRealm, outbound, sentClaims } from './bed.ts';
 import { keycloak, realm } from './server.ts';
@@ -262,7 +262,7 @@ test('a Keycloak that hangs, then is gone: held keys serve to their bound, held 
   assert.equal(await outgoing.ask(first), 'exchange');
 
   keycloak.thaw();
-  for (const { timeouts } of [incoming, outgoing]) timeouts.appliedMs = patienceMs;
+  for (const { timeouts } of [incoming, outgoing]) timeouts.appliedMs = waitTimeoutMs;
   await outgoing.time.advance(15_000);
   assert.equal(await outgoing.ask(second), 'exchange', 'it recovers by itself');
 

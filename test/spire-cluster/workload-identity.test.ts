@@ -12,7 +12,7 @@ import { readJwtBundles, readX509Bundles } from '../../runtime/sidecar/spiffe/bu
 import { createWorkloadApi, type Take } from '../../runtime/sidecar/spiffe/client.ts';
 import { type IdentityState, readyLine } from '../../runtime/sidecar/spiffe/identity.ts';
 import { type Spire, startSpire } from '../lab/spire/spire.ts';
-import { eventually, patienceMs } from '../support/engine-bed.ts';
+import { eventually, waitTimeoutMs } from '../support/engine-bed.ts';
 import { createAuthority } from '../support/svid.ts';
 import { untilFound } from '../support/until.ts';
 import { workloadId } from './cards.ts';
@@ -135,7 +135,7 @@ test('SVIDs are replaced in time, and a reader of the files never sees the key o
 
   const serials = new Set<string>();
   // Reads at every step of every write.
-  for await (const _ of watch(directory, { signal: AbortSignal.timeout(patienceMs) })) {
+  for await (const _ of watch(directory, { signal: AbortSignal.timeout(waitTimeoutMs) })) {
     const version = realpathSync(join(directory, '..data'));
     const leaf = new X509Certificate(readFileSync(join(version, 'svid.pem')));
     assert.ok(leaf.checkPrivateKey(createPrivateKey(readFileSync(join(version, 'svid_key.pem')))));

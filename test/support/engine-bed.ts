@@ -144,10 +144,10 @@ export function createManagerOn(
 }
 
 /** How long tests wait for what comes at once on a quiet machine, so that a starved one passes too. */
-export const patienceMs = 120_000;
+export const waitTimeoutMs = 120_000;
 
 /** Polls with back-off until `check` neither throws nor returns false. Only a check that began after the deadline fails the wait. */
-export async function eventually(check: () => unknown, withinMs = patienceMs): Promise<void> {
+export async function eventually(check: () => unknown, withinMs = waitTimeoutMs): Promise<void> {
   const began = performance.now();
   for (;;) {
     const waitedMs = performance.now() - began;

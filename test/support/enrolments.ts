@@ -9,7 +9,7 @@ import type { Client } from '../../runtime/engine/client/client.ts';
 import { liveReader } from '../../runtime/engine/client/client.ts';
 import type { KubeObject, ObjectRef } from '../../runtime/engine/types.ts';
 import { rowOf } from '../../runtime/workload/kinds.ts';
-import { eventually, patienceMs } from './engine-bed.ts';
+import { eventually, waitTimeoutMs } from './engine-bed.ts';
 
 /** What we put on a workload, wherever its kind keeps it. */
 export interface Carried {
@@ -48,7 +48,7 @@ export async function untilSays(
   client: Client,
   { metadata: { namespace, name = '' } }: KubeObject,
   wanted: string,
-  withinMs = patienceMs,
+  withinMs = waitTimeoutMs,
 ): Promise<AgentRuntime> {
   let found: AgentRuntime | undefined;
   await eventually(async () => {
@@ -60,7 +60,7 @@ export async function untilSays(
 }
 
 /** Waits until the object does not exist. */
-export function untilGone(client: Client, ref: ObjectRef, withinMs = patienceMs): Promise<void> {
+export function untilGone(client: Client, ref: ObjectRef, withinMs = waitTimeoutMs): Promise<void> {
   return eventually(
     async () => assert.equal((await liveReader(client).get(ref.kind, ref))?.metadata, undefined),
     withinMs,
@@ -68,7 +68,7 @@ export function untilGone(client: Client, ref: ObjectRef, withinMs = patienceMs)
 }
 
 /** Deletes the AgentRuntime and waits until it is gone. */
-export async function untilDeleted(client: Client, runtime: KubeObject, withinMs = patienceMs): Promise<void> {
+export async function untilDeleted(client: Client, runtime: KubeObject, withinMs = waitTimeoutMs): Promise<void> {
   const ref = { kind: kinds.agentRuntime, ...keyOf(runtime) };
   await client.remove(ref);
   await untilGone(client, ref, withinMs);

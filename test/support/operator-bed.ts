@@ -9,7 +9,7 @@ import { labels } from '../../runtime/api/names.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
 import { borrowControlPlane, type ControlPlane, startControlPlane } from '../lab/control-plane.ts';
 import { followAuditLog } from './audit-log.ts';
-import { createBed, eventually, patienceMs, portOf, reach } from './engine-bed.ts';
+import { createBed, eventually, portOf, reach, waitTimeoutMs } from './engine-bed.ts';
 import { startFaultProxy } from './fault-proxy.ts';
 import { startHttpProxy } from './http-proxy.ts';
 import {
@@ -179,7 +179,7 @@ export type OperatorBed = Awaited<ReturnType<typeof startOperatorBed>>;
 export type OutageBed = Awaited<ReturnType<typeof startOutageBed>>;
 
 /** Waits until `/readyz` says yes; fails with what it said last, or with the last lines of a process that has ended. */
-export async function untilReady(operator: OperatorProcess, withinMs = patienceMs): Promise<void> {
+export async function untilReady(operator: OperatorProcess, withinMs = waitTimeoutMs): Promise<void> {
   await eventually(async () => {
     const readiness = await operator.readiness();
     if (readiness?.ok === true && operator.lines.some(({ msg }) => msg === 'operator started')) return;
@@ -190,7 +190,7 @@ export async function untilReady(operator: OperatorProcess, withinMs = patienceM
 }
 
 /** Waits until this process holds the lease and its controllers run. */
-export async function untilLeading(operator: OperatorProcess, withinMs = patienceMs): Promise<void> {
+export async function untilLeading(operator: OperatorProcess, withinMs = waitTimeoutMs): Promise<void> {
   await eventually(async () => {
     const value = await operator.metric('controller_running{controller="agentruntime"}');
     if (value !== 1) throw new Error(`${operator.name} does not lead: controller_running is ${value ?? 'absent'}`);
@@ -198,7 +198,7 @@ export async function untilLeading(operator: OperatorProcess, withinMs = patienc
 }
 
 /** Waits until the controller has nothing to do, three looks in a row. */
-export async function untilIdle(operator: OperatorProcess, withinMs = patienceMs): Promise<void> {
+export async function untilIdle(operator: OperatorProcess, withinMs = waitTimeoutMs): Promise<void> {
   let idle = 0;
   await eventually(async () => {
     const depth = await operator.metric('workqueue_depth{name="agentruntime"}');

@@ -40,7 +40,7 @@ export function severityOf({ type, status, reason }: DesiredCondition): Severity
 }
 
 /** Breaks ties in severity. `PodsReady` precedes `PodsInjected` because a failing new pod is what keeps outdated pods running. */
-const causesFirst: readonly string[] = [
+const tieBreakOrder: readonly string[] = [
   'Ready',
   'PodsReady',
   'StrictMutualTLS',
@@ -55,10 +55,13 @@ const statusBySeverity = { error: 'False', waiting: 'Unknown', warning: 'True', 
 /** Takes the reason and message of the most severe condition. */
 export function healthy(conditions: readonly DesiredCondition[], isScaledToZero: boolean): DesiredCondition {
   const type = 'Healthy';
-  const ordered = [...causesFirst.flatMap((first) => conditions.filter((each) => each.type === first)), ...conditions];
+  const ordered = [
+    ...tieBreakOrder.flatMap((first) => conditions.filter((each) => each.type === first)),
+    ...conditions,
+  ];
   for (const severity of severities) {
     if (severity === 'waiting' && isScaledToZero) {
-      return { type, status: 'Unknown', reason: 'NoPods', message: 'The workload is to have no pods now.' };
+      return { type, status: 'Unknown', reason: 'NoPods', message: 'The workload needs no pods at the moment.' };
     }
     const found = ordered.find((each) => severityOf(each) === severity);
     if (found !== undefined) return { ...found, type, status: statusBySeverity[severity] };

@@ -41,7 +41,7 @@ function conflictOf(facts: InjectionFacts, workload: Workload): InjectionConflic
 const watched = [annotations.injected, annotations.outboundPortsExclude, annotations.inboundPortsExclude];
 
 /** The template fields that affect a refusal, for change detection. */
-export function decisiveParts({ row, object }: Workload): unknown {
+export function fieldsAffectingRefusal({ row, object }: Workload): unknown {
   const { metadata, spec } = row.template(object) ?? {};
   const users = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map(({ name, securityContext }) => [
     name,

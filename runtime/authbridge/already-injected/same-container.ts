@@ -55,14 +55,14 @@ function environment({ env = [] }: Container, { container, variant }: ExpectedCo
     // Telemetry settings protect nothing and may come from an older configuration.
     if (name.startsWith('OTEL_')) return false;
     return found.length === 0
-      ? !wanted.includes(undefined) && !newer.includes(name)
+      ? !wanted.includes(undefined) && !laterVariables.includes(name)
       : !found.every((each) => wanted.some((one) => one !== undefined && holds(each, one)));
   });
   return unlike && `variable ${unlike}`;
 }
 
 /** Templates printed by an older release may lack these. A message is then less detailed, TCP probes reach the proxy, and preflights and the card's path need a token. */
-const newer: readonly string[] = [
+const laterVariables: readonly string[] = [
   'CREDENTIALS_SECRET',
   'APPLICATION_PROBES',
   'INBOUND_PREFLIGHTS',
@@ -70,7 +70,7 @@ const newer: readonly string[] = [
 ];
 
 /** Variables that our containers read. Telemetry, proxy and cloud identity variables are not restricted. */
-const reads = new RegExp(
+const sidecarVariables = new RegExp(
   `^(${[
     '(AUTHBRIDGE|MTLS|SPIFFE|KEYCLOAK|TARGET|POD|PROXY|IDP|JWKS|JWT|CLIENT|IPTABLES|PLAIN)_.*',
     '(IN|OUT)BOUND_.*',
@@ -81,7 +81,7 @@ const reads = new RegExp(
   ].join('|')})$`,
 );
 /** Variables that decide which code runs and what it trusts. With `XTABLES_LIBDIR`, iptables loads extensions with proxy-init's privileges. */
-const loads = new RegExp(
+const loaderVariables = new RegExp(
   `^(${[
     '(LD|ENVOY|NODE|SSL_CERT|OPENSSL|XTABLES|IP6TABLES)_.*',
     'GODEBUG|PATH|(BASH_)?ENV|PYTHON(PATH|STARTUP|HOME)|SSLKEYLOGFILE|GCONV_PATH',
@@ -90,7 +90,7 @@ const loads = new RegExp(
 );
 
 function isOurName(name: string): boolean {
-  return reads.test(name) || loads.test(name);
+  return sidecarVariables.test(name) || loaderVariables.test(name);
 }
 
 /** Deep equality, ignoring the `apiVersion` that the API server adds to a field reference. */

@@ -32,7 +32,7 @@ export function verifyInjected(facts: EligibleFacts, names: readonly ContainerNa
   const missing = missingComponent(facts.components, shown, names);
   if (missing !== undefined) return forged(missing);
   const original = withoutOurs(pod);
-  const effective = asShown(facts.effective, names);
+  const effective = configImpliedByPod(facts.effective, names);
   const nativeSidecars = (pod.spec.initContainers ?? []).some(
     ({ name }) => isOurContainer(name) && name !== containers.proxyInit,
   );
@@ -53,7 +53,7 @@ export function verifyInjected(facts: EligibleFacts, names: readonly ContainerNa
   const variant = plannedAdditions({ ...again, effective: otherSource(effective) });
   if ('reason' in variant) return variant;
   const how =
-    ofOrder(pod.spec.initContainers ?? [], added.init) ??
+    orderDifference(pod.spec.initContainers ?? [], added.init) ??
     ofContainers(allContainers(pod.spec), added, variant, effective) ??
     ofVolumes(pod.spec.volumes ?? [], added.volumes) ??
     ofAnnotations(pod, added);
@@ -89,7 +89,7 @@ function shownComponents(pod: Pod, names: readonly ContainerName[]): Components 
 }
 
 /** The configuration with the modes that the pod's containers imply. `missingComponent` has already ruled out missing components. */
-function asShown(effective: Effective, names: readonly ContainerName[]): Effective {
+function configImpliedByPod(effective: Effective, names: readonly ContainerName[]): Effective {
   const { config } = effective;
   const redirects = names.includes(containers.proxyInit);
   const mode = redirects ? 'envoy-sidecar' : 'proxy-sidecar';
@@ -139,7 +139,7 @@ const imageSettings = {
 } as const;
 
 /** Ours come first, so that no container of the application runs before its traffic is captured; a mesh's may precede them. */
-function ofOrder(all: readonly Container[], built: readonly Container[]): string | undefined {
+function orderDifference(all: readonly Container[], built: readonly Container[]): string | undefined {
   const actual = all.filter(({ name }) => !meshContainers.includes(name));
   const late = built.find(({ name }, at) => actual[at]?.name !== name);
   return late && `container ${late.name} does not come first among the init containers`;

@@ -4,7 +4,7 @@ import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { NetworkPolicy, Pod } from '../../api/kubernetes.ts';
 import { annotations } from '../../api/names.ts';
 import type { TargetRef } from '../../api/target-ref.ts';
-import { differingSettings, notedSettings } from '../../config/injection/pod-settings.ts';
+import { differingSettings, parseSettingsAnnotation } from '../../config/injection/pod-settings.ts';
 import type { KubeObject } from '../../engine/types.ts';
 import { rowOf } from '../../workload/kinds.ts';
 import { matches, ownerOf } from '../../workload/owner.ts';
@@ -119,7 +119,7 @@ function bySettings(runtime: AgentRuntime, pods: readonly Pod[]) {
 function isCurrent({ metadata: { annotations: own } }: Pod, { metadata, status = {} }: AgentRuntime): boolean {
   const { observedGeneration, podSettings, configHash } = status;
   if (observedGeneration !== undefined && observedGeneration !== metadata.generation) return false;
-  const had = notedSettings(own?.[annotations.settings]);
+  const had = parseSettingsAnnotation(own?.[annotations.settings]);
   if (had !== undefined && podSettings !== undefined) return differingSettings(had, podSettings).length === 0;
   return own?.[annotations.configHash] === configHash;
 }

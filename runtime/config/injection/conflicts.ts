@@ -38,7 +38,7 @@ const noRedirection = 'set authBridgeMode: proxy-sidecar on the AgentRuntime, wh
 
 /**
  * The first matching rule decides. The controller runs them on cached templates too, so a field that a rule reads must be kept by
- * `workload/keep-workload.ts` and listed in `decisiveParts` of `agent-runtime/rollout/template-refusal.ts`.
+ * `workload/keep-workload.ts` and listed in `fieldsAffectingRefusal` of `agent-runtime/rollout/template-refusal.ts`.
  */
 const rules: readonly (readonly [ConflictReason, Rule])[] = Object.freeze([
   ['UnsupportedOS', unsupportedOs],

@@ -139,7 +139,7 @@ export function podSettings(
 }
 
 /** Parses the settings annotation; undefined if it is missing or malformed. */
-export function notedSettings(text: string | undefined): PodSettings | undefined {
+export function parseSettingsAnnotation(text: string | undefined): PodSettings | undefined {
   try {
     const found: unknown = JSON.parse(text ?? 'null');
     const isOurs = isObject(found) && Object.values(found).every((value) => typeof value === 'string');

@@ -298,4 +298,4 @@ export const platformOnly = [
 ] as const;
 
 /** Sections that change no pod and therefore are in no hash. */
-export const podNeutral = ['rollout', 'networkPolicy'] as const;
+export const sectionsNotAffectingPods = ['rollout', 'networkPolicy'] as const;

@@ -19,7 +19,7 @@ interface ClaimContext extends Expectations {
   readonly nowSeconds: number;
 }
 
-type Rule = readonly [violation: ClaimViolation, isBroken: (held: ClaimContext) => boolean];
+type Rule = readonly [violation: ClaimViolation, isBroken: (context: ClaimContext) => boolean];
 
 /** Checked before the signature, to avoid a key lookup for such tokens. */
 const early: readonly Rule[] = [
@@ -45,13 +45,13 @@ const late: readonly Rule[] = [
 ];
 
 /** The first rule that unverified claims break. */
-export const earlyViolation = (held: ClaimContext): ClaimViolation | undefined => firstOf(early, held);
+export const earlyViolation = (context: ClaimContext): ClaimViolation | undefined => firstOf(early, context);
 
 /** The first rule that verified claims break. */
-export const lateViolation = (held: ClaimContext): ClaimViolation | undefined => firstOf(late, held);
+export const lateViolation = (context: ClaimContext): ClaimViolation | undefined => firstOf(late, context);
 
-function firstOf(rules: readonly Rule[], held: ClaimContext): ClaimViolation | undefined {
-  return rules.find(([, isBroken]) => isBroken(held))?.[0];
+function firstOf(rules: readonly Rule[], context: ClaimContext): ClaimViolation | undefined {
+  return rules.find(([, isBroken]) => isBroken(context))?.[0];
 }
 
 /** `aud` as a list (RFC 7519 section 4.1.3); empty for what is neither text nor a list of texts. */

@@ -7,7 +7,7 @@ import { configHash } from '../../../runtime/config/config-hash.ts';
 import { layersOf } from '../../../runtime/config/namespace-layers.ts';
 import { isProblem, parseConfig } from '../../../runtime/config/parse-layer.ts';
 import { FeatureGates, type GateName, gateDefaults } from '../../../runtime/config/schema/feature-gates.ts';
-import { type PartialConfig, podNeutral } from '../../../runtime/config/schema/platform.ts';
+import { type PartialConfig, sectionsNotAffectingPods } from '../../../runtime/config/schema/platform.ts';
 import { expected, yaml } from './hashed-text.ts';
 import { defaultsConfigMap, layers, platformConfigMap, platformSource } from './layer-values.ts';
 import { schemaLeaves, setting } from './schema-leaves.ts';
@@ -31,7 +31,7 @@ test('compiled defaults are not hashed', () => {
 });
 
 for (const { path: leaf, standard, other } of schemaLeaves()) {
-  const isNeutral = podNeutral.some((section) => leaf.startsWith(`${section}.`));
+  const isNeutral = sectionsNotAffectingPods.some((section) => leaf.startsWith(`${section}.`));
   test(`${leaf} ${isNeutral ? 'changes no pod and no hash' : 'counts, masked it does not'}`, () => {
     for (const type of types) {
       const base = configHash(none, type);

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Observed } from '../../../../runtime/agent-runtime/observed.ts';
-import { decisiveParts } from '../../../../runtime/agent-runtime/rollout/template-refusal.ts';
+import { fieldsAffectingRefusal } from '../../../../runtime/agent-runtime/rollout/template-refusal.ts';
 import { conditionOf } from '../../../../runtime/api/conditions.ts';
 import { annotations, credentialsSecretName, labels } from '../../../../runtime/api/names.ts';
 import { mergePatched } from '../../../../runtime/encoding/merge-patch.ts';
@@ -128,7 +128,7 @@ for (const [what, shape, reason, says] of rows) {
   });
 
   test(`the fix is detected: ${what}`, () => {
-    assert.notDeepEqual(decisiveParts(kept(workload(shape))), decisiveParts(kept(workload())));
+    assert.notDeepEqual(fieldsAffectingRefusal(kept(workload(shape))), fieldsAffectingRefusal(kept(workload())));
   });
 }
 
@@ -202,6 +202,6 @@ test('an object without a template is no reason to fail', () => {
     kind: 'Deployment',
     metadata: { namespace: 'team1', name: 'weather-agent', uid: 'u' },
   });
-  assert.doesNotThrow(() => decisiveParts(bare));
+  assert.doesNotThrow(() => fieldsAffectingRefusal(bare));
   assert.equal(planOf(observed({ target: { found: bare } })).status?.phase, 'Active');
 });

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { reasonHelp, reasonWords } from '../../../runtime/cli/reason.ts';
+import { reasonHelp, reasonWords } from '../../../runtime/cli/help-reason.ts';
 import { cli } from './run-cli.ts';
 
 test('every reason has a plain-text meaning, in which a link becomes the name of its page', () => {
