@@ -121,12 +121,12 @@ for (const name of ['gcp', 'azure']) {
     const end = new Date(clock.now().getTime() + 3_600_000).toISOString();
     const script = `printf x >> runs; echo '{"credential":{"access_token":"'"$2-$(cat runs)"'","token_expiry":"${end}"}}'`;
     const keys = { 'token-key': '{.credential.access_token}', 'expiry-key': '{.credential.token_expiry}' };
-    const source = withTokenCommand(name, script, { ...keys, 'cmd-args': "config 'quoted'" });
+    const source = withTokenCommand(name, script, { ...keys, 'cmd-args': "$(config) --with='a space'" });
     const connection = await kubeconfigConnection(source, clock);
     for (const [ms, header] of [
-      [0, 'Bearer quoted-x'],
-      [3_599_000, 'Bearer quoted-x'],
-      [1_000, 'Bearer quoted-xx'],
+      [0, 'Bearer --with=a space-x'],
+      [3_599_000, 'Bearer --with=a space-x'],
+      [1_000, 'Bearer --with=a space-xx'],
     ] as const) {
       await clock.advance(ms);
       assert.equal(await connection.authorization(), header);

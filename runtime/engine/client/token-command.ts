@@ -1,6 +1,6 @@
 /** Runs the command (`cmd-path`) by which a kubeconfig's `gcp` or `azure` auth provider gets a new token. */
 
-import { exec } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { member } from '../../encoding/json.ts';
 import type { Environment } from './kubeconfig-files.ts';
@@ -12,10 +12,10 @@ export interface ProviderToken {
   readonly untilMs?: number;
 }
 
-/** A shell reads `cmd-args`, which may hold quotes. The token is not saved. No error quotes the output, which may hold one. */
+/** No shell is involved. The token is not saved. No error quotes the output, which may hold one. */
 export async function commandToken(config: Section, env: Environment): Promise<ProviderToken> {
-  const command = config.text('cmd-path');
-  const running = promisify(exec)(`"${command}" ${config.text('cmd-args') ?? ''}`, { env: { ...env } });
+  const command = config.text('cmd-path') ?? '';
+  const running = promisify(execFile)(command, wordsOf(config.text('cmd-args') ?? ''), { env: { ...env } });
   running.child.stdin?.end();
   running.child.stderr?.pipe(process.stderr);
   const { stdout } = await running.catch(() => {
@@ -26,6 +26,12 @@ export async function commandToken(config: Section, env: Environment): Promise<P
     throw config.error(`the command ${command} printed no JSON with a token: check cmd-args and token-key`);
   const untilMs = Date.parse(String(valueIn(stdout, config.text('expiry-key') ?? '{.token_expiry}')));
   return Number.isNaN(untilMs) ? { token } : { token, untilMs };
+}
+
+/** Splits at spaces outside quotes, and drops the quotes. */
+function wordsOf(text: string): readonly string[] {
+  const words = text.match(/(?:[^\s'"]|'[^']*'|"[^"]*")+/g) ?? [];
+  return words.map((word) => word.replaceAll(/'([^']*)'|"([^"]*)"/g, '$1$2'));
 }
 
 /** `path` is a JSONPath of names, such as `{.credential.access_token}`. */
