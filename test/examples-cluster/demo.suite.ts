@@ -1,10 +1,9 @@
 /** `npm run demo` as a user runs it, with a real Keycloak, SPIRE and sidecars: what it tells is so, and nothing of it is left. */
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { after, before, test } from 'node:test';
+import { before, test } from 'node:test';
 import type * as LabKeycloak from '../lab/keycloak/lab-keycloak.ts';
 import type * as Owner from '../lab/owner.ts';
 import { runToEnd } from './run-to-end.ts';
@@ -41,14 +40,13 @@ const expected: readonly (readonly [what: string, text: RegExp])[] = [
 
 export function demoSuite(checkout: string): void {
   let out = '';
-  // What Keycloak, SPIRE and the demo itself put down lies here.
-  const work = mkdtempSync(path.join(tmpdir(), 'rossoctl-demo-test-'));
+  // For the temporary files of the demo and of all that it starts. It is removed with the checkout.
+  const work = mkdtempSync(`${checkout}-tmp-`);
 
   before(async () => {
     const env = { ...process.env, TMPDIR: work };
     out = await runToEnd(process.execPath, ['examples/demo/main.ts'], { env, cwd: checkout });
   });
-  after(() => rmSync(work, { recursive: true, force: true }));
 
   for (const [what, text] of expected) {
     test(what, () => assert.match(out, text));
