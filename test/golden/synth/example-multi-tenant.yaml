@@ -198,68 +198,68 @@ spec:
         scope: Namespaced
   validations:
     - expression: "[variables.pod].all(p, !p.?hostNetwork.orValue(false))"
-      message: "hostNetwork: a tenant’s pods take nothing of the node and push nobody aside: leave it out"
-      messageExpression: 'variables.at + ".hostNetwork: a tenant’s pods take nothing of the node and push nobody aside: leave it out"'
+      message: "hostNetwork: a tenant’s pods may not access the node or preempt other pods: leave it out"
+      messageExpression: 'variables.at + ".hostNetwork: a tenant’s pods may not access the node or preempt other pods: leave it out"'
       reason: Forbidden
     - expression: "[variables.pod].all(p, !p.?hostPID.orValue(false))"
-      message: "hostPID: a tenant’s pods take nothing of the node and push nobody aside: leave it out"
-      messageExpression: 'variables.at + ".hostPID: a tenant’s pods take nothing of the node and push nobody aside: leave it out"'
+      message: "hostPID: a tenant’s pods may not access the node or preempt other pods: leave it out"
+      messageExpression: 'variables.at + ".hostPID: a tenant’s pods may not access the node or preempt other pods: leave it out"'
       reason: Forbidden
     - expression: "[variables.pod].all(p, !p.?hostIPC.orValue(false))"
-      message: "hostIPC: a tenant’s pods take nothing of the node and push nobody aside: leave it out"
-      messageExpression: 'variables.at + ".hostIPC: a tenant’s pods take nothing of the node and push nobody aside: leave it out"'
+      message: "hostIPC: a tenant’s pods may not access the node or preempt other pods: leave it out"
+      messageExpression: 'variables.at + ".hostIPC: a tenant’s pods may not access the node or preempt other pods: leave it out"'
       reason: Forbidden
     - expression: "[variables.pod].all(p, p.?volumes.orValue([]).all(v, !has(v.hostPath)))"
-      message: "volumes.hostPath: a tenant’s pods take nothing of the node and push nobody aside: use an emptyDir or a PersistentVolumeClaim"
-      messageExpression: 'variables.at + ".volumes.hostPath: a tenant’s pods take nothing of the node and push nobody aside: use an emptyDir or a PersistentVolumeClaim"'
+      message: "volumes.hostPath: a tenant’s pods may not access the node or preempt other pods: use an emptyDir or a PersistentVolumeClaim"
+      messageExpression: 'variables.at + ".volumes.hostPath: a tenant’s pods may not access the node or preempt other pods: use an emptyDir or a PersistentVolumeClaim"'
       reason: Forbidden
     - expression: "[variables.pod].all(p, !has(p.nodeName) || has(variables.before.nodeName))"
-      message: "nodeName: a tenant’s pods take nothing of the node and push nobody aside: leave it to the scheduler, or use nodeSelector"
-      messageExpression: 'variables.at + ".nodeName: a tenant’s pods take nothing of the node and push nobody aside: leave it to the scheduler, or use nodeSelector"'
+      message: "nodeName: a tenant’s pods may not access the node or preempt other pods: leave it to the scheduler, or use nodeSelector"
+      messageExpression: 'variables.at + ".nodeName: a tenant’s pods may not access the node or preempt other pods: leave it to the scheduler, or use nodeSelector"'
       reason: Forbidden
     - expression: '[variables.pod].all(p, p.?priorityClassName.orValue("") in [""])'
-      message: "priorityClassName: a tenant’s pods take nothing of the node and push nobody aside: leave it out"
-      messageExpression: 'variables.at + ".priorityClassName: a tenant’s pods take nothing of the node and push nobody aside: leave it out"'
+      message: "priorityClassName: a tenant’s pods may not access the node or preempt other pods: leave it out"
+      messageExpression: 'variables.at + ".priorityClassName: a tenant’s pods may not access the node or preempt other pods: leave it out"'
       reason: Forbidden
     - expression: '[variables.pod].all(p, p.?securityContext.?sysctls.orValue([]).all(s, s.name in ["kernel.shm_rmid_forced", "net.ipv4.ip_local_port_range", "net.ipv4.ip_local_reserved_ports", "net.ipv4.ip_unprivileged_port_start", "net.ipv4.ping_group_range", "net.ipv4.tcp_fin_timeout", "net.ipv4.tcp_keepalive_intvl", "net.ipv4.tcp_keepalive_probes", "net.ipv4.tcp_keepalive_time", "net.ipv4.tcp_rmem", "net.ipv4.tcp_syncookies", "net.ipv4.tcp_wmem"]))'
-      message: "securityContext.sysctls: a tenant’s pods take nothing of the node and push nobody aside: use only the sysctls that Kubernetes lists as safe"
-      messageExpression: 'variables.at + ".securityContext.sysctls: a tenant’s pods take nothing of the node and push nobody aside: use only the sysctls that Kubernetes lists as safe"'
+      message: "securityContext.sysctls: a tenant’s pods may not access the node or preempt other pods: use only the sysctls that Kubernetes lists as safe"
+      messageExpression: 'variables.at + ".securityContext.sysctls: a tenant’s pods may not access the node or preempt other pods: use only the sysctls that Kubernetes lists as safe"'
       reason: Forbidden
     - expression: ([variables.pod] + variables.containers).map(each, dyn(each.?securityContext.orValue({}))).all(s, !s.?windowsOptions.?hostProcess.orValue(false))
-      message: "securityContext.windowsOptions.hostProcess: a tenant’s pods take nothing of the node and push nobody aside: leave it out"
-      messageExpression: 'variables.at + " or a container of it, securityContext.windowsOptions.hostProcess: a tenant’s pods take nothing of the node and push nobody aside: leave it out"'
+      message: "securityContext.windowsOptions.hostProcess: a tenant’s pods may not access the node or preempt other pods: leave it out"
+      messageExpression: 'variables.at + " or a container of it, securityContext.windowsOptions.hostProcess: a tenant’s pods may not access the node or preempt other pods: leave it out"'
       reason: Forbidden
     - expression: ([variables.pod] + variables.containers).map(each, dyn(each.?securityContext.orValue({}))).all(s, s.?seccompProfile.?type.orValue("") != "Unconfined")
-      message: "securityContext.seccompProfile.type: a tenant’s pods take nothing of the node and push nobody aside: write RuntimeDefault"
-      messageExpression: 'variables.at + " or a container of it, securityContext.seccompProfile.type: a tenant’s pods take nothing of the node and push nobody aside: write RuntimeDefault"'
+      message: "securityContext.seccompProfile.type: a tenant’s pods may not access the node or preempt other pods: write RuntimeDefault"
+      messageExpression: 'variables.at + " or a container of it, securityContext.seccompProfile.type: a tenant’s pods may not access the node or preempt other pods: write RuntimeDefault"'
       reason: Forbidden
     - expression: ([variables.pod] + variables.containers).map(each, dyn(each.?securityContext.orValue({}))).all(s, s.?appArmorProfile.?type.orValue("") != "Unconfined")
-      message: "securityContext.appArmorProfile.type: a tenant’s pods take nothing of the node and push nobody aside: write RuntimeDefault"
-      messageExpression: 'variables.at + " or a container of it, securityContext.appArmorProfile.type: a tenant’s pods take nothing of the node and push nobody aside: write RuntimeDefault"'
+      message: "securityContext.appArmorProfile.type: a tenant’s pods may not access the node or preempt other pods: write RuntimeDefault"
+      messageExpression: 'variables.at + " or a container of it, securityContext.appArmorProfile.type: a tenant’s pods may not access the node or preempt other pods: write RuntimeDefault"'
       reason: Forbidden
     - expression: ([variables.pod] + variables.containers).map(each, dyn(each.?securityContext.orValue({}))).all(s, s.?seLinuxOptions.?type.orValue("") in ["", "container_t", "container_init_t", "container_kvm_t", "container_engine_t"] && s.?seLinuxOptions.?user.orValue("") == "" && s.?seLinuxOptions.?role.orValue("") == "")
-      message: "securityContext.seLinuxOptions: a tenant’s pods take nothing of the node and push nobody aside: leave it out"
-      messageExpression: 'variables.at + " or a container of it, securityContext.seLinuxOptions: a tenant’s pods take nothing of the node and push nobody aside: leave it out"'
+      message: "securityContext.seLinuxOptions: a tenant’s pods may not access the node or preempt other pods: leave it out"
+      messageExpression: 'variables.at + " or a container of it, securityContext.seLinuxOptions: a tenant’s pods may not access the node or preempt other pods: leave it out"'
       reason: Forbidden
     - expression: variables.containers.all(c, !c.?securityContext.?privileged.orValue(false))
-      message: "securityContext.privileged: a tenant’s pods take nothing of the node and push nobody aside: leave it out"
-      messageExpression: 'variables.at + ", container " + variables.containers.filter(c, !(!c.?securityContext.?privileged.orValue(false))).map(c, string(c.name)).join(", ") + ", securityContext.privileged: a tenant’s pods take nothing of the node and push nobody aside: leave it out"'
+      message: "securityContext.privileged: a tenant’s pods may not access the node or preempt other pods: leave it out"
+      messageExpression: 'variables.at + ", container " + variables.containers.filter(c, !(!c.?securityContext.?privileged.orValue(false))).map(c, string(c.name)).join(", ") + ", securityContext.privileged: a tenant’s pods may not access the node or preempt other pods: leave it out"'
       reason: Forbidden
     - expression: variables.containers.all(c, c.?securityContext.?capabilities.?add.orValue([]).all(a, a in ["AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT"] || (a in ["NET_ADMIN", "NET_RAW"] && c.name == "proxy-init" && c.image == "ghcr.io/rossoctl/rossoctl-sidecar:0.1.0" && c.all(key, key in ["name", "image", "imagePullPolicy", "args", "env", "resources", "securityContext", "volumeMounts", "terminationMessagePath", "terminationMessagePolicy"]) && c.?args.orValue([]) == ["proxy-init"] && c.?env.orValue([]).all(e, e.name in ["PROXY_PORT", "INBOUND_PROXY_PORT", "ADMIN_PORT", "HEALTH_PORT", "PROXY_UID", "OUTBOUND_PORTS_EXCLUDE", "INBOUND_PORTS_EXCLUDE"]) && c.?volumeMounts.orValue([]).all(m, m.mountPath == "/run" || m.mountPath.matches("^/var/run/secrets/[a-z.]+/serviceaccount$")))))
-      message: 'securityContext.capabilities.add: a tenant’s pods take nothing of the node and push nobody aside: leave out what Pod Security "baseline" does not allow'
-      messageExpression: 'variables.at + ", container " + variables.containers.filter(c, !(c.?securityContext.?capabilities.?add.orValue([]).all(a, a in ["AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT"] || (a in ["NET_ADMIN", "NET_RAW"] && c.name == "proxy-init" && c.image == "ghcr.io/rossoctl/rossoctl-sidecar:0.1.0" && c.all(key, key in ["name", "image", "imagePullPolicy", "args", "env", "resources", "securityContext", "volumeMounts", "terminationMessagePath", "terminationMessagePolicy"]) && c.?args.orValue([]) == ["proxy-init"] && c.?env.orValue([]).all(e, e.name in ["PROXY_PORT", "INBOUND_PROXY_PORT", "ADMIN_PORT", "HEALTH_PORT", "PROXY_UID", "OUTBOUND_PORTS_EXCLUDE", "INBOUND_PORTS_EXCLUDE"]) && c.?volumeMounts.orValue([]).all(m, m.mountPath == "/run" || m.mountPath.matches("^/var/run/secrets/[a-z.]+/serviceaccount$")))))).map(c, string(c.name)).join(", ") + ", securityContext.capabilities.add: a tenant’s pods take nothing of the node and push nobody aside: leave out what Pod Security \"baseline\" does not allow"'
+      message: 'securityContext.capabilities.add: a tenant’s pods may not access the node or preempt other pods: leave out what Pod Security "baseline" does not allow'
+      messageExpression: 'variables.at + ", container " + variables.containers.filter(c, !(c.?securityContext.?capabilities.?add.orValue([]).all(a, a in ["AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT"] || (a in ["NET_ADMIN", "NET_RAW"] && c.name == "proxy-init" && c.image == "ghcr.io/rossoctl/rossoctl-sidecar:0.1.0" && c.all(key, key in ["name", "image", "imagePullPolicy", "args", "env", "resources", "securityContext", "volumeMounts", "terminationMessagePath", "terminationMessagePolicy"]) && c.?args.orValue([]) == ["proxy-init"] && c.?env.orValue([]).all(e, e.name in ["PROXY_PORT", "INBOUND_PROXY_PORT", "ADMIN_PORT", "HEALTH_PORT", "PROXY_UID", "OUTBOUND_PORTS_EXCLUDE", "INBOUND_PORTS_EXCLUDE"]) && c.?volumeMounts.orValue([]).all(m, m.mountPath == "/run" || m.mountPath.matches("^/var/run/secrets/[a-z.]+/serviceaccount$")))))).map(c, string(c.name)).join(", ") + ", securityContext.capabilities.add: a tenant’s pods may not access the node or preempt other pods: leave out what Pod Security \"baseline\" does not allow"'
       reason: Forbidden
     - expression: variables.containers.all(c, c.?securityContext.?procMount.orValue("Default") == "Default")
-      message: "securityContext.procMount: a tenant’s pods take nothing of the node and push nobody aside: leave it out"
-      messageExpression: 'variables.at + ", container " + variables.containers.filter(c, !(c.?securityContext.?procMount.orValue("Default") == "Default")).map(c, string(c.name)).join(", ") + ", securityContext.procMount: a tenant’s pods take nothing of the node and push nobody aside: leave it out"'
+      message: "securityContext.procMount: a tenant’s pods may not access the node or preempt other pods: leave it out"
+      messageExpression: 'variables.at + ", container " + variables.containers.filter(c, !(c.?securityContext.?procMount.orValue("Default") == "Default")).map(c, string(c.name)).join(", ") + ", securityContext.procMount: a tenant’s pods may not access the node or preempt other pods: leave it out"'
       reason: Forbidden
     - expression: variables.containers.all(c, c.?ports.orValue([]).all(p, p.?hostPort.orValue(0) == 0))
-      message: "ports.hostPort: a tenant’s pods take nothing of the node and push nobody aside: leave it out: a Service reaches the pod"
-      messageExpression: 'variables.at + ", container " + variables.containers.filter(c, !(c.?ports.orValue([]).all(p, p.?hostPort.orValue(0) == 0))).map(c, string(c.name)).join(", ") + ", ports.hostPort: a tenant’s pods take nothing of the node and push nobody aside: leave it out: a Service reaches the pod"'
+      message: "ports.hostPort: a tenant’s pods may not access the node or preempt other pods: leave it out: a Service reaches the pod"
+      messageExpression: 'variables.at + ", container " + variables.containers.filter(c, !(c.?ports.orValue([]).all(p, p.?hostPort.orValue(0) == 0))).map(c, string(c.name)).join(", ") + ", ports.hostPort: a tenant’s pods may not access the node or preempt other pods: leave it out: a Service reaches the pod"'
       reason: Forbidden
     - expression: variables.containers.all(c, [c.?livenessProbe, c.?readinessProbe, c.?startupProbe, c.?lifecycle.?postStart, c.?lifecycle.?preStop].all(h, h.?httpGet.?host.orValue("") == "" && h.?tcpSocket.?host.orValue("") == ""))
-      message: "host of a probe or hook: a tenant’s pods take nothing of the node and push nobody aside: leave it out: the kubelet uses the pod’s own address"
-      messageExpression: 'variables.at + ", container " + variables.containers.filter(c, !([c.?livenessProbe, c.?readinessProbe, c.?startupProbe, c.?lifecycle.?postStart, c.?lifecycle.?preStop].all(h, h.?httpGet.?host.orValue("") == "" && h.?tcpSocket.?host.orValue("") == ""))).map(c, string(c.name)).join(", ") + ", host of a probe or hook: a tenant’s pods take nothing of the node and push nobody aside: leave it out: the kubelet uses the pod’s own address"'
+      message: "host of a probe or hook: a tenant’s pods may not access the node or preempt other pods: leave it out: the kubelet uses the pod’s own address"
+      messageExpression: 'variables.at + ", container " + variables.containers.filter(c, !([c.?livenessProbe, c.?readinessProbe, c.?startupProbe, c.?lifecycle.?postStart, c.?lifecycle.?preStop].all(h, h.?httpGet.?host.orValue("") == "" && h.?tcpSocket.?host.orValue("") == ""))).map(c, string(c.name)).join(", ") + ", host of a probe or hook: a tenant’s pods may not access the node or preempt other pods: leave it out: the kubelet uses the pod’s own address"'
       reason: Forbidden
   variables:
     - expression: 'request.kind.kind == "Pod" ? "spec" : request.kind.kind == "CronJob" ? "spec.jobTemplate.spec.template.spec" : "spec.template.spec"'
