@@ -44,7 +44,7 @@ after(async () => {
 });
 
 let admitted = 0;
-/** Ten milliseconds pass with each admission, so a stalled API server does not use up its time to notice a new CA. */
+/** Time passes only with admissions that follow one another, so an API server that stalls does not use up its time to notice a new CA. */
 export const admissionClock: Clock = { ...systemClock, monotonicMs: () => admitted * 10 };
 
 /** What a keeper needs, against this cluster; `overrides` win. */
@@ -164,8 +164,9 @@ export async function admit(data: Readonly<Record<string, string>> = {}): Promis
   const annotations = { 'corp.example/x': '1' };
   const metadata = { namespace: 'default', generateName: 'admit-', labels: { admit: 'inject' }, annotations };
   const object: ConfigMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data };
+  const before = admitted;
   const made = await client.create(kinds.configMap, object, { dryRun: true, retries: 0 });
   assert.deepEqual(made.metadata.annotations, { ...annotations, 'corp.example/seen': 'yes' });
   assert.deepEqual(made.data ?? {}, data);
-  admitted += 1;
+  admitted = Math.max(admitted, before + 1);
 }
