@@ -6,6 +6,7 @@ import type { AgentPlatformProps } from '../../constructs/index.ts';
 import { allPermissions } from '../../constructs/platform/permissions.ts';
 import type { Permission } from '../../runtime/engine/types.ts';
 import { platform } from '../constructs/synthesized.ts';
+import { lacks } from '../lab/older-releases.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { makeNamespace, startCluster } from './policy-bed.ts';
 
@@ -152,7 +153,7 @@ for (const props of modes) {
         const watching = `watch=true&timeoutSeconds=1&allowWatchBookmarks=true&fieldSelector=metadata.name%3D${name}`;
         await expectStatus(`${own}?${watching}`, 200);
         const streaming = `${watching}&sendInitialEvents=true&resourceVersionMatch=NotOlderThan`;
-        await expectStatus(`${own}?${streaming}`, 200);
+        if (!lacks('streamed lists by default', 34)) await expectStatus(`${own}?${streaming}`, 200);
       }
       // In cluster mode the defaults of namespaces are read everywhere.
       const beside = watched === undefined ? 200 : 403;
