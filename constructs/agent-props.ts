@@ -36,6 +36,11 @@ export interface AgentProps extends Scheduling {
    */
   readonly port?: number;
   /**
+   * Port of the pod that the Service leads to. In mode `proxy-sidecar`, only calls to the platform's `proxy.inboundPort` need a token.
+   * @default `port`; 15124 for an `Agent` with `runtime.authBridgeMode: 'proxy-sidecar'`. A team's stack also follows its platform's mode and port
+   */
+  readonly targetPort?: number;
+  /**
    * Kind of workload. Use a StatefulSet if the pods need stable names.
    * @default 'Deployment'
    */
@@ -136,7 +141,7 @@ export interface AgentProps extends Scheduling {
 }
 
 /** Props of `Agent` and `Tool` for a workload that you made yourself. */
-export interface AgentWorkloadProps extends Pick<AgentProps, 'protocols' | 'runtime' | 'card'> {
+export interface AgentWorkloadProps extends Pick<AgentProps, 'targetPort' | 'protocols' | 'runtime' | 'card'> {
   /**
    * A Deployment, StatefulSet or DaemonSet of this app that has its containers: a construct of cdk8s-plus, or an
    * `ApiObject`. It gets the protocol labels, and a ServiceAccount if it names none.

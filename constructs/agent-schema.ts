@@ -26,6 +26,7 @@ export const AgentPropsSchema = Type.Object({
   imagePullPolicy: optional(ImagePullPolicy),
   imagePullSecrets: optional(Type.Array(ObjectName, { maxItems: 16 })),
   port: optional(Type.Integer({ minimum: 1, maximum: 65535 })),
+  targetPort: optional(Type.Integer({ minimum: 1, maximum: 65535 })),
   kind: optional(oneOf(['Deployment', 'StatefulSet'])),
   replicas: optional(Type.Integer({ minimum: 0, maximum: 10000 })),
   protocols: optional(

@@ -17,14 +17,15 @@ import {
   type NamedAgentProps,
   protocolLabels,
   serviceSpec,
+  targetPortOf,
 } from './agent-workload.ts';
 import { chosenNamespaceViolations } from './chosen-namespace.ts';
 import { readGivenWorkload } from './given-workload.ts';
 import { refusal, refuse } from './props/refusal.ts';
 
 const shapes = {
-  agent: { defaultProtocols: ['a2a'], portName: 'a2a' },
-  tool: { defaultProtocols: [], portName: 'http' },
+  agent: { defaultProtocols: ['a2a'], portName: 'a2a', hasProxy: true },
+  tool: { defaultProtocols: [], portName: 'http', hasProxy: false },
 } as const satisfies Readonly<Record<string, AgentShape>>;
 
 type EnrolledType = keyof typeof shapes;
@@ -93,7 +94,8 @@ function aroundWorkload(scope: Construct, type: EnrolledType, props: AgentWorklo
     workload.addDependency(newAccount(scope, key));
     workload.addJsonPatch(JsonPatch.add('/spec/template/spec/serviceAccountName', name));
   }
-  const service = given.service ?? newService(scope, { ...key, labels }, serviceSpec(selector, port, port, shape));
+  const spec = serviceSpec(selector, port, targetPortOf(props, shape) ?? port, shape);
+  const service = given.service ?? newService(scope, { ...key, labels }, spec);
   return { ...key, workload, service, serviceAccountName: given.serviceAccountName ?? name };
 }
 

@@ -22,8 +22,8 @@ export interface GivenWorkload {
   readonly serviceAccountName: string | undefined;
 }
 
-const { port, protocols, runtime, card } = AgentPropsSchema.properties;
-const Schema = Type.Object({ name: Type.Optional(ServiceName), port, protocols, runtime, card });
+const { port, targetPort, protocols, runtime, card } = AgentPropsSchema.properties;
+const Schema = Type.Object({ name: Type.Optional(ServiceName), port, targetPort, protocols, runtime, card });
 
 /** Returns the violations if there are any. Accepts any props, because not every caller is type-checked. */
 export function readGivenWorkload(
@@ -55,7 +55,7 @@ export function readGivenWorkload(
   };
   const violations = [
     ...enrolmentViolations(props, type),
-    ...(givenService === undefined ? newServiceViolations(given) : givenServiceViolations(given, props.port)),
+    ...(givenService === undefined ? newServiceViolations(given) : givenServiceViolations(given, props)),
   ];
   return violations.length > 0 ? { violations } : given;
 }
@@ -99,9 +99,14 @@ function newServiceViolations({ object, name, selector, port: found }: GivenWork
   return rows.filter(([isWrong]) => isWrong).map(([, path, message]) => ({ path, message }));
 }
 
-function givenServiceViolations({ object, service }: GivenWorkload, asked: number | undefined): readonly Violation[] {
+function givenServiceViolations(
+  { object, service }: GivenWorkload,
+  props: Pick<AgentWorkloadProps, 'port' | 'targetPort'>,
+): readonly Violation[] {
   if (service?.kind !== 'Service') return [{ path: 'service', message: 'must be a construct of kind Service' }];
   if (service.metadata.namespace !== object.metadata.namespace)
     return [{ path: 'service', message: `is not in the namespace of ${object.kind} ${object.name}; move it there` }];
-  return asked === undefined ? [] : [{ path: 'port', message: 'cannot be combined with service; leave it out' }];
+  return (['port', 'targetPort'] as const)
+    .filter((path) => props[path] !== undefined)
+    .map((path) => ({ path, message: 'cannot be combined with service; leave it out' }));
 }

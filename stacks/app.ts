@@ -1,7 +1,8 @@
 /** Builds the cdk8s app from an environment's settings, for both Pulumi and YAML output. */
 
 import { App, Chart } from 'cdk8s';
-import { Agent, AgentNamespace, AgentPlatform, Tool } from '../constructs/index.ts';
+import { optsOutOfProxy } from '../constructs/agent-workload.ts';
+import { Agent, AgentNamespace, AgentPlatform, type AgentProps, Tool } from '../constructs/index.ts';
 import { agentsViolations, type PlatformFacts } from './platform-facts.ts';
 import { type AgentsLayer, type PlatformLayer, refusedAgents, type Settings, SettingsError } from './settings.ts';
 import { readFrom } from './tree.ts';
@@ -52,7 +53,18 @@ function agentsApp(layer: AgentsLayer, platform: PlatformFacts | undefined): App
   const { namespace, agents = {}, tools = {} } = settings;
   const chartOf = (id: string) => new Chart(app, id, { namespace, disableResourceNameHashes: true });
   const [agentsChart, toolsChart] = [chartOf('agents'), chartOf('tools')];
-  for (const [name, props] of Object.entries(agents)) new Agent(agentsChart, name, { ...props, name });
-  for (const [name, props] of Object.entries(tools)) new Tool(toolsChart, name, { ...props, name });
+  for (const [name, props] of Object.entries(agents))
+    new Agent(agentsChart, name, { ...proxyPort(props, 'agent', namespace, platform), ...props, name });
+  for (const [name, props] of Object.entries(tools))
+    new Tool(toolsChart, name, { ...proxyPort(props, 'tool', namespace, platform), ...props, name });
   return app;
+}
+
+/** In mode `proxy-sidecar` a Service must lead to the proxy, and only the platform knows the default mode and the port. */
+function proxyPort(props: AgentProps, type: 'agent' | 'tool', namespace: string, platform: PlatformFacts | undefined) {
+  if (platform?.proxy === undefined || !platform.injects[type] || optsOutOfProxy(props)) return {};
+  const { inboundPort, mode, otherModeIn } = platform.proxy;
+  const isDefault = otherModeIn.includes(namespace) ? mode !== 'proxy-sidecar' : mode === 'proxy-sidecar';
+  const own = props.runtime?.authBridgeMode;
+  return (own === undefined ? isDefault : own === 'proxy-sidecar') ? { targetPort: inboundPort } : {};
 }

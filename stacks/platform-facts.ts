@@ -5,6 +5,7 @@ import { textOf, valuesAt } from '../constructs/pods-in-object.ts';
 import { lacksIdentity } from '../constructs/props/strict-mtls.ts';
 import { install } from '../runtime/api/names.ts';
 import { gateDefaults } from '../runtime/config/schema/feature-gates.ts';
+import { compiledDefaults } from '../runtime/config/schema/platform.ts';
 import type { Violation } from '../runtime/config/violation.ts';
 import { pinningProblem } from './image-pinning.ts';
 import { workloadsIn } from './settings-rules.ts';
@@ -30,6 +31,13 @@ export interface PlatformFacts {
   };
   /** The namespaces that the platform's settings list. */
   readonly namespaces?: readonly string[];
+  /** The proxy of pods. Absent if the feature gates turn it off. */
+  readonly proxy?: {
+    readonly inboundPort: number;
+    readonly mode: string;
+    /** The namespaces whose defaults set another mode. */
+    readonly otherModeIn: readonly string[];
+  };
   /** Present if the settings are those for OpenShift. */
   readonly openShift?: {
     /** The only namespaces that admit an agent which sets no mode. Absent if the settings do not tell. */
@@ -52,7 +60,15 @@ export function platformFacts(environment: string, settings: PlatformSettings): 
   const withoutIdentity = (['agent', 'tool'] as const).filter((type) => lacksIdentity(settings.featureGates, type));
   const strict = withoutIdentity.length === 0 ? {} : { refusesStrict: withoutIdentity };
   const always = { environment, namespace, requireImageDigest, injects, namespaces: names };
-  return { ...always, ...watched, ...strict, ...openShiftFacts(settings) };
+  return { ...always, ...watched, ...strict, ...proxyFacts(settings), ...openShiftFacts(settings) };
+}
+
+function proxyFacts({ config, featureGates, namespaces = [] }: PlatformSettings): Pick<PlatformFacts, 'proxy'> {
+  if (featureGates?.envoyProxy === false) return {};
+  const { mode } = { ...compiledDefaults.authBridge, ...config?.authBridge };
+  const { inboundPort } = { ...compiledDefaults.proxy, ...config?.proxy };
+  const others = namespaces.filter(({ defaults }) => (defaults?.authBridge?.mode ?? mode) !== mode);
+  return { proxy: { inboundPort, mode, otherModeIn: others.map(({ name }) => name) } };
 }
 
 function openShiftFacts(settings: PlatformSettings): Pick<PlatformFacts, 'openShift'> {

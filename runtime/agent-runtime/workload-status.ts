@@ -9,7 +9,7 @@ import type { Workload } from '../workload/workload.ts';
 import { networkOpen } from './conditions/network-open.ts';
 import { type Previous, soonest, summarizeInjection } from './conditions/pods-injected.ts';
 import { readiness } from './conditions/pods-ready.ts';
-import { serviceReady } from './conditions/service-ready.ts';
+import { proxyBypassed, serviceReady } from './conditions/service-ready.ts';
 import { skillsResolved } from './conditions/skills-resolved.ts';
 import { spiffeReady } from './conditions/spiffe-ready.ts';
 import { tokensReady } from './conditions/tokens-ready.ts';
@@ -107,7 +107,11 @@ function configuredPart(
   const isServed = workload.row.restartsPods && tokens !== undefined && capture === undefined;
   const previous = conditionOf(before, 'ServiceReady');
   const service = isServed ? serviceReady({ workload, pods: injected, sameNameService, previous }) : undefined;
-  const conditions = [id.condition, id.strict, tokens, capture, service].filter((condition) => condition !== undefined);
+  const bypassed =
+    capture?.reason === 'ExplicitProxy' ? proxyBypassed(injected, effective.config.proxy.inboundPort) : undefined;
+  const conditions = [id.condition, id.strict, tokens, capture, service ?? bypassed].filter(
+    (condition) => condition !== undefined,
+  );
   if (!effective.gates.skillDiscovery) return { conditions, status: { identity: id.identity } };
   const { linkedSkills, condition } = skillsResolved(workload, runtime.spec.skills);
   return {

@@ -83,6 +83,7 @@ export const agentRuntimeReasons = {
   /** Present once the sidecar of a ready pod has reported the application's listening ports. */
   ServiceReady: [
     'PortOpen',
+    'ProxyBypassed',
     'PortClosed',
     'OtherPortClosed',
     'SelectorMismatch',

@@ -119,6 +119,9 @@ export const containers = {
 /** Name of the port on which an injected container reports its health. */
 export const healthPort = 'rossoctl-health';
 
+/** Name of the proxy's inbound port. */
+export const proxyPortName = 'rossoctl-in';
+
 export const webhooks = {
   inject: { name: 'inject.rossoctl.io', path: '/mutate-workloads-authbridge' },
   enrol: { name: 'enrol.rossoctl.io', path: '/mutate-workloads-enrolment' },

@@ -61,7 +61,7 @@ export interface ServiceParts {
   /** Open at the node as well. */
   readonly nodePort?: number;
   /** Default 8080. */
-  readonly targetPort?: string;
+  readonly targetPort?: number;
 }
 
 /** Port 8080 of an app's pods, under the app's name or another. */

@@ -126,7 +126,7 @@ export function podSuite(node: () => SidecarNode): void {
       token = await tokenFor('agent');
       const own = deployment({ namespace, name: 'agent', program: ['-e', agent], readinessProbe });
       await applyAll(bed.client, [
-        service(namespace, 'agent', { targetPort: 'rossoctl-in' }),
+        service(namespace, 'agent', { targetPort: 15_124 }),
         credentialsSecret(namespace, 'agent', { id: 'agent', secret: 'agent-secret' }),
         own,
         runtimeFor(own, { type: 'agent', authBridgeMode: 'proxy-sidecar', identity: { allowedAudiences: ['agent'] } }),
@@ -147,6 +147,20 @@ export function podSuite(node: () => SidecarNode): void {
         const found = status?.conditions?.find(({ type }) => type === 'TrafficCaptured');
         assert.deepEqual([found?.status, found?.reason], ['False', 'ExplicitProxy']);
       });
+    });
+
+    test('a Service that leads past the proxy is reported until it is corrected', async () => {
+      for (const [targetPort, reason, code] of [
+        [8080, 'ProxyBypassed', 200],
+        [15_124, undefined, 401],
+      ] as const) {
+        await applyAll(bed.client, [service(namespace, 'agent', { targetPort })]);
+        await eventually(async () => {
+          const { status } = await bed.client.get(kinds.agentRuntime, { namespace, name: 'agent' });
+          assert.equal(status?.conditions?.find(({ type }) => type === 'ServiceReady')?.reason, reason);
+          assert.equal((await bed.ask('tool', 'http://agent:8080/x')).status, code);
+        });
+      }
     });
 
     test('by the Service every caller is asked for a token', async () => {

@@ -41,6 +41,7 @@ test('the platform facts come from the platform’s own file', () => {
     watched: ['team1', 'team2'],
     requireImageDigest: false,
     injects: { agent: true, tool: false },
+    proxy: { inboundPort: 15_124, mode: 'envoy-sidecar', otherModeIn: [] },
   });
   assert.equal(readPlatformFacts(settingsFor('dev')), undefined);
 });

@@ -21,6 +21,7 @@ const byReason: Readonly<Record<string, Severity | 'none'>> = {
   OpenedByOthers: 'warning',
   PolicyHindered: 'warning',
   OtherPortClosed: 'warning',
+  ProxyBypassed: 'warning',
   InjectionOff: 'warning',
   ProxyOff: 'warning',
   NoService: 'note',

@@ -2,6 +2,7 @@
 
 import { type DesiredCondition, runtimeCondition } from '../../api/conditions.ts';
 import type { Service } from '../../api/kubernetes.ts';
+import { proxyPortName } from '../../api/names.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { PodFacts } from '../observed.ts';
 import { listensOn } from '../sidecar-health/messages.ts';
@@ -47,6 +48,15 @@ export function serviceReady(input: ServiceInput): DesiredCondition | undefined 
   if (served.every(({ closed }) => closed.length > 0))
     return condition('Unknown', 'SidecarsSilent', 'No ready pod has told its ports yet.');
   return condition('True', 'PortOpen', 'A Service leads to a port on which the application listens.');
+}
+
+/** For mode `proxy-sidecar`, where only calls to the proxy's own port need a token. Undefined if a Service leads there, or none to the pods. */
+export function proxyBypassed(pods: readonly PodFacts[], proxyPort: number): DesiredCondition | undefined {
+  const targets = pods.flatMap((pod) => pod.targets ?? []);
+  const [first] = targets;
+  if (first === undefined || targets.some(({ port }) => port === proxyPort || port === proxyPortName)) return undefined;
+  const message = `Callers need no token: Service ${first.service} leads to port ${first.port}, and mode proxy-sidecar checks tokens only at port ${proxyPort}. Set targetPort: ${proxyPort} on the Service.`;
+  return condition('False', 'ProxyBypassed', message);
 }
 
 function unselected({ workload: { ref, templateLabels }, sameNameService }: ServiceInput): DesiredCondition {

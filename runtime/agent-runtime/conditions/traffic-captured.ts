@@ -20,8 +20,13 @@ export function trafficCaptured(
     const message = `Callers are not asked for a token: pods get no proxy, since ${proxy.reason}.`;
     return { type: 'TrafficCaptured', status: 'False', reason: 'ProxyOff', message };
   }
-  return { type: 'TrafficCaptured', status: 'False', reason: 'ExplicitProxy', message: explicitProxy };
+  return {
+    type: 'TrafficCaptured',
+    status: 'False',
+    reason: 'ExplicitProxy',
+    message: explicitProxy(effective.config.proxy.inboundPort),
+  };
 }
 
-const explicitProxy =
-  "Mode proxy-sidecar redirects no traffic. A call of the application passes envoy-proxy only if its HTTP client heeds HTTP_PROXY, and a caller is asked for a token only at the container port rossoctl-in, not at the application's own port. Point Services at rossoctl-in, or use authBridgeMode envoy-sidecar, which lets nothing past.";
+const explicitProxy = (port: number) =>
+  `Mode proxy-sidecar redirects no traffic. A call of the application passes envoy-proxy only if its HTTP client heeds HTTP_PROXY, and a caller is asked for a token only at port ${port}, not at the application's own port. Mode envoy-sidecar lets nothing past.`;

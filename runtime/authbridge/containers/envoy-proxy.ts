@@ -1,7 +1,7 @@
 /** The proxy container: captured or explicit traffic, tokens, mutual TLS, and the pod's SPIFFE identity. */
 
 import type { ContainerPort, Hook, Probe } from '../../api/kubernetes.ts';
-import { containers, healthPort } from '../../api/names.ts';
+import { containers, healthPort, proxyPortName } from '../../api/names.ts';
 import type { BuilderInput } from './builder-input.ts';
 import { literals, sidecarEnv } from './env.ts';
 import { type Ports, portRoles } from './ports.ts';
@@ -63,7 +63,7 @@ const podEnds: Hook = { exec: { command: ['node', '-e', "process.kill(1, 'SIGUSR
 function declaredPorts(ports: Ports): readonly ContainerPort[] {
   const names = {
     outbound: 'rossoctl-out',
-    inbound: 'rossoctl-in',
+    inbound: proxyPortName,
     admin: 'rossoctl-admin',
     health: healthPort,
   };

@@ -98,7 +98,8 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       'Whether the desired pods of the workload are ready. `Ready` does not wait for them. While some are ready, new ones have a minute to become ready. The message names the first pod in trouble, what the kubelet or the scheduler says of it, and the next step.',
     reasons: {
       AllReady: 'Every pod is ready, or the workload wants no pods.',
-      PodsStarting: 'None is ready yet, and nothing is wrong.',
+      PodsStarting:
+        'None is ready yet. What may pass by itself, such as waiting for a node, is reported once it has lasted.',
       ImagePullFailed:
         'A node cannot get the image of a container: its name or tag, the pull secret, or the way to the registry. Kubernetes retries with backoff; delete the pod to retry at once.',
       NotStarted:
@@ -115,9 +116,11 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
   },
   ServiceReady: {
     about:
-      'Whether a Service leads to a port on which the application listens. Present once the sidecar of a ready pod has reported; not for Jobs and CronJobs, nor in mode `proxy-sidecar`.',
+      'Whether a Service leads to a port on which the application listens. Present once the sidecar of a ready pod has reported; not for Jobs and CronJobs. In mode `proxy-sidecar` it is present only as `ProxyBypassed`.',
     reasons: {
       PortOpen: 'Every Service that selects the pods leads to an open port.',
+      ProxyBypassed:
+        'In mode `proxy-sidecar`, no Service leads to the proxy, so callers need no token. Set `targetPort` to the port that the message names.',
       OtherPortClosed:
         'One Service works, and another leads to a closed port. Correct or delete the one that the message names.',
       PortClosed:
@@ -145,7 +148,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
     about: 'Whether everything passes the proxy. Present only where it is `False`.',
     reasons: {
       ExplicitProxy:
-        'Nothing is redirected: calls pass only by `HTTP_PROXY`, and callers are asked for a token only at the container port `rossoctl-in`. See [what that means](../sidecar.md#without-net_admin-proxy-sidecar); mode `envoy-sidecar` enforces both.',
+        'Nothing is redirected: calls pass only by `HTTP_PROXY`, and callers are asked for a token only at the port `proxy.inboundPort`. See [what that means](../sidecar.md#without-net_admin-proxy-sidecar); mode `envoy-sidecar` enforces both.',
       ProxyOff:
         'The gate or label that the message names turns the proxy off: anybody who reaches a pod is served, without a token.',
     },

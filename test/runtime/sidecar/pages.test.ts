@@ -75,7 +75,9 @@ test('every documented example is valid', () => {
     } else if (value.kind === 'Service') {
       const { ports = [] } = containerOf(injectedPod(), 'envoy-proxy');
       assert.ok(
-        ports.some(({ name }) => text.includes(`targetPort: ${name} `)),
+        ports.some(
+          ({ name, containerPort }) => name === 'rossoctl-in' && text.includes(`targetPort: ${containerPort} `),
+        ),
         text,
       );
     } else if (value.kind === 'HorizontalPodAutoscaler') {
