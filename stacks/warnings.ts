@@ -1,5 +1,6 @@
 /** Finds valid settings that will not do what their author expects. They are not refused, because each has a rare good use. */
 
+import { optsOutOfProxy } from '../constructs/agent-workload.ts';
 import { recordOf, valuesAt } from '../constructs/pods-in-object.ts';
 import { below, sentence } from '../constructs/props/refusal.ts';
 import { labels } from '../runtime/api/names.ts';
@@ -46,7 +47,16 @@ function platformWarnings(settings: PlatformSettings): readonly Violation[] {
       path: 'proxyInitScc.namespaces',
       message: `does not list ${name}, so OpenShift will refuse its agents' pods; add it, or set authBridge.mode: proxy-sidecar in its defaults`,
     }));
-  return [...builtInImages(settings), ...unbound];
+  return [...builtInImages(settings), ...sidecarPullSecrets(settings), ...unbound];
+}
+
+/** Pull secrets of the operator's namespace do not help the pods of agents. */
+function sidecarPullSecrets({ image, imagePullSecrets = [], config = {} }: PlatformSettings): readonly Violation[] {
+  const { envoyProxy, pullSecrets } = config.images ?? {};
+  const [registry] = envoyProxy?.split('/') ?? [];
+  if (imagePullSecrets.length === 0 || pullSecrets !== undefined || !image?.startsWith(`${registry}/`)) return [];
+  const message = `is not set, although the operator needs a secret for ${registry}; name one that each namespace of agents has, or write [] if their ServiceAccounts bring it`;
+  return [{ path: 'config.images.pullSecrets', message }];
 }
 
 /** One image serves all injected containers, but each has its own key. Nearly every pod gets these two containers. */
@@ -69,8 +79,19 @@ type Workload = ReturnType<typeof workloadsIn>[number];
 function teamWarnings(team: AgentsSettings, platform: PlatformFacts | undefined): readonly Violation[] {
   return workloadsIn(team).flatMap((workload) => [
     ...plainCredentials(workload),
+    ...tinyMemory(workload),
     ...(platform === undefined ? [] : refusedByOpenShift(workload, team.namespace, platform)),
   ]);
+}
+
+function tinyMemory({ path, props }: Workload): readonly Violation[] {
+  return ['requests', 'limits']
+    .flatMap((side) => valuesAt({ path, value: props }, `resources.${side}.memory`))
+    .filter(({ value }) => /^(?!0$)[\d.]{1,6}m?$/.test(String(value)))
+    .map(({ path: at, value }) => ({
+      path: at,
+      message: `Kubernetes reads ${String(value)} as less than a megabyte; write Mi or Gi after the number`,
+    }));
 }
 
 /** OpenShift allots the ranges of users from here on. */
@@ -79,9 +100,8 @@ const firstAllottedUser = 1_000_000_000;
 function refusedByOpenShift({ path, type, props }: Workload, namespace: string, platform: PlatformFacts) {
   const { environment, openShift, injects } = platform;
   if (openShift === undefined) return [];
-  const { user = firstAllottedUser, runtime, labels: own = {} } = props;
-  const optsOut = own[labels.inject] === 'disabled' || own[labels.envoyProxyInject] === 'false';
-  const getsProxyInit = injects[type] && !optsOut && runtime?.authBridgeMode !== 'proxy-sidecar';
+  const { user = firstAllottedUser, runtime } = props;
+  const getsProxyInit = injects[type] && !optsOutOfProxy(props) && runtime?.authBridgeMode !== 'proxy-sidecar';
   const rows = [
     [
       user < firstAllottedUser,

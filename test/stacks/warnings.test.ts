@@ -110,3 +110,18 @@ test('a team is told of a namespace that its platform does not list', () => {
   assert.match(note({ namespaces: [{ name: 'team-1' }] }) ?? '', /did you mean team-1\?$/);
   assert.match(note({ requireNamespaceLabel: true }) ?? '', /must exist with the label rossoctl-enabled=true/);
 });
+
+test('memory without its unit is a warning; with it, or in bytes, it is none', () => {
+  const paths = (memory: string) => ofAgent({ resources: { requests: { memory }, limits: {} } }).length;
+  assert.deepEqual(['512m', '512', '0.5', '512Mi', '512M', '536870912', '0'].map(paths), [1, 1, 1, 0, 0, 0, 0]);
+});
+
+test('a pull secret for the operator alone is a warning if the sidecars come from its registry', () => {
+  const warnings = (registry: string, more = {}) => {
+    const images = { envoyProxy: `${registry}/s:1`, proxyInit: `${registry}/s:1`, ...more };
+    const platform = { image: 'corp.example/o:1', imagePullSecrets: ['corp'], config: { images } };
+    return warningsOf({ environment: 'p', platform }).join();
+  };
+  assert.match(warnings('corp.example'), /config\.images\.pullSecrets: is not set/);
+  assert.deepEqual([warnings('public.example'), warnings('corp.example', { pullSecrets: [] })], ['', '']);
+});
