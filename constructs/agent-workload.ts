@@ -19,9 +19,9 @@ export type NamedAgentProps = AgentProps & { readonly name: string };
 export interface AgentShape {
   readonly defaultProtocols: readonly string[];
   /** Name of the port: the platform finds an agent's card at the port named `a2a`. */
+  readonly portName: string;
   /** Whether the platform's defaults give it a proxy. */
   readonly hasProxy: boolean;
-  readonly portName: string;
 }
 
 const defaultPort = 8080;
