@@ -6,6 +6,7 @@ import { install, nameOfInstance } from '../runtime/api/names.ts';
 import { CardStatusProtection } from './admission-policies/card-status-protection.ts';
 import { DryRunOnly } from './admission-policies/dry-run-only.ts';
 import { LabelProtection } from './admission-policies/label-protection.ts';
+import { operatorLimits } from './admission-policies/operator-limits.ts';
 import { SignatureProtection } from './admission-policies/signature-protection.ts';
 import type { AgentPlatformProps } from './agent-platform-props.ts';
 import { AgentPlatformSchema, operatorPodViolations } from './agent-platform-schema.ts';
@@ -110,6 +111,7 @@ export class AgentPlatform extends Construct {
       new LabelProtection(this, 'label-protection', { ...account, watched, instance }),
       new CardStatusProtection(this, 'card-status-protection', { ...account, watched, instance }),
       new DryRunOnly(this, 'dry-run-only', { ...account, watched, instance }),
+      ...operatorLimits(this, { ...account, instance, permissions }),
       ...verdicts,
     ];
     this.shared = isOneOfSeveral(props) ? [...crds, ...verdicts] : [];

@@ -18,7 +18,7 @@ export function valueAt(object: 'object' | 'oldObject', path: readonly string[],
 }
 
 /** The map at a path, or an empty one. Kubernetes 1.30 cannot compile an optional index, `[?key]`, on a dynamic value. */
-function mapAt(object: 'object' | 'oldObject', path: readonly string[]): string {
+export function mapAt(object: 'object' | 'oldObject', path: readonly string[]): string {
   return `dyn(${object}).?${path.join('.?')}.orValue({})`;
 }
 

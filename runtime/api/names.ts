@@ -30,6 +30,10 @@ export const labels = {
   signatureVerified: 'agent.rossoctl.dev/signature-verified',
   /** On a Namespace, required only when the install says so. */
   enabled: 'rossoctl-enabled',
+  /** Istio's, on a Namespace or a pod. */
+  istioDataplaneMode: 'istio.io/dataplane-mode',
+  /** On a Namespace: the usual label of Istio's discovery selectors. */
+  istioDiscovery: 'istio-discovery',
   /** On a NetworkPolicy of ours: the AgentCard it follows. */
   agentCard: 'rossoctl.dev/agentcard',
   policyType: 'rossoctl.dev/policy-type',
@@ -140,6 +144,7 @@ export const policies = {
   labelProtection: 'agent-label-protection',
   cardStatusProtection: 'agent-card-status-protection',
   dryRunOnly: 'agent-pod-dry-run-only',
+  operatorLimits: 'operator-limits',
   signatureProtection: 'signature-label-protection',
 } as const;
 
@@ -168,6 +173,9 @@ export function instanceOfRegistration(name: string): string | undefined {
 }
 
 const credentialsPrefix = 'rossoctl-keycloak-client-credentials';
+
+/** How the names of the Secrets begin that the operator may write: beside agents, and in its own namespace. */
+export const secretPrefixes = { credentials: `${credentialsPrefix}-`, registration: 'rossoctl-registration-' } as const;
 
 /** Name of the Secret with a workload's Keycloak client credentials; also its volume's name (53 characters, under the limit of 63). */
 export function credentialsSecretName(namespace: string, workload: string): string {

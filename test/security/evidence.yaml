@@ -200,6 +200,13 @@ promises:
   No pods of its own:
     policy-cluster/signature-protection.test.ts:
       - "the operator creates pods only as dry runs, and none with a verdict"
+  Limited writes:
+    constructs/admission-policies/operator-limits.test.ts:
+      - "the policy comes with every right to write Namespaces, or Secrets besides the certificate"
+    policy-cluster/operator-limits.test.ts:
+      - "every write of another Secret is refused and shows nothing, also if it changes nothing or is a dry run"
+      - "a Secret under one of the operator’s names cannot be an account’s token, nor of another type"
+      - "on a Namespace the operator sets and removes Istio’s two labels, and changes nothing else"
   No issuing credentials:
     constructs/agent-platform.test.ts:
       - "the operator has no SPIRE or Keycloak credentials: its only volume is its certificate, and no variable refers to a Secret"
@@ -280,6 +287,9 @@ promises:
 
 # Tests that demonstrate a limit or its remedy, by the heading of the limit.
 limits:
+  A patch reads a Secret:
+    policy-cluster/operator-limits.test.ts:
+      - "a patch that fails before admission shows a Secret; a create, update or delete that fails does not"
   Calls that need no token:
     sidecar-capture/capture.test.ts:
       - "the mesh's tunnels"

@@ -90,6 +90,7 @@ function policiesOf({ instances, others }: Chosen): readonly string[] {
     ...own.map((instance) => nameOfInstance(policies.labelProtection, instance)),
     ...own.map((instance) => nameOfInstance(policies.cardStatusProtection, instance)),
     ...own.map((instance) => nameOfInstance(policies.dryRunOnly, instance)),
+    ...own.map((instance) => nameOfInstance(policies.operatorLimits, instance)),
     ...(others.length > 0 ? [] : [policies.signatureProtection]),
   ];
 }
