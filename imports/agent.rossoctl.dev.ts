@@ -509,6 +509,13 @@ export interface AgentRuntimeSpecIdentity {
   readonly allowedAudiences?: string[];
 
   /**
+   * Workloads that may get tokens for this one: globs NAMESPACE/WORKLOAD, where . is its own namespace. Empty: none.
+   *
+   * @schema AgentRuntimeSpecIdentity#callers
+   */
+  readonly callers?: string[];
+
+  /**
    * Where the workload is registered as an OAuth client.
    *
    * @schema AgentRuntimeSpecIdentity#clientRegistration
@@ -525,6 +532,7 @@ export function toJson_AgentRuntimeSpecIdentity(obj: AgentRuntimeSpecIdentity | 
   const result = {
     'spiffe': toJson_AgentRuntimeSpecIdentitySpiffe(obj.spiffe),
     'allowedAudiences': obj.allowedAudiences?.map(y => y),
+    'callers': obj.callers?.map(y => y),
     'clientRegistration': toJson_AgentRuntimeSpecIdentityClientRegistration(obj.clientRegistration),
   };
   // filter undefined values

@@ -145,6 +145,15 @@ spec:
                         maxLength: 1024
                       maxItems: 64
                       description: Token audiences accepted on inbound calls; any one suffices.
+                    callers:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 317
+                        pattern: ^(\.|[-a-z0-9*]{1,63})/[-a-z0-9.*]{1,253}$
+                        description: NAMESPACE/WORKLOAD, in which * stands for any characters and the namespace . for the workload’s own, for example team2/planner.
+                      maxItems: 64
+                      description: "Workloads that may get tokens for this one: globs NAMESPACE/WORKLOAD, where . is its own namespace. Empty: none."
                     clientRegistration:
                       type: object
                       properties:
@@ -345,6 +354,10 @@ spec:
                       type: string
                       maxLength: 2048
                       description: Client ID of the workload at the identity provider.
+                    clientFor:
+                      type: string
+                      maxLength: 64
+                      description: Hash of the realm, the authentication method and the identity for which that client was registered.
                   description: The identity of the pods, as far as it is known.
               description: Observed state of the enrolment. Only the operator writes it.
 ---

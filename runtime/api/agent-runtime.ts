@@ -47,6 +47,20 @@ export const Realm = Type.String({
   description: 'Keycloak realm, without blanks, slashes, question marks and number signs, for example agents.',
 });
 
+export const Callers = Type.Array(
+  Type.String({
+    maxLength: 317,
+    pattern: '^(\\.|[-a-z0-9*]{1,63})/[-a-z0-9.*]{1,253}$',
+    description:
+      'NAMESPACE/WORKLOAD, in which * stands for any characters and the namespace . for the workload’s own, for example team2/planner.',
+  }),
+  {
+    maxItems: 64,
+    description:
+      'Workloads that may get tokens for this one: globs NAMESPACE/WORKLOAD, where . is its own namespace. Empty: none.',
+  },
+);
+
 export const Sampling = Type.Object(
   {
     type: Type.Optional(
@@ -92,6 +106,7 @@ const Identity = Type.Object(
         description: 'Token audiences accepted on inbound calls; any one suffices.',
       }),
     ),
+    callers: Type.Optional(Callers),
     clientRegistration: Type.Optional(
       Type.Object(
         {
@@ -208,6 +223,13 @@ export const AgentRuntimeStatus = Type.Object(
           ),
           clientId: Type.Optional(
             Type.String({ maxLength: 2048, description: 'Client ID of the workload at the identity provider.' }),
+          ),
+          clientFor: Type.Optional(
+            Type.String({
+              maxLength: 64,
+              description:
+                'Hash of the realm, the authentication method and the identity for which that client was registered.',
+            }),
           ),
         },
         { description: 'The identity of the pods, as far as it is known.' },

@@ -64,6 +64,8 @@ export const annotations = {
   skipDryRun: 'rossoctl.io/skip-dry-run',
   /** `"true"` on an AgentRuntime: the API server exempts its pods from the namespace's Pod Security level. */
   podSecurityExempt: 'rossoctl.io/pod-security-exempt',
+  /** On an AgentRuntime: each new value rotates its client secret, at most once an hour. */
+  rotateClientSecret: 'rossoctl.io/rotate-client-secret',
   skills: 'rossoctl.io/skills',
   port: 'rossoctl.io/port',
   /** On a pod or a Service: where the card is served, if not at the well-known paths. */
@@ -88,6 +90,7 @@ export const fieldManagers = {
   agentCard: 'rossoctl-agent-card',
   agentCardSync: 'rossoctl-agent-card-sync',
   networkPolicy: 'rossoctl-network-policy',
+  clientRegistration: 'rossoctl-client-registration',
   certificates: 'rossoctl-certificates',
   configuration: 'rossoctl-configuration',
 } as const;
@@ -176,6 +179,12 @@ const credentialsPrefix = 'rossoctl-keycloak-client-credentials';
 
 /** How the names of the Secrets begin that the operator may write: beside agents, and in its own namespace. */
 export const secretPrefixes = { credentials: `${credentialsPrefix}-`, registration: 'rossoctl-registration-' } as const;
+/** The keys of a Secret with an OAuth client's credentials. `nextSecret` is there during a rotation. */
+export const credentialFiles = {
+  id: 'client-id.txt',
+  secret: 'client-secret.txt',
+  nextSecret: 'client-secret-next.txt',
+} as const;
 
 /** Name of the Secret with a workload's Keycloak client credentials; also its volume's name (53 characters, under the limit of 63). */
 export function credentialsSecretName(namespace: string, workload: string): string {

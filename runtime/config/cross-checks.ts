@@ -96,12 +96,12 @@ function mtlsConflicts({ mtls, tokenExchange }: PlatformConfig): readonly Confli
 }
 
 function registrationConflicts({ identity, clientRegistration }: PlatformConfig): readonly Conflict[] {
-  if (clientRegistration.mode !== 'sidecar' || identity.clientAuth !== 'spiffe') return [];
+  if (clientRegistration.mode !== 'sidecar' || identity.clientAuth === 'client-secret') return [];
   return [
     {
       paths: ['clientRegistration.mode', 'identity.clientAuth'],
       message: (where) =>
-        `a pod registers a client with a secret, and with identity.clientAuth spiffe there is none; set clientRegistration.mode: operator; see also ${where}`,
+        `a pod registers a client with a secret, and with identity.clientAuth ${identity.clientAuth} there is none; set clientRegistration.mode: operator; see also ${where}`,
     },
   ];
 }

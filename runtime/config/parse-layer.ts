@@ -11,6 +11,7 @@ import { podViolations } from './rules/pod-texts.ts';
 import { authoritiesProblem } from './schema/authorities.ts';
 import { globViolations } from './schema/bypass-paths.ts';
 import { FeatureGates } from './schema/feature-gates.ts';
+import { registrarViolations } from './schema/oauth-clients.ts';
 import { type PartialConfig, PlatformConfig, platformOnly } from './schema/platform.ts';
 import { routeViolations } from './schema/routes.ts';
 import type { Violation } from './violation.ts';
@@ -58,7 +59,7 @@ function parse<V>(
 
 /** What the schema cannot express. Expects a configuration that the schema accepts. */
 function ruleViolations(config: PartialConfig): readonly Violation[] {
-  const { identity, tokenExchange } = config;
+  const { identity, oauthClients, tokenExchange } = config;
   const authorities = authoritiesProblem(identity?.ca ?? '');
   const below = (list: string) => (violation: Violation) => ({ ...violation, path: list + violation.path });
   return [
@@ -66,6 +67,7 @@ function ruleViolations(config: PartialConfig): readonly Violation[] {
     ...podViolations(config),
     ...(authorities === undefined ? [] : [{ path: 'identity.ca', message: authorities }]),
     ...globViolations(identity?.bypassPaths ?? []).map(below('identity.bypassPaths')),
+    ...registrarViolations(oauthClients?.registrars ?? []).map(below('oauthClients.registrars')),
     ...routeViolations(tokenExchange?.routes ?? []).map(below('tokenExchange.routes')),
   ];
 }

@@ -7,7 +7,7 @@ import { BodyExceeds, readBounded } from '../encoding/bounded-body.ts';
 import { InterimOverflow, interimGuard } from '../encoding/interim-responses.ts';
 
 export interface IdpRequest {
-  readonly method: 'GET' | 'POST';
+  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
@@ -45,6 +45,8 @@ export interface IdpClientOptions {
   readonly connections?: number;
   /** PEM of CAs, roots or intermediates, to trust in addition to Node's. */
   readonly authorities?: string;
+  /** Default `rossoctl-sidecar`. */
+  readonly userAgent?: string;
   /** Default: the system resolver. */
   readonly resolve?: (host: string) => Promise<readonly string[]>;
 }
@@ -53,7 +55,7 @@ const maxHeaderBytes = 16_384;
 
 /** One pool of connections, with no proxy, cookies or credentials of its own. */
 export function createIdpClient(options: IdpClientOptions = {}): IdpClient {
-  const { maxBytes = 262_144, connections = 16, authorities = '', resolve } = options;
+  const { maxBytes = 262_144, connections = 16, authorities = '', userAgent = 'rossoctl-sidecar', resolve } = options;
   const dispatcher = new Agent({
     connections,
     maxResponseSize: maxBytes,
@@ -70,7 +72,7 @@ export function createIdpClient(options: IdpClientOptions = {}): IdpClient {
         const answer = await request(url, {
           dispatcher,
           method,
-          headers: { accept: 'application/json', 'user-agent': 'rossoctl-sidecar', ...headers },
+          headers: { accept: 'application/json', 'user-agent': userAgent, ...headers },
           ...(body === undefined ? {} : { body }),
           signal: AbortSignal.any([AbortSignal.timeout(timeoutMs), endless.signal]),
           onInfo: interimGuard((error) => endless.abort(error)),

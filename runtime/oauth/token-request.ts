@@ -12,8 +12,8 @@ export interface TokenTarget {
 /** How the agent's client authenticates. */
 export type ClientAuth =
   | { readonly method: 'client_secret_basic'; readonly id: string; readonly secret: string }
-  /** A JWT-SVID for the issuer. It identifies the client, so no client id is sent. */
-  | { readonly method: 'jwt-spiffe'; readonly assertion: string };
+  /** A JWT-SVID or a ServiceAccount token for the issuer. It identifies the client, so no client id is sent. */
+  | { readonly method: 'jwt-spiffe' | 'jwt-bearer'; readonly assertion: string };
 
 export type ClientAuthMethod = ClientAuth['method'];
 
@@ -51,9 +51,9 @@ export function tokenRequest({ subject, audience, scopes }: TokenSpec, auth: Cli
 }
 
 function clientFields(auth: ClientAuth): Readonly<Record<string, string>> {
-  if (auth.method !== 'jwt-spiffe') return {};
+  if (auth.method === 'client_secret_basic') return {};
   return {
-    client_assertion_type: 'urn:ietf:params:oauth:client-assertion-type:jwt-spiffe',
+    client_assertion_type: `urn:ietf:params:oauth:client-assertion-type:${auth.method}`,
     client_assertion: auth.assertion,
   };
 }

@@ -13,6 +13,7 @@ const unset: Readonly<Record<string, string>> = {
   'AgentRuntime spec.skills': 'none',
   'AgentRuntime spec.identity.spiffe.trustDomain': inherited('spiffe.trustDomain'),
   'AgentRuntime spec.identity.allowedAudiences': inherited('identity.allowedAudiences'),
+  'AgentRuntime spec.identity.callers': inherited('oauthClients.callers'),
   'AgentRuntime spec.identity.clientRegistration.provider': inherited('identity.provider'),
   'AgentRuntime spec.identity.clientRegistration.keycloak.url': inherited('identity.url'),
   'AgentRuntime spec.identity.clientRegistration.keycloak.realm': inherited('identity.realm'),

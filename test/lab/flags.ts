@@ -65,7 +65,7 @@ export function apiServerFlags(layout: ControlPlaneLayout): readonly string[] {
     `--kubelet-client-key=${file('kube-apiserver-kubelet-client.key')}`,
     '--kubelet-preferred-address-types=InternalIP',
     `--service-cluster-ip-range=${address === '127.0.0.1' ? loopbackServiceCidr : serviceCidr}`,
-    ...serviceAccountFlags(file),
+    ...serviceAccountFlags(file, `https://${address}:${port}`),
     ...aggregationFlags(file),
     '--authorization-mode=Node,RBAC',
     '--anonymous-auth=true',
@@ -96,9 +96,10 @@ const featureFlags = [
   '--feature-gates=APIServerIdentity=false,DeclarativeValidation=false,DetectCacheInconsistency=false,SizeBasedListCostEstimate=false',
 ];
 
-function serviceAccountFlags(file: (name: string) => string): readonly string[] {
+/** The issuer is the server's own URL, so that a Keycloak outside the cluster finds its keys. */
+function serviceAccountFlags(file: (name: string) => string, issuer: string): readonly string[] {
   return [
-    '--service-account-issuer=https://kubernetes.default.svc.cluster.local',
+    `--service-account-issuer=${issuer}`,
     `--service-account-key-file=${file('service-account.pub')}`,
     `--service-account-signing-key-file=${file('service-account.key')}`,
   ];

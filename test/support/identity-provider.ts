@@ -1,8 +1,7 @@
 /** A real Keycloak of a test's own that pods reach by the name of a Service, with a realm of agents, tools and one user. */
 
-import { credentialsSecretName } from '../../runtime/api/names.ts';
+import { credentialFiles, credentialsSecretName } from '../../runtime/api/names.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
-import { credentialFiles } from '../../runtime/sidecar/outbound/credentials.ts';
 import type { ClientCredentials } from '../lab/keycloak/admin.ts';
 import { agentsRealm } from '../lab/keycloak/agents-realm.ts';
 import { type Keycloak, startKeycloak } from '../lab/keycloak/keycloak.ts';

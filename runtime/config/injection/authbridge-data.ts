@@ -1,6 +1,7 @@
 /** The settings an injected sidecar reads from its environment: one table of variable → configuration, for literals and for the ConfigMap alike. */
 
 import type { Effective } from '../layers.ts';
+import { realmUrl } from '../schema/oauth-clients.ts';
 import type { PlatformConfig } from '../schema/platform.ts';
 
 /** One variable: which configuration it comes from, and how that is written as text. */
@@ -24,7 +25,12 @@ export interface AuthBridgeSetting {
 export const authBridgeSettings: readonly AuthBridgeSetting[] = Object.freeze([
   setting('KEYCLOAK_URL', ['identity.url'], ({ identity }) => identity.url),
   setting('KEYCLOAK_REALM', ['identity.realm'], ({ identity }) => identity.realm),
-  derived('ISSUER', 'identity.issuer', ({ identity }) => identity.issuer, realmUrl),
+  derived(
+    'ISSUER',
+    'identity.issuer',
+    ({ identity }) => identity.issuer,
+    ({ identity }) => realmUrl(identity),
+  ),
   derived('JWKS_URL', 'identity.jwksUrl', ({ identity }) => identity.jwksUrl, endpoint('certs')),
   derived('TOKEN_URL', 'tokenExchange.tokenUrl', ({ tokenExchange }) => tokenExchange.tokenUrl, endpoint('token')),
   setting('IDP_CA', ['identity.ca'], ({ identity }) => identity.ca.trim()),
@@ -103,13 +109,8 @@ function derived(
   };
 }
 
-/** Where the cluster reaches Keycloak's realm. */
-function realmUrl({ identity }: PlatformConfig): string {
-  return `${identity.url.replace(/\/+$/, '')}/realms/${identity.realm}`;
-}
-
 function endpoint(name: 'certs' | 'token'): (config: PlatformConfig) => string {
-  return (config) => `${realmUrl(config)}/protocol/openid-connect/${name}`;
+  return ({ identity }) => `${realmUrl(identity)}/protocol/openid-connect/${name}`;
 }
 
 function jsonList(values: readonly unknown[]): string {

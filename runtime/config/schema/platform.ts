@@ -14,6 +14,7 @@ import { oneOf } from '../../api/schema.ts';
 import { deepFreeze } from '../../encoding/json.ts';
 import { BypassPaths, defaultBypassPaths } from './bypass-paths.ts';
 import { NetworkPolicySection, networkPolicyDefaults } from './network-policy.ts';
+import { OAuthClientsSection, oauthClientsDefaults } from './oauth-clients.ts';
 import { RouteTexts } from './routes.ts';
 
 const pathPart = '[a-z0-9]+((\\.|_{1,2}|-+)[a-z0-9]+)*';
@@ -60,7 +61,7 @@ const Resources = Type.Object({
   limits: Quantities,
 });
 /** How an agent authenticates as an OAuth client. */
-export const clientAuthMethods = ['client-secret', 'spiffe'] as const;
+export const clientAuthMethods = ['client-secret', 'spiffe', 'service-account'] as const;
 const Text = (description: string) => Type.String({ minLength: 1, maxLength: 1024, description });
 
 /** A URL that is derived from other settings if empty. */
@@ -153,7 +154,7 @@ export const PlatformConfig = Type.Object({
     bypassPaths: BypassPaths,
     /** Whether a browser's CORS preflight, which never carries a token, reaches the agent. Allow it for agents that web pages call. */
     corsPreflights: oneOf(['refuse', 'allow']),
-    /** OAuth client authentication of an agent: with its client secret, or with its SPIFFE identity. */
+    /** OAuth client authentication of an agent: with its client secret, its SPIFFE identity, or its ServiceAccount token. It decides the client ID, and so the audience of tokens for the agent. */
     clientAuth: oneOf(clientAuthMethods),
     /** Token audiences accepted on inbound calls; any one suffices. */
     allowedAudiences: Type.Array(Text('Accepted token audience.'), { maxItems: 64 }),
@@ -170,6 +171,8 @@ export const PlatformConfig = Type.Object({
     /** Who registers the client: `sidecar` adds a container that registers it with `identity.adminCredentialsSecret`. */
     mode: oneOf(['operator', 'sidecar']),
   }),
+  /** The OAuth clients that the operator registers. */
+  oauthClients: OAuthClientsSection,
   /** Token exchange for an agent's outbound calls. */
   tokenExchange: Type.Object({
     /** Token endpoint for exchanges; derived from `identity.url` and `identity.realm` if empty. */
@@ -217,7 +220,11 @@ export const PlatformConfig = Type.Object({
 type Settings = Type.Static<typeof PlatformConfig>;
 /** Refers to sections from other files by name, since declaration files drop the documentation of inlined types. */
 export type PlatformConfig = {
-  [Key in keyof Settings]: Key extends 'networkPolicy' ? NetworkPolicySection : Settings[Key];
+  [Key in keyof Settings]: Key extends 'networkPolicy'
+    ? NetworkPolicySection
+    : Key extends 'oauthClients'
+      ? OAuthClientsSection
+      : Settings[Key];
 };
 
 export type DeepPartial<T> = T extends readonly unknown[]
@@ -274,6 +281,7 @@ export const compiledDefaults: PlatformConfig = deepFreeze<PlatformConfig>({
     adminCredentialsSecret: '',
   },
   clientRegistration: { mode: 'operator' },
+  oauthClients: oauthClientsDefaults,
   tokenExchange: { tokenUrl: '', audience: 'downstream-service', scopes: [], routes: [] },
   trace: {
     endpoint: 'otel-collector.observability:4317',
@@ -284,7 +292,7 @@ export const compiledDefaults: PlatformConfig = deepFreeze<PlatformConfig>({
   rollout: { maxConcurrentWorkloads: 10, paused: false, deadlineSeconds: 600 },
 });
 
-/** Settings that a namespace may not set: images, the proxy's uid and ports, the mounted node folder, DNS and the rollout pace. */
+/** Settings that a namespace may not set: images, the proxy's uid and ports, the mounted node folder, DNS, registrars and the rollout pace. */
 export const platformOnly = [
   'images',
   'proxy.uid',
@@ -294,8 +302,10 @@ export const platformOnly = [
   'proxy.healthPort',
   'spiffe.socketPath',
   'networkPolicy.dns',
+  'oauthClients.registrars',
+  'oauthClients.await',
   'rollout',
 ] as const;
 
 /** Sections that change no pod and therefore are in no hash. */
-export const sectionsNotAffectingPods = ['rollout', 'networkPolicy'] as const;
+export const sectionsNotAffectingPods = ['rollout', 'networkPolicy', 'oauthClients'] as const;

@@ -1,10 +1,8 @@
 /** The agent's OAuth client: its credential files and its authentication. */
 
+import { credentialFiles } from '../../api/names.ts';
 import type { ClientAuthMethod } from '../../oauth/token-request.ts';
 import type { OwnAuth } from './fetch.ts';
-
-/** The files of a credentials directory, as the operator and Keycloak's tools name them. */
-export const credentialFiles = { id: 'client-id.txt', secret: 'client-secret.txt' } as const;
 
 export type Credentials =
   /** `secret` is undefined where a client proves itself with its SPIFFE identity. */
@@ -67,7 +65,7 @@ export interface OwnAuthOptions {
 
 /** Reads the current credentials at each call. */
 export function createOwnAuth({ method, credentials, assertion, issuer }: OwnAuthOptions): () => Promise<OwnAuth> {
-  if (method === 'jwt-spiffe') {
+  if (method !== 'client_secret_basic') {
     return async () => {
       const answer = await assertion(issuer);
       return 'unavailable' in answer ? { missing: answer.unavailable } : { method, assertion: answer.token };

@@ -2,9 +2,10 @@
 
 import { open, readFile, realpath, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { credentialFiles } from '../../api/names.ts';
 import type { Log } from '../../process/types.ts';
 import { type WatchDirectoryOptions, watchDirectory } from '../../process/watch-directory.ts';
-import { type Credentials, credentialFiles, credentialsOf } from './credentials.ts';
+import { type Credentials, credentialsOf } from './credentials.ts';
 
 export interface CredentialsWatchOptions extends WatchDirectoryOptions {
   readonly directory: string;

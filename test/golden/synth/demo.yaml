@@ -420,6 +420,15 @@ spec:
                         type: string
                       maxItems: 64
                       type: array
+                    callers:
+                      description: "Workloads that may get tokens for this one: globs NAMESPACE/WORKLOAD, where . is its own namespace. Empty: none."
+                      items:
+                        description: NAMESPACE/WORKLOAD, in which * stands for any characters and the namespace . for the workload’s own, for example team2/planner.
+                        maxLength: 317
+                        pattern: ^(\.|[-a-z0-9*]{1,63})/[-a-z0-9.*]{1,253}$
+                        type: string
+                      maxItems: 64
+                      type: array
                     clientRegistration:
                       description: Where the workload is registered as an OAuth client.
                       properties:
@@ -608,6 +617,10 @@ spec:
                 identity:
                   description: The identity of the pods, as far as it is known.
                   properties:
+                    clientFor:
+                      description: Hash of the realm, the authentication method and the identity for which that client was registered.
+                      maxLength: 64
+                      type: string
                     clientId:
                       description: Client ID of the workload at the identity provider.
                       maxLength: 2048

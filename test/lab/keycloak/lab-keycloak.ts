@@ -5,7 +5,7 @@ import { ensureBinaries, pathOf } from '../build.ts';
 import { noSuchLab } from '../chosen-lab.ts';
 import { exclusively } from '../exclusive.ts';
 import { LabError } from '../lab-error.ts';
-import { labKubeconfigPath } from '../locations.ts';
+import { labDir, labKubeconfigPath } from '../locations.ts';
 import { besideLab, endBeside, theLab } from '../owner.ts';
 import { isRunning } from '../process-identity.ts';
 import { type Report, timed } from '../progress.ts';
@@ -30,9 +30,10 @@ export async function ensureLabKeycloak(lab: string, report: Report): Promise<Ke
     // One whose starter was interrupted.
     await endBeside(lab, ['keycloak']);
     const host = state.hostAddress;
-    const start = () => startKeycloak({ host, hostname: providerUrl, owner });
+    const trusted = [join(labDir(lab), 'certificates', 'ca.crt')];
+    const start = () => startKeycloak({ host, hostname: providerUrl, owner, trusted });
     const { admin, url } = await timed(report, `starting Keycloak beside the lab "${lab}"`, start);
-    await apply(lab, owner.dir, keycloakObjects({ address: host, port: Number(new URL(url).port) }));
+    await apply(lab, owner.dir, [publicIssuer, ...keycloakObjects({ address: host, port: Number(new URL(url).port) })]);
     return admin;
   });
 }
@@ -58,6 +59,17 @@ async function apply(lab: string, dir: string, objects: readonly object[]): Prom
   const how = ['apply', '--server-side', '--force-conflicts', '--field-manager=lab', '-f', file];
   await runCommand(kubectl, [`--kubeconfig=${labKubeconfigPath(lab)}`, ...how]);
 }
+
+const rbac = 'rbac.authorization.k8s.io';
+
+/** Lets a Keycloak outside the cluster read the keys that sign ServiceAccount tokens. */
+export const publicIssuer = {
+  apiVersion: `${rbac}/v1`,
+  kind: 'ClusterRoleBinding',
+  metadata: { name: 'public-service-account-issuer' },
+  roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: 'system:service-account-issuer-discovery' },
+  subjects: [{ apiGroup: rbac, kind: 'Group', name: 'system:unauthenticated' }],
+};
 
 /** A Service that leads out of the cluster, to one address. */
 export function keycloakObjects({ address, port }: { readonly address: string; readonly port: number }) {

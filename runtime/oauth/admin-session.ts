@@ -1,0 +1,100 @@
+/** Sends requests to Keycloak's admin API under one login, which it renews. */
+
+import { member } from '../encoding/json.ts';
+import { type Json, parseStrictJson } from '../encoding/strict-json.ts';
+import { redactedError } from './error-description.ts';
+import type { IdpAnswer, IdpRequest, NoAnswer } from './fetch.ts';
+import type { TokenRequest } from './token-request.ts';
+
+/** A request without a usable answer. The message continues a sentence about the server: "refuses connections", "answers 403 …". */
+export class ProviderError extends Error {
+  readonly operation: string;
+  /** Undefined if there was no answer. */
+  readonly status: number | undefined;
+  readonly retryAfterSeconds: number | undefined;
+  readonly isTooLarge: boolean;
+
+  constructor(operation: string, answer: IdpAnswer | NoAnswer, message: string) {
+    super(message);
+    this.operation = operation;
+    this.status = answer.kind === 'answer' ? answer.status : undefined;
+    this.retryAfterSeconds = answer.kind === 'answer' ? answer.retryAfterSeconds : undefined;
+    this.isTooLarge = answer.kind === 'no-answer' && answer.reason === 'too-large';
+  }
+}
+
+/** `operation` is one word for metrics and errors, such as `login` or `create`. */
+export type Send = (operation: string, request: Omit<IdpRequest, 'timeoutMs'>) => Promise<IdpAnswer | NoAnswer>;
+
+/** A page of clients, each with its mappers. */
+export const maxAnswerBytes = 4_194_304;
+
+/** The JSON of a 2xx answer; null without a body. Throws `ProviderError`, in which `secrets` are redacted. */
+export function successOf(operation: string, answer: IdpAnswer | NoAnswer, secrets: readonly string[] = []): Json {
+  if (answer.kind === 'no-answer') throw new ProviderError(operation, answer, answer.why);
+  if (answer.status >= 300) throw new ProviderError(operation, answer, `answers ${redactedError(answer, secrets)}`);
+  if (answer.body.length === 0) return null;
+  const parsed = parseStrictJson(answer.body, { bytes: maxAnswerBytes, depth: 16 });
+  if ('value' in parsed) return parsed.value;
+  throw new ProviderError(operation, answer, `answers with no JSON: ${parsed.violation.message}`);
+}
+
+export interface AdminSessionOptions {
+  readonly send: Send;
+  /** Paths are relative to it. */
+  readonly baseUrl: string;
+  readonly tokenUrl: string;
+  /** Called for each login. `secret` is redacted in errors. */
+  readonly login: () => Promise<TokenRequest & { readonly secret: string }>;
+  readonly monotonicMs: () => number;
+}
+
+/** Resolves to the answer's JSON. Throws `ProviderError`, with the operation `login` if that is what failed. */
+export type AdminRequest = (
+  operation: string,
+  method: IdpRequest['method'],
+  path: string,
+  body?: unknown,
+) => Promise<Json>;
+
+interface Token {
+  readonly value: string;
+  readonly renewAtMs: number;
+}
+
+/** Concurrent requests share one login. */
+export function createAdminSession({ send, baseUrl, tokenUrl, login, monotonicMs }: AdminSessionOptions): AdminRequest {
+  let held: Token | undefined;
+  let pending: Promise<Token> | undefined;
+
+  async function logIn(): Promise<Token> {
+    const { secret, ...request } = await login();
+    const beganMs = monotonicMs();
+    const answer = await send('login', { method: 'POST', url: tokenUrl, ...request });
+    const granted = successOf('login', answer, [secret]);
+    const [value, seconds] = [member(granted, 'access_token'), member(granted, 'expires_in')];
+    if (typeof value !== 'string') throw new ProviderError('login', answer, 'answers without an access_token');
+    const lifeMs = typeof seconds === 'number' ? seconds * 1000 : 60_000;
+    held = { value, renewAtMs: beganMs + Math.max(lifeMs / 2, lifeMs - 30_000) };
+    return held;
+  }
+
+  const request: AdminRequest = async (operation, method, path, body) => {
+    const reused = held !== undefined && monotonicMs() < held.renewAtMs ? held : undefined;
+    const token = reused ?? (await (pending ??= logIn().finally(() => (pending = undefined))));
+    const answer = await send(operation, {
+      method,
+      url: `${baseUrl}${path}`,
+      headers: { authorization: `Bearer ${token.value}`, 'content-type': 'application/json' },
+      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+    });
+    if (answer.kind === 'answer' && [401, 403].includes(answer.status)) {
+      // The token may be revoked, or older than a role or a realm.
+      if (held === token) held = undefined;
+      if (reused !== undefined) return request(operation, method, path, body);
+    }
+    const secret = member(body, 'secret');
+    return successOf(operation, answer, typeof secret === 'string' ? [secret] : []);
+  };
+  return request;
+}
