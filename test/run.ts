@@ -48,6 +48,7 @@ const unitPatterns = [
 /** Files that take longest, or mostly wait: begun first, in this order, so that no core waits for them at the end. */
 const longest = [
   'examples-cluster/newcomer',
+  'identity-cluster/identity',
   'pulumi-cluster/platform',
   'sidecar-cluster/sidecar',
   'node-cluster/operator',
@@ -81,7 +82,7 @@ const slowParts = [
   {
     option: '--keycloak',
     patterns: [
-      'test/sidecar-keycloak/**/*.test.ts',
+      'test/{sidecar-keycloak,identity-cluster}/**/*.test.ts',
       // They need SPIRE too, which is built before.
       'test/sidecar-cluster/**/*.test.ts',
       'test/examples-cluster/newcomer.test.ts',
