@@ -152,6 +152,8 @@ export interface MergePatch {
   readonly subresource?: 'status' | 'scale';
   /** Ignores a recreated target instead of failing. The new object causes its own reconcile. */
   readonly mayBeGone?: boolean;
+  /** Default: the API server derives one from the user agent. */
+  readonly fieldManager?: string;
 }
 
 /** A Kubernetes event, written only because something happened. */
@@ -237,6 +239,12 @@ export interface Controller<T extends KubeObject = KubeObject, O = unknown, S = 
   readonly optional?: readonly Watch[];
   /** Watches that only add hints to messages. If one fails, the controller starts anyway, with stale data or none. */
   readonly hints?: readonly Watch[];
+  /**
+   * The watches that the present state of the cluster calls for, such as those on kinds whose CRD exists. Nothing else may use them.
+   * They run only on the leader, and nothing waits for them: reading one throws until it is listed. Each change in them or in
+   * `primary` asks again, and wakes every primary object. Must not throw.
+   */
+  readonly dependentWatches?: (reader: Reader) => readonly Watch[];
   readonly triggers: readonly Trigger[];
   readonly sources?: readonly Source[];
   /** Keys reconciled at once. Default 4. */

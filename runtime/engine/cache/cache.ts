@@ -46,6 +46,8 @@ export interface Cache extends Reader {
   retryNow(): void;
   /** Tracks which fields this manager owns in objects received from now on. Call it before `start`. */
   rememberOwner(fieldManager: string): void;
+  /** Stops the watch and forgets its objects. It can be started again. */
+  drop(watch: Watch): void;
   /** Stops all watches and waits for them. Cached objects stay readable. */
   stop(): Promise<void>;
 }
@@ -137,6 +139,10 @@ export function createCache(options: CacheOptions): Cache {
       ),
     retryNow: () => traits.retrySignal.announce('there'),
     rememberOwner: (fieldManager) => void owners.add(fieldManager),
+    drop: (watch) => {
+      watches.get(watch)?.stop();
+      watches.delete(watch);
+    },
     stop: async () => {
       stopping.abort(new Error('the cache has stopped'));
       await Promise.all([...watches.values()].map(({ ended }) => ended));

@@ -31,6 +31,8 @@ export interface CachedWatch {
   /** Resolves once `isFresh` holds, listing again where necessary. Cached objects stay readable meanwhile. */
   fresh(sinceMs: number): Promise<void>;
   state(): WatchState;
+  /** Ends the reflectors and removes the watch from the metrics. */
+  stop(): void;
   /** Resolves when every reflector has ended. */
   readonly ended: Promise<unknown>;
 }
@@ -45,7 +47,9 @@ export interface CachedWatchOptions extends ReflectorDependencies {
 }
 
 export function beginWatch(options: CachedWatchOptions): CachedWatch {
-  const { watch, namespaces, log, clock, signal } = options;
+  const { watch, namespaces, log, clock } = options;
+  const stopping = new AbortController();
+  const signal = AbortSignal.any([options.signal, stopping.signal]);
   const listeners = new Set<(change: Change) => void>();
   const states = new Map<string | undefined, ReflectorState>(namespaces.map((ns) => [ns, { phase: 'waiting' }]));
   /** Per namespace: when the latest list began, and when the latest complete list began. */
@@ -95,7 +99,7 @@ export function beginWatch(options: CachedWatchOptions): CachedWatch {
           if (before?.phase === next.phase && before.reason === next.reason) return;
           states.set(namespace, next);
           resolveFresh();
-          gauge(state());
+          gauge.set({ watch: watch.id }, Number(state().phase === 'synced' && state().reason === undefined));
           options.onState(state());
         },
       },
@@ -125,6 +129,10 @@ export function beginWatch(options: CachedWatchOptions): CachedWatch {
         return isFresh(-Infinity) || listed.size === namespaces.length ? undefined : notSyncedReason(state());
       if (!namespaces.includes(of)) return `namespace ${of} is not watched`;
       return listed.has(of) ? undefined : notSyncedReason(states.get(of));
+    },
+    stop: () => {
+      stopping.abort(new Error('the watch is no longer needed'));
+      gauge.remove({ watch: watch.id });
     },
     ended: Promise.all(reflectors.map((reflector) => reflector.ended)),
   };
@@ -190,11 +198,10 @@ function worstOf(states: readonly ReflectorState[]): ReflectorState {
   return of('unavailable') ?? of('waiting') ?? broken ?? { phase: 'synced' };
 }
 
-function syncedGauge({ metrics }: CachedWatchOptions): (state: WatchState) => void {
-  const synced = metrics.gauge<'watch'>({
+function syncedGauge({ metrics }: CachedWatchOptions) {
+  return metrics.gauge<'watch'>({
     name: 'watch_synced',
     help: '1 when the watch has a complete view and is kept up to date, else 0.',
     labels: ['watch'],
   });
-  return ({ id, phase, reason }) => synced.set({ watch: id }, phase === 'synced' && reason === undefined ? 1 : 0);
 }

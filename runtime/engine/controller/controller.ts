@@ -9,6 +9,7 @@ import { keyText } from '../client/paths.ts';
 import { isConflict, isOtherUid, LostLease } from '../errors.ts';
 import type { Change, Controller, KubeObject, Log, ObjectKey } from '../types.ts';
 import { type ControllerMetrics, controllerMetrics } from './controller-metrics.ts';
+import { followDependentWatches } from './dependent-watches.ts';
 import { createQueue, type Queue } from './queue.ts';
 import { createReconcile, type ReconcileDependencies, type ReconcileOutcome } from './reconcile.ts';
 
@@ -105,7 +106,7 @@ function subscribe(options: ControllerOptions, wake: (key: ObjectKey) => void): 
     cache.subscribe(trigger.watch, (change) => trigger.affects(change, cache).forEach(wake)),
   );
   const sources = (controller.sources ?? []).map((source) => source.start(wake, cache));
-  return [primary, ...triggers, ...sources];
+  return [primary, ...triggers, ...sources, followDependentWatches(controller, cache, wake)];
 }
 
 type Settled = ReconcileOutcome | { readonly type: 'failed'; readonly error: unknown } | { readonly type: 'lost' };

@@ -84,12 +84,12 @@ function isApplied(live: Peeked, { kind, body }: Fragment, fieldManager: string)
   return contains(live.object, body, kind.atomic) && covers(body, live.owned(fieldManager));
 }
 
-async function sendPatch({ target, body, subresource, mayBeGone }: MergePatch, scope: PlanScope): Promise<void> {
+async function sendPatch({ target, body, mayBeGone, ...options }: MergePatch, scope: PlanScope): Promise<void> {
   const live = scope.cache.peek(target.kind, target)?.object;
   const isTarget = target.uid === undefined || live?.metadata.uid === target.uid;
   if (live !== undefined && isTarget && isPatched(live, body)) return;
   try {
-    recordWrite(scope, target.kind, await scope.client.mergePatch(target, body, { ...callOf(scope), subresource }));
+    recordWrite(scope, target.kind, await scope.client.mergePatch(target, body, { ...callOf(scope), ...options }));
   } catch (error) {
     if (!isNotFound(error) && !((scope.isRelease || mayBeGone === true) && isOtherUid(error))) throw error;
   }
