@@ -203,6 +203,12 @@ export interface AgentPlatformProps extends Scheduling {
    */
   readonly proxyInitScc?: ProxyInitSccProps;
   /**
+   * For OpenShift: `auto` sets up SPIRE where Zero Trust Workload Identity Manager is installed, and keeps it configured. With `false`
+   * the operator has no rights over SPIRE. Only one install of a cluster can manage it.
+   * @default 'auto', but false in namespaced mode
+   */
+  readonly spireOperands?: 'auto' | false;
+  /**
    * Platform configuration that differs from the compiled defaults, as ConfigMap `rossoctl-platform-config`.
    * @default no ConfigMap
    */

@@ -43,6 +43,7 @@ export const platformPropSchemas = {
   ),
   leaderElection: optional(LeaderElection),
   proxyInitScc: optional(ProxyInitSccSchema),
+  spireOperands: optional(Type.Unsafe<'auto' | false>({ enum: ['auto', false] })),
   ...installSchemas,
   ...verificationSchemas,
 } as const satisfies Readonly<Record<keyof Omit<AgentPlatformProps, 'watch' | 'config' | 'featureGates'>, TSchema>>;

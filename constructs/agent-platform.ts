@@ -92,7 +92,14 @@ export class AgentPlatform extends Construct {
     const { namespace, serviceAccountName } = this;
     const watched = this.#watched;
     const account = { namespace, serviceAccountName };
-    this.#install = { ...account, path: this.node.path, instance, crds: definitions, watched };
+    this.#install = {
+      ...account,
+      path: this.node.path,
+      instance,
+      crds: definitions,
+      watched,
+      spireOperands: props.spireOperands,
+    };
 
     if (props.createNamespace ?? true) operatorNamespace(this, namespace, props);
     const crds = definitions === 'install' ? [new CustomResourceDefinitions(this, 'crds')] : [];
@@ -181,6 +188,7 @@ export class AgentPlatform extends Construct {
         'kube-api-qps': props.apiRequests?.qps,
         'kube-api-burst': props.apiRequests?.burst,
         ...(props.requireNamespaceLabel === true ? { 'require-namespace-label': 'true' } : {}),
+        'manage-spire-operands': props.spireOperands?.toString(),
         ...leaderElectionFlags(props),
         ...verificationFlags(props),
       },

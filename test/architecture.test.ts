@@ -16,6 +16,7 @@ const features = [
   'agent-card',
   'agent-card-sync',
   'network-policy',
+  'spire-operand',
 ] as const;
 const shared = [
   'runtime/api',

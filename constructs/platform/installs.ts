@@ -86,6 +86,7 @@ export interface Install extends OperatorAccount {
   readonly instance: string | undefined;
   readonly crds: 'install' | 'shared';
   readonly watched: WatchedNamespaces;
+  readonly spireOperands: 'auto' | false | undefined;
 }
 
 /** Why two installs of an app cannot be in one cluster; each sentence ends with the remedy. */
@@ -103,6 +104,9 @@ export function installConflicts(own: Install, other: Install): readonly string[
     ...both.map((name) => shared(name, own, other, it)),
     ...(own.crds === 'install' && other.crds === 'install'
       ? [`crds: ${it} installs the CustomResourceDefinitions already: set crds: 'shared' on all but one`]
+      : []),
+    ...(own.spireOperands === 'auto' && other.spireOperands === 'auto'
+      ? [`spireOperands: ${it} manages SPIRE already: leave spireOperands out on all but one`]
       : []),
   ];
 }

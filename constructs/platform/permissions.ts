@@ -4,6 +4,7 @@ import { permissions as agentCardPermissions, trustBundlePermissions } from '../
 import { permissions as agentCardSyncPermissions } from '../../runtime/agent-card-sync/permissions.ts';
 import { permissions as agentRuntimePermissions } from '../../runtime/agent-runtime/permissions.ts';
 import { install } from '../../runtime/api/names.ts';
+import { managesSpireOperands } from '../../runtime/api/spire-operands.ts';
 import { authBridgePermissions } from '../../runtime/authbridge/permissions.ts';
 import type { Permission } from '../../runtime/engine/types.ts';
 import { permissions as networkPolicyPermissions } from '../../runtime/network-policy/permissions.ts';
@@ -13,6 +14,10 @@ import {
   operatorPermissions as processPermissions,
   removalPermissions,
 } from '../../runtime/operator/permissions.ts';
+import {
+  eventPermissions as spireEventPermissions,
+  permissions as spirePermissions,
+} from '../../runtime/spire-operand/permissions.ts';
 import { permissions as validationPermissions } from '../../runtime/validation/permissions.ts';
 import type { AgentPlatformProps } from '../agent-platform-props.ts';
 import { trustBundleOf } from './verification.ts';
@@ -30,7 +35,14 @@ export function allPermissions(props: Partial<AgentPlatformProps>): readonly Per
     ...(verification.requireSignature ? trustBundlePermissions(trustBundle.namespace, trustBundle.name) : []),
     ...agentCardSyncPermissions,
     ...(props.networkPolicies?.enforce ? networkPolicyPermissions : []),
+    ...spireOperandPermissions(props),
     ...validationPermissions,
     ...authBridgePermissions,
   ];
+}
+
+function spireOperandPermissions({ spireOperands, watch }: Partial<AgentPlatformProps>): readonly Permission[] {
+  const isNamespaced = watch?.kind === 'namespaced';
+  if (!managesSpireOperands(spireOperands, isNamespaced)) return [];
+  return isNamespaced ? [...spirePermissions, ...spireEventPermissions] : spirePermissions;
 }

@@ -75,6 +75,10 @@ export const annotations = {
   inboundPortsExclude: 'rossoctl.io/inbound-ports-exclude',
   /** On a NetworkPolicy of ours: the part of the AgentCard's spec that it was opened for, as a hash; `none` while it is closed. */
   verdictFor: 'rossoctl.dev/verdict-for',
+  /** On a SPIRE operand: the fields of its `spec` that the operator does not change, comma separated. */
+  leftAlone: 'rossoctl.io/left-alone',
+  /** On a SPIRE operand: the namespace of the one operator that manages it. */
+  operatorNamespace: 'rossoctl.io/operator-namespace',
 } as const;
 
 /** Value of `labels.managedBy` on the objects that the operator manages. */
@@ -91,6 +95,7 @@ export const fieldManagers = {
   agentCardSync: 'rossoctl-agent-card-sync',
   networkPolicy: 'rossoctl-network-policy',
   clientRegistration: 'rossoctl-client-registration',
+  spireOperand: 'rossoctl-spire-operand',
   certificates: 'rossoctl-certificates',
   configuration: 'rossoctl-configuration',
 } as const;

@@ -8,6 +8,7 @@ import { createAgentRuntimeController } from '../agent-runtime/controller.ts';
 import { createStrayControllers } from '../agent-runtime/orphaned-enrolment.ts';
 import { createSidecarFetcher } from '../agent-runtime/sidecar-health/fetch.ts';
 import { createSidecars, type Sidecars } from '../agent-runtime/sidecar-health/poller.ts';
+import { managesSpireOperands } from '../api/spire-operands.ts';
 import type { ConfigWatches, PlatformReader } from '../config/read.ts';
 import type { Controller, Live, Log } from '../engine/types.ts';
 import { closingOnDelete } from '../network-policy/card-deletion/controller.ts';
@@ -15,6 +16,7 @@ import { createNetworkPolicyController } from '../network-policy/controller.ts';
 import { createPoller } from '../polling/poller.ts';
 import type { Clock } from '../process/clock.ts';
 import type { Metrics } from '../process/metrics.ts';
+import { createSpireOperandController } from '../spire-operand/controller.ts';
 import { type CardVerdicts, createCardVerdicts } from '../workload/cards/verdicts.ts';
 import { createLastGoodController } from './last-good.ts';
 import type { Settings } from './settings.ts';
@@ -61,6 +63,7 @@ export function createControllers(shared: Shared): readonly Controller[] {
     createVerifiedLabelController() as Controller,
     ...createAgentCardSyncControllers(),
     ...(enforceNetworkPolicies ? [networkPolicies(shared, verdicts) as Controller] : []),
+    ...spireOperands(shared),
   ];
 }
 
@@ -111,6 +114,13 @@ function agentCards({ settings, clock, ...shared }: Shared, verdicts: CardVerdic
     now: () => clock.now(),
     monotonicMs: () => clock.monotonicMs(),
   });
+}
+
+function spireOperands({ settings, ...shared }: Shared): readonly Controller[] {
+  const { spireOperands: mode, namespace: operatorNamespace, trustDomain, spireClusterName: clusterName } = settings;
+  if (!managesSpireOperands(mode === '' ? undefined : mode, settings.namespaces.length > 0)) return [];
+  const own = { operatorNamespace, trustDomain, clusterName };
+  return [createSpireOperandController({ ...shared, settings: own }) as Controller];
 }
 
 function networkPolicies({ settings, ...shared }: Shared, verdicts: CardVerdicts) {

@@ -17,6 +17,7 @@ import {
   releaseText,
   text,
 } from './option-values.ts';
+import { spireOptions } from './spire-options.ts';
 import { verificationOptions } from './verification-options.ts';
 
 export const options = {
@@ -169,6 +170,7 @@ export const options = {
     parse: oneOf('debug', 'info', 'warn', 'error'),
   } as Option<'debug' | 'info' | 'warn' | 'error'>),
   ...verificationOptions,
+  ...spireOptions,
   qps: numberOption({
     flag: 'kube-api-qps',
     default: 400,

@@ -9,15 +9,17 @@ import {
   conditionReason,
   signatureReasons,
 } from '../../runtime/api/conditions.ts';
+import { spireOperandMeanings } from '../../runtime/cli/meanings/spire-operand.ts';
 import type { KubeEvent } from '../../runtime/engine/types.ts';
 import { conditionEvents as networkEvents } from '../../runtime/network-policy/events.ts';
+import { eventTypes, type OperandReason } from '../../runtime/spire-operand/events.ts';
 import { code, codes } from './markdown.ts';
 
 /** The events that share one cause. */
 export interface EventRow {
   readonly reasons: readonly string[];
   readonly type: KubeEvent['type'];
-  readonly regarding: 'AgentRuntime' | 'AgentCard' | 'Pod' | 'Deployment or StatefulSet' | 'workload';
+  readonly regarding: 'AgentRuntime' | 'AgentCard' | 'Pod' | 'Deployment or StatefulSet' | 'workload' | 'SPIRE operand';
   readonly when: string;
 }
 
@@ -36,6 +38,14 @@ export function events(): readonly EventRow[] {
     ),
     ...rowsOf('AgentCard', changes(cardReasons, cardChange)),
     ...others,
+    ...Object.entries(spireOperandMeanings).map(
+      ([reason, when]): EventRow => ({
+        reasons: [reason],
+        type: eventTypes[reason as OperandReason],
+        regarding: 'SPIRE operand',
+        when,
+      }),
+    ),
   ];
 }
 

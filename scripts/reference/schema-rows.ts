@@ -9,7 +9,7 @@ export interface SchemaNode {
   readonly required?: readonly string[];
   readonly additionalProperties?: SchemaNode;
   readonly items?: SchemaNode;
-  readonly enum?: readonly string[];
+  readonly enum?: readonly (string | boolean)[];
   readonly format?: string;
   readonly minimum?: number;
   readonly maximum?: number;
@@ -42,7 +42,7 @@ function below(node: SchemaNode, path: string): readonly FieldRow[] {
 
 /** What a value must be: its type and its bounds. */
 export function allowed(node: SchemaNode): string {
-  if (node.enum !== undefined) return codes(node.enum);
+  if (node.enum !== undefined) return codes(node.enum.map(String));
   const limits = bounds(node);
   return limits === '' ? typeName(node) : `${typeName(node)}, ${limits}`;
 }
@@ -63,7 +63,7 @@ function typeName(node: SchemaNode): string {
 }
 
 function plural(node: SchemaNode): string {
-  if (node.enum !== undefined) return codes(node.enum);
+  if (node.enum !== undefined) return allowed(node);
   return node.type === 'object' ? 'sections' : typeName(node);
 }
 

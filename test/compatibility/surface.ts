@@ -62,7 +62,7 @@ function members(): Entry[] {
 
 interface Schema {
   readonly type?: string;
-  readonly enum?: readonly string[];
+  readonly enum?: readonly (string | boolean)[];
   readonly required?: readonly string[];
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly items?: Schema;
@@ -70,7 +70,7 @@ interface Schema {
 
 function fields(name: string, schema: Schema, isOptional = false): Entry[] {
   const limits = Object.entries(schema).filter(([key]) => /^(min|max|default$)/.test(key));
-  const facts = [...(schema.enum ?? [schema.type ?? 'any']), ...limits.map((limit) => limit.join(' '))];
+  const facts = [...(schema.enum?.map(String) ?? [schema.type ?? 'any']), ...limits.map((limit) => limit.join(' '))];
   // A namespace's defaults have the schema of `config`.
   const inner = Object.entries(name.endsWith('[].defaults') ? {} : (schema.properties ?? {}));
   return [

@@ -20,6 +20,8 @@ function verified(more: NonNullable<AgentPlatformProps['verification']>): Partia
 /** The compiler asks for a row for each new option. */
 const carried: Readonly<Record<OptionName, Carried | string>> = {
   namespace: { props: { namespace: 'agents-op' }, value: 'agents-op' },
+  spireOperands: { props: { spireOperands: false }, value: false },
+  spireClusterName: 'for those who come from the Go operator; others create the parent with the name that they want',
   podName: 'the pod says it',
   manifests: 'always the release of the constructs',
   namespaces: { props: { watch: { kind: 'namespaced', namespaces: ['b', 'a'] } }, value: ['a', 'b'] },

@@ -55,7 +55,11 @@ describe('rights of the operator process', () => {
     await eventually(() => {
       const used = bed.audit.requests();
       const idle = grants.filter((grant) => !used.some((request) => isNeededFor(grant, request, grants)));
-      const unexplained = idle.map(grantText).filter((grant) => occasions[grant] === undefined);
+      // spire-operands.test.ts checks the grants that need OpenShift's CRDs.
+      const unexplained = idle
+        .filter(({ resource }) => !resource.startsWith('operator.openshift.io/'))
+        .map(grantText)
+        .filter((grant) => occasions[grant] === undefined);
       assert.equal(unexplained.join(), '', `never used, or a narrower grant would do: ${unexplained.join()}`);
     });
     assertGranted(bed.audit.requests(), grants);

@@ -328,3 +328,7 @@ limits:
       - "root"
     policy-cluster/pod-security.test.ts:
       - "an agent with nothing but a name and an image"
+  The operator's rights over SPIRE:
+    constructs/platform/spire-operands.test.ts:
+      - "cluster mode may create and patch the operands, and never delete them"
+      - "no rights over SPIRE"

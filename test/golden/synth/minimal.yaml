@@ -812,11 +812,15 @@ metadata:
       csidrivers.storage.k8s.io (list, watch): Whether the cluster can mount SPIFFE identities.
       csidrivers.storage.k8s.io (list, watch): Without the SPIFFE CSI driver a pod with a SPIFFE volume would wait for ever.
       customresourcedefinitions.apiextensions.k8s.io (list, watch): Fields that an outdated CustomResourceDefinition lacks are reported, because the API server drops them silently.
+      customresourcedefinitions.apiextensions.k8s.io (list, watch): SPIRE is set up from the moment OpenShift’s Zero Trust Workload Identity Manager is installed.
       mutatingwebhookconfigurations.admissionregistration.k8s.io, validatingwebhookconfigurations.admissionregistration.k8s.io (get, patch): The authority of the serving certificate is published as caBundle, and restored when it is wiped.
       mutatingwebhookconfigurations.admissionregistration.k8s.io, validatingwebhookconfigurations.admissionregistration.k8s.io (list, watch): A wiped caBundle is noticed, and so is a registration that an older install left under another name, which can refuse pods.
       namespaces (get, list, watch): The Pod Security level of a namespace decides whether proxy-init can be admitted.
       namespaces (list, watch): Nothing is created in a namespace that is being deleted.
       namespaces (list, watch): Whether a namespace enforces Pod Security, takes part in injection, or is being deleted.
+      zerotrustworkloadidentitymanagers.operator.openshift.io (get): A child is not created again when it was deleted with its parent.
+      zerotrustworkloadidentitymanagers.operator.openshift.io, spiffecsidrivers.operator.openshift.io, spireservers.operator.openshift.io, spireagents.operator.openshift.io, spireoidcdiscoveryproviders.operator.openshift.io (create): A missing SPIRE operand is created. Its CRD allows one object, called cluster.
+      zerotrustworkloadidentitymanagers.operator.openshift.io, spiffecsidrivers.operator.openshift.io, spireservers.operator.openshift.io, spireagents.operator.openshift.io, spireoidcdiscoveryproviders.operator.openshift.io (list, patch, watch): Changes to the fields that the operator keeps are put back. No operand is ever deleted.
   labels:
     app.kubernetes.io/component: rbac
     app.kubernetes.io/name: rossoctl-operator
@@ -859,6 +863,53 @@ rules:
       - customresourcedefinitions
     verbs:
       - list
+      - watch
+  - apiGroups:
+      - apiextensions.k8s.io
+    resourceNames:
+      - spiffecsidrivers.operator.openshift.io
+      - spireagents.operator.openshift.io
+      - spireoidcdiscoveryproviders.operator.openshift.io
+      - spireservers.operator.openshift.io
+      - zerotrustworkloadidentitymanagers.operator.openshift.io
+    resources:
+      - customresourcedefinitions
+    verbs:
+      - list
+      - watch
+  - apiGroups:
+      - operator.openshift.io
+    resourceNames:
+      - cluster
+    resources:
+      - spiffecsidrivers
+      - spireagents
+      - spireoidcdiscoveryproviders
+      - spireservers
+    verbs:
+      - list
+      - patch
+      - watch
+  - apiGroups:
+      - operator.openshift.io
+    resources:
+      - spiffecsidrivers
+      - spireagents
+      - spireoidcdiscoveryproviders
+      - spireservers
+      - zerotrustworkloadidentitymanagers
+    verbs:
+      - create
+  - apiGroups:
+      - operator.openshift.io
+    resourceNames:
+      - cluster
+    resources:
+      - zerotrustworkloadidentitymanagers
+    verbs:
+      - get
+      - list
+      - patch
       - watch
   - apiGroups:
       - storage.k8s.io
