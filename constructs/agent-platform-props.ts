@@ -114,6 +114,12 @@ export interface AgentPlatformProps extends Scheduling {
    */
   readonly requireNamespaceLabel?: boolean;
   /**
+   * Label each namespace that has an AgentRuntime for Istio's ambient mode. That changes the traffic of all its pods,
+   * and lets the operator patch those two labels of every watched Namespace.
+   * @default false
+   */
+  readonly istioAmbient?: boolean;
+  /**
    * How the webhooks' certificate is issued. `cert-manager` requires cert-manager in the cluster.
    * @default 'self-managed': the operator makes and rotates it
    */

@@ -27,6 +27,7 @@ export const platformPropSchemas = {
   serviceAccountName: optional(ObjectName),
   deploymentName: optional(ObjectName),
   requireNamespaceLabel: optional(Type.Boolean()),
+  istioAmbient: optional(Type.Boolean()),
   certificates: optional(oneOf(['self-managed', 'cert-manager'])),
   replicas: optional(Type.Integer({ minimum: 1, maximum: 100 })),
   resources: optional(Resources),

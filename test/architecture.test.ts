@@ -17,6 +17,7 @@ const features = [
   'agent-card-sync',
   'network-policy',
   'spire-operand',
+  'istio-mesh',
 ] as const;
 const shared = [
   'runtime/api',

@@ -7,6 +7,7 @@ import { install } from '../../runtime/api/names.ts';
 import { managesSpireOperands } from '../../runtime/api/spire-operands.ts';
 import { authBridgePermissions } from '../../runtime/authbridge/permissions.ts';
 import type { Permission } from '../../runtime/engine/types.ts';
+import { permissions as istioMeshPermissions } from '../../runtime/istio-mesh/permissions.ts';
 import { permissions as networkPolicyPermissions } from '../../runtime/network-policy/permissions.ts';
 import {
   madeCertificatePermissions,
@@ -36,6 +37,7 @@ export function allPermissions(props: Partial<AgentPlatformProps>): readonly Per
     ...agentCardSyncPermissions,
     ...(props.networkPolicies?.enforce ? networkPolicyPermissions : []),
     ...spireOperandPermissions(props),
+    ...(props.istioAmbient ? istioMeshPermissions : []),
     ...validationPermissions,
     ...authBridgePermissions,
   ];

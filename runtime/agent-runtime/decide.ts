@@ -6,6 +6,7 @@ import { withoutUndefined } from '../encoding/json.ts';
 import type { MergePatch, Plan } from '../engine/types.ts';
 import { enrolled, enrolment, releaseEnrolment } from '../workload/enrolment.ts';
 import { healthy } from './conditions/healthy.ts';
+import { istioMeshEnrolled } from './conditions/istio-mesh-enrolled.ts';
 import { soonest } from './conditions/pods-injected.ts';
 import { configCondition, readyCondition, targetCondition } from './conditions/ready.ts';
 import { conditionEvents, uncheckedEvents } from './events.ts';
@@ -88,7 +89,13 @@ function statusOf(observed: Observed, { step, gate, report, now }: StatusInput):
   const whenReady =
     'found' in target ? `${target.found.ref.kind} ${target.found.name} is enrolled as ${runtime.spec.type}.` : '';
   const ready = readyCondition(obstacle, whenReady);
-  const conditions = [targetCondition(observed, step), configCondition(observed), ready, ...report.conditions];
+  const conditions = [
+    targetCondition(observed, step),
+    configCondition(observed),
+    ready,
+    ...report.conditions,
+    ...istioMeshEnrolled(observed),
+  ];
   const generation = runtime.metadata.generation;
   const health = healthy(conditions, isScaledToZero(observed));
   return withoutUndefined({

@@ -4,6 +4,7 @@ import type { AgentCard } from '../api/agent-card.ts';
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { configMaps } from '../api/names.ts';
 import { readable } from '../api/readable.ts';
+import { neverInjected } from '../api/system-namespaces.ts';
 import { isSameTarget, type TargetRef } from '../api/target-ref.ts';
 import { csiRefusalOf } from '../config/injection/csi-driver.ts';
 import { idRangesOf } from '../config/injection/id-ranges.ts';
@@ -30,6 +31,7 @@ import type { ClusterState, Facts, PodObjects } from './observed.ts';
 
 export interface Observing extends Pick<Facts, 'needsEnabledNamespace' | 'operatorNamespace'> {
   readonly layers: LayerReader;
+  readonly enrolsIstioAmbient?: boolean;
   /** Why the API server cannot call the webhooks, if that is known. */
   readonly webhookProblem?: () => string | undefined;
 }
@@ -41,6 +43,7 @@ export function observe(runtime: AgentRuntime, reader: Reader, by: Observing): C
   return {
     ...facts,
     ...(workload === undefined ? { runningPods: [], counts: noPods, unseen: 0 } : podsAndServices(reader, workload)),
+    meshNamespace: meshNamespaceOf(reader, namespace, by),
     previousTarget: previousTargetOf(runtime, reader),
     hasServiceAccount: hasServiceAccount(reader, workload),
     authBridge: reader.get(authBridgeConfigMaps, { namespace, name: configMaps.authBridge.name }),
@@ -50,6 +53,11 @@ export function observe(runtime: AgentRuntime, reader: Reader, by: Observing): C
     hasNeighbours:
       deletionTimestamp !== undefined && othersAmong(reader.list(agentRuntimes, { namespace }), runtime).length > 0,
   };
+}
+
+function meshNamespaceOf(reader: Reader, name: string, { enrolsIstioAmbient, operatorNamespace }: Observing) {
+  if (enrolsIstioAmbient !== true || neverInjected(name, operatorNamespace) !== undefined) return undefined;
+  return reader.get(namespaces, { name })?.metadata;
 }
 
 function podsAndServices(reader: Reader, workload: Workload) {

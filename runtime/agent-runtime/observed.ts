@@ -6,7 +6,7 @@ import type { ConfigMap, Pod, ReplicaSet, Service } from '../api/kubernetes.ts';
 import type { IdRanges } from '../config/injection/id-ranges.ts';
 import type { PodSettings } from '../config/injection/pod-settings.ts';
 import type { Effective, LayerProblem } from '../config/layers.ts';
-import type { OwnerReference } from '../engine/types.ts';
+import type { ObjectMeta, OwnerReference } from '../engine/types.ts';
 import type { Target } from '../workload/find.ts';
 import type { PodCounts } from '../workload/pod-counts.ts';
 import type { PodTrouble } from '../workload/readiness/pod-trouble.ts';
@@ -91,6 +91,8 @@ export interface Facts {
 
 /** What `observe` reads from the cache. */
 export interface ClusterState extends Facts {
+  /** The Namespace, if the install enrols it in Istio's ambient mesh unless it opts out. */
+  readonly meshNamespace?: ObjectMeta | undefined;
   /** The previous target, if it has to be released. */
   readonly previousTarget: Workload | undefined;
   /** From the workload's own status, so they include pods outside our watch. */

@@ -2,6 +2,7 @@
 
 import type { AgentCard } from '../api/agent-card.ts';
 import type { AgentRuntime } from '../api/agent-runtime.ts';
+import { ambientLabels, meshExclusion } from '../api/istio.ts';
 import type { ConfigMap, Pod, Service } from '../api/kubernetes.ts';
 import { annotations, labels } from '../api/names.ts';
 import { csiProfileLabel } from '../config/injection/csi-driver.ts';
@@ -149,7 +150,7 @@ function ofService(change: Change<Service>, reader: Reader): readonly ObjectKey[
   return [...named.map(keyOf), ...targeting(reader, change, selectedTargets(versions, reader))];
 }
 
-const namespaceLabels: readonly string[] = [podSecurityLabel, labels.enabled];
+const namespaceLabels: readonly string[] = [podSecurityLabel, labels.enabled, ...Object.keys(ambientLabels)];
 
 function ofNamespace({ old, now }: Change, reader: Reader): readonly ObjectKey[] {
   const name = (now ?? old)?.metadata.name;
@@ -157,6 +158,7 @@ function ofNamespace({ old, now }: Change, reader: Reader): readonly ObjectKey[]
     JSON.stringify([
       object?.metadata.deletionTimestamp,
       idRangesOf(object?.metadata.annotations),
+      meshExclusion(object?.metadata ?? {}),
       ...namespaceLabels.map((label) => object?.metadata.labels?.[label]),
     ]);
   if (name === undefined || facts(old) === facts(now)) return [];

@@ -91,6 +91,8 @@ export const agentRuntimeReasons = {
     'PortsUnknown',
     'SidecarsSilent',
   ],
+  /** Present only with `--enrol-istio-ambient`. */
+  IstioMeshEnrolled: ['NamespaceLabeled', 'LabelsMissing', 'OptedOut', 'SidecarMode'],
   /** Present only where traffic is not redirected. */
   TrafficCaptured: ['ExplicitProxy', 'ProxyOff'],
   SpiffeReady: ['SpiffeAvailable', 'SpiffeUnavailable', 'SpiffeDisabled', 'IdentityMissing', 'SidecarsSilent'],

@@ -1,5 +1,44 @@
-/** What Istio's ambient mode expects of a namespace. */
+/** Istio's ambient mode: the labels that enrol a Namespace, who owns them, and what keeps a Namespace out. */
 
-import { labels } from './names.ts';
+import { member } from '../encoding/json.ts';
+import type { ManagedFields, ObjectMeta } from '../engine/types.ts';
+import { annotations, labels } from './names.ts';
 
 export const ambientLabels = { [labels.istioDataplaneMode]: 'ambient', [labels.istioDiscovery]: 'enabled' } as const;
+
+/** The source addresses that Istio gives the kubelet's probes by default. */
+export const ambientProbeRanges = ['169.254.7.127/32', 'fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128'] as const;
+
+export interface MeshExclusion {
+  readonly reason: 'OptedOut' | 'SidecarMode';
+  /** For example `the label istio-injection=enabled`. */
+  readonly cause: string;
+}
+
+/** Why the operator does not label a Namespace. It writes no other values, so any other is somebody's choice. */
+export function meshExclusion(namespace: ObjectMeta): MeshExclusion | undefined {
+  if (namespace.annotations?.[annotations.istioMesh] === 'disabled') {
+    return { reason: 'OptedOut', cause: `the annotation ${annotations.istioMesh}=disabled` };
+  }
+  const has = namespace.labels ?? {};
+  const label = (key: string) => `the label ${key}=${has[key]}`;
+  const [other] = Object.entries(ambientLabels).find(([key, value]) => (has[key] ?? value) !== value) ?? [];
+  if (other !== undefined) return { reason: 'OptedOut', cause: label(other) };
+  // Istio's injector looks at the revision only where `istio-injection` is absent.
+  const injection = has['istio-injection'];
+  if (injection === 'enabled') return { reason: 'SidecarMode', cause: label('istio-injection') };
+  return injection === undefined && 'istio.io/rev' in has
+    ? { reason: 'SidecarMode', cause: label('istio.io/rev') }
+    : undefined;
+}
+
+/** The keys of `ambientLabels` that the Namespace lacks, or has with another value. */
+export function missingAmbientLabels(namespace: ObjectMeta): readonly string[] {
+  return Object.entries(ambientLabels).flatMap(([key, value]) => (namespace.labels?.[key] === value ? [] : [key]));
+}
+
+/** The keys of `ambientLabels` that a field manager owns. */
+export function ambientLabelsOf({ fieldsV1 }: ManagedFields): readonly string[] {
+  const owned = member(member(fieldsV1, 'f:metadata'), 'f:labels');
+  return Object.keys(ambientLabels).filter((key) => member(owned, `f:${key}`) !== undefined);
+}

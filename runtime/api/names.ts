@@ -66,6 +66,8 @@ export const annotations = {
   podSecurityExempt: 'rossoctl.io/pod-security-exempt',
   /** On an AgentRuntime: each new value rotates its client secret, at most once an hour. */
   rotateClientSecret: 'rossoctl.io/rotate-client-secret',
+  /** `disabled` on a Namespace: the operator does not label it for Istio. */
+  istioMesh: 'rossoctl.io/istio-mesh',
   skills: 'rossoctl.io/skills',
   port: 'rossoctl.io/port',
   /** On a pod or a Service: where the card is served, if not at the well-known paths. */
@@ -96,6 +98,7 @@ export const fieldManagers = {
   networkPolicy: 'rossoctl-network-policy',
   clientRegistration: 'rossoctl-client-registration',
   spireOperand: 'rossoctl-spire-operand',
+  istioMesh: 'rossoctl-istio-mesh',
   certificates: 'rossoctl-certificates',
   configuration: 'rossoctl-configuration',
 } as const;

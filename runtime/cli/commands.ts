@@ -192,7 +192,7 @@ const uninstall: Command = {
   summary: 'remove the platform from a cluster, even if its operator is gone',
   usage: 'rossoctl uninstall [--yes] [flags]',
   help: `Without --yes it only lists what it would delete. With --yes it deletes, in this order: webhook registrations and admission policies,
-the operator, every AgentRuntime and AgentCard, and the operator's NetworkPolicies. Workloads stay: the command removes their labels
+the operator, every AgentRuntime and AgentCard, its NetworkPolicies and Istio labels. Workloads stay: the command removes their labels
 in the operator's place, and they roll once to drop their sidecars. Afterwards remove the CRDs, RBAC and the namespace with the tool
 that installed them: kubectl delete -R -f DIR, or pulumi destroy.
 

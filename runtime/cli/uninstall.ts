@@ -3,6 +3,7 @@
 import type { Log, ObjectRef } from '../engine/types.ts';
 import { textOf } from '../operator/install/installed-objects.ts';
 import { ChoiceError, type Chosen, textOf as installText } from '../operator/install/installs.ts';
+import { meshLabelsText } from '../operator/install/mesh-labels.ts';
 import { createUninstaller } from '../operator/install/uninstall.ts';
 import { instanceText, nameList } from '../operator/option-values.ts';
 import { type Arguments, valueOf } from './arguments.ts';
@@ -31,7 +32,8 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   try {
     const found = await withProgress(terminal, 'reading the cluster', uninstaller.find());
     const { gates, operators, resources, networkPolicies } = found;
-    const every = [...gates, ...operators, ...resources, ...networkPolicies];
+    const objects = [...gates, ...operators, ...resources, ...networkPolicies];
+    const every = [...objects.map(textOf), ...found.meshNamespaces.map(meshLabelsText)];
     reportOtherInstalls(found.install, terminal);
     if (every.length === 0) {
       const where = found.install.others.length === 0 ? 'the platform is left in this cluster' : 'this install is left';
@@ -39,7 +41,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
       return exitCodes.ok;
     }
     if (!given.switches.has('yes')) {
-      terminal.out(`${every.map(textOf).join('\n')}\n`);
+      terminal.out(`${every.join('\n')}\n`);
       terminal.err(`${every.length} objects would be deleted; do it with --yes`);
       return exitCodes.ok;
     }

@@ -27,6 +27,8 @@ export interface NetworkPolicyOptions {
   readonly operatorNamespace: string;
   /** In audit mode the controller deletes its policies and creates none. */
   readonly isAudit: boolean;
+  /** See `PolicySettings`. */
+  readonly admitsAmbientProbes?: boolean;
   /** The verdicts of this process's card controller. */
   readonly verdicts: CardVerdicts;
   /** Logs each change of the condition's reason. Default: no log. */

@@ -21,6 +21,7 @@ export interface Observing {
   readonly layers: LayerReader;
   readonly operatorNamespace: string;
   readonly isAudit: boolean;
+  readonly admitsAmbientProbes?: boolean;
   readonly verdicts: Pick<CardVerdicts, 'of'>;
   readonly ownPolicies: Pick<OwnPolicies, 'has'>;
 }
@@ -38,7 +39,11 @@ export function observe(card: AgentCard, reader: Reader, by: Observing): Observe
     verdict: by.verdicts.of(card),
     isAudit: by.isAudit,
     isTerminating: reader.get(namespaces, { name: namespace })?.metadata.deletionTimestamp !== undefined,
-    policySettings: { operatorNamespace: by.operatorNamespace, settings: namespaceConfig(layers).config.networkPolicy },
+    policySettings: {
+      operatorNamespace: by.operatorNamespace,
+      settings: namespaceConfig(layers).config.networkPolicy,
+      admitsAmbientProbes: by.admitsAmbientProbes,
+    },
     problems: layers.problems,
     own,
     awaited: new Set(awaited.map(({ metadata }) => metadata.name ?? '')),

@@ -1,6 +1,7 @@
 /** The two NetworkPolicies of an agent: permissive while its card is verified, restrictive otherwise. */
 
 import type { AgentCard } from '../api/agent-card.ts';
+import { ambientProbeRanges } from '../api/istio.ts';
 import { kinds } from '../api/kinds.ts';
 import type { LabelSelector, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyRule } from '../api/kubernetes.ts';
 import { annotations, apiVersion, labels, labelValue, managedBy, policyType } from '../api/names.ts';
@@ -12,6 +13,8 @@ import { operatorPods, peerOf, portsOf, verifiedAgents } from './peers.ts';
 export interface PolicySettings {
   readonly operatorNamespace: string;
   readonly settings: NetworkPolicySection;
+  /** In Istio's ambient mode the kubelet's probes come from an address that some network plugins do not take for the node's. */
+  readonly admitsAmbientProbes?: boolean | undefined;
 }
 
 /** What a policy lets through. Never an empty list: the API server drops those, and a missing one would not be noticed. */
@@ -20,17 +23,24 @@ export interface PolicyRules {
   readonly egress: readonly NetworkPolicyRule[];
 }
 
-export function permissiveRules({ operatorNamespace, settings }: PolicySettings): PolicyRules {
+export function permissiveRules({ operatorNamespace, settings, admitsAmbientProbes }: PolicySettings): PolicyRules {
   const known = [verifiedAgents, operatorPods(operatorNamespace)];
-  const ingress = peerRules('from', known, settings.ingressFrom);
+  const ingress = [...peerRules('from', known, settings.ingressFrom), ...probeRules(admitsAmbientProbes)];
   if (settings.verifiedEgress === 'open') return { ingress, egress: [{}] };
   return { ingress, egress: [...peerRules('to', known, settings.egressTo), ...dnsRules(settings.dns)] };
 }
 
 /** Allows only DNS and the operator, which must still fetch the card so that the agent can recover. */
-export function restrictiveRules({ operatorNamespace, settings }: PolicySettings): PolicyRules {
+export function restrictiveRules({ operatorNamespace, settings, admitsAmbientProbes }: PolicySettings): PolicyRules {
   const operator = operatorPods(operatorNamespace);
-  return { ingress: [{ from: [operator] }], egress: [{ to: [operator] }, ...dnsRules(settings.dns)] };
+  return {
+    ingress: [{ from: [operator] }, ...probeRules(admitsAmbientProbes)],
+    egress: [{ to: [operator] }, ...dnsRules(settings.dns)],
+  };
+}
+
+function probeRules(isAdmitted = false): readonly NetworkPolicyRule[] {
+  return isAdmitted ? [{ from: ambientProbeRanges.map((cidr) => ({ ipBlock: { cidr } })) }] : [];
 }
 
 /** Peers without ports share one rule. Each peer with ports gets its own. */

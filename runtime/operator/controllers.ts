@@ -11,6 +11,7 @@ import { createSidecars, type Sidecars } from '../agent-runtime/sidecar-health/p
 import { managesSpireOperands } from '../api/spire-operands.ts';
 import type { ConfigWatches, PlatformReader } from '../config/read.ts';
 import type { Controller, Live, Log } from '../engine/types.ts';
+import { createIstioMeshController } from '../istio-mesh/controller.ts';
 import { closingOnDelete } from '../network-policy/card-deletion/controller.ts';
 import { createNetworkPolicyController } from '../network-policy/controller.ts';
 import { createPoller } from '../polling/poller.ts';
@@ -55,6 +56,7 @@ export function createControllers(shared: Shared): readonly Controller[] {
       ...shared,
       needsEnabledNamespace: settings.requireNamespaceLabel,
       operatorNamespace: settings.namespace,
+      enrolsIstioAmbient: settings.enrolIstioAmbient,
       sidecars: sidecarsOf(shared),
     }) as Controller,
     createLastGoodController({ ...shared, operatorNamespace: settings.namespace }),
@@ -62,6 +64,7 @@ export function createControllers(shared: Shared): readonly Controller[] {
     agentCardController(shared, verdicts),
     createVerifiedLabelController() as Controller,
     ...createAgentCardSyncControllers(),
+    ...(settings.enrolIstioAmbient ? [istioMesh(shared) as Controller] : []),
     ...(enforceNetworkPolicies ? [networkPolicies(shared, verdicts) as Controller] : []),
     ...spireOperands(shared),
   ];
@@ -123,11 +126,16 @@ function spireOperands({ settings, ...shared }: Shared): readonly Controller[] {
   return [createSpireOperandController({ ...shared, settings: own }) as Controller];
 }
 
+function istioMesh({ settings, metrics }: Shared) {
+  return createIstioMeshController({ operatorNamespace: settings.namespace, watched: settings.namespaces, metrics });
+}
+
 function networkPolicies({ settings, ...shared }: Shared, verdicts: CardVerdicts) {
   return createNetworkPolicyController({
     ...shared,
     operatorNamespace: settings.namespace,
     isAudit: settings.signatureAudit,
+    admitsAmbientProbes: settings.enrolIstioAmbient,
     verdicts,
   });
 }

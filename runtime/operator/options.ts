@@ -88,6 +88,11 @@ export const options = {
     default: false,
     help: 'inject only in namespaces labelled rossoctl-enabled: "true"',
   }),
+  enrolIstioAmbient: booleanOption({
+    flag: 'enrol-istio-ambient',
+    default: false,
+    help: "label each namespace that has an AgentRuntime for Istio's ambient mode",
+  }),
   leaderElect: booleanOption({
     flag: 'leader-elect',
     default: true,

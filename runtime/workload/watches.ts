@@ -1,6 +1,7 @@
 /** The watches that several features share: passing the same constant shares one informer. */
 
 import { type AgentRuntime, agentTypes } from '../api/agent-runtime.ts';
+import { ambientLabelsOf } from '../api/istio.ts';
 import { kinds } from '../api/kinds.ts';
 import type { EndpointSlice, Pod, Service } from '../api/kubernetes.ts';
 import { labels } from '../api/names.ts';
@@ -55,7 +56,16 @@ export const endpointSlices: Watch<EndpointSlice> = Object.freeze({
   indexes: { service: serviceName },
 });
 
-export const namespaces: Watch = Object.freeze({ id: 'namespaces', kind: kinds.namespace, metadataOnly: true });
+/** Of `managedFields` it keeps the owners of Istio's ambient labels. */
+export const namespaces: Watch = Object.freeze({
+  id: 'namespaces',
+  kind: kinds.namespace,
+  metadataOnly: true,
+  keep: ({ apiVersion, kind, metadata: { managedFields = [], ...metadata } }: KubeObject) => {
+    const owners = managedFields.filter((entry) => ambientLabelsOf(entry).length > 0);
+    return { apiVersion, kind, metadata: owners.length === 0 ? metadata : { ...metadata, managedFields: owners } };
+  },
+});
 
 export const serviceAccounts: Watch = Object.freeze({
   id: 'serviceaccounts',

@@ -31,6 +31,7 @@ const carried: Readonly<Record<OptionName, Carried | string>> = {
   apiServerPort: 'Kubernetes says it',
   context: 'in a cluster the account counts',
   requireNamespaceLabel: { props: { requireNamespaceLabel: true }, value: true },
+  enrolIstioAmbient: { props: { istioAmbient: true }, value: true },
   leaderElect: 'always',
   leaseDurationSeconds: { props: { leaderElection: { leaseDurationSeconds: 137 } }, value: 137 },
   renewDeadlineSeconds: { props: { leaderElection: { renewDeadlineSeconds: 12 } }, value: 12 },

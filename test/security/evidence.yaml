@@ -207,6 +207,12 @@ promises:
       - "every write of another Secret is refused and shows nothing, also if it changes nothing or is a dry run"
       - "a Secret under one of the operator’s names cannot be an account’s token, nor of another type"
       - "on a Namespace the operator sets and removes Istio’s two labels, and changes nothing else"
+  Mesh labels:
+    constructs/platform/istio-ambient.test.ts:
+      - "istioAmbient brings the flag, the right in the watched namespaces, and the policy; without it there is none"
+    enrolment-cluster/istio-mesh.test.ts:
+      - "a Role covers its own Namespace alone, and the condition reports the labels that are missing without it"
+      - "the labels come with the first AgentRuntime, are put back, and go with the last"
   No issuing credentials:
     constructs/agent-platform.test.ts:
       - "the operator has no SPIRE or Keycloak credentials: its only volume is its certificate, and no variable refers to a Secret"

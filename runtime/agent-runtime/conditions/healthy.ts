@@ -24,10 +24,13 @@ const byReason: Readonly<Record<string, Severity | 'none'>> = {
   ProxyBypassed: 'warning',
   InjectionOff: 'warning',
   ProxyOff: 'warning',
+  LabelsMissing: 'warning',
   NoService: 'note',
   ExplicitProxy: 'note',
   PortsUnknown: 'note',
   SpiffeDisabled: 'none',
+  OptedOut: 'none',
+  SidecarMode: 'none',
 };
 
 const byStatus = { True: 'none', False: 'error', Unknown: 'waiting' } as const;

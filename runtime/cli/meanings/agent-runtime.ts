@@ -144,6 +144,19 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
         'The policy is not as it should be; see [NetworkPolicyReady](#agentcard-networkpolicyready) of its AgentCard.',
     },
   },
+  IstioMeshEnrolled: {
+    about:
+      'Whether the namespace is labelled for [Istio’s ambient mode](../network-policies.md#istios-ambient-mesh). Present only with `istioAmbient`. It never makes `Healthy` False.',
+    reasons: {
+      NamespaceLabeled: 'The Namespace has both labels. That does not show that Istio runs.',
+      LabelsMissing:
+        'The labels are not there yet. If that lasts, the operator’s patch is refused and its log says why: apply the roles of an install with `istioAmbient`.',
+      OptedOut:
+        'The annotation or label that the message names keeps the namespace or the pods out. Remove it to enrol them.',
+      SidecarMode:
+        'The namespace is labelled for Istio’s sidecars, which exclude ambient mode. Remove that label to enrol it.',
+    },
+  },
   TrafficCaptured: {
     about: 'Whether everything passes the proxy. Present only where it is `False`.',
     reasons: {

@@ -6,7 +6,7 @@ import { install, nameOfInstance, operatorPodLabels, policies, webhooks } from '
 import { keyOf } from '../../engine/cache/store.ts';
 import { type Client, liveReader } from '../../engine/client/client.ts';
 import { isNotFound } from '../../engine/errors.ts';
-import type { Kind, KubeObject, ObjectRef } from '../../engine/types.ts';
+import type { Kind, KubeObject, ObjectMeta, ObjectRef } from '../../engine/types.ts';
 import { isMadeByOperator } from '../../network-policy/ownership.ts';
 import { selectorText } from '../../workload/selector.ts';
 import {
@@ -18,6 +18,7 @@ import {
   installsIn,
   serviceNamespace,
 } from './installs.ts';
+import { findMeshNamespaces } from './mesh-labels.ts';
 
 export interface InstalledObjects {
   /** Webhook registrations and admission policies, which refuse changes or wait for the operator. */
@@ -26,6 +27,8 @@ export interface InstalledObjects {
   /** AgentRuntimes and AgentCards. Only a running controller removes their finalizers. */
   readonly resources: readonly ObjectRef[];
   readonly networkPolicies: readonly ObjectRef[];
+  /** Namespaces that the operator has labelled for Istio. */
+  readonly meshNamespaces: readonly ObjectMeta[];
   readonly install: Chosen;
 }
 
@@ -79,6 +82,7 @@ export async function findInstalledObjects(
     operators: chosen.operators,
     resources: await resourcesIn(client, chosen.namespaces),
     networkPolicies: await networkPoliciesIn(client, chosen.namespaces),
+    meshNamespaces: await findMeshNamespaces(client, chosen.namespaces),
     install: chosen,
   };
 }

@@ -24,6 +24,7 @@ import {
   resourcesIn,
 } from './installed-objects.ts';
 import type { Chosen, InstallQuery } from './installs.ts';
+import { findMeshNamespaces, meshLabelsText, releaseMeshNamespace } from './mesh-labels.ts';
 
 export interface UninstallOptions {
   readonly connection: Connection;
@@ -62,6 +63,10 @@ export function createUninstaller(options: UninstallOptions): Uninstaller {
         report(`${found.resources.length} AgentRuntimes and AgentCards are being deleted`);
       const left = await released(options, client, found.install);
       await removeAll(client, await networkPoliciesIn(client, found.install.namespaces), report);
+      for (const namespace of await findMeshNamespaces(client, found.install.namespaces)) {
+        await releaseMeshNamespace(client, namespace);
+        report(`${meshLabelsText(namespace)} released`);
+      }
       return left;
     },
     close: () => client.close(),

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { stringify } from 'yaml';
 import { labels, networkPolicyName } from '../../../runtime/api/names.ts';
-import { permissiveRules } from '../../../runtime/network-policy/policies.ts';
+import { permissiveRules, restrictiveRules } from '../../../runtime/network-policy/policies.ts';
 import { card, permissive, policySettings, selector } from './fixtures.ts';
 import { variants } from './variants.ts';
 
@@ -57,4 +57,16 @@ test('the apply of an existing policy carries its uid', () => {
   assert.equal(permissive({ uid: 'known' }).metadata.uid, 'known');
   assert.deepEqual(permissive({ podSelector: selector }).spec?.podSelector, selector);
   assert.deepEqual(permissiveRules(policySettings()).egress, [{}]);
+});
+
+test('in Istio’s ambient mode both policies also admit the kubelet’s probes', () => {
+  const cidrs = ['169.254.7.127/32', 'fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128'];
+  const probes = { from: cidrs.map((cidr) => ({ ipBlock: { cidr } })) };
+  for (const rules of [permissiveRules, restrictiveRules]) {
+    const { ingress, egress } = rules(policySettings());
+    assert.deepEqual(rules({ ...policySettings(), admitsAmbientProbes: true }), {
+      ingress: [...ingress, probes],
+      egress,
+    });
+  }
 });
