@@ -99,6 +99,7 @@ export interface Volume {
   readonly hostPath?: { readonly path: string; readonly type?: string };
   readonly secret?: { readonly secretName: string; readonly optional?: boolean; readonly defaultMode?: number };
   readonly configMap?: { readonly name: string; readonly optional?: boolean };
+  readonly projected?: { readonly sources?: readonly object[]; readonly defaultMode?: number };
 }
 
 export interface PodSpec {

@@ -5,6 +5,7 @@ import type { Pod } from '../api/kubernetes.ts';
 import { containers, credentialsSecretName, labels, proxyInitScc } from '../api/names.ts';
 import { cardPathOf } from '../config/injection/card-path.ts';
 import { type IdRanges, rangesFor, sccAnnotation, sidecarIds } from '../config/injection/id-ranges.ts';
+import { clientIdentity, registeredClientId } from '../config/injection/oauth-client.ts';
 import { portExclusions } from '../config/injection/port-exclusions.ts';
 import { volumeTaken } from '../config/injection/volume-names.ts';
 import { cachedConfigHash } from '../config/merge-cache.ts';
@@ -47,12 +48,22 @@ export function plannedAdditions(facts: EligibleFacts): Additions | PodRefusal {
     explicit: explicitProxyOf(facts),
     credentialsSecret: credentialsSecretName(snapshot.namespace, snapshot.runtime.spec.targetRef.name),
     clientId: `${snapshot.namespace}/${snapshot.runtime.spec.targetRef.name}`,
+    federatedClientId: federatedClientId(facts),
     nativeSidecars: snapshot.nativeSidecars,
     configHash: cachedConfigHash(snapshot.layers, pod.metadata.labels?.[labels.type] === 'tool' ? 'tool' : 'agent'),
   };
   const added = additions(build);
   const volumes = added.volumes.map(({ name }) => name);
   return volumeTaken(pod.spec, volumes) ?? added;
+}
+
+function federatedClientId({ snapshot, pod, effective: { config }, components }: EligibleFacts): string | undefined {
+  const { clientAuth } = config.identity;
+  if (!components.credentials.inject || clientAuth === 'client-secret') return undefined;
+  const { namespace, runtime } = snapshot;
+  const subject = { namespace, name: runtime.spec.targetRef.name, serviceAccount: pod.spec.serviceAccountName };
+  const registered = registeredClientId(runtime, config, subject);
+  return registered ?? (clientAuth === 'service-account' ? clientIdentity(config, subject) : undefined);
 }
 
 /**

@@ -87,6 +87,10 @@ export interface ProxySettings extends CommonSettings {
   /** What a caller's token is exchanged for where no route matches; undefined: such calls are refused. */
   readonly fallback: TokenTarget | undefined;
   readonly clientAuth: ClientAuthMethod;
+  /** Of a client without a secret. It comes before the id in `credentialsDir` and the SPIFFE ID. */
+  readonly clientId: string | undefined;
+  /** The ServiceAccount token for the identity provider; undefined: none is mounted. */
+  readonly idpTokenFile: string | undefined;
   /** Undefined: no credentials are mounted. */
   readonly credentialsDir: string | undefined;
   /** Name of the Secret that is mounted there; undefined: it is written by the container `client-registration`. */
@@ -96,6 +100,12 @@ export interface ProxySettings extends CommonSettings {
   /** How long a pod that ends lets requests finish, in milliseconds. */
   readonly drainMs: number;
 }
+
+const oauthMethods = {
+  'client-secret': 'client_secret_basic',
+  spiffe: 'jwt-spiffe',
+  'service-account': 'jwt-bearer',
+} as const;
 
 const ports = { least: 1, most: 65_535 };
 
@@ -139,7 +149,9 @@ export function proxySettings(env: Environment): ProxySettings {
     applicationProbes: read.parsed('APPLICATION_PROBES', readApplicationProbes) ?? [],
     routes: read.parsed('ROUTES', readRoutes) ?? [],
     fallback: fallbackOf(read),
-    clientAuth: clientAuth === 'spiffe' ? 'jwt-spiffe' : 'client_secret_basic',
+    clientAuth: oauthMethods[clientAuth],
+    clientId: read.optional('CLIENT_ID'),
+    idpTokenFile: read.optional('IDP_TOKEN_FILE'),
     credentialsDir: read.optional('CREDENTIALS_DIR'),
     credentialsSecret: read.optional('CREDENTIALS_SECRET'),
     plainTcpPorts: read.parsed('PLAIN_TCP', readPlainTcp),

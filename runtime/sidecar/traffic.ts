@@ -17,7 +17,7 @@ import { type Assertion, type Credentials, createOwnAuth, makerOf, noCredentials
 import { createOutbound } from './outbound/decide.ts';
 import { createExplicit, ownFamilyFirst } from './outbound/explicit.ts';
 import { createTokenFetcher } from './outbound/fetch.ts';
-import { type LiveCredentials, openCredentials } from './outbound/files.ts';
+import { type LiveCredentials, openCredentials, serviceAccountToken } from './outbound/files.ts';
 import { openFinder } from './outbound/find.ts';
 import { watchClient } from './outbound/refused-client.ts';
 import { providerRoutes } from './outbound/routes.ts';
@@ -53,7 +53,8 @@ export async function openTraffic(settings: ProxySettings, parts: TrafficParts):
   const auth = createOwnAuth({
     method: settings.clientAuth,
     credentials: () => credentials?.current ?? noCredentials,
-    assertion: assertionOf(identity),
+    assertion:
+      settings.clientAuth === 'jwt-bearer' ? serviceAccountToken(settings.idpTokenFile) : assertionOf(identity),
     issuer: settings.issuer,
   });
   const fetcher = createTokenFetcher({ client, clock, log, metrics, auth, tokenUrl: settings.tokenUrl });
@@ -112,12 +113,13 @@ export async function openTraffic(settings: ProxySettings, parts: TrafficParts):
   };
 }
 
-/** The id from the credentials file or, with `jwt-spiffe`, the SPIFFE ID. */
+/** `CLIENT_ID`, else the id from the credentials file or, with `jwt-spiffe`, the SPIFFE ID. */
 function clientIdOf(
-  { clientAuth, pod, credentialsSecret }: ProxySettings,
+  { clientAuth, clientId, pod, credentialsSecret }: ProxySettings,
   credentials: LiveCredentials | undefined,
   identity: Identity | undefined,
 ): ClientId {
+  if (clientId !== undefined) return { kind: 'known', id: clientId };
   if (credentials?.current.kind === 'held') return { kind: 'known', id: credentials.current.id };
   if (clientAuth === 'jwt-spiffe') {
     const state = identity?.state;
@@ -145,7 +147,7 @@ function assertionOf(identity: Identity | undefined): Assertion {
 }
 
 /** A client that proves itself with its SPIFFE identity needs no files. */
-function missing({ clientAuth }: ProxySettings, credentials: Credentials | undefined): string | undefined {
-  if (credentials?.kind !== 'missing') return undefined;
+function missing({ clientAuth, clientId }: ProxySettings, credentials: Credentials | undefined): string | undefined {
+  if (credentials?.kind !== 'missing' || clientId !== undefined) return undefined;
   return clientAuth === 'jwt-spiffe' && credentials.isAbsent === true ? undefined : credentials.why;
 }

@@ -61,6 +61,23 @@ describe('injected pods on a real API server', { timeout: 600_000 }, () => {
     }
   });
 
+  test('a pod with a token for the identity provider is restricted, and recognised as the API server returns it', async () => {
+    const config = { identity: { clientAuth: 'service-account' } } as const;
+    const parts = {
+      config,
+      namespace: enforcing,
+      namespaceLabels,
+      runtime: weatherRuntime({ authBridgeMode: 'proxy-sidecar' }),
+    };
+    for (const automountServiceAccountToken of [true, false]) {
+      const spec = { ...hardened.spec, automountServiceAccountToken };
+      const returned = await admitted(injectedPod({ ...parts, pod: { ...hardened, spec } }), enforcing);
+      assert.ok(returned.spec.volumes?.some(({ name }) => name === 'rossoctl-idp-token'));
+      const { decision } = judged({ ...parts, pod: { ...returned, apiVersion: 'v1', kind: 'Pod' } });
+      assert.equal(decision.reason, 'AlreadyInjected', decision.note);
+    }
+  });
+
   test('literal environment, excluded ports, moved ports and ordinary containers are admitted', async () => {
     const annotations = { 'rossoctl.io/outbound-ports-exclude': '5432' };
     const busy = agentPod({ annotations, container: { ports: [{ containerPort: 9901 }, { containerPort: 15123 }] } });

@@ -1,4 +1,4 @@
-/** `identity.clientAuth: spiffe` against a real Keycloak, with JWT-SVIDs that the test signs, so that they can be of any age. */
+/** Client assertions against a real Keycloak, with JWT-SVIDs and ServiceAccount tokens that the test signs, so that they can be of any age. */
 
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
@@ -22,7 +22,7 @@ const spiffeId = 'spiffe://signed.example/weather';
 const keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 
 /** The proxy's rules for a pod whose JWT-SVIDs last an hour and are `ageSeconds` old. */
-async function proxy(t: TestContext, ageSeconds: number, clientId?: string) {
+async function proxy(t: TestContext, ageSeconds: number, clientId?: string, env = {}) {
   const directory = tempDir(t);
   if (clientId !== undefined) writeFileSync(path.join(directory, 'client-id.txt'), clientId);
   const settings = proxySettings({
@@ -39,6 +39,7 @@ async function proxy(t: TestContext, ageSeconds: number, clientId?: string) {
     CLIENT_AUTH: 'spiffe',
     SPIFFE_ENDPOINT_SOCKET: `unix://${directory}/unused.sock`,
     CREDENTIALS_DIR: directory,
+    ...env,
   });
   const identity: Identity = {
     state: { kind: 'none', since: new Date(), reason: 'it has only JWT-SVIDs' },
@@ -87,6 +88,8 @@ test('a client with a SPIFFE identity needs no Secret, may have another name, an
     assert.equal(outcomeOf(await old.decided('outbound')), '503 not_configured misconfigured');
     assert.match(old.degraded().join(), /^client-authentication: .*issued too long ago.*fedClientAssertionMaxExp/);
   });
+  const registered = await proxy(t, 0, 'left-over', { CLIENT_ID: 'weather' });
+  await eventually(async () => assert.equal(outcomeOf(await registered.decided('inbound', bearer(token))), 'token'));
   assert.match((await proxy(t, 0, '\n')).degraded().join(), /oauth-client: .*client-id\.txt is empty/);
 
   const made = (await admin.request('GET', `${providers}/signed`)) as object;
@@ -96,4 +99,46 @@ test('a client with a SPIFFE identity needs no Secret, may have another name, an
   });
   const allowed = await proxy(t, 600);
   await eventually(async () => assert.equal(outcomeOf(await allowed.decided('outbound')), 'client-credentials'));
+});
+
+test('a client with a ServiceAccount token exchanges with the one that is in the file now', async (t) => {
+  const published = { keys: [{ ...(await exportJWK(keys.publicKey)), kid: 'k', use: 'sig', alg: 'ES256' }] };
+  const server = createServer(({ url, headers }, reply) => {
+    const discovery = { issuer: `http://${headers.host}`, jwks_uri: `http://${headers.host}/keys` };
+    reply.setHeader('content-type', 'application/json').end(JSON.stringify(url === '/keys' ? published : discovery));
+  });
+  const iss = `http://127.0.0.1:${await listening(t, server)}`;
+  const provider = { alias: 'kubernetes', providerId: 'kubernetes', config: { issuer: iss } };
+  await admin.request('POST', `/realms/${realm.name}/identity-provider/instances`, provider);
+  const sub = 'system:serviceaccount:team1:weather';
+  await admin.createClient(realm.name, {
+    id: sub,
+    mayExchange: true,
+    fields: { clientAuthenticatorType: 'federated-jwt' },
+    attributes: { 'jwt.credential.issuer': 'kubernetes', 'jwt.credential.sub': sub },
+  });
+  await admin.createAudienceScope(realm.name, 'account-aud', sub);
+  const caller = await admin.createClient(realm.name, { id: 'account-caller', defaultScopes: ['account-aud'] });
+  const file = path.join(tempDir(t), 'token');
+  const project = async (aud: string) => {
+    const jwt = new SignJWT({ iss, sub, aud: [aud] }).setIssuedAt().setExpirationTime('10m');
+    writeFileSync(file, await jwt.setProtectedHeader({ alg: 'ES256', kid: 'k' }).sign(keys.privateKey));
+  };
+  const env = { CLIENT_AUTH: 'service-account', CLIENT_ID: sub, IDP_TOKEN_FILE: file, CREDENTIALS_DIR: '' };
+  const { decided, degraded } = await proxy(t, 0, undefined, env);
+  const call = async (direction: 'inbound' | 'outbound') =>
+    decided(direction, bearer(await admin.token(realm.name, caller)));
+
+  assert.match(JSON.stringify(await call('outbound')), /token is empty or cannot be read/);
+  await project('https://another.example');
+  await eventually(async () => {
+    await call('outbound');
+    assert.match(degraded().join(), /^client-authentication: .*identity\.issuer/);
+  });
+  await project(realm.issuer);
+  await eventually(async () => {
+    assert.equal(sentClaims(await call('outbound'))['azp'], sub);
+    assert.equal(outcomeOf(await call('inbound')), 'token');
+    assert.deepEqual(degraded(), []);
+  });
 });

@@ -7,7 +7,7 @@ import { truncated } from '../../encoding/plain-text.ts';
 
 export interface ExpectedContainer {
   readonly container: Container;
-  /** The same container with literals instead of references, or the reverse. Both are accepted. */
+  /** The same container with references instead of literals, and before its client was registered. Both are accepted. */
   readonly variant: Container;
   /** Accepted images. Tags are ignored, so containers of older releases pass. */
   readonly images: readonly string[];

@@ -48,9 +48,12 @@ export function verifyInjected(facts: EligibleFacts, names: readonly ContainerNa
   };
   const conflict = conflictOf(conflictFacts(again));
   if (conflict !== undefined) return conflict;
-  const added = plannedAdditions(again);
+  const added = plannedAdditions({ ...again, effective: withLiterals(effective, true) });
   if ('reason' in added) return added;
-  const variant = plannedAdditions({ ...again, effective: otherSource(effective) });
+  // A template may have been printed before its client was registered.
+  const { status: _, ...runtime } = snapshot.runtime;
+  const unregistered = { ...again.snapshot, runtime };
+  const variant = plannedAdditions({ ...again, snapshot: unregistered, effective: withLiterals(effective, false) });
   if ('reason' in variant) return variant;
   const how =
     orderDifference(pod.spec.initContainers ?? [], added.init) ??
@@ -84,7 +87,9 @@ function shownComponents(pod: Pod, names: readonly ContainerName[]): Components 
   return {
     containers: Object.fromEntries(choices) as Components['containers'],
     spiffe: choice(mounts.some(({ name }) => name === volumeNames.spiffeSocket)),
-    credentials: choice(mounts.some(({ mountPath }) => mountPath === mountPaths.credentials)),
+    credentials: choice(
+      mounts.some(({ mountPath }) => mountPath === mountPaths.credentials || mountPath === mountPaths.idpToken),
+    ),
   };
 }
 
@@ -104,9 +109,8 @@ function configImpliedByPod(effective: Effective, names: readonly ContainerName[
   };
 }
 
-function otherSource(effective: Effective): Effective {
-  const { perWorkloadConfigResolution } = effective.gates;
-  return { ...effective, gates: { ...effective.gates, perWorkloadConfigResolution: !perWorkloadConfigResolution } };
+function withLiterals(effective: Effective, perWorkloadConfigResolution: boolean): Effective {
+  return { ...effective, gates: { ...effective.gates, perWorkloadConfigResolution } };
 }
 
 /** Reconstructs the pod before injection, as far as possible. */

@@ -27,6 +27,8 @@ export interface BuilderInput {
   readonly credentialsSecret: string;
   /** The Keycloak client id, used if the pod registers itself. */
   readonly clientId: string;
+  /** The id of a client without a secret; undefined if the sidecar takes it from the Secret or the SVID. */
+  readonly federatedClientId?: string | undefined;
   readonly nativeSidecars: boolean;
   /** Configuration hash the pod is built from; absent: the pod's annotation stays as it is. */
   readonly configHash: string | undefined;

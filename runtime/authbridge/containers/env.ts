@@ -10,14 +10,18 @@ import type { BuilderInput } from './builder-input.ts';
  * A reference to the ConfigMap that the controller keeps in the namespace, which the kubelet resolves when the container starts. It is
  * optional, so that no pod waits for it. What the AgentRuntime overrides is in no ConfigMap and therefore a literal (decision 0007).
  */
-function variableOf({ name, paths, value }: AuthBridgeSetting, { config, gates, origins }: Effective) {
+function variableOf(
+  { name, paths, value }: AuthBridgeSetting,
+  { config, gates, origins }: Effective,
+  isPinned: boolean,
+) {
   const isOverridden = paths(config).some((path) => origins.get(path)?.layer === 'agent-runtime');
-  if (gates.perWorkloadConfigResolution || isOverridden) return literal(name, value(config));
+  if (gates.perWorkloadConfigResolution || isOverridden || isPinned) return literal(name, value(config));
   return { name, valueFrom: { configMapKeyRef: { name: configMaps.authBridge.name, key: name, optional: true } } };
 }
 
-/** Identity, shape and settings, in this order. No value of a Secret is ever among them. */
-export function sidecarEnv({ effective, components }: BuilderInput): readonly EnvVar[] {
+/** Identity, shape and settings, in this order. No value of a Secret is ever among them. The settings named in `pinned` are always literals. */
+export function sidecarEnv({ effective, components }: BuilderInput, pinned: readonly string[] = []): readonly EnvVar[] {
   const { config } = effective;
   const spiffe = components.spiffe.inject;
   const shape = [
@@ -25,7 +29,9 @@ export function sidecarEnv({ effective, components }: BuilderInput): readonly En
     literal('MTLS_MODE', spiffe ? config.mtls.mode : 'disabled'),
     ...(spiffe ? [literal('SPIFFE_ENDPOINT_SOCKET', config.spiffe.socketPath)] : []),
   ];
-  const settings = settingsOfPod(spiffe).map((setting) => variableOf(setting, effective));
+  const settings = settingsOfPod(spiffe).map((setting) =>
+    variableOf(setting, effective, pinned.includes(setting.name)),
+  );
   return [...identityEnv, ...shape, ...settings].filter((variable) => variable !== undefined);
 }
 

@@ -6,14 +6,21 @@ import type { BuilderInput } from './builder-input.ts';
 import { literals, sidecarEnv } from './env.ts';
 import { type Ports, portRoles } from './ports.ts';
 import { type Sidecar, sidecar, sidecarSecurity } from './sidecar.ts';
-import { credentials, mountPaths, spiffeSocket, workDirectory } from './volumes.ts';
+import {
+  credentials,
+  idpToken,
+  idpTokenFile,
+  type Mounted,
+  mountPaths,
+  spiffeSocket,
+  workDirectory,
+} from './volumes.ts';
 
 /** The startup probe holds back the application containers until the proxy accepts traffic; their first calls would fail otherwise. */
 export function envoyProxy(build: BuilderInput): Sidecar {
   const { effective, components, ports, probes, applicationProbes, explicit, nativeSidecars } = build;
   const { config } = effective;
-  const hasCredentials = components.credentials.inject;
-  const isRegistering = config.clientRegistration.mode === 'sidecar';
+  const client = oauthClient(build);
   return sidecar(
     {
       name: containers.envoyProxy,
@@ -21,7 +28,7 @@ export function envoyProxy(build: BuilderInput): Sidecar {
       imagePullPolicy: config.images.pullPolicy,
       args: [containers.envoyProxy],
       env: [
-        ...sidecarEnv(build),
+        ...sidecarEnv(build, build.federatedClientId === undefined ? [] : clientSettings),
         ...literals({
           OUTBOUND_PORT: ports.outbound,
           INBOUND_PORT: ports.inbound,
@@ -32,8 +39,8 @@ export function envoyProxy(build: BuilderInput): Sidecar {
           PROBES: probes.length === 0 ? '' : JSON.stringify(probes),
           APPLICATION_PROBES: applicationProbes.length === 0 ? '' : JSON.stringify(applicationProbes),
           INBOUND_CARD_PATH: build.cardPath ?? '',
-          CREDENTIALS_DIR: hasCredentials ? mountPaths.credentials : '',
-          CREDENTIALS_SECRET: hasCredentials && !isRegistering ? build.credentialsSecret : '',
+          ...client.variables,
+          CLIENT_ID: build.federatedClientId ?? '',
         }),
       ],
       ports: declaredPorts(ports),
@@ -45,13 +52,29 @@ export function envoyProxy(build: BuilderInput): Sidecar {
       readinessProbe: probe('/readyz', ports.health, { periodSeconds: 5, failureThreshold: 3 }),
       ...(nativeSidecars ? { restartPolicy: 'Always', lifecycle: { preStop: podEnds } } : {}),
     },
-    [
-      workDirectory,
-      ...(components.spiffe.inject ? [spiffeSocket(config.spiffe)] : []),
-      ...(hasCredentials ? [credentials(build)] : []),
-    ],
+    [workDirectory, ...(components.spiffe.inject ? [spiffeSocket(config.spiffe)] : []), ...client.mounted],
   );
 }
+
+/** Where the proxy finds the proof of its OAuth client. A Secret that is left from `client-secret` is not mounted beside a token. */
+function oauthClient(build: BuilderInput): { variables: Record<string, string>; mounted: readonly Mounted[] } {
+  const { config } = build.effective;
+  if (!build.components.credentials.inject) return { variables: {}, mounted: [] };
+  if (config.identity.clientAuth === 'service-account') {
+    return { variables: { IDP_TOKEN_FILE: idpTokenFile }, mounted: [idpToken(config)] };
+  }
+  const secret = config.clientRegistration.mode === 'sidecar' ? '' : build.credentialsSecret;
+  return {
+    variables: { CREDENTIALS_DIR: mountPaths.credentials, CREDENTIALS_SECRET: secret },
+    mounted: [credentials(build)],
+  };
+}
+
+/**
+ * A client id and a token's audience hold for one realm and one kind of proof. The namespace's ConfigMap changes before pods are
+ * replaced, and a container that restarts in between must not follow it.
+ */
+const clientSettings = ['CLIENT_AUTH', 'ISSUER', 'JWKS_URL', 'TOKEN_URL'];
 
 /**
  * A native sidecar gets SIGTERM only after the application has exited. This hook signals it when termination begins, so that it

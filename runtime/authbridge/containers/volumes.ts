@@ -2,6 +2,7 @@
 
 import path from 'node:path/posix';
 import type { Volume, VolumeMount } from '../../api/kubernetes.ts';
+import { issuerSetting } from '../../config/injection/authbridge-data.ts';
 import { spiffeCsiDriver } from '../../config/injection/components.ts';
 import { volumeNames } from '../../config/injection/volume-names.ts';
 import type { PlatformConfig } from '../../config/schema/platform.ts';
@@ -14,6 +15,7 @@ export const mountPaths = {
   work: '/run/rossoctl',
   svid: '/etc/rossoctl/svid',
   credentials: '/etc/rossoctl/credentials',
+  idpToken: '/etc/rossoctl/idp-token',
   adminCredentials: '/etc/rossoctl/admin-credentials',
 } as const;
 
@@ -54,6 +56,21 @@ export function credentials({ effective, credentialsSecret }: BuilderInput): Mou
   return {
     volume: { name: credentialsSecret, secret: { secretName: credentialsSecret, optional: true } },
     mount: { name: credentialsSecret, mountPath: mountPaths.credentials, readOnly: true },
+  };
+}
+
+export const idpTokenFile = `${mountPaths.idpToken}/token`;
+
+/**
+ * The pod's ServiceAccount token for the identity provider, with the shortest lifetime that Kubernetes allows. The kubelet narrows the
+ * mode only where it also hands the file to the pod's `fsGroup` or to the one user of all containers, so the sidecar can always read it.
+ */
+export function idpToken(config: PlatformConfig): Mounted {
+  const name = volumeNames.idpToken;
+  const token = { audience: issuerSetting.value(config), expirationSeconds: 600, path: path.basename(idpTokenFile) };
+  return {
+    volume: { name, projected: { sources: [{ serviceAccountToken: token }], defaultMode: 0o644 } },
+    mount: { name, mountPath: mountPaths.idpToken, readOnly: true },
   };
 }
 

@@ -18,6 +18,14 @@ export interface AuthBridgeSetting {
   readonly isUsed: (config: PlatformConfig) => boolean;
 }
 
+/** What the identity provider calls itself. */
+export const issuerSetting = derived(
+  'ISSUER',
+  'identity.issuer',
+  ({ identity }) => identity.issuer,
+  ({ identity }) => realmUrl(identity),
+);
+
 /**
  * The settings, in the order of the environment. Lists: audiences as a JSON array (an audience may hold any character), scopes separated by
  * blanks (RFC 6749, section 3.3). What decides a pod's shape (mode, mTLS, the SPIFFE socket) is not here: it is always a literal.
@@ -25,12 +33,7 @@ export interface AuthBridgeSetting {
 export const authBridgeSettings: readonly AuthBridgeSetting[] = Object.freeze([
   setting('KEYCLOAK_URL', ['identity.url'], ({ identity }) => identity.url),
   setting('KEYCLOAK_REALM', ['identity.realm'], ({ identity }) => identity.realm),
-  derived(
-    'ISSUER',
-    'identity.issuer',
-    ({ identity }) => identity.issuer,
-    ({ identity }) => realmUrl(identity),
-  ),
+  issuerSetting,
   derived('JWKS_URL', 'identity.jwksUrl', ({ identity }) => identity.jwksUrl, endpoint('certs')),
   derived('TOKEN_URL', 'tokenExchange.tokenUrl', ({ tokenExchange }) => tokenExchange.tokenUrl, endpoint('token')),
   setting('IDP_CA', ['identity.ca'], ({ identity }) => identity.ca.trim()),
@@ -77,7 +80,9 @@ export function settingsOfPod(hasIdentity: boolean): readonly AuthBridgeSetting[
  */
 export function authBridgeData({ config }: Pick<Effective, 'config'>): Readonly<Record<string, string>> {
   const entries = authBridgeSettings.map(({ name, value }) => [name, value(config)] as const);
-  return Object.fromEntries(entries.filter(([, value]) => value !== ''));
+  // Pods with a ServiceAccount token have that as a literal. A container that restarts in an older pod has no token, and keeps its secret.
+  const isShared = (name: string) => name !== 'CLIENT_AUTH' || config.identity.clientAuth !== 'service-account';
+  return Object.fromEntries(entries.filter(([name, value]) => value !== '' && isShared(name)));
 }
 
 function setting(

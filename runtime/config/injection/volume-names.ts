@@ -12,6 +12,7 @@ export const volumeNames = {
   spiffeSocket: 'rossoctl-spiffe-socket',
   svid: 'rossoctl-svid',
   credentials: 'rossoctl-credentials',
+  idpToken: 'rossoctl-idp-token',
   adminCredentials: 'rossoctl-admin-credentials',
 } as const;
 
@@ -30,7 +31,7 @@ export function volumeNamesOf(
     [volumeNames.work, hasProxy],
     [volumeNames.spiffeSocket, has(containers.spiffeHelper) || (spiffe.inject && (hasProxy || registers))],
     [volumeNames.svid, has(containers.spiffeHelper)],
-    [read, hasProxy && credentials.inject],
+    [identity.clientAuth === 'service-account' ? volumeNames.idpToken : read, hasProxy && credentials.inject],
     [volumeNames.credentials, registers],
     [volumeNames.adminCredentials, registers && identity.adminCredentialsSecret !== ''],
   ];

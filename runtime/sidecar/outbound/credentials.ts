@@ -51,13 +51,13 @@ function problemOf(value: string): string | undefined {
   return /[\x00-\x1f\x7f]/.test(value) ? 'holds control characters' : undefined;
 }
 
-/** A JWT-SVID for an audience, from the Workload API; `unavailable`: why there is none, in a sentence. */
+/** A JWT-SVID or a ServiceAccount token for an audience; `unavailable`: why there is none, in a sentence. */
 export type Assertion = (audience: string) => Promise<{ readonly token: string } | { readonly unavailable: string }>;
 
 export interface OwnAuthOptions {
   readonly method: ClientAuthMethod;
   readonly credentials: () => Credentials;
-  /** Asked only with the method `jwt-spiffe`. */
+  /** Not asked with the method `client_secret_basic`. */
   readonly assertion: Assertion;
   /** The audience of the assertion: what the identity provider calls itself. */
   readonly issuer: string;

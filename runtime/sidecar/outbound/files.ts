@@ -5,7 +5,7 @@ import path from 'node:path';
 import { credentialFiles } from '../../api/names.ts';
 import type { Log } from '../../process/types.ts';
 import { type WatchDirectoryOptions, watchDirectory } from '../../process/watch-directory.ts';
-import { type Credentials, credentialsOf } from './credentials.ts';
+import { type Assertion, type Credentials, credentialsOf } from './credentials.ts';
 
 export interface CredentialsWatchOptions extends WatchDirectoryOptions {
   readonly directory: string;
@@ -60,6 +60,19 @@ async function readCredentials(directory: string, maker?: string): Promise<Crede
   };
   const isSame = before === (await stateOf(directory));
   return isSame ? credentialsOf(texts, directory, maker) : readCredentials(directory, maker);
+}
+
+/** Reads the file at each use, since the kubelet replaces the token. Its audience is fixed in the pod's volume. */
+export function serviceAccountToken(file: string | undefined): Assertion {
+  return async () => {
+    if (file === undefined)
+      return {
+        unavailable: 'this pod has no OAuth client: IDP_TOKEN_FILE is not set; turn client registration on for it',
+      };
+    const token = (await read(file))?.trim() ?? '';
+    if (token !== '') return { token };
+    return { unavailable: `the ServiceAccount token ${file} is empty or cannot be read; see the events of the pod` };
+  };
 }
 
 async function stateOf(directory: string): Promise<string> {

@@ -6,8 +6,8 @@ import { credentialsSecretName } from '../../../../runtime/api/names.ts';
 import { volumeNamesOf } from '../../../../runtime/config/injection/volume-names.ts';
 import { judged, weatherRuntime } from '../../authbridge/fixtures.ts';
 
-/** Every combination of six switches. */
-const combinations = Array.from({ length: 64 }, (_, bits) => (bit: number) => (bits >> bit) % 2 === 1);
+/** Every combination of seven switches. */
+const combinations = Array.from({ length: 128 }, (_, bits) => (bit: number) => (bits >> bit) % 2 === 1);
 
 test('the predicted volumes are those that are added, and the cache keeps volumes of those names', () => {
   let added = 0;
@@ -16,7 +16,10 @@ test('the predicted volumes are those that are added, and the cache keeps volume
       gates: { envoyProxy: isOn(0), spiffeHelper: isOn(1), clientRegistration: isOn(2) },
       config: {
         clientRegistration: { mode: isOn(3) ? 'sidecar' : 'operator' },
-        identity: { adminCredentialsSecret: isOn(4) ? 'admin' : '' },
+        identity: {
+          adminCredentialsSecret: isOn(4) ? 'admin' : '',
+          clientAuth: isOn(6) && !isOn(3) ? 'service-account' : 'client-secret',
+        },
       },
       runtime: weatherRuntime({ authBridgeMode: isOn(5) ? 'envoy-sidecar' : 'proxy-sidecar' }),
     });
