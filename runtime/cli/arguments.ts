@@ -105,3 +105,13 @@ export function required(given: Arguments, name: string, what: string): string {
   if (value === undefined) throw new CliError(`name ${what} with --${name}`);
   return value;
 }
+
+/** Parses a flag's value, and turns the parser's error into a `CliError`. */
+export function checked<T>(given: Arguments, name: string, parse: (text: string) => T): T | undefined {
+  const value = valueOf(given, name);
+  try {
+    return value === undefined ? undefined : parse(value);
+  } catch (error) {
+    throw new CliError(`--${name}: ${value ?? ''}: ${error instanceof Error ? error.message : String(error)}`);
+  }
+}

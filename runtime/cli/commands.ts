@@ -2,7 +2,9 @@
 
 import { install } from '../api/names.ts';
 import type { Flag } from './arguments.ts';
+import { clusterFlags } from './cluster/flags.ts';
 import type { Command } from './command.ts';
+import { prepareRealm } from './realm/help.ts';
 
 /** The input files, and the properties of the cluster they represent. */
 const inputFlags: readonly Flag[] = [
@@ -17,12 +19,6 @@ const inputFlags: readonly Flag[] = [
   { name: 'operator-namespace', value: 'NAME', help: `namespace of the operator (default: ${install.namespace})` },
   { name: 'config', value: 'FILE', help: "the operator's mounted config.yaml" },
   { name: 'gates', value: 'FILE', help: "the operator's mounted feature-gates.yaml" },
-];
-
-/** Selects the cluster. */
-const clusterFlags: readonly Flag[] = [
-  { name: 'context', value: 'NAME', help: 'context of the kubeconfig (default: its current one)' },
-  { name: 'kubeconfig', value: 'FILE', help: 'default: the files of KUBECONFIG, merged, else ~/.kube/config' },
 ];
 
 const inject: Command = {
@@ -234,4 +230,14 @@ Exit code: 0 printed, 2 wrong usage.`,
 };
 
 /** In the order of the overview. */
-export const commands: readonly Command[] = [inject, explain, status, doctor, verify, sign, uninstall, completion];
+export const commands: readonly Command[] = [
+  inject,
+  explain,
+  status,
+  doctor,
+  prepareRealm,
+  verify,
+  sign,
+  uninstall,
+  completion,
+];

@@ -6,7 +6,7 @@ import { ChoiceError, type Chosen, textOf as installText } from '../operator/ins
 import { meshLabelsText } from '../operator/install/mesh-labels.ts';
 import { createUninstaller } from '../operator/install/uninstall.ts';
 import { instanceText, nameList } from '../operator/option-values.ts';
-import { type Arguments, valueOf } from './arguments.ts';
+import { type Arguments, checked, valueOf } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
 import { connectionOf } from './cluster/connection.ts';
 import type { Terminal } from './command.ts';
@@ -53,16 +53,6 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
     throw error;
   } finally {
     await uninstaller.close();
-  }
-}
-
-/** Parses a flag's value, and turns the parser's error into a `CliError`. */
-function checked<T>(given: Arguments, name: string, parse: (text: string) => T): T | undefined {
-  const value = valueOf(given, name);
-  try {
-    return value === undefined ? undefined : parse(value);
-  } catch (error) {
-    throw new CliError(`--${name}: ${value ?? ''}: ${error instanceof Error ? error.message : String(error)}`);
   }
 }
 

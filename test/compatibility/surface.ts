@@ -117,7 +117,7 @@ function resources(): Entry[] {
 }
 
 function commandLines(): Entry[] {
-  const commands = sections('cli').filter(({ title }) => /^([a-z]+|npm run (synth|image|package))$/.test(title));
+  const commands = sections('cli').filter(({ title }) => /^([a-z-]+|npm run (synth|image|package))$/.test(title));
   return [
     ...commands.map(({ title, text }): Entry => {
       const codes = all(/^Exit code.*(\n.+)*/m.exec(text)?.[0], /\b(\d)\b/g).map((code) => `exit ${code}`);

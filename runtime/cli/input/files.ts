@@ -91,6 +91,13 @@ export async function writeOutput(file: string, text: string, terminal: Terminal
   });
 }
 
+/** Creates a file that only its owner can read. Throws `CliError` when it cannot, or the file exists. */
+export async function createPrivateFile(file: string, text: string): Promise<void> {
+  await writeFile(file, text, { mode: 0o600, flag: 'wx' }).catch((error: unknown) => {
+    throw new CliError(`${file} cannot be written: ${errorText(error, writing)}`);
+  });
+}
+
 const common: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
   EPERM: 'the system does not permit it',
@@ -109,6 +116,7 @@ const reading: Readonly<Record<string, string>> = {
 const writing: Readonly<Record<string, string>> = {
   ENOENT: 'its directory does not exist; make it first',
   EISDIR: 'it is a directory; name a file in it',
+  EEXIST: 'it exists already',
   EROFS: 'its file system is read-only',
   ENOSPC: 'no space is left on its device',
   EDQUOT: 'the quota of its user is used up',

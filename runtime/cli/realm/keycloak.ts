@@ -1,0 +1,122 @@
+/** How `prepare-realm` reaches Keycloak and its admin API. */
+
+import { member } from '../../encoding/json.ts';
+import { createAdminSession, ProviderError, type Send, successOf } from '../../oauth/admin-session.ts';
+import type { IdpClient, IdpRequest } from '../../oauth/fetch.ts';
+import { type ClientAuth, tokenRequest } from '../../oauth/token-request.ts';
+import { CliError } from '../cli-error.ts';
+import type { RealmOptions } from './options.ts';
+
+/** Every request throws `ProviderError`, whose operation is its method and path. */
+export interface Keycloak {
+  /** Whether requests carry the scheme, host and path that pods use, so that Keycloak answers as it answers them. */
+  readonly isAskedAsByPods: boolean;
+  /** The path is relative to `/admin`. */
+  server(method: IdpRequest['method'], path: string, body?: unknown): Promise<unknown>;
+  /** The path is relative to the realm. */
+  realm(method: IdpRequest['method'], path: string, body?: unknown): Promise<unknown>;
+  list(path: string): Promise<readonly unknown[]>;
+  /** What the realm calls itself. */
+  issuer(): Promise<string>;
+  /** Logs in to the realm as a client. */
+  logIn(auth: ClientAuth): Promise<unknown>;
+  /** Logs in, and lists a client with that token. */
+  listAs(auth: ClientAuth): Promise<unknown>;
+}
+
+const discoveryPath = '/.well-known/openid-configuration';
+const tokenPath = '/protocol/openid-connect/token';
+
+/** Throws `CliError` if no Keycloak answers, before any password is sent. */
+export async function reachKeycloak(http: IdpClient, options: RealmOptions): Promise<Keycloak> {
+  const { adminUrl, url, admin } = options;
+  const { send, isForwarded } = await findRoute(http, options);
+  const realmPath = `/realms/${encodeURIComponent(options.realm)}`;
+  const session = (path: string, login: ReturnType<typeof clientLogin>) =>
+    createAdminSession({
+      send,
+      baseUrl: `${adminUrl}/admin`,
+      tokenUrl: `${adminUrl}${path}${tokenPath}`,
+      login: () => Promise.resolve(login),
+      monotonicMs: () => performance.now(),
+    });
+  const request = session('/realms/master', adminLogin(admin));
+  const server: Keycloak['server'] = (method, path, body) => request(`${method} /admin${path}`, method, path, body);
+  return {
+    isAskedAsByPods: isForwarded || adminUrl === url,
+    server,
+    realm: (method, path, body) => server(method, `${realmPath}${path}`, body),
+    list: async (path) => listOf(await server('GET', `${realmPath}${path}`)),
+    issuer: () => fetchIssuer(send, `${adminUrl}${realmPath}`),
+    logIn: async (auth) => {
+      const { secret, ...login } = clientLogin(auth);
+      const answer = await send('login', { method: 'POST', url: `${adminUrl}${realmPath}${tokenPath}`, ...login });
+      return successOf('login', answer, [secret]);
+    },
+    listAs: (auth) => session(realmPath, clientLogin(auth))('GET /clients', 'GET', `${realmPath}/clients?max=1`),
+  };
+}
+
+export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+
+/** The text at a path of keys; empty if there is none. */
+export function textAt(value: unknown, ...path: readonly string[]): string {
+  const found = member(value, ...path);
+  return typeof found === 'string' ? found : '';
+}
+
+/** Through a port-forward, the pods' name for Keycloak is tried first: its certificate is for that name, and its issuer may follow it. */
+async function findRoute(http: IdpClient, { url, adminUrl }: RealmOptions) {
+  const sendWith =
+    (headers: Readonly<Record<string, string>>): Send =>
+    (_, request) =>
+      http.ask({ ...request, headers: { ...request.headers, ...headers }, timeoutMs: 60_000 });
+  const [pods, own] = [new URL(url), new URL(adminUrl)];
+  const mayBeForwarded =
+    /^(localhost|127\.[\d.]+|\[::1\])$/.test(own.hostname) &&
+    own.protocol === pods.protocol &&
+    own.pathname === pods.pathname;
+  const problems: string[] = [];
+  for (const isForwarded of mayBeForwarded ? [true, false] : [false]) {
+    const send = sendWith(isForwarded ? { host: pods.host } : {});
+    try {
+      await fetchIssuer(send, `${adminUrl}/realms/master`);
+      return { send, isForwarded };
+    } catch (error) {
+      if (!(error instanceof ProviderError)) throw error;
+      problems.push(withRemedy(error));
+    }
+  }
+  throw new CliError(`Keycloak at ${adminUrl} ${problems[0]}`);
+}
+
+function withRemedy({ message, status }: ProviderError): string {
+  if (message.includes('identity.ca')) return message.replace('into identity.ca', 'into a file, and name it with --ca');
+  const elsewhere =
+    'name an address that serves its admin API to this machine, such as a port-forward, with --admin-url';
+  return status === undefined
+    ? `${message}; ${elsewhere}`
+    : `${message} for /realms/master; check the scheme and a path such as /auth, or ${elsewhere}`;
+}
+
+async function fetchIssuer(send: Send, realmUrl: string): Promise<string> {
+  const operation = `GET ${discoveryPath}`;
+  const answer = await send(operation, { method: 'GET', url: `${realmUrl}${discoveryPath}` });
+  const issuer = textAt(successOf(operation, answer), 'issuer');
+  if (issuer === '') throw new ProviderError(operation, answer, 'answers without an issuer');
+  return issuer;
+}
+
+function adminLogin({ kind, name, password }: RealmOptions['admin']) {
+  if (kind === 'client') return clientLogin({ method: 'client_secret_basic', id: name, secret: password });
+  return {
+    headers: { 'content-type': 'application/x-www-form-urlencoded' },
+    body: new URLSearchParams({ grant_type: 'password', client_id: 'admin-cli', username: name, password }).toString(),
+    secret: password,
+  };
+}
+
+function clientLogin(auth: ClientAuth) {
+  const request = tokenRequest({ subject: undefined, audience: '', scopes: [], tokenUrl: '' }, auth);
+  return { ...request, secret: auth.method === 'client_secret_basic' ? auth.secret : auth.assertion };
+}

@@ -1,0 +1,67 @@
+/** Compares the registrar's roles with `manage-clients` alone. */
+
+import { isObject, member } from '../../encoding/json.ts';
+import { findClientPath } from './client-steps.ts';
+import { type Keycloak, listOf, textAt } from './keycloak.ts';
+import { differs, failed, missing, type Outcome, ok, type Step } from './step.ts';
+
+const management = 'realm-management';
+const role = 'manage-clients';
+
+/** A token has a role only if the client's service account has it and the client's scope admits it. */
+const holders = { account: 'for the service account of', scope: 'in the scope of' } as const;
+type Holder = keyof typeof holders;
+
+export async function roleSteps(keycloak: Keycloak, clientId: string, hasClient: boolean): Promise<readonly Step[]> {
+  const paths = hasClient ? await findPaths(keycloak, clientId) : undefined;
+  const step = async (holder: Holder): Promise<Step> => {
+    const name = `role ${role} ${holders[holder]} ${clientId}`;
+    const held = paths === undefined ? [] : namesOf(await keycloak.list(`${paths[holder]}/composite`));
+    if (held.includes(role)) return ok(name);
+    return missing(name, async () => {
+      const created = await findPaths(keycloak, clientId);
+      await keycloak.realm('POST', created[holder], [await keycloak.realm('GET', created.role)]);
+    });
+  };
+  const more = paths === undefined ? [] : await findFurtherRoles(keycloak, paths);
+  if (more.length === 0) return [await step('account'), await step('scope')];
+  return [differs(`client ${clientId} has more roles than ${role}: ${more.join(', ')}. Unassign them`)];
+}
+
+/** Has Keycloak compute a token of the client, which takes no login. */
+export async function tokenRoleStep(keycloak: Keycloak, clientId: string): Promise<Outcome> {
+  const { client, userId } = await findPaths(keycloak, clientId);
+  const token = await keycloak.realm('GET', `${client}/evaluate-scopes/generate-example-access-token?userId=${userId}`);
+  if (listOf(member(token, 'resource_access', management, 'roles')).includes(role))
+    return ok(`Keycloak's example of a token of ${clientId} has ${role}`);
+  return failed(`tokens of ${clientId} lack ${role}; give it the client scope roles, with the mapper "client roles"`);
+}
+
+async function findPaths(keycloak: Keycloak, clientId: string) {
+  const [client, owner] = await Promise.all([findClientPath(keycloak, clientId), findClientPath(keycloak, management)]);
+  const userId = textAt(await keycloak.realm('GET', `${client}/service-account-user`), 'id');
+  return {
+    client,
+    userId,
+    role: `${owner}/roles/${role}`,
+    account: `/users/${userId}/role-mappings${owner}`,
+    scope: `${client}/scope-mappings${owner}`,
+  };
+}
+
+/** Administrative roles by whatever way, and any other that is assigned directly. Every user has the realm's default roles. */
+async function findFurtherRoles(
+  keycloak: Keycloak,
+  { account, userId }: { readonly account: string; readonly userId: string },
+): Promise<readonly string[]> {
+  const direct = await keycloak.realm('GET', `/users/${userId}/role-mappings`);
+  const byClient = member(direct, 'clientMappings');
+  const names = namesOf([
+    ...(await keycloak.list(`${account}/composite`)),
+    ...listOf(member(direct, 'realmMappings')),
+    ...Object.values(isObject(byClient) ? byClient : {}).flatMap((one) => listOf(member(one, 'mappings'))),
+  ]);
+  return [...new Set(names)].filter((name) => name !== role && !name.startsWith('default-roles-')).toSorted();
+}
+
+const namesOf = (roles: readonly unknown[]): readonly string[] => roles.map((one) => textAt(one, 'name'));

@@ -1,0 +1,96 @@
+/** Reads all that `prepare-realm` looks after, before anything is changed. */
+
+import { credentialFiles } from '../../api/names.ts';
+import { yamlText } from '../../encoding/yaml-text.ts';
+import { clientStep, fileStep, findClient, rivalSteps, subjectOf, type WantedClient } from './client-steps.ts';
+import type { Keycloak } from './keycloak.ts';
+import type { RealmOptions } from './options.ts';
+import {
+  findRealm,
+  flowStep,
+  kubernetesProvider,
+  providerStep,
+  realmStep,
+  serverStep,
+  spiffeProvider,
+} from './realm-steps.ts';
+import { roleSteps } from './role-steps.ts';
+import { isObstacle, type Step } from './step.ts';
+
+export const callerClient = 'rossoctl-caller';
+
+export interface Survey {
+  /** In the order in which what is missing can be created. */
+  readonly steps: readonly Step[];
+  readonly registrar: WantedClient;
+  /** As Keycloak represents it; undefined if it is missing. */
+  readonly realm: unknown;
+}
+
+/** `clusterIssuer` is undefined if the registrar has a secret. */
+export async function survey(
+  keycloak: Keycloak,
+  options: RealmOptions,
+  clusterIssuer: string | undefined,
+): Promise<Survey> {
+  const server = await keycloak.server('GET', '/serverinfo');
+  const realm = await findRealm(keycloak);
+  const hasRealm = realm !== undefined;
+  const providers = hasRealm ? await keycloak.list('/identity-provider/instances?max=1000') : [];
+  const kubernetes = clusterIssuer === undefined ? undefined : kubernetesProvider(clusterIssuer, providers);
+  const spiffe = options.spiffe === undefined ? undefined : spiffeProvider(options.spiffe, server);
+  const wanted = [kubernetes, spiffe].filter((provider) => provider !== undefined);
+  const subject = subjectOf(options.operator);
+  const registrar = {
+    clientId: options.secret?.name ?? subject,
+    description: 'The rossoctl operator registers the clients of agents with it',
+    ...(kubernetes && { federated: { alias: kubernetes.alias, subject } }),
+  };
+  const first = serverStep(server, options);
+  if (isObstacle(first)) return { steps: [first], registrar, realm };
+  const steps = [
+    first,
+    realmStep(keycloak, options.realm, realm),
+    ...(hasRealm && wanted.length > 0 ? [await flowStep(keycloak, realm)] : []),
+    ...wanted.map((provider) => providerStep(keycloak, provider, providers)),
+    ...(await registrarSteps(keycloak, options, { registrar, hasRealm })),
+    ...(await callerSteps(keycloak, options, hasRealm)),
+  ];
+  return { steps, registrar, realm };
+}
+
+async function registrarSteps(
+  keycloak: Keycloak,
+  { secret, operator }: RealmOptions,
+  { registrar, hasRealm }: { readonly registrar: WantedClient; readonly hasRealm: boolean },
+): Promise<readonly Step[]> {
+  const { clientId } = registrar;
+  const found = hasRealm ? await findClient(keycloak, clientId) : undefined;
+  const steps = [clientStep(keycloak, registrar, found), ...(hasRealm ? await rivalSteps(keycloak, registrar) : [])];
+  if (steps.some(isObstacle)) return steps;
+  const roles = await roleSteps(keycloak, clientId, found !== undefined);
+  if (secret === undefined) return [...steps, ...roles];
+  const textOf = (value: string) =>
+    yamlText({
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: secret.name, namespace: operator.namespace },
+      stringData: { [credentialFiles.id]: clientId, [credentialFiles.secret]: value },
+    });
+  return [...steps, ...roles, await fileStep(keycloak, { file: secret.file, clientId, textOf }, found !== undefined)];
+}
+
+async function callerSteps(
+  keycloak: Keycloak,
+  { callerFile: file }: RealmOptions,
+  hasRealm: boolean,
+): Promise<readonly Step[]> {
+  if (file === undefined) return [];
+  const clientId = callerClient;
+  const found = hasRealm ? await findClient(keycloak, clientId) : undefined;
+  const client = clientStep(keycloak, { clientId, description: 'Calls agents, to try them out' }, found);
+  if (isObstacle(client)) return [client];
+  const textOf = (secret: string) =>
+    new URLSearchParams({ grant_type: 'client_credentials', client_id: clientId, client_secret: secret }).toString();
+  return [client, await fileStep(keycloak, { file, clientId, textOf }, found !== undefined)];
+}
