@@ -143,27 +143,36 @@ const meanings: readonly (readonly [code: RegExp, description: RegExp, meaning: 
 /** Begins the description whenever the agent's own client is refused, whatever it asks for. */
 export const credentialsRefused = "the identity provider does not take this agent's own credentials";
 
+/** The identity provider did not accept the client's secret or assertion. */
+export function isClientRefused(outcome: TokenOutcome): boolean {
+  return outcome.kind === 'misconfigured' && outcome.description.startsWith(credentialsRefused);
+}
+
+const whereRegistered = (condition: string): string =>
+  `where the operator registers clients, see condition ${condition} of the AgentRuntime`;
+const grants = `${whereRegistered('AudiencesGranted')} and spec.identity.callers of the target's`;
+
 const remedies = {
   audience: ({ audience }: TokenSpec) =>
-    `the identity provider knows no audience ${JSON.stringify(audience)} that this agent's client may ask for: check audience and scopes of the route, or tokenExchange.audience, and the client's scopes`,
+    `the identity provider knows no audience ${JSON.stringify(audience)} that this agent's client may ask for: check audience and scopes of the route, or tokenExchange.audience, and the client's scopes; ${grants}`,
   otherAudience: ({ audience }: TokenSpec) =>
-    `the identity provider gives a token that is not for the audience ${JSON.stringify(audience)}: put the client scope that adds it in scopes of the route, or name only scopes if the host checks no audience`,
+    `the identity provider gives a token that is not for the audience ${JSON.stringify(audience)}: put the client scope that adds it in scopes of the route, or name only scopes if the host checks no audience; ${grants}`,
   disabled: ({ audience }: TokenSpec) =>
     `the client of the audience ${JSON.stringify(audience)} is disabled in the identity provider: enable it`,
   scopes: ({ scopes }: TokenSpec) =>
     `this agent's client may not ask for all of the scopes ${JSON.stringify(scopes.join(' '))}: check scopes of the route, or tokenExchange.scopes, and the client's scopes`,
   grant: ({ subject }: TokenSpec) =>
     subject === undefined
-      ? "the identity provider does not let this agent's client use the client credentials grant, which noToken: client-credentials needs: turn it on (in Keycloak, the client's service account)"
-      : "the identity provider does not let this agent's client exchange tokens: turn on token exchange for the client, which must be confidential and needs Keycloak 26.2 or later, and check TOKEN_URL",
+      ? `the identity provider does not let this agent's client use the client credentials grant, which noToken: client-credentials needs: turn it on (in Keycloak, the client's service account); ${whereRegistered('ClientRegistered')}`
+      : `the identity provider does not let this agent's client exchange tokens: turn on token exchange for the client, which must be confidential and needs Keycloak 26.2 or later, and check TOKEN_URL; ${whereRegistered('ClientRegistered')}`,
   ownRequest: () =>
     "the identity provider gives this agent no token of its own: check audience and scopes of the route; the sidecar's log has the provider's answer",
   credentials: () =>
-    `${credentialsRefused}: check the Secret with client-id.txt and client-secret.txt, or the client's SPIFFE ID`,
+    `${credentialsRefused}: ${whereRegistered('ClientRegistered')}; else check the Secret with client-id.txt and client-secret.txt, or the SPIFFE ID or ServiceAccount that the client is linked to`,
   oldAssertion: () =>
     `${credentialsRefused}: its JWT-SVID was issued too long ago; set SPIRE's JWT-SVID lifetime to 5m, or raise fedClientAssertionMaxExp of Keycloak's SPIFFE identity provider to that lifetime`,
   assertionAudience: () =>
-    `${credentialsRefused}: its JWT-SVID is for identity.issuer, and Keycloak has another name at the token URL; correct identity.issuer, or give Keycloak a fixed hostname`,
+    `${credentialsRefused}: its JWT-SVID or ServiceAccount token is for identity.issuer, and Keycloak has another name at the token URL; correct identity.issuer, or give Keycloak a fixed hostname`,
 } as const;
 
 function refused(spec: TokenSpec, error: OAuthError): TokenOutcome {

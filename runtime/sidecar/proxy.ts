@@ -17,7 +17,7 @@ import { envoyHeapMiB } from './memory.ts';
 import { askApplication } from './probes/client.ts';
 import { readListeningPorts } from './probes/read.ts';
 import { openStatus, type Running } from './running.ts';
-import type { ProxySettings } from './settings.ts';
+import { type ProxySettings, readsNextSecret } from './settings.ts';
 import { createWorkloadApi } from './spiffe/client.ts';
 import { degradedLine, type IdentityState, readyLine } from './spiffe/identity.ts';
 import { createIdentityKeeper } from './spiffe/keeper.ts';
@@ -122,11 +122,14 @@ function tlsIdentity(state: IdentityState | undefined): TlsIdentity | undefined 
   return { chain: chainPem, key: keyPem, bundles: new Map(bundles) };
 }
 
-/** Adds the application's probes (for the kubelet) and ports (for the operator) to the health port. */
+/** Adds the application's probes (for the kubelet) to the health port, and for the operator its ports and whether a secret can be rotated. */
 function aboutApplication(settings: ProxySettings): Pick<StatusServerOptions, 'healthOf' | 'details'> {
   const { applicationProbes: probes, pod, ports, healthPort } = settings;
   return {
     healthOf: askApplication({ probes, address: pod.addresses[0] ?? '127.0.0.1' }),
-    details: async () => ({ listening: await readListeningPorts([healthPort, ports.inbound, ports.outbound]) }),
+    details: async () => ({
+      listening: await readListeningPorts([healthPort, ports.inbound, ports.outbound]),
+      readsNextSecret: readsNextSecret(settings),
+    }),
   };
 }

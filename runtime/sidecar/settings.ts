@@ -161,6 +161,11 @@ export function proxySettings(env: Environment): ProxySettings {
   return settings;
 }
 
+/** Whether the proxy authenticates with the mounted Secret, and so follows a rotation through `client-secret-next.txt`. */
+export function readsNextSecret({ clientAuth, credentialsSecret }: ProxySettings): boolean {
+  return clientAuth === 'client_secret_basic' && credentialsSecret !== undefined;
+}
+
 function explicitOf(read: Reader): Explicit | undefined {
   const mode = read.oneOf('AUTHBRIDGE_MODE', authBridgeModes, 'envoy-sidecar');
   const isDeclared = read.optional('APPLICATION_PORT') !== undefined;

@@ -23,7 +23,8 @@ const domain = 'Compare its trust domain with spiffe.trustDomain of the configur
 const issuer = 'Correct identity.url, realm or jwksUrl of the configuration, or what keeps the pod from reaching it.';
 const rename = 'Set identity.issuer of the configuration to what the tokens name.';
 const admit = 'Where a NetworkPolicy selects the pod, admit the operator to that port, by its number.';
-const secret = 'Create the Secret that the pod’s annotation names, with client-id.txt and client-secret.txt.';
+const secret =
+  'Where the operator registers clients, see condition ClientRegistered; else put client-id.txt and client-secret.txt in the Secret that the pod’s annotation names.';
 
 /** Most severe first. The first matching row wins. */
 const rows: readonly Row[] = [

@@ -21,6 +21,8 @@ export type SidecarHealth =
 export interface Sidecars {
   /** Undefined if the pod has no sidecar, or is old and has not been polled yet. Wakes `key` when the report changes. */
   of(pod: Pod, key: ObjectKey): SidecarHealth | undefined;
+  /** True only if the pod's last report, still valid, says that its sidecar tries `client-secret-next.txt`. Starts no poll. */
+  readsNextSecret(podUid: string): boolean;
   /** The pod has ended. */
   forget(uid: string): void;
   readonly source: Source;
@@ -29,6 +31,7 @@ export interface Sidecars {
 /** Polls nothing. */
 export const noSidecars: Sidecars = Object.freeze({
   of: () => undefined,
+  readsNextSecret: () => false,
   forget: () => {},
   source: { name: 'no sidecars', start: () => () => {} },
 });
@@ -74,6 +77,10 @@ export function createSidecars(poller: Poller, now: () => Date): Sidecars {
       poller.keep(uid, key, { endpoints: [endpoint], ...timing });
       followReadiness(uid, pod);
       return health(uid) ?? (isNew ? { kind: 'new' } : undefined);
+    },
+    readsNextSecret: (uid) => {
+      const found = healthIn(poller.of(uid));
+      return found?.kind === 'reported' && found.readsNextSecret === true;
     },
     forget: (uid) => {
       ready.delete(uid);

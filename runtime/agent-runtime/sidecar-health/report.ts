@@ -18,6 +18,8 @@ export interface SidecarReport {
   readonly failedChecks: readonly FailedCheck[];
   /** The application's non-loopback TCP ports, if the sidecar reports them. */
   readonly listening?: readonly number[];
+  /** The sidecar mounts the credentials Secret and tries `client-secret-next.txt` too. */
+  readonly readsNextSecret?: true;
 }
 
 const maxPorts = 64;
@@ -36,8 +38,10 @@ export function readReport(body: Uint8Array): SidecarReport | undefined {
   const reported = new Set(blocking.map(({ check }) => check));
   const failedChecks = [...blocking, ...others.filter(({ check }) => !reported.has(check))].slice(0, maxFailedChecks);
   const { listening } = report;
-  if (!Array.isArray(listening) || listening.length > maxPorts) return { failedChecks };
-  return { failedChecks, listening: listening.filter((port: Json) => typeof port === 'number') };
+  const found: SidecarReport =
+    report['readsNextSecret'] === true ? { failedChecks, readsNextSecret: true } : { failedChecks };
+  if (!Array.isArray(listening) || listening.length > maxPorts) return found;
+  return { ...found, listening: listening.filter((port: Json) => typeof port === 'number') };
 }
 
 function failedCheckOf(line: Json, isBlocking: boolean): FailedCheck | undefined {

@@ -191,17 +191,17 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       "Whether running pods can check callers' tokens and get their own, as their sidecars say. Present only where pods get the proxy.",
     reasons: {
       TokensChecked:
-        "They have the issuer's keys and their OAuth client. A wrong issuer shows only once a token has come, and a wrong secret at the first exchange.",
+        "They have the issuer's keys and their OAuth client. A wrong issuer shows only once a token has come, and a wrong secret or an unknown client at the first exchange. Where the operator registers clients, `AudiencesGranted` says whether the targets allow that exchange in `spec.identity.callers`.",
       IssuerKeysMissing:
         "The issuer's keys never came, or are too old: every call with a token is answered 503. The message has the address that was asked, and why it gave none. [What to do](../reference/sidecar.md#degraded-checks).",
       IssuerMismatch:
         "No token has passed yet, and one was refused for its `iss` alone, though the issuer's keys signed it. That is usual where callers reach Keycloak under another address than pods do: set `identity.issuer`.",
       OAuthClientRefused:
-        "The identity provider refused the agent's own credentials, so its calls that need a token fail. Correct the Secret with `client-id.txt` and `client-secret.txt`, or the client.",
+        "The identity provider refused the agent's own credentials, so its calls that need a token fail. Where the operator registers clients, see `ClientRegistered`. Otherwise correct the client, or the Secret with `client-id.txt` and `client-secret.txt`.",
       NoAudience:
-        'Every call is answered 503: no token can be for this agent. Set `identity.allowedAudiences` of the AgentRuntime, or make the Secret that the message names.',
+        'Every call is answered 503: no token can be for this agent. Set `identity.allowedAudiences` of the AgentRuntime, or provide the Secret that the message names: where the operator registers clients, `ClientRegistered` says what it waits for.',
       OAuthClientMissing:
-        'Callers are let in by `identity.allowedAudiences`, but no token can be exchanged for calls of the agent itself: its OAuth client is not known. Make the Secret that the message names.',
+        'Callers are let in by `identity.allowedAudiences`, but no token can be exchanged for calls of the agent itself: its OAuth client is not known. Where the operator registers clients, see `ClientRegistered`. Otherwise make the Secret that the message names.',
       SidecarsSilent: sidecarsSilent,
     },
   },

@@ -5,8 +5,8 @@ import type { ClientAuthMethod } from '../../oauth/token-request.ts';
 import type { OwnAuth } from './fetch.ts';
 
 export type Credentials =
-  /** `secret` is undefined where a client proves itself with its SPIFFE identity. */
-  | { readonly kind: 'held'; readonly id: string; readonly secret: string | undefined }
+  /** `secret` is undefined where a client proves itself with its SPIFFE identity. `nextSecret` is there during a rotation. */
+  | { readonly kind: 'held'; readonly id: string; readonly secret: string | undefined; readonly nextSecret?: string }
   /** `why` is a sentence for the administrator. `isAbsent`: there is no file, as opposed to a wrong one. */
   | { readonly kind: 'missing'; readonly why: string; readonly isAbsent?: boolean };
 
@@ -19,6 +19,7 @@ export const noCredentials: Credentials = {
 export interface CredentialTexts {
   readonly id: string | undefined;
   readonly secret: string | undefined;
+  readonly nextSecret?: string | undefined;
 }
 
 const longest = 4_096;
@@ -26,12 +27,14 @@ const longest = 4_096;
 /** Says who creates the credential files. `secret` is the mounted Secret; undefined if a container writes them. */
 export function makerOf(namespace: string, secret: string | undefined): string {
   if (secret === undefined) return 'the log of container client-registration says what it waits for';
-  return `whoever runs the identity provider makes Secret ${secret} in namespace ${namespace}, with ${credentialFiles.id} and ${credentialFiles.secret}`;
+  return `Secret ${secret} in namespace ${namespace} must hold ${credentialFiles.id} and ${credentialFiles.secret}; where the operator registers clients, see condition ClientRegistered of the AgentRuntime, else create it`;
 }
 
 /** Ignores a byte order mark and trailing whitespace. `maker` is appended to the message if the id is missing. */
 export function credentialsOf(texts: CredentialTexts, directory: string, maker?: string): Credentials {
-  const [id, secret] = [texts.id, texts.secret].map((text) => text?.replace(/^\uFEFF/, '').trimEnd());
+  const [id, secret, nextSecret = ''] = [texts.id, texts.secret, texts.nextSecret].map((text) =>
+    text?.replace(/^\uFEFF/, '').trimEnd(),
+  );
   const missing = (why: string): Credentials => ({ kind: 'missing', why, isAbsent: id === undefined });
   if (id === undefined || id === '') {
     const state = id === undefined ? 'is not there yet' : 'is empty';
@@ -42,7 +45,12 @@ export function credentialsOf(texts: CredentialTexts, directory: string, maker?:
     const problem = problemOf(value);
     if (problem !== undefined) return missing(`${directory}/${file} ${problem}`);
   }
-  return { kind: 'held', id, secret: secret === '' ? undefined : secret };
+  return { kind: 'held', id, secret: secret === '' ? undefined : secret, ...rotation(secret, nextSecret) };
+}
+
+/** A next secret that cannot be used is left out, so that the current one goes on working. */
+function rotation(secret: string | undefined, nextSecret: string): { readonly nextSecret?: string } {
+  return nextSecret === '' || nextSecret === secret || problemOf(nextSecret) !== undefined ? {} : { nextSecret };
 }
 
 function problemOf(value: string): string | undefined {
@@ -63,7 +71,7 @@ export interface OwnAuthOptions {
   readonly issuer: string;
 }
 
-/** Reads the current credentials at each call. */
+/** Reads the current credentials at each call. Of two secrets, the one that the identity provider last accepted comes first. */
 export function createOwnAuth({ method, credentials, assertion, issuer }: OwnAuthOptions): () => Promise<OwnAuth> {
   if (method !== 'client_secret_basic') {
     return async () => {
@@ -71,11 +79,16 @@ export function createOwnAuth({ method, credentials, assertion, issuer }: OwnAut
       return 'unavailable' in answer ? { missing: answer.unavailable } : { method, assertion: answer.token };
     };
   }
+  let accepted: string | undefined;
   return async () => {
     const held = credentials();
     if (held.kind === 'missing') return { missing: held.why };
     if (held.secret === undefined)
       return { missing: `the OAuth client of this pod has no secret: ${credentialFiles.secret} is not there yet` };
-    return { method, id: held.id, secret: held.secret };
+    const { id, secret, nextSecret } = held;
+    if (nextSecret === undefined) return { method, id, secret };
+    const [first, second] = accepted === nextSecret ? [nextSecret, secret] : [secret, nextSecret];
+    const prefer = () => void (accepted = second);
+    return { method, id, secret: first, fallback: { auth: { method, id, secret: second }, prefer } };
   };
 }

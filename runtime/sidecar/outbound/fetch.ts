@@ -1,18 +1,22 @@
-/** Fetches tokens from the token endpoint, within a deadline and with at most one retry. */
+/** Fetches tokens from the token endpoint, within one deadline and with at most one retry of each request. */
 
 import { unverifiedClaims } from '../../oauth/bearer.ts';
 import { redactedError } from '../../oauth/error-description.ts';
 import type { IdpAnswer, IdpClient, IdpRequest, NoAnswer } from '../../oauth/fetch.ts';
 import { type ClientAuth, type TokenSpec, tokenRequest } from '../../oauth/token-request.ts';
-import { type TokenOutcome, tokenOutcome } from '../../oauth/token-response.ts';
+import { isClientRefused, type TokenOutcome, tokenOutcome } from '../../oauth/token-response.ts';
 import { type Clock, pause } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import type { Log } from '../../process/types.ts';
 import { untilAborted } from '../../process/until-aborted.ts';
 import { createCircuit } from './circuit.ts';
+import { createNarrowing, type TokenReply } from './narrowing.ts';
+
+/** During a rotation, `fallback` has the other secret. `prefer` is called when the identity provider has accepted that one. */
+type HeldAuth = ClientAuth & { readonly fallback?: { readonly auth: ClientAuth; prefer(): void } };
 
 /** `missing` says which credentials are not available yet. */
-export type OwnAuth = ClientAuth | { readonly missing: string };
+export type OwnAuth = HeldAuth | { readonly missing: string };
 
 export interface TokenFetcherOptions {
   readonly client: IdpClient;
@@ -41,6 +45,7 @@ export function createTokenFetcher(options: TokenFetcherOptions): FetchToken {
   const circuit = createCircuit(deadlineMs);
   const meter = tokenMeter(options.metrics);
   const checkAudience = audienceWarner(options.log);
+  const narrowed = createNarrowing(options.log);
   return async (spec) => {
     const begunMs = clock.monotonicMs();
     const auth = await authWithin(options);
@@ -49,19 +54,32 @@ export function createTokenFetcher(options: TokenFetcherOptions): FetchToken {
     const url = spec.tokenUrl === '' ? options.tokenUrl : spec.tokenUrl;
     const refusal = circuit.refusal(url, clock.monotonicMs());
     if (refusal !== undefined) return unavailable(refusal.why, Math.ceil(refusal.waitMs / 1000));
-    const request = { method: 'POST', url, ...tokenRequest(spec, auth) } as const;
-    const answer = await sendWithRetry(options, request, begunMs + deadlineMs);
-    const outcome = tokenOutcome(spec, answer, clock.now().getTime() / 1000);
+    const ask = (asked: TokenSpec) =>
+      withEitherSecret(auth, async (used) => {
+        const answer = await sendWithRetry(
+          options,
+          { method: 'POST', url, ...tokenRequest(asked, used) },
+          begunMs + deadlineMs,
+        );
+        const outcome = tokenOutcome(asked, answer, clock.now().getTime() / 1000);
+        return { outcome, answered: outcome.kind === 'token' ? undefined : answeredOf(answer, asked, used) };
+      });
+    const { outcome, answered } = await narrowed(spec, ask);
     if (outcome.kind !== 'unavailable' || outcome.isIsolated === true) circuit.succeeded(url);
     else circuit.failed(url, clock.monotonicMs(), outcome.description, outcome.retryAfterSeconds);
     meter(outcome.kind, (clock.monotonicMs() - begunMs) / 1000);
     if (outcome.kind === 'token') checkAudience(spec, outcome.token);
-    else {
-      const answered = answeredOf(answer, spec, auth);
-      options.log.warn('no token for a call of the agent', { url, ...failureFields(spec, outcome), answered });
-    }
+    else options.log.warn('no token for a call of the agent', { url, ...failureFields(spec, outcome), answered });
     return outcome;
   };
+}
+
+async function withEitherSecret(auth: HeldAuth, send: (auth: ClientAuth) => Promise<TokenReply>): Promise<TokenReply> {
+  const first = await send(auth);
+  if (auth.fallback === undefined || !isClientRefused(first.outcome)) return first;
+  const second = await send(auth.fallback.auth);
+  if (second.outcome.kind !== 'unavailable' && !isClientRefused(second.outcome)) auth.fallback.prefer();
+  return second;
 }
 
 /** Warns once for each audience that its token does not name. Only the destination knows whether that matters. */
@@ -71,7 +89,8 @@ function audienceWarner(log: Log): (spec: TokenSpec, token: string) => void {
     const claims = audience === '' || warned.has(audience) ? undefined : unverifiedClaims(token);
     if (claims === undefined || [claims['aud']].flat().includes(audience)) return;
     warned.add(audience);
-    const remedy = 'if the host answers 401, put the client scope that adds the audience in scopes of the route';
+    const remedy =
+      'if the host answers 401, see condition AudiencesGranted of the AgentRuntime, or put the client scope that adds the audience in scopes of the route';
     log.warn('a token does not name the audience that was asked for', { audience, aud: claims['aud'], remedy });
   };
 }
@@ -120,7 +139,6 @@ const refusals = {
   403: "the identity provider does not exchange the caller's token for this target",
 } as const;
 
-/** The provider's error text. For the log only, never for the caller. */
 function answeredOf(answer: IdpAnswer | NoAnswer, { subject }: TokenSpec, auth: ClientAuth): string | undefined {
   if (answer.kind === 'no-answer') return undefined;
   return redactedError(answer, ['secret' in auth ? auth.secret : auth.assertion, subject?.token ?? '']);

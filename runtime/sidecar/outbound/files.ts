@@ -49,7 +49,7 @@ export async function openCredentials(options: CredentialsWatchOptions): Promise
 }
 
 /**
- * Reads both files from one version of the directory, so that an id never pairs with another version's secret. Retries if the
+ * Reads all files from one version of the directory, so that an id never pairs with another version's secret. Retries if the
  * kubelet swaps `..data` meanwhile.
  */
 async function readCredentials(directory: string, maker?: string): Promise<Credentials> {
@@ -57,6 +57,7 @@ async function readCredentials(directory: string, maker?: string): Promise<Crede
   const texts = {
     id: await read(path.join(before, credentialFiles.id)),
     secret: await read(path.join(before, credentialFiles.secret)),
+    nextSecret: await read(path.join(before, credentialFiles.nextSecret)),
   };
   const isSame = before === (await stateOf(directory));
   return isSame ? credentialsOf(texts, directory, maker) : readCredentials(directory, maker);

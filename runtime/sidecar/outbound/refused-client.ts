@@ -1,7 +1,7 @@
 /** Remembers that the identity provider refused the agent's own credentials, until it gives a token or they are replaced. */
 
 import type { TokenSpec } from '../../oauth/token-request.ts';
-import { credentialsRefused } from '../../oauth/token-response.ts';
+import { isClientRefused } from '../../oauth/token-response.ts';
 import type { FetchToken } from './fetch.ts';
 
 /** `credentials` gives the same value until they change. `problem` is for the health report. */
@@ -12,7 +12,7 @@ export function watchClient(fetchToken: FetchToken, credentials: () => unknown) 
       const used = credentials();
       const outcome = await fetchToken(spec);
       if (outcome.kind === 'token') refused = undefined;
-      if (outcome.kind === 'misconfigured' && outcome.description.startsWith(credentialsRefused)) {
+      if (outcome.kind === 'misconfigured' && isClientRefused(outcome)) {
         refused = { used, why: outcome.description };
       }
       return outcome;

@@ -23,7 +23,8 @@ const withdrawn = noEntry.replace(/^[^:]+/, 'the SPIFFE identity spiffe://x was 
 const reach = 'Look at the SPIRE agent on its node, and at spiffe.socketPath of the configuration.';
 const noKeys = "no token can be checked: the issuer's keys were never fetched: http://k refuses connections";
 const noClient = 'the OAuth client of this pod is not known: client-id.txt is not there yet';
-const secret = 'Create the Secret that the pod’s annotation names, with client-id.txt and client-secret.txt.';
+const secret =
+  'Where the operator registers clients, see condition ClientRegistered; else put client-id.txt and client-secret.txt in the Secret that the pod’s annotation names.';
 
 const statusOf = (given: Partial<Observed>) =>
   planOf(observed({ target: { found: enrolledWorkload() }, ...given })).status;

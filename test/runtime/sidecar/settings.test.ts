@@ -11,7 +11,12 @@ import { authBridgeData } from '../../../runtime/config/injection/authbridge-dat
 import { componentsOf } from '../../../runtime/config/injection/components.ts';
 import { mergeLayers } from '../../../runtime/config/merge.ts';
 import type { PartialConfig } from '../../../runtime/config/schema/platform.ts';
-import { helperSettings, proxySettings, registrationSettings } from '../../../runtime/sidecar/settings.ts';
+import {
+  helperSettings,
+  proxySettings,
+  readsNextSecret,
+  registrationSettings,
+} from '../../../runtime/sidecar/settings.ts';
 import { layers } from '../config/layer-values.ts';
 
 const least = {
@@ -60,6 +65,15 @@ test("the application's JWT-SVID is for the issuer unless audiences are named", 
   assert.deepEqual(helperSettings(env).audiences, [least.ISSUER]);
   assert.deepEqual(helperSettings({ ...env, JWT_AUDIENCES: '["a","b"]' }).audiences, ['a', 'b']);
   assert.deepEqual(helperSettings({ ...env, ISSUER: '', JWT_AUDIENCES: ' ' }).audiences, []);
+});
+
+test('only a proxy that authenticates with the mounted Secret follows its rotation', () => {
+  const mounted = { ...least, CREDENTIALS_DIR: '/a', CREDENTIALS_SECRET: 's' };
+  const all = [mounted, { ...mounted, CREDENTIALS_SECRET: '' }, { ...mounted, CLIENT_AUTH: 'service-account' }];
+  assert.deepEqual(
+    all.map((env) => readsNextSecret(proxySettings(env))),
+    [true, false, false],
+  );
 });
 
 const wrong: readonly (readonly [env: Readonly<Record<string, string>>, message: RegExp])[] = [

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createSidecars } from '../../../../runtime/agent-runtime/sidecar-health/poller.ts';
-import type { FailedCheck } from '../../../../runtime/agent-runtime/sidecar-health/report.ts';
+import { type FailedCheck, readReport } from '../../../../runtime/agent-runtime/sidecar-health/report.ts';
 import type { Pod } from '../../../../runtime/api/kubernetes.ts';
 import type { Reader } from '../../../../runtime/engine/types.ts';
 import { createPoller } from '../../../../runtime/polling/poller.ts';
@@ -143,4 +143,21 @@ test('a report from before the pod became ready is marked as such, and the pod i
   assert.deepEqual(sidecars.of(pod(created), key), { kind: 'reported', failedChecks: [], predatesReady: true });
   await clock.advance(1);
   assert.deepEqual(sidecars.of(pod(created), key), { kind: 'reported', failedChecks: [] });
+});
+
+test('a sidecar reads the next secret only if its last report says so, and the question starts no poll', async () => {
+  let said: object = { readsNextSecret: true };
+  const { clock, sidecars, asked } = bed(() => {
+    const report = readReport(Buffer.from(JSON.stringify({ checks: [], ...said })));
+    return { kind: 'document', body: Buffer.from(JSON.stringify(report)), path: '/readyz' };
+  });
+  assert.equal(sidecars.readsNextSecret('u1'), false);
+  await clock.advance(600_000);
+  assert.deepEqual(asked(), []);
+  sidecars.of(pod(clock.now()), key);
+  await clock.advance(16_000);
+  assert.equal(sidecars.readsNextSecret('u1'), true);
+  said = {};
+  await clock.advance(600_000);
+  assert.equal(sidecars.readsNextSecret('u1'), false);
 });

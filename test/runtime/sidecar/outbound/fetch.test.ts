@@ -201,3 +201,17 @@ test('the circuit: after a pause, one call probes the server', () => {
   circuit.succeeded('a');
   assert.equal(circuit.refusal('a', 1_200), undefined);
 });
+
+test('an own token with further audiences is sent if the exchange is not implemented, but not in an outage', async () => {
+  const wide = json({ access_token: tokenWith({ aud: ['tool-x', 'tool-y'] }), token_type: 'Bearer', expires_in: 300 });
+  for (const [status, expected] of [
+    [501, 'token'],
+    [429, 'unavailable'],
+  ] as const) {
+    const { fetchToken, client } = bed(wide);
+    let calls = 0;
+    client.say(() => ((calls += 1) === 1 ? wide : answer('', status)));
+    assert.equal((await fetchToken({ ...specFor('tool-x'), subject: undefined })).kind, expected);
+    assert.equal(calls, 2);
+  }
+});

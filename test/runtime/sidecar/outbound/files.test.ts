@@ -60,6 +60,12 @@ test('what the two files mean', () => {
   }
 });
 
+test('a next secret is held only if it is usable and another one', () => {
+  const withNext = (nextSecret: string) => credentialsOf({ id: 'a', secret: 's', nextSecret }, '/dir');
+  assert.deepEqual(withNext('n\n'), { ...held('a', 's'), nextSecret: 'n' });
+  for (const text of ['', 's', 'a\u0000b']) assert.deepEqual(withNext(text), held('a', 's'));
+});
+
 test('the source of the files is named only while they are missing', () => {
   const maker = makerOf('team1', 'credentials-of-weather');
   const why = (texts: CredentialTexts) => {
@@ -68,7 +74,7 @@ test('the source of the files is named only while they are missing', () => {
   };
   assert.equal(
     why({ id: undefined, secret: undefined }),
-    'the OAuth client of this pod is not known: /dir/client-id.txt is not there yet: whoever runs the identity provider makes Secret credentials-of-weather in namespace team1, with client-id.txt and client-secret.txt',
+    'the OAuth client of this pod is not known: /dir/client-id.txt is not there yet: Secret credentials-of-weather in namespace team1 must hold client-id.txt and client-secret.txt; where the operator registers clients, see condition ClientRegistered of the AgentRuntime, else create it',
   );
   assert.equal(why({ id: 'a\nb', secret: 'c' }), '/dir/client-id.txt holds control characters');
   assert.equal(makerOf('team1', undefined), 'the log of container client-registration says what it waits for');
