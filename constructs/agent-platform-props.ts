@@ -4,6 +4,7 @@ import type { FeatureGates } from '../runtime/config/schema/feature-gates.ts';
 import type { PartialConfig } from '../runtime/config/schema/platform.ts';
 import type { CertificateSource } from './platform/certificates.ts';
 import type { OperatorAccount } from './platform/installs.ts';
+import type { OAuthClientProps } from './platform/oauth-clients.ts';
 import type { ProxyInitSccProps } from './platform/proxy-init-scc.ts';
 import type { CardFetchProps, NetworkPolicyProps, VerificationProps } from './platform/verification.ts';
 import type { WatchScope } from './platform/watched-namespaces.ts';
@@ -202,6 +203,11 @@ export interface AgentPlatformProps extends Scheduling {
    * @default no NetworkPolicies
    */
   readonly networkPolicies?: NetworkPolicyProps;
+  /**
+   * How the operator registers OAuth clients in the realms of `config.oauthClients.registrars`.
+   * @default 8 requests at once, a check every 10 minutes
+   */
+  readonly oauthClients?: OAuthClientProps;
   /**
    * For OpenShift: a SecurityContextConstraints that admits `proxy-init` in the listed namespaces, and an admission policy
    * that keeps its rights from every other container. Mode `proxy-sidecar` needs none.

@@ -8,6 +8,7 @@ import type { AgentPlatformProps } from './agent-platform-props.ts';
 import { installSchemas } from './platform/installs.ts';
 import { LeaderElection } from './platform/leader-election.ts';
 import { networkSchemas, networkViolations } from './platform/network.ts';
+import { OAuthClients } from './platform/oauth-clients.ts';
 import { linuxNodes } from './platform/operator-pod.ts';
 import { ProxyInitSccSchema } from './platform/proxy-init-scc.ts';
 import { verificationSchemas } from './platform/verification.ts';
@@ -43,6 +44,7 @@ export const platformPropSchemas = {
     }),
   ),
   leaderElection: optional(LeaderElection),
+  oauthClients: optional(OAuthClients),
   proxyInitScc: optional(ProxyInitSccSchema),
   spireOperands: optional(Type.Unsafe<'auto' | false>({ enum: ['auto', false] })),
   ...installSchemas,

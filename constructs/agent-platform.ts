@@ -18,6 +18,7 @@ import { DeveloperRoles } from './platform/developer-roles.ts';
 import { type Install, installConflicts, installViolations } from './platform/installs.ts';
 import { leaderElectionFlags, leaderElectionViolations } from './platform/leader-election.ts';
 import { portsOf } from './platform/network.ts';
+import { oauthClientFlags, serviceAccountOf } from './platform/oauth-clients.ts';
 import { defaultResources } from './platform/operator-pod.ts';
 import { allPermissions } from './platform/permissions.ts';
 import { PlatformConfigMaps } from './platform/platform-config.ts';
@@ -86,7 +87,7 @@ export class AgentPlatform extends Construct {
     refuseCollisions(this);
     const { instance, crds: definitions = 'install' } = props;
     if (instance !== undefined) labelInstance(this, instance);
-    this.serviceAccountName = props.serviceAccountName ?? nameOfInstance(install.serviceAccount, instance);
+    this.serviceAccountName = serviceAccountOf(props);
     this.deploymentName = props.deploymentName ?? install.deployment;
     this.#watched = new WatchedNamespaces(watch);
     const { namespace, serviceAccountName } = this;
@@ -192,6 +193,7 @@ export class AgentPlatform extends Construct {
         ...(props.istioAmbient === true ? { 'enrol-istio-ambient': 'true' } : {}),
         ...leaderElectionFlags(props),
         ...verificationFlags(props),
+        ...oauthClientFlags(props),
       },
     });
   }

@@ -28,6 +28,7 @@ export { RestrictedPods, type RestrictedPodsProps } from './organisation-rules/r
 export type { CertificateSource } from './platform/certificates.ts';
 export { CustomResourceDefinitions } from './platform/crds.ts';
 export type { OperatorAccount } from './platform/installs.ts';
+export type { OAuthClientProps } from './platform/oauth-clients.ts';
 export type { ProxyInitSccProps } from './platform/proxy-init-scc.ts';
 export type {
   CardFetchProps,

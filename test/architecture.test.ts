@@ -18,6 +18,7 @@ const features = [
   'network-policy',
   'spire-operand',
   'istio-mesh',
+  'client-registration',
 ] as const;
 const shared = [
   'runtime/api',
@@ -41,6 +42,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   'runtime/workload': ['runtime/api', 'runtime/encoding', 'runtime/engine/types.ts'],
   'runtime/polling': ['runtime/api', 'runtime/encoding', 'runtime/engine/types.ts'],
   ...Object.fromEntries(features.map((feature) => [`runtime/${feature}`, shared])),
+  'runtime/client-registration': [...shared, 'runtime/oauth', 'runtime/process/back-off.ts'],
   'runtime/sidecar': [
     'imports/protocols.ts',
     'runtime/api',

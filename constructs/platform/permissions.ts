@@ -21,6 +21,7 @@ import {
 } from '../../runtime/spire-operand/permissions.ts';
 import { permissions as validationPermissions } from '../../runtime/validation/permissions.ts';
 import type { AgentPlatformProps } from '../agent-platform-props.ts';
+import { oauthClientPermissions } from './oauth-clients.ts';
 import { trustBundleOf } from './verification.ts';
 
 /** Access to the certificate Secret, the trust bundle and NetworkPolicies is granted only if the install uses them. */
@@ -36,6 +37,7 @@ export function allPermissions(props: Partial<AgentPlatformProps>): readonly Per
     ...(verification.requireSignature ? trustBundlePermissions(trustBundle.namespace, trustBundle.name) : []),
     ...agentCardSyncPermissions,
     ...(props.networkPolicies?.enforce ? networkPolicyPermissions : []),
+    ...oauthClientPermissions(props),
     ...spireOperandPermissions(props),
     ...(props.istioAmbient ? istioMeshPermissions : []),
     ...validationPermissions,

@@ -4,6 +4,7 @@ import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { namespaceText } from '../config/last-good.ts';
 import type { Layers } from '../config/layers.ts';
 import { cachedConfigHash, namespaceConfig, perLayers, runtimeConfig } from '../config/merge-cache.ts';
+import { registrarsOf } from '../config/registrars.ts';
 import { pastedValues } from '../config/rules/pasted-values.ts';
 import type { Configuration, Usable } from './observed.ts';
 
@@ -29,6 +30,7 @@ export function configurationOf(layers: Layers, runtime: AgentRuntime, lastGood?
     warnings: [...layers.warnings, ...pastedValues(runtime.spec, 'spec')],
     shared: namespaceConfig(layers),
     effective,
+    registrars: registrarsOf(layers),
     lastGood: cachedNamespaceText(layers),
   };
 }

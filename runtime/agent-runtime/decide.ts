@@ -1,7 +1,7 @@
 /** Plans the writes to the workload and its prerequisites, the status and the events. */
 
 import type { AgentRuntimeStatus } from '../api/agent-runtime.ts';
-import { stampConditions } from '../api/conditions.ts';
+import { clientConditionTypes, conditionOf, stampConditions } from '../api/conditions.ts';
 import { withoutUndefined } from '../encoding/json.ts';
 import type { MergePatch, Plan } from '../engine/types.ts';
 import { enrolled, enrolment, releaseEnrolment } from '../workload/enrolment.ts';
@@ -15,17 +15,15 @@ import type { EnrolmentObstacle } from './obstacles.ts';
 import { leftovers, prerequisites, settingsFor } from './prerequisites.ts';
 import { withdrawalOf } from './rollout/first-pods.ts';
 import type { EnrolmentStep, Settled } from './step.ts';
-import { emptyStatus, type WorkloadStatus, workloadStatusOf } from './workload-status.ts';
+import { emptyStatus, spiffePart, type WorkloadStatus, workloadStatusOf } from './workload-status.ts';
 
 /** Pure. Applying the plan and observing again gives a plan that changes nothing. */
 export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan<AgentRuntimeStatus> {
   const patch = previousTargetRelease(observed) ?? systemNamespaceRelease(observed, step);
   if (patch !== undefined) return { patch: [patch], afterMs: 1 };
   const gate = applyGateOf(observed, step);
-  if (gate.isQuiet === true && isReported(observed)) {
-    const { status } = observed.runtime;
-    return { apply: writes(observed, step, gate), status, events: [], ...earliest(gate.afterMs) };
-  }
+  const quietMs = quietForMs(observed, step, gate, now);
+  if (quietMs > 0) return { apply: writes(observed, step, gate), events: [], ...earliest(quietMs) };
   const written = gate.isApplied ? step.apply : undefined;
   const isPending = step.apply !== undefined && written === undefined;
   const report =
@@ -45,9 +43,18 @@ export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan
   };
 }
 
-/** Whether the status reflects the current spec. */
-function isReported({ runtime }: Observed): boolean {
-  return runtime.status?.observedGeneration === runtime.metadata.generation;
+/** How long the status stays as it is, because a wait for a rollout slot or for a new AgentRuntime's client is still short. */
+function quietForMs(
+  { runtime: { status, metadata } }: Observed,
+  { obstacle }: EnrolmentStep,
+  gate: ApplyGate,
+  now: Date,
+): number {
+  if (gate.isQuiet === true && status?.observedGeneration === metadata.generation) return gate.afterMs ?? 0;
+  if (obstacle?.reason !== 'ClientAwaited' || status !== undefined) return 0;
+  // `clientregistration` reports after `quietWaitMs`. The API server's clock may be ahead of ours.
+  const ageMs = now.getTime() - Date.parse(metadata.creationTimestamp ?? '');
+  return ageMs > -quietWaitMs ? 2 * quietWaitMs - ageMs : 0;
 }
 
 /** The retry interval for an unreadable kind. If the target does not exist, no watch event signals that access is restored. */
@@ -97,7 +104,8 @@ function statusOf(observed: Observed, { step, gate, report, now }: StatusInput):
     ...istioMeshEnrolled(observed),
   ];
   const generation = runtime.metadata.generation;
-  const health = healthy(conditions, isScaledToZero(observed));
+  const ofClient = clientConditionTypes.flatMap((type) => conditionOf(runtime.status, type) ?? []);
+  const health = healthy([...conditions, ...ofClient], isScaledToZero(observed));
   return withoutUndefined({
     phase: obstacle?.phase ?? 'Active',
     message: ready.message,
@@ -133,7 +141,8 @@ function mostSevere(...obstacles: readonly (EnrolmentObstacle | undefined)[]): E
 
 /** The last known status of an unreadable target. `target` matters most: it is needed for the release if the spec changes. */
 function lastKnownStatus({ status = {} }: Observed['runtime']): AgentRuntimeStatus {
-  const { configuredPods, configHash, layersHash, podSettings, target, identity, linkedSkills } = status;
+  const { configuredPods, configHash, layersHash, podSettings, target, linkedSkills } = status;
+  const identity = spiffePart(status);
   return withoutUndefined({ configuredPods, configHash, layersHash, podSettings, target, identity, linkedSkills });
 }
 

@@ -6,6 +6,7 @@ import type { ConfigMap, Pod, ReplicaSet, Service } from '../api/kubernetes.ts';
 import type { IdRanges } from '../config/injection/id-ranges.ts';
 import type { PodSettings } from '../config/injection/pod-settings.ts';
 import type { Effective, LayerProblem } from '../config/layers.ts';
+import type { Registrar } from '../config/registrars.ts';
 import type { ObjectMeta, OwnerReference } from '../engine/types.ts';
 import type { Target } from '../workload/find.ts';
 import type { PodCounts } from '../workload/pod-counts.ts';
@@ -48,6 +49,7 @@ export interface Usable {
   /** The configuration without the AgentRuntime, as written to the namespace's ConfigMap. */
   readonly shared: Effective;
   readonly effective: Effective;
+  readonly registrars: readonly Registrar[];
   /** The text stored as a fallback for when a layer breaks (`namespaceText`). */
   readonly lastGood: string;
   readonly warnings: readonly string[];

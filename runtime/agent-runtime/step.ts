@@ -21,6 +21,7 @@ import {
   targetNotFound,
   targetUnreadable,
 } from './obstacles.ts';
+import { awaitedClient } from './rollout/awaited-client.ts';
 import { newPodSettings } from './rollout/outdated.ts';
 import { templateRefusal } from './rollout/template-refusal.ts';
 
@@ -71,6 +72,9 @@ function stepOn(workload: Workload, facts: Facts): EnrolmentStep {
   const wanted = templateHash(facts, workload);
   if (wanted === undefined) return untouched(broken ?? immutable(workload), workload);
   const { configHash, settled } = wanted;
+  const restarts = configHash !== now.configHash || type !== now.type;
+  const awaited = restarts ? awaitedClient(facts, workload, settled?.podSettings) : undefined;
+  if (awaited !== undefined) return untouched(awaited, workload);
   return { ...difference(workload, type, configHash), owns: workload, obstacle: broken, settled };
 }
 

@@ -2,6 +2,7 @@
 
 import type { AgentCard } from '../api/agent-card.ts';
 import type { AgentRuntime } from '../api/agent-runtime.ts';
+import { clientConditionTypes, conditionOf } from '../api/conditions.ts';
 import { ambientLabels, meshExclusion } from '../api/istio.ts';
 import type { ConfigMap, Pod, Service } from '../api/kubernetes.ts';
 import { annotations, labels } from '../api/names.ts';
@@ -51,6 +52,7 @@ const { targeting, siblings } = targetQueries(agentRuntimes);
 export function triggers(config: ConfigWatches): readonly Trigger[] {
   return [
     trigger(agentRuntimes, ofSibling),
+    trigger(agentRuntimes, ofClient),
     trigger(config.platform, (change, reader) => (isNewData(change) ? everyRuntime(reader) : [])),
     trigger(config.gates, (change, reader) => (isNewData(change) ? everyRuntime(reader) : [])),
     trigger(config.defaults, (change, reader) => (isNewData(change) ? runtimesOf(reader, change) : [])),
@@ -80,6 +82,15 @@ function ofSibling(change: Change<AgentRuntime>, reader: Reader): readonly Objec
   return isSame(change, ({ metadata }) => [metadata.generation, metadata.deletionTimestamp])
     ? []
     : siblings(reader, change);
+}
+
+/** The part of the status that `clientregistration` writes. */
+function ofClient(change: Change<AgentRuntime>): readonly ObjectKey[] {
+  const read = ({ status }: AgentRuntime) => [
+    status?.identity?.clientFor,
+    ...clientConditionTypes.map((type) => conditionOf(status, type)),
+  ];
+  return change.now === undefined || isSame(change, read) ? [] : [keyOf(change.now)];
 }
 
 /** The controller's own creation of the ConfigMap needs no further reconcile. */

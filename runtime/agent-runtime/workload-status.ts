@@ -132,11 +132,15 @@ const configurationConditions: readonly string[] = [
 
 /** Retains the previous values while the configuration is unreadable. */
 function previousPart({ runtime }: Observed): Part {
-  const { conditions = [], identity, linkedSkills } = runtime.status ?? {};
-  const { spiffeEnabled, spiffeId } = identity ?? {};
-  const own = spiffeEnabled === undefined ? undefined : withoutUndefined({ spiffeEnabled, spiffeId });
+  const { conditions = [], linkedSkills } = runtime.status ?? {};
   return {
     conditions: conditions.filter(({ type }) => configurationConditions.includes(type)),
-    status: withoutUndefined({ identity: own, linkedSkills }),
+    status: withoutUndefined({ identity: spiffePart(runtime.status ?? {}), linkedSkills }),
   };
+}
+
+/** This controller's fields of `status.identity`. The others belong to `clientregistration`. */
+export function spiffePart({ identity }: AgentRuntimeStatus): AgentRuntimeStatus['identity'] {
+  const { spiffeEnabled, spiffeId } = identity ?? {};
+  return spiffeEnabled === undefined ? undefined : withoutUndefined({ spiffeEnabled, spiffeId });
 }

@@ -53,6 +53,7 @@ export const agentRuntimeReasons = {
     'DuplicateTarget',
     'FieldConflict',
     ...conflictReasons,
+    'ClientAwaited',
     'RolloutPending',
     'PodsRefused',
     'RolloutStalled',
@@ -108,11 +109,37 @@ export const agentRuntimeReasons = {
     'OAuthClientRefused',
     'SidecarsSilent',
   ],
+  /** Present only where the platform has a registrar. */
+  ClientRegistered: [
+    'Registered',
+    'SharedIdentity',
+    'IssuerDiffers',
+    'RealmNotServed',
+    'ClientPending',
+    'ProviderUnavailable',
+    'LoginRefused',
+    'RightMissing',
+    'RealmMissing',
+    'ClientRefused',
+    'ClientTaken',
+    'ClientConflict',
+    'ClientIdTooLong',
+    'SecretTaken',
+    'SecretForbidden',
+  ],
+  /** Present only where the client is registered and a route names an audience. */
+  AudiencesGranted: ['Granted', 'NotGranted', 'NotManaged'],
   /** Present only while the gate `skillDiscovery` is on. */
   SkillsResolved: ['SkillsFound', 'SkillsInvalid'],
   /** It can also take the reason of the most severe other condition. */
   Healthy: ['Serving', 'NoPods'],
 } as const;
+
+/** The conditions that the controller `clientregistration` writes. */
+export const clientConditionTypes = ['ClientRegistered', 'AudiencesGranted'] as const;
+
+/** The reasons of `ClientRegistered` for which nobody has to act. */
+export const passingClientReasons: readonly string[] = ['ClientPending', 'ProviderUnavailable'];
 
 /** Builds the conditions of one type, with only that type's reasons. */
 export function runtimeCondition<T extends keyof typeof agentRuntimeReasons>(type: T) {

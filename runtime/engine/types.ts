@@ -212,10 +212,41 @@ export interface Trigger<T extends KubeObject = KubeObject> {
   affects(change: Change<T>, reader: Reader): readonly ObjectKey[];
 }
 
+/** What the API server stored, or its refusal: status 400, 403, 404, 409 or 422. */
+export type WriteAnswer<T> = { readonly stored: T } | { readonly status: number; readonly message: string };
+
+/** Writes under the controller's field manager. Every method throws once the lease is lost, or if the API server fails. */
+export interface Writer {
+  create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<WriteAnswer<T>>;
+  /** Unconditional unless the object has a `resourceVersion`. */
+  replace<T extends KubeObject>(
+    kind: Kind<T>,
+    object: T,
+    options?: { readonly dryRun: boolean; readonly fieldManager: string },
+  ): Promise<WriteAnswer<T>>;
+  /** An object that is gone counts as removed. */
+  remove(target: ObjectRef): Promise<void>;
+  /** A ServiceAccount token that lasts ten minutes, the least that Kubernetes allows. */
+  createToken(account: ObjectKey, audience: string): Promise<WriteAnswer<string>>;
+  /** Call it before a write to anything but the API server. */
+  assertLeading(): void;
+}
+
+export interface SourceContext {
+  readonly live: LiveReader;
+  readonly writer: Writer;
+}
+
 /** Enqueues keys for outside causes, such as a changed file or a free rollout slot. `start` returns the stop function. */
 export interface Source {
   readonly name: string;
   start(wake: (key: ObjectKey) => void, reader: Reader): () => void;
+}
+
+/** A source whose work alternates between the API server and another system, and so fits in no plan. */
+export interface WritingSource {
+  readonly name: string;
+  start(wake: (key: ObjectKey) => void, reader: Reader, context: SourceContext): () => void;
 }
 
 /** What a controller may read while observing. */
@@ -246,7 +277,7 @@ export interface Controller<T extends KubeObject = KubeObject, O = unknown, S = 
    */
   readonly dependentWatches?: (reader: Reader) => readonly Watch[];
   readonly triggers: readonly Trigger[];
-  readonly sources?: readonly Source[];
+  readonly sources?: readonly (Source | WritingSource)[];
   /** Keys reconciled at once. Default 4. */
   readonly concurrency?: number;
   /** `spec`: a change of status alone (same generation, labels, annotations, finalizers, deletion) does not wake it. */

@@ -9,6 +9,7 @@ import { createStrayControllers } from '../agent-runtime/orphaned-enrolment.ts';
 import { createSidecarFetcher } from '../agent-runtime/sidecar-health/fetch.ts';
 import { createSidecars, type Sidecars } from '../agent-runtime/sidecar-health/poller.ts';
 import { managesSpireOperands } from '../api/spire-operands.ts';
+import { createClientRegistrationController } from '../client-registration/controller.ts';
 import type { ConfigWatches, PlatformReader } from '../config/read.ts';
 import type { Controller, Live, Log } from '../engine/types.ts';
 import { createIstioMeshController } from '../istio-mesh/controller.ts';
@@ -51,14 +52,16 @@ export function createControllers(shared: Shared): readonly Controller[] {
     createCardVerdicts(({ metadata: { namespace, name } }, { isVerified, reason, expires }) =>
       log.debug('verdict', { key: { namespace, name }, isVerified, reason, expires }),
     );
+  const sidecars = sidecarsOf(shared);
   return [
     createAgentRuntimeController({
       ...shared,
       needsEnabledNamespace: settings.requireNamespaceLabel,
       operatorNamespace: settings.namespace,
       enrolsIstioAmbient: settings.enrolIstioAmbient,
-      sidecars: sidecarsOf(shared),
+      sidecars,
     }) as Controller,
+    clientRegistration(shared, sidecars) as Controller,
     createLastGoodController({ ...shared, operatorNamespace: settings.namespace }),
     ...createStrayControllers(),
     agentCardController(shared, verdicts),
@@ -75,6 +78,21 @@ function sidecarsOf({ clock }: Shared): Sidecars {
   const timeoutMs = 2_000;
   const asking = { ask: createSidecarFetcher({ timeoutMs }), time: clock, timeoutMs, quickMs: 500, limit: 8 };
   return createSidecars(createPoller(asking), () => clock.now());
+}
+
+function clientRegistration({ settings, ...shared }: Shared, sidecars: Sidecars) {
+  return createClientRegistrationController({
+    ...shared,
+    operatorNamespace: settings.namespace,
+    needsEnabledNamespace: settings.requireNamespaceLabel,
+    serviceAccount: settings.serviceAccount,
+    instance: settings.instance,
+    owner: settings.clientOwner,
+    requestsAtOnce: settings.idpRequestsAtOnce,
+    resyncMs: settings.idpResyncMinutes * 60_000,
+    removalMs: settings.clientRemovalMinutes * 60_000,
+    readsNextSecret: (uid) => sidecars.readsNextSecret(uid),
+  });
 }
 
 /** Where policies are enforced, a card's finalizer also keeps its deletion from opening pods. */

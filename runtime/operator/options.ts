@@ -17,6 +17,7 @@ import {
   releaseText,
   text,
 } from './option-values.ts';
+import { registrationOptions } from './registration-options.ts';
 import { spireOptions } from './spire-options.ts';
 import { verificationOptions } from './verification-options.ts';
 
@@ -175,6 +176,7 @@ export const options = {
     parse: oneOf('debug', 'info', 'warn', 'error'),
   } as Option<'debug' | 'info' | 'warn' | 'error'>),
   ...verificationOptions,
+  ...registrationOptions,
   ...spireOptions,
   qps: numberOption({
     flag: 'kube-api-qps',

@@ -10,6 +10,7 @@ import {
   signatureReasons,
 } from '../../runtime/api/conditions.ts';
 import { spireOperandMeanings } from '../../runtime/cli/meanings/spire-operand.ts';
+import { conditionEvents as clientEvents } from '../../runtime/client-registration/decide.ts';
 import type { KubeEvent } from '../../runtime/engine/types.ts';
 import { conditionEvents as networkEvents } from '../../runtime/network-policy/events.ts';
 import { eventTypes, type OperandReason } from '../../runtime/spire-operand/events.ts';
@@ -34,7 +35,10 @@ export function events(): readonly EventRow[] {
   return [
     ...rowsOf(
       'AgentRuntime',
-      changes(agentRuntimeReasons, (before, after) => runtimeEvents([before], [after])),
+      changes(agentRuntimeReasons, (before, after) => [
+        ...runtimeEvents([before], [after]),
+        ...clientEvents([before], [after]),
+      ]),
     ),
     ...rowsOf('AgentCard', changes(cardReasons, cardChange)),
     ...others,
@@ -69,6 +73,13 @@ const others: readonly EventRow[] = [
     regarding: 'workload',
     when: 'it is marked as enrolled, but no AgentRuntime targets it: it was created from an export while the webhook was down, or its AgentRuntime was removed without releasing it',
   },
+  {
+    reasons: ['ClientCorrected'],
+    type: 'Normal',
+    regarding: 'AgentRuntime',
+    when: 'somebody had changed or deleted its OAuth client, and the operator has put it back',
+  },
+  { reasons: ['SecretRotated'], type: 'Normal', regarding: 'AgentRuntime', when: 'its OAuth client has a new secret' },
   {
     reasons: ['DryRunUnavailable'],
     type: 'Warning',

@@ -20,6 +20,17 @@ function verified(more: NonNullable<AgentPlatformProps['verification']>): Partia
 /** The compiler asks for a row for each new option. */
 const carried: Readonly<Record<OptionName, Carried | string>> = {
   namespace: { props: { namespace: 'agents-op' }, value: 'agents-op' },
+  serviceAccount: {
+    props: {
+      serviceAccountName: 'mine',
+      config: { oauthClients: { registrars: [{ url: 'https://idp.example', realm: 'a' }] } },
+    },
+    value: 'mine',
+  },
+  idpRequestsAtOnce: { props: { oauthClients: { requestsAtOnce: 2 } }, value: 2 },
+  idpResyncMinutes: { props: { oauthClients: { resyncMinutes: 3 } }, value: 3 },
+  clientRemovalMinutes: { props: { oauthClients: { removalMinutes: 4 } }, value: 4 },
+  clientOwner: { props: { oauthClients: { owner: 'production/' } }, value: 'production/' },
   spireOperands: { props: { spireOperands: false }, value: false },
   spireClusterName: 'for those who come from the Go operator; others create the parent with the name that they want',
   podName: 'the pod says it',

@@ -1,3 +1,9 @@
 /** Runs the suites of this folder on one API server and one Keycloak. `node --test FILE` runs one alone. */
 
 import './prepare-realm.suite.ts';
+import './registration.suite.ts';
+import './drift.suite.ts';
+import './adoption.suite.ts';
+import './outage.suite.ts';
+// Last, because it deletes the CRD.
+import './removal.suite.ts';

@@ -19,7 +19,7 @@ export const eventKind: Kind<Told> = {
   namespaced: true,
 };
 
-const ours = /^(agentcard|agentruntime|networkpolicy|verifiedlabel)/;
+const ours = /^(agentcard|agentruntime|clientregistration|networkpolicy|verifiedlabel)/;
 
 /** In the order of their names. `name`: only those about objects of this name. */
 export async function eventsOf(client: Client, namespace: string, name?: string): Promise<readonly Told[]> {

@@ -13,6 +13,9 @@ export type Severity = (typeof severities)[number];
 const byReason: Readonly<Record<string, Severity | 'none'>> = {
   TargetNotFound: 'waiting',
   RolloutPending: 'waiting',
+  ClientAwaited: 'waiting',
+  ClientPending: 'waiting',
+  ProviderUnavailable: 'waiting',
   SpiffeUnavailable: 'warning',
   IdentityMissing: 'warning',
   OAuthClientMissing: 'warning',
@@ -25,10 +28,17 @@ const byReason: Readonly<Record<string, Severity | 'none'>> = {
   InjectionOff: 'warning',
   ProxyOff: 'warning',
   LabelsMissing: 'warning',
+  SharedIdentity: 'warning',
+  IssuerDiffers: 'warning',
+  SecretTaken: 'warning',
+  ClientConflict: 'warning',
+  NotGranted: 'warning',
   NoService: 'note',
   ExplicitProxy: 'note',
   PortsUnknown: 'note',
   SpiffeDisabled: 'none',
+  RealmNotServed: 'none',
+  NotManaged: 'none',
   OptedOut: 'none',
   SidecarMode: 'none',
 };
@@ -39,7 +49,9 @@ const byStatus = { True: 'none', False: 'error', Unknown: 'waiting' } as const;
 export function severityOf({ type, status, reason }: DesiredCondition): Severity | undefined {
   // As a reason of `Ready` it means that strict mutual TLS refuses every pod.
   if (type === 'Ready' && reason === 'SpiffeUnavailable') return 'error';
-  const severity = byReason[reason] ?? byStatus[status];
+  // A client that was registered and cannot be checked now.
+  const otherwise = type === 'ClientRegistered' && status === 'Unknown' ? 'warning' : byStatus[status];
+  const severity = byReason[reason] ?? otherwise;
   return severity === 'none' ? undefined : severity;
 }
 
@@ -51,6 +63,7 @@ const tieBreakOrder: readonly string[] = [
   'PodsInjected',
   'TrafficCaptured',
   'NetworkOpen',
+  'ClientRegistered',
   'TokensReady',
 ];
 
@@ -68,7 +81,8 @@ export function healthy(conditions: readonly DesiredCondition[], isScaledToZero:
       return { type, status: 'Unknown', reason: 'NoPods', message: 'The workload needs no pods at the moment.' };
     }
     const found = ordered.find((each) => severityOf(each) === severity);
-    if (found !== undefined) return { ...found, type, status: statusBySeverity[severity] };
+    if (found !== undefined)
+      return { type, status: statusBySeverity[severity], reason: found.reason, message: found.message };
   }
   const message = 'Its pods are ready, have the current settings, and lack nothing.';
   return { type, status: 'True', reason: 'Serving', message };

@@ -2,6 +2,7 @@
 
 import { type agentRuntimeReasons, conflictReasons } from '../../api/conditions.ts';
 import type { ConditionMeanings, Meanings } from './meanings.ts';
+import { oauthClientMeanings } from './oauth-clients.ts';
 
 const seeTarget = 'See `TargetResolved`.';
 const seeConfig = 'See `ConfigResolved`.';
@@ -69,6 +70,8 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       FieldConflict:
         'Another actor keeps removing our label or hash; the message names it. Make it [ignore the fields](../deploy.md#fields-that-the-operator-owns); the operator retries with backoff.',
       ...conflicts,
+      ClientAwaited:
+        'New pods would need an OAuth client that the operator has not registered yet, so the workload is left as it is. `ClientRegistered` says why.',
       RolloutPending:
         'A platform change waits for its turn, or rollouts are paused (`rollout` of the configuration), or the dry run of a new pod waits for what the message names.',
       PodsRefused: podsRefused,
@@ -205,6 +208,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       SidecarsSilent: sidecarsSilent,
     },
   },
+  ...oauthClientMeanings,
   SkillsResolved: {
     about: 'Which skills the workload declares. Present only while the gate `skillDiscovery` is on.',
     reasons: {

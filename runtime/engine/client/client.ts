@@ -61,7 +61,7 @@ export interface Client {
   list<T extends KubeObject>(kind: Kind<T>, options?: ListOptions): Promise<Page<T>>;
   create<T extends KubeObject>(kind: Kind<T>, object: T, options?: CreateOptions): Promise<T>;
   /** PUT: fails with 409 when `metadata.resourceVersion` is not the live one. */
-  replace<T extends KubeObject>(kind: Kind<T>, object: T, options?: WriteOptions): Promise<T>;
+  replace<T extends KubeObject>(kind: Kind<T>, object: T, options?: CreateOptions): Promise<T>;
   /** Server-side apply. */
   apply(fragment: Fragment, options: ApplyOptions): Promise<KubeObject>;
   /** JSON merge patch; guarded when `target.uid` is given. */
@@ -70,12 +70,16 @@ export interface Client {
   jsonPatch(target: ObjectRef, operations: readonly unknown[], options?: WriteOptions): Promise<KubeObject>;
   /** Deletes with background propagation. `target.uid`, if given, is a precondition. */
   remove(target: ObjectRef, options?: CallOptions): Promise<void>;
+  /** A token of a ServiceAccount for one audience, valid for ten minutes. */
+  createToken(account: ObjectKey, audience: string, options?: CallOptions): Promise<string>;
   /** The raw lines of a watch, in chunks. */
   watch(kind: Kind, options: WatchOptions): Promise<AsyncIterable<Buffer>>;
   /** See `Transport.dropConnections`. */
   dropConnections(): void;
   close(): Promise<void>;
 }
+
+const serviceAccounts: Kind = { apiVersion: 'v1', kind: 'ServiceAccount', plural: 'serviceaccounts', namespaced: true };
 
 export function createClient(transport: Transport): Client {
   const send = async <T extends KubeObject>(spec: RequestSpec): Promise<T> => (await transport.request(spec)) as T;
@@ -91,12 +95,12 @@ export function createClient(transport: Transport): Client {
         query: { fieldManager, dryRun: dryRun ? 'All' : undefined },
         body: object,
       }),
-    replace: (kind, object, { fieldManager, ...options } = {}) =>
+    replace: (kind, object, { fieldManager, dryRun = false, ...options } = {}) =>
       send({
         ...options,
         method: 'PUT',
         path: objectPath(kind, nameOf(object)),
-        query: { fieldManager },
+        query: { fieldManager, dryRun: dryRun ? 'All' : undefined },
         body: object,
       }),
     apply: ({ kind, body }, { fieldManager, force = true, subresource, ...options }) =>
@@ -116,6 +120,13 @@ export function createClient(transport: Transport): Client {
       const preconditions = target.uid === undefined ? {} : { preconditions: { uid: target.uid } };
       const body = { apiVersion: 'v1', kind: 'DeleteOptions', propagationPolicy: 'Background', ...preconditions };
       await transport.request({ ...options, method: 'DELETE', path: objectPath(target.kind, target), body });
+    },
+    createToken: async (account, audience, options) => {
+      const path = `${objectPath(serviceAccounts, account)}/token`;
+      const spec = { audiences: [audience], expirationSeconds: 600 };
+      const body = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec };
+      const answer = await transport.request({ ...options, method: 'POST', path, body });
+      return (answer as { readonly status: { readonly token: string } }).status.token;
     },
     watch: (kind, options) => transport.stream(watchRequest(kind, options)),
     dropConnections: () => transport.dropConnections(),

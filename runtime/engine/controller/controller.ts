@@ -5,7 +5,9 @@ import { createDeadline } from '../../process/deadline.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import { keyOf } from '../cache/store.ts';
+import { liveReader } from '../client/client.ts';
 import { keyText } from '../client/paths.ts';
+import { writerOf } from '../client/writer.ts';
 import { isConflict, isOtherUid, LostLease } from '../errors.ts';
 import type { Change, Controller, KubeObject, Log, ObjectKey } from '../types.ts';
 import { type ControllerMetrics, controllerMetrics } from './controller-metrics.ts';
@@ -76,7 +78,7 @@ export function createControllerRun(options: ControllerOptions): ControllerRun {
 
   return {
     start: () => {
-      unsubscribe = subscribe(options, (key) => queue.add(keyText(key)));
+      unsubscribe = subscribe({ ...options, signal }, (key) => queue.add(keyText(key)));
       queue.start();
     },
     wake: (key) => {
@@ -97,7 +99,7 @@ export function createControllerRun(options: ControllerOptions): ControllerRun {
 
 /** Subscribes `wake` to the primary watch, the triggers and the sources. */
 function subscribe(options: ControllerOptions, wake: (key: ObjectKey) => void): readonly (() => void)[] {
-  const { controller, cache } = options;
+  const { controller, cache, client, guard, signal } = options;
   const primary = cache.subscribe(controller.primary, (change) => {
     const object: KubeObject | undefined = change.now ?? change.old;
     if (object !== undefined && wakesController(controller.wakeOn, change)) wake(keyOf(object));
@@ -105,7 +107,11 @@ function subscribe(options: ControllerOptions, wake: (key: ObjectKey) => void): 
   const triggers = controller.triggers.map((trigger) =>
     cache.subscribe(trigger.watch, (change) => trigger.affects(change, cache).forEach(wake)),
   );
-  const sources = (controller.sources ?? []).map((source) => source.start(wake, cache));
+  const context = {
+    live: liveReader(client, signal),
+    writer: writerOf(client, controller.fieldManager, { guard, signal }),
+  };
+  const sources = (controller.sources ?? []).map((source) => source.start(wake, cache, context));
   return [primary, ...triggers, ...sources, followDependentWatches(controller, cache, wake)];
 }
 

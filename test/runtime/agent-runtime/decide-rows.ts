@@ -43,7 +43,10 @@ export function expectRows(rows: readonly Row[]): void {
       const plan = planOf(next, later);
       assert.deepEqual(plan.apply, []);
       assert.deepEqual(plan.events, []);
-      assert.deepEqual(settledStatus(next.runtime.status, plan.status, later), next.runtime.status);
+      assert.deepEqual(
+        settledStatus(next.runtime.status, plan.status ?? next.runtime.status, later),
+        next.runtime.status,
+      );
     });
   }
 }

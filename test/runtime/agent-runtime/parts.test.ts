@@ -137,12 +137,12 @@ test('skills: listed only behind their gate; an unreadable annotation is one eve
   assert.deepEqual(planOf(after(bad, plan)).events, []);
 });
 
-test('every reason of Ready but RolloutPending has an event of its own', () => {
+test('every reason of Ready has an event of its own, except those of a wait', () => {
   for (const reason of agentRuntimeReasons.Ready) {
     const condition = { type: 'Ready', status: 'False', reason, message: 'm', lastTransitionTime: 't' } as const;
     assert.deepEqual(
       conditionEvents([], [condition]).map((event) => event.reason),
-      reason === 'RolloutPending' ? [] : [reason],
+      reason === 'RolloutPending' || reason === 'ClientAwaited' ? [] : [reason],
     );
   }
 });

@@ -1,0 +1,93 @@
+/** The prop `oauthClients`: its schema, the operator's flags for it, and the rights that the configured registrars need. */
+
+import { Type } from 'typebox';
+import { install, nameOfInstance } from '../../runtime/api/names.ts';
+import { permissions } from '../../runtime/client-registration/permissions.ts';
+import { mergeLayers } from '../../runtime/config/merge.ts';
+import { type Registrar, registrarsIn } from '../../runtime/config/registrars.ts';
+import type { PartialConfig, PlatformConfig } from '../../runtime/config/schema/platform.ts';
+import type { Permission } from '../../runtime/engine/types.ts';
+
+/** How the operator registers OAuth clients. The realms are in `config.oauthClients.registrars`. */
+export interface OAuthClientProps {
+  /**
+   * Concurrent requests to the identity provider, for each realm.
+   * @default 8
+   */
+  readonly requestsAtOnce?: number;
+  /**
+   * How often all clients and their Secrets are checked.
+   * @default 10
+   */
+  readonly resyncMinutes?: number;
+  /**
+   * How long a client outlives its AgentRuntime at least.
+   * @default 10
+   */
+  readonly removalMinutes?: number;
+  /**
+   * Whether the operator may write the Secrets of clients. Set it if only some namespaces use `identity.clientAuth: client-secret`.
+   * @default whether the platform's own `identity.clientAuth` is `client-secret`
+   */
+  readonly writeSecrets?: boolean;
+  /**
+   * The name of this install on its clients. Set it to the attribute `rossoctl.owner` of existing clients when you replace a cluster.
+   * @default the uid of namespace kube-system, a slash, and `instance`
+   */
+  readonly owner?: string;
+}
+
+const minutes = Type.Optional(Type.Integer({ minimum: 1, maximum: 10_080 }));
+
+export const OAuthClients = Type.Object({
+  requestsAtOnce: Type.Optional(Type.Integer({ minimum: 1, maximum: 999 })),
+  resyncMinutes: minutes,
+  removalMinutes: minutes,
+  writeSecrets: Type.Optional(Type.Boolean()),
+  owner: Type.Optional(
+    Type.String({
+      pattern: '^\\w[\\w./-]{0,254}$',
+      description: 'Letters, digits, dots, dashes, underscores and slashes, for example production.',
+    }),
+  ),
+});
+
+interface Props {
+  readonly oauthClients?: OAuthClientProps | undefined;
+  readonly config?: PartialConfig | undefined;
+  readonly instance?: string | undefined;
+  readonly serviceAccountName?: string | undefined;
+}
+
+function effective({ config = {} }: Props): PlatformConfig {
+  const layer = { source: { layer: 'platform', where: 'config' }, values: structuredClone(config) } as const;
+  return mergeLayers({ config: [layer], gates: [], problems: [], warnings: [] }).config;
+}
+
+export function serviceAccountOf({ serviceAccountName, instance }: Props): string {
+  return serviceAccountName ?? nameOfInstance(install.serviceAccount, instance);
+}
+
+const usesToken = ({ credentialsSecret }: Registrar) => credentialsSecret === '';
+
+export function oauthClientFlags(props: Props) {
+  const { requestsAtOnce, resyncMinutes, removalMinutes, owner } = props.oauthClients ?? {};
+  const account = serviceAccountOf(props);
+  const isNamed = account !== install.serviceAccount && registrarsIn(effective(props)).some(usesToken);
+  return {
+    'service-account': isNamed ? account : undefined,
+    'idp-requests-at-once': requestsAtOnce,
+    'idp-resync-minutes': resyncMinutes,
+    'client-removal-minutes': removalMinutes,
+    'client-owner': owner,
+  };
+}
+
+export function oauthClientPermissions(props: Props): readonly Permission[] {
+  const config = effective(props);
+  return permissions({
+    registrars: registrarsIn(config),
+    serviceAccountName: serviceAccountOf(props),
+    writesSecrets: props.oauthClients?.writeSecrets ?? config.identity.clientAuth === 'client-secret',
+  });
+}

@@ -1,0 +1,71 @@
+/** Holds back a step whose new pods would need an OAuth client that the operator has not registered yet. */
+
+import { conditionOf, passingClientReasons } from '../../api/conditions.ts';
+import { containers } from '../../api/names.ts';
+import { componentsOf } from '../../config/injection/components.ts';
+import { clientFor, registeredClientId } from '../../config/injection/oauth-client.ts';
+import type { PodSettings } from '../../config/injection/pod-settings.ts';
+import { registrarFor } from '../../config/registrars.ts';
+import { enrolled } from '../../workload/enrolment.ts';
+import type { Workload } from '../../workload/workload.ts';
+import { inForce } from '../configuration.ts';
+import { injectionOff } from '../injection-off.ts';
+import type { Facts, Usable } from '../observed.ts';
+import type { EnrolmentObstacle } from '../obstacles.ts';
+
+/** For a step that restarts pods, after which pods have `settings`. Undefined if it may go ahead. */
+export function awaitedClient(
+  facts: Facts,
+  workload: Workload,
+  settings: PodSettings | undefined,
+): EnrolmentObstacle | undefined {
+  const used = inForce(facts.configuration);
+  if (used === undefined || !lacksClient(facts, workload, used)) return undefined;
+  const isFirst = enrolled(workload).configHash === undefined;
+  if (!isFirst && !changesClient(facts, workload, used, settings)) return undefined;
+  const condition = conditionOf(facts.runtime.status, 'ClientRegistered');
+  // The pods would use the Secret that somebody made for them.
+  if (isFirst && condition?.reason === 'SecretTaken') return undefined;
+  const why = condition === undefined || condition.status === 'True' ? undefined : condition;
+  const meanwhile = isFirst
+    ? 'is not enrolled until its OAuth client exists, so its pods run without sidecars; oauthClients.await: false would close them instead'
+    : 'keeps its pods until its new OAuth client exists';
+  return {
+    reason: 'ClientAwaited',
+    phase: why === undefined || passingClientReasons.includes(why.reason) ? 'Pending' : 'Error',
+    message: [why?.message, `${workload.ref.kind} ${workload.name} ${meanwhile}.`].filter(Boolean).join(' '),
+  };
+}
+
+/** Pods that register themselves, or accept calls by `allowedAudiences`, can start without one. */
+function lacksClient(facts: Facts, workload: Workload, { effective, registrars }: Usable): boolean {
+  const { config } = effective;
+  const registrar = registrarFor(registrars, config, workload.namespace);
+  if (registrar === undefined || !config.oauthClients.await || config.identity.allowedAudiences.length > 0)
+    return false;
+  if (registrar.isImplied && conditionOf(facts.runtime.status, 'ClientRegistered')?.reason === 'RealmNotServed')
+    return false;
+  const components = componentsOf({ metadata: { labels: workload.templateLabels } }, effective, true);
+  return (
+    components.credentials.inject &&
+    components.containers[containers.envoyProxy].inject &&
+    config.clientRegistration.mode === 'operator' &&
+    injectionOff(facts, workload) === undefined &&
+    registeredClientId(facts.runtime, config, workload) === undefined
+  );
+}
+
+const clientSettings = ['identity.url', 'identity.realm', 'identity.clientAuth', 'clientRegistration.mode', 'sidecars'];
+
+/** Any other rollout goes ahead, because its pods are no worse off than those that run. */
+function changesClient(
+  { runtime: { status } }: Facts,
+  workload: Workload,
+  used: Usable,
+  settings: PodSettings | undefined,
+): boolean {
+  const had = status?.identity?.clientFor;
+  if (had !== undefined && had !== clientFor(used.effective.config, workload, true)) return true;
+  const before = status?.podSettings;
+  return before !== undefined && clientSettings.some((name) => before[name] !== settings?.[name]);
+}

@@ -1,0 +1,183 @@
+/** Plans this controller's part of the status: `ClientRegistered`, `AudiencesGranted` and the client in `identity`. */
+
+import type { AgentRuntime, AgentRuntimeStatus } from '../api/agent-runtime.ts';
+import {
+  clientConditionTypes,
+  conditionOf,
+  type DesiredCondition,
+  passingClientReasons,
+  runtimeCondition,
+  stampConditions,
+} from '../api/conditions.ts';
+import { withoutUndefined } from '../encoding/json.ts';
+import { plainText } from '../encoding/plain-text.ts';
+import type { KubeEvent, Plan } from '../engine/types.ts';
+import type { RegistrationFailure } from './failure.ts';
+import type { Need, Wanted } from './observe.ts';
+import type { Registered, Report } from './registration.ts';
+
+export interface Observed {
+  readonly runtime: AgentRuntime;
+  readonly need: Need;
+  /** Present if the client is wanted. */
+  readonly report?: Report | undefined;
+}
+
+interface Part {
+  readonly conditions: readonly (DesiredCondition | undefined)[];
+  readonly identity?: AgentRuntimeStatus['identity'];
+}
+
+const registered = runtimeCondition('ClientRegistered');
+const granted = runtimeCondition('AudiencesGranted');
+/** Waiting shorter than this is not worth a status write. */
+const quietWaitMs = 5_000;
+
+export function decide({ runtime, need, report }: Observed, now: Date): Plan<AgentRuntimeStatus> {
+  if (need.kind === 'unknown') return {};
+  if (need.kind === 'none') return release({ runtime });
+  if (need.kind === 'idle') return planOf(runtime, { conditions: [], identity: ownIdentity(runtime) }, now);
+  if (need.kind === 'refused') return planOf(runtime, unregistered(runtime, need.failure), now);
+  if (report === undefined) return {};
+  const part = partOf(runtime, need, report);
+  if (part !== undefined) return planOf(runtime, part, now, report.events);
+  if (need.registration.wasRegistered) return {};
+  const leftMs = quietWaitMs - (report.waitingMs ?? 0);
+  if (leftMs > 0) return { afterMs: Math.ceil(leftMs) };
+  const message = `Client ${need.registration.identity} waits for its turn in realm ${need.registrar.realm}.`;
+  return planOf(runtime, unregistered(runtime, { reason: 'ClientPending', message }), now);
+}
+
+/** Removes this controller's fields. The client stays. */
+export function release({ runtime }: Pick<Observed, 'runtime'>): Plan<AgentRuntimeStatus> {
+  return hasOwnFields(runtime) ? { status: {} } : {};
+}
+
+function hasOwnFields(runtime: AgentRuntime): boolean {
+  return ownIdentity(runtime) !== undefined || clientConditionTypes.some((type) => conditionOf(runtime.status, type));
+}
+
+function ownIdentity({ status }: AgentRuntime): AgentRuntimeStatus['identity'] {
+  const { idpRegistered, clientId, clientFor } = status?.identity ?? {};
+  return idpRegistered === undefined ? undefined : withoutUndefined({ idpRegistered, clientId, clientFor });
+}
+
+/** Undefined while the realm has no news. An outage is no news for a client that was registered. */
+function partOf(runtime: AgentRuntime, need: Wanted, report: Report): Part | undefined {
+  const { client, failure, waitingMs } = report;
+  const isKnown = client !== undefined || need.registration.wasRegistered;
+  if (failure !== undefined && !isKnown) return unregistered(runtime, failure);
+  const identity = client && { idpRegistered: true, clientId: client.clientId, clientFor: need.clientFor };
+  const previous = conditionOf(runtime.status, 'AudiencesGranted');
+  if (failure !== undefined && !passingClientReasons.includes(failure.reason)) {
+    const condition = conditionOfKnown(failure);
+    if (condition === undefined) return unregistered(runtime, failure);
+    return { conditions: [condition, previous], identity: identity ?? ownIdentity(runtime) };
+  }
+  if (client === undefined) return undefined;
+  // An audience that is about to be sent is neither granted nor refused.
+  const isSending = waitingMs !== undefined && failure === undefined;
+  const audiences = isSending ? previous : audiencesCondition(need, client, failure);
+  return { conditions: [registeredCondition(need, client, report), audiences], identity };
+}
+
+/** For a client that was registered. Undefined if it cannot be taken for ours any more. */
+function conditionOfKnown({ reason, message, scope }: RegistrationFailure): DesiredCondition | undefined {
+  if (['SecretTaken', 'SecretForbidden', 'ClientConflict'].includes(reason))
+    return registered('False', reason, message);
+  if (scope === 'client' || reason === 'RealmNotServed') return undefined;
+  return registered('Unknown', reason, `The client was registered, and cannot be checked now. ${message}`);
+}
+
+/** `clientFor` stays, and so tells the enrolment controller that pods are about to change their client. */
+function unregistered(
+  runtime: AgentRuntime,
+  { reason, message }: Pick<RegistrationFailure, 'reason' | 'message'>,
+): Part {
+  if (reason === 'RealmNotServed') return { conditions: [registered('Unknown', reason, message)] };
+  const identity = withoutUndefined({ idpRegistered: false, clientFor: runtime.status?.identity?.clientFor });
+  return { conditions: [registered('False', reason, message)], identity };
+}
+
+function registeredCondition(need: Wanted, client: Registered, { issuer, sharedWith }: Report): DesiredCondition {
+  const { registration, registrar } = need;
+  const isAdoptedId = client.clientId !== registration.identity && registration.method !== 'client-secret';
+  const say = (...more: readonly string[]) =>
+    [
+      `Client ${client.clientId} is registered in realm ${registrar.realm}; tokens for this workload have that audience.`,
+      ...(isAdoptedId ? ['Pods that were created before it was adopted must be restarted to accept them.'] : []),
+      ...more,
+      ...client.notes,
+    ].join(' ');
+  if (registration.logsIn && issuer !== undefined && issuer !== need.issuer) {
+    const differs = `But the provider at ${registrar.url} calls itself ${plainText(issuer, 300)} and the pods expect ${need.issuer}, so tokens will be refused.`;
+    const remedy =
+      'Correct identity.issuer, or start Keycloak with --hostname and --hostname-backchannel-dynamic=true.';
+    return registered('True', 'IssuerDiffers', say(differs, remedy));
+  }
+  if (sharedWith.length === 0) return registered('True', 'Registered', say());
+  const remedy = registration.method === 'client-secret' ? 'another name' : 'a serviceAccountName of its own';
+  const shared = `A token for it is also good at other AgentRuntimes, among them ${sharedWith.join(', ')}. Give each workload ${remedy}.`;
+  return registered('True', 'SharedIdentity', say(shared));
+}
+
+const mostAudiences = 8;
+
+/** The message is the same whether an audience's client exists or not. */
+function audiencesCondition(
+  { needed, registration }: Wanted,
+  { audiences }: Registered,
+  failure: RegistrationFailure | undefined,
+): DesiredCondition | undefined {
+  if (needed.length === 0) return undefined;
+  if (audiences === undefined) {
+    return granted(
+      'Unknown',
+      'NotManaged',
+      'The operator cannot grant audiences at this identity provider; its administrator does.',
+    );
+  }
+  const missing = needed.filter((audience) => !audiences.includes(audience));
+  const listed = (all: readonly string[]) =>
+    `${all
+      .slice(0, mostAudiences)
+      .map((each) => plainText(each, 300))
+      .join(', ')}${all.length > mostAudiences ? ' and more' : ''}`;
+  if (missing.length === 0) return granted('True', 'Granted', `Its client may get tokens for ${listed(needed)}.`);
+  const caller = `${registration.key.namespace}/${registration.workload.name}`;
+  const next =
+    failure?.message ??
+    `An audience must be the status.identity.clientId of an AgentRuntime whose spec.identity.callers allow ${caller}, or a client in audiences of the registrar.`;
+  return granted(
+    'False',
+    'NotGranted',
+    `The operator has not granted its client tokens for ${listed(missing)}. ${next}`,
+  );
+}
+
+function planOf(
+  runtime: AgentRuntime,
+  part: Part,
+  now: Date,
+  more: readonly KubeEvent[] = [],
+): Plan<AgentRuntimeStatus> {
+  const desired = part.conditions.filter((condition) => condition !== undefined);
+  if (desired.length === 0 && !hasOwnFields(runtime)) return {};
+  const conditions = stampConditions(desired, now, runtime.metadata.generation);
+  const before = runtime.status?.conditions ?? [];
+  return {
+    status: withoutUndefined({ conditions: conditions.length === 0 ? undefined : conditions, identity: part.identity }),
+    events: [...conditionEvents(before, conditions), ...more],
+  };
+}
+
+/** One event for each new reason of `ClientRegistered`. */
+export function conditionEvents(
+  before: readonly DesiredCondition[],
+  after: readonly DesiredCondition[],
+): readonly KubeEvent[] {
+  const [old, now] = [before, after].map((all) => all.find(({ type }) => type === 'ClientRegistered'));
+  if (now === undefined || now.reason === old?.reason || now.reason === 'RealmNotServed') return [];
+  const { reason, message: note } = now;
+  return [{ type: reason === 'Registered' ? 'Normal' : 'Warning', reason, action: 'RegisterClient', note }];
+}

@@ -1,0 +1,72 @@
+/** Why a client is not registered, as the reason and message of the condition `ClientRegistered`. */
+
+import type { agentRuntimeReasons } from '../api/conditions.ts';
+import type { Registrar } from '../config/registrars.ts';
+import { ProviderError } from '../oauth/admin-session.ts';
+
+type Reason = (typeof agentRuntimeReasons.ClientRegistered)[number];
+
+export class RegistrationFailure extends Error {
+  readonly reason: Reason;
+  /** `realm`: every other client would fail alike. */
+  readonly scope: 'client' | 'realm';
+  readonly retryAfterMs: number;
+
+  constructor(reason: Reason, message: string, scope: 'client' | 'realm' = 'client', retryAfterMs = 0) {
+    super(message);
+    this.reason = reason;
+    this.scope = scope;
+    this.retryAfterMs = retryAfterMs;
+  }
+}
+
+/** One wrong `Retry-After` must not stop a realm for hours. */
+const longestWaitMs = 600_000;
+
+/** Any error as a failure. Errors of the API server count as a delay. */
+export function failureOf(error: unknown, registrar: Registrar): RegistrationFailure {
+  if (error instanceof RegistrationFailure) return error;
+  if (error instanceof ProviderError) return providerFailure(error, registrar);
+  const why = error instanceof Error ? error.message : String(error);
+  return new RegistrationFailure('ClientPending', `The operator tries again: ${why}.`);
+}
+
+function providerFailure(error: ProviderError, registrar: Registrar): RegistrationFailure {
+  const waitMs = Math.min((error.retryAfterSeconds ?? 0) * 1000, longestWaitMs);
+  const ofRealm = realmVerdict(error, registrar);
+  const [reason, next] = ofRealm ?? clientVerdict(error, registrar);
+  const message = `The identity provider at ${registrar.url} ${error.message.replace(/\.$/, '')}. ${next}`;
+  return new RegistrationFailure(reason, message, ofRealm === undefined ? 'client' : 'realm', waitMs);
+}
+
+type Verdict = readonly [reason: Reason, next: string];
+
+/** Undefined if the failure concerns one client. */
+function realmVerdict(error: ProviderError, registrar: Registrar): Verdict | undefined {
+  const { operation, status = 0, retryAfterSeconds } = error;
+  const isLogin = ['login', 'discovery'].includes(operation);
+  if (status === 429 || (status === 503 && retryAfterSeconds)) return ['ClientPending', 'The operator slows down.'];
+  if (status === 404 && /realm (does not exist|not found)/i.test(error.message)) {
+    return ['RealmMissing', `Create realm ${registrar.realm} with rossoctl prepare-realm.`];
+  }
+  if ((isLogin ? [400, 401, 403] : [401]).includes(status)) return ['LoginRefused', loginRemedy(registrar)];
+  if (status === 403)
+    return ['RightMissing', 'Give the registrar’s service account the role manage-clients of realm-management.'];
+  if ([0, 502, 503, 504].includes(status)) return ['ProviderUnavailable', 'The operator tries again.'];
+  if (!isLogin && operation !== 'list') return undefined;
+  const next = 'Check url in oauthClients.registrars: it must lead to the realm and to the admin API.';
+  return ['ProviderUnavailable', status < 500 ? next : 'Its log says why.'];
+}
+
+function clientVerdict({ status = 0 }: ProviderError, { realm }: Registrar): Verdict {
+  // The client was deleted after it was read.
+  if (status === 404) return ['ClientPending', 'The operator tries again.'];
+  if (status >= 500) return ['ProviderUnavailable', 'Its log says why.'];
+  return ['ClientRefused', `Check the client policies of realm ${realm}.`];
+}
+
+function loginRemedy({ credentialsSecret }: Registrar): string {
+  return credentialsSecret === ''
+    ? 'The operator logs in with its ServiceAccount token: rossoctl prepare-realm checks what that needs.'
+    : `Correct client-id.txt and client-secret.txt of Secret ${credentialsSecret} in the operator’s namespace.`;
+}

@@ -1,0 +1,46 @@
+/** What the API server must allow the registration of OAuth clients, and why. Its status and events need no further right. */
+
+import { policies } from '../api/names.ts';
+import type { Registrar } from '../config/registrars.ts';
+import type { Permission } from '../engine/types.ts';
+
+export interface RegistrationUse {
+  readonly registrars: readonly Registrar[];
+  readonly serviceAccountName: string;
+  /** Some agents log in with a client secret. */
+  readonly writesSecrets: boolean;
+}
+
+export function permissions({ registrars, serviceAccountName, writesSecrets }: RegistrationUse): readonly Permission[] {
+  const names = registrars.map(({ credentialsSecret }) => credentialsSecret);
+  const secrets = [...new Set(names)].filter((name) => name !== '');
+  const credentials: Permission = {
+    apiGroup: '',
+    resources: ['secrets'],
+    verbs: ['get'],
+    resourceNames: secrets,
+    scope: 'own',
+    why: 'The credentials with which the operator registers OAuth clients.',
+  };
+  const token: Permission = {
+    apiGroup: '',
+    resources: ['serviceaccounts/token'],
+    verbs: ['create'],
+    resourceNames: [serviceAccountName],
+    scope: 'own',
+    why: 'The operator logs in to Keycloak with a token of its own account.',
+  };
+  const agents: Permission = {
+    apiGroup: '',
+    resources: ['secrets'],
+    // Not patch: the API server's answer to a malformed patch contains the Secret.
+    verbs: ['create', 'update', 'delete'],
+    scope: 'watched',
+    why: `The credentials of agents’ OAuth clients. The admission policy ${policies.operatorLimits} refuses writes of any other Secret.`,
+  };
+  return [
+    ...(secrets.length > 0 ? [credentials] : []),
+    ...(names.includes('') ? [token] : []),
+    ...(registrars.length > 0 && writesSecrets ? [agents] : []),
+  ];
+}

@@ -1,0 +1,73 @@
+/** What the operator needs of an identity provider. Every method throws what `failureOf` can explain. */
+
+import type { Registration } from './registration.ts';
+
+/** The client of one identity, merged from the registrations that share it. */
+export interface DesiredClient
+  extends Pick<Registration, 'identity' | 'method' | 'logsIn' | 'type' | 'spiffeId' | 'isRetained'> {
+  /** See `workloadPath`; sorted. */
+  readonly workloads: readonly string[];
+  /** Those that it asks for and is granted; sorted. */
+  readonly audiences: readonly string[];
+  /** A hash of the annotation that asks for a rotation; empty if there is none. */
+  readonly rotationRequest: string;
+}
+
+/** A client that this install has registered or adopted. */
+export interface OwnClient {
+  readonly identity: string;
+  readonly clientId: string;
+  /** See `workloadPath`. */
+  readonly workload: string;
+  readonly isRetained: boolean;
+  /** Those that the operator has granted it; undefined if the provider cannot grant any. */
+  readonly audiences: readonly string[] | undefined;
+}
+
+export interface Credentials {
+  readonly clientId: string;
+  readonly secret: string;
+}
+
+export interface EnsuredClient extends OwnClient {
+  /** Undefined if the pods do not log in with a secret. `sinceMs` is in epoch milliseconds; `request`: the last one that was served. */
+  readonly secret: { readonly value: string; readonly sinceMs: number; readonly request: string } | undefined;
+  /** Sentences on what is left undone. */
+  readonly notes: readonly string[];
+}
+
+/** What `ensure` may call on its way. Each may throw, which ends the attempt. */
+export interface EnsureSteps {
+  /** The client is expected to exist. */
+  readonly isExpected: boolean;
+  /** The secret for a client that has none. */
+  newSecret(): string;
+  /** Writes the Secret, before the client is created or changed. */
+  deliver(credentials: Credentials, isNew: boolean): Promise<void>;
+  /** Called with what differs on a client of ours, before it is corrected. */
+  correcting(fields: readonly string[]): void;
+}
+
+export interface Listing {
+  /** What the provider calls itself. */
+  readonly issuer: string;
+  readonly clients: readonly OwnClient[];
+  /** Those of the registrar's `audiences` that exist. */
+  readonly audiences: readonly string[];
+  /** How many requests it took. */
+  readonly requests: number;
+  /** As `ClientProvider.ensure`, taking the client's state from this listing. */
+  readonly ensure: ClientProvider['ensure'];
+}
+
+export interface ClientProvider {
+  list(): Promise<Listing>;
+  /** Reads the client, and creates, adopts or corrects it. `list` has succeeded before. */
+  readonly ensure: (desired: DesiredClient, steps: EnsureSteps) => Promise<EnsuredClient>;
+  /** Absent if the provider chooses secrets itself. */
+  readonly replaceSecret?: (client: OwnClient, secret: string, request: string) => Promise<void>;
+  /** Takes these audiences away. Absent if it grants none. */
+  readonly revoke?: (client: OwnClient, audiences: readonly string[]) => Promise<void>;
+  /** A client that is gone counts as removed. */
+  remove(client: OwnClient): Promise<void>;
+}

@@ -1,0 +1,23 @@
+/** Which switch, if any, keeps the sidecars from the pods of an enrolled workload. */
+
+import { labels } from '../../api/names.ts';
+import type { FeatureGates } from '../schema/feature-gates.ts';
+
+export interface Switches {
+  readonly type: 'agent' | 'tool';
+  readonly templateLabels: Readonly<Record<string, string>>;
+  /** False if the install requires the label `rossoctl-enabled` and the namespace lacks it. */
+  readonly isEnabled: boolean;
+  /** Undefined while they cannot be read. */
+  readonly gates: FeatureGates | undefined;
+}
+
+/** A sentence naming the switch; undefined when pods are expected to be injected. The webhook decides by the same facts. */
+export function injectionSwitch({ type, templateLabels, isEnabled, gates }: Switches): string | undefined {
+  if (templateLabels[labels.inject] === 'disabled') return `The pod template is labelled ${labels.inject}: disabled.`;
+  if (!isEnabled) return `The namespace is not labelled ${labels.enabled}: "true".`;
+  if (gates?.globalEnabled === false) return 'The feature gate globalEnabled is false.';
+  if (type === 'tool' && gates?.injectTools === false)
+    return 'The workload is a tool and the feature gate injectTools is false.';
+  return undefined;
+}
