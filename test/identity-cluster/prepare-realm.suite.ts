@@ -13,6 +13,8 @@ import { assertUsageError, type CliResult, cli } from '../runtime/cli/run-cli.ts
 import { scratch } from '../runtime/cli/scratch.ts';
 import { eventually, makeNamespace } from '../support/engine-bed.ts';
 import { applyAll } from '../support/operator-platform.ts';
+// No test may begin while another suite's bed is still being set up.
+import './bed.ts';
 import { client, keycloak, plane, transport } from './server.ts';
 
 const request = (method: string, at: string, body?: unknown) => keycloak.admin.request(method, at, body);
