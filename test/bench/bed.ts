@@ -14,7 +14,7 @@ import { tokenOf } from '../support/operator-platform.ts';
 import { type Audit, openAudit } from './audit.ts';
 import { ends } from './cleanup.ts';
 import { installGatekeepers, installPlatform, operatorAccount } from './installation.ts';
-import { type OperatorProcess, startOperatorProcess } from './operator-process.ts';
+import { type OperatorPlace, type OperatorProcess, startOperatorProcess } from './operator-process.ts';
 import { usageOf } from './process-usage.ts';
 
 export interface BenchBed {
@@ -27,7 +27,7 @@ export interface BenchBed {
   /** PEM of the administrator, for load through the API server. */
   readonly admin: { readonly ca: string; readonly cert: string; readonly key: string };
   /** Stops the operator that runs, if any, and starts another. */
-  restartOperator(): Promise<OperatorProcess>;
+  restartOperator(flags?: OperatorPlace['flags']): Promise<OperatorProcess>;
   /** The one that runs; started and ready when there was none. */
   operator(): Promise<OperatorProcess>;
   /** The policy and the webhooks: what is created before is not asked about. */
@@ -61,9 +61,9 @@ export async function startBenchBed(options: BenchBedOptions): Promise<BenchBed>
   const { dir, server, certificatesDir } = plane;
   const place = { dir, bundle, server, certificatesDir, token, ports, flags: verificationFlags(cards) };
   let current: OperatorProcess | undefined;
-  const restartOperator: BenchBed['restartOperator'] = async () => {
+  const restartOperator: BenchBed['restartOperator'] = async (flags) => {
     await current?.stop();
-    current = startOperatorProcess(place);
+    current = startOperatorProcess({ ...place, flags: { ...place.flags, ...flags } });
     return current;
   };
   return {

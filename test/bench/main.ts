@@ -14,6 +14,7 @@ import { measureAdmission } from './scenarios/admission.ts';
 import { measureCards } from './scenarios/cards.ts';
 import { measureChange } from './scenarios/change.ts';
 import { measureCli } from './scenarios/cli.ts';
+import { measureClients, measureClientsOutage } from './scenarios/clients.ts';
 import { reportEnrolment } from './scenarios/enrol.ts';
 import { measureGrowth } from './scenarios/growth.ts';
 import { measureIdle } from './scenarios/idle.ts';
@@ -46,6 +47,8 @@ const scenarios: Readonly<Record<string, (world: SharedWorld) => Promise<Finding
   large: measureLarge,
   growth: measureGrowth,
   cards: measureCards,
+  clients: measureClients,
+  'clients-outage': measureClientsOutage,
   stacks: measureStacks,
   ready: measureReady,
 };

@@ -34,6 +34,7 @@ export async function startFront(upstream: string) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    all: (): readonly Seen[] => seen,
     /** The operator's requests so far. */
     requests: () => seen.filter(({ isOperator }) => isOperator),
     /** Without an argument every request passes again. */

@@ -30,8 +30,12 @@ export interface Enrolled {
 }
 
 /** Creates the Deployments, restarts the operator, creates the AgentRuntimes, and waits for quiet. */
-export async function enrolFleet(bed: BenchBed, fleet: Fleet): Promise<Enrolled> {
-  await createDeployments(bed.client, fleet);
+export async function enrolFleet(
+  bed: BenchBed,
+  fleet: Fleet,
+  make?: Parameters<typeof createDeployments>[2],
+): Promise<Enrolled> {
+  await createDeployments(bed.client, fleet, make);
   const operator = await bed.restartOperator();
   await operator.untilReady();
   await bed.webhookAuthority();
