@@ -1,7 +1,7 @@
 /** Plans the writes to the workload and its prerequisites, the status and the events. */
 
 import type { AgentRuntimeStatus } from '../api/agent-runtime.ts';
-import { clientConditionTypes, conditionOf, stampConditions } from '../api/conditions.ts';
+import { quietClientWaitMs, stampConditions } from '../api/conditions.ts';
 import { withoutUndefined } from '../encoding/json.ts';
 import type { MergePatch, Plan } from '../engine/types.ts';
 import { enrolled, enrolment, releaseEnrolment } from '../workload/enrolment.ts';
@@ -13,6 +13,7 @@ import { conditionEvents, uncheckedEvents } from './events.ts';
 import type { Observed } from './observed.ts';
 import type { EnrolmentObstacle } from './obstacles.ts';
 import { leftovers, prerequisites, settingsFor } from './prerequisites.ts';
+import { clientConditions } from './rollout/awaited-client.ts';
 import { withdrawalOf } from './rollout/first-pods.ts';
 import type { EnrolmentStep, Settled } from './step.ts';
 import { emptyStatus, spiffePart, type WorkloadStatus, workloadStatusOf } from './workload-status.ts';
@@ -52,9 +53,9 @@ function quietForMs(
 ): number {
   if (gate.isQuiet === true && status?.observedGeneration === metadata.generation) return gate.afterMs ?? 0;
   if (obstacle?.reason !== 'ClientAwaited' || status !== undefined) return 0;
-  // `clientregistration` reports after `quietWaitMs`. The API server's clock may be ahead of ours.
+  // Long enough for `clientregistration` to report first. The API server's clock may be ahead of ours.
   const ageMs = now.getTime() - Date.parse(metadata.creationTimestamp ?? '');
-  return ageMs > -quietWaitMs ? 2 * quietWaitMs - ageMs : 0;
+  return ageMs > -quietWaitMs ? quietClientWaitMs + quietWaitMs - ageMs : 0;
 }
 
 /** The retry interval for an unreadable kind. If the target does not exist, no watch event signals that access is restored. */
@@ -104,8 +105,7 @@ function statusOf(observed: Observed, { step, gate, report, now }: StatusInput):
     ...istioMeshEnrolled(observed),
   ];
   const generation = runtime.metadata.generation;
-  const ofClient = clientConditionTypes.flatMap((type) => conditionOf(runtime.status, type) ?? []);
-  const health = healthy([...conditions, ...ofClient], isScaledToZero(observed));
+  const health = healthy([...conditions, ...clientConditions(observed, step.owns)], isScaledToZero(observed));
   return withoutUndefined({
     phase: obstacle?.phase ?? 'Active',
     message: ready.message,

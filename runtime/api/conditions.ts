@@ -138,6 +138,9 @@ export const agentRuntimeReasons = {
 /** The conditions that the controller `clientregistration` writes. */
 export const clientConditionTypes = ['ClientRegistered', 'AudiencesGranted'] as const;
 
+/** A shorter wait for a client's turn is not reported: with hundreds waiting, the status writes would double the time. */
+export const quietClientWaitMs = 30_000;
+
 /** The reasons of `ClientRegistered` for which nobody has to act. */
 export const passingClientReasons: readonly string[] = ['ClientPending', 'ProviderUnavailable'];
 

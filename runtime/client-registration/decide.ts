@@ -5,7 +5,7 @@ import {
   clientConditionTypes,
   conditionOf,
   type DesiredCondition,
-  passingClientReasons,
+  quietClientWaitMs,
   runtimeCondition,
   stampConditions,
 } from '../api/conditions.ts';
@@ -30,8 +30,6 @@ interface Part {
 
 const registered = runtimeCondition('ClientRegistered');
 const granted = runtimeCondition('AudiencesGranted');
-/** Waiting shorter than this is not worth a status write. */
-const quietWaitMs = 5_000;
 
 export function decide({ runtime, need, report }: Observed, now: Date): Plan<AgentRuntimeStatus> {
   if (need.kind === 'unknown') return {};
@@ -42,7 +40,7 @@ export function decide({ runtime, need, report }: Observed, now: Date): Plan<Age
   const part = partOf(runtime, need, report);
   if (part !== undefined) return planOf(runtime, part, now, report.events);
   if (need.registration.wasRegistered) return {};
-  const leftMs = quietWaitMs - (report.waitingMs ?? 0);
+  const leftMs = quietClientWaitMs - (report.waitingMs ?? 0);
   if (leftMs > 0) return { afterMs: Math.ceil(leftMs) };
   const message = `Client ${need.registration.identity} waits for its turn in realm ${need.registrar.realm}.`;
   return planOf(runtime, unregistered(runtime, { reason: 'ClientPending', message }), now);
@@ -69,7 +67,7 @@ function partOf(runtime: AgentRuntime, need: Wanted, report: Report): Part | und
   if (failure !== undefined && !isKnown) return unregistered(runtime, failure);
   const identity = client && { idpRegistered: true, clientId: client.clientId, clientFor: need.clientFor };
   const previous = conditionOf(runtime.status, 'AudiencesGranted');
-  if (failure !== undefined && !passingClientReasons.includes(failure.reason)) {
+  if (failure !== undefined && !isDelay(failure)) {
     const condition = conditionOfKnown(failure);
     if (condition === undefined) return unregistered(runtime, failure);
     return { conditions: [condition, previous], identity: identity ?? ownIdentity(runtime) };
@@ -81,11 +79,15 @@ function partOf(runtime: AgentRuntime, need: Wanted, report: Report): Part | und
   return { conditions: [registeredCondition(need, client, report), audiences], identity };
 }
 
+function isDelay({ reason, scope }: RegistrationFailure): boolean {
+  return reason === 'ClientPending' || (reason === 'ProviderUnavailable' && scope === 'realm');
+}
+
 /** For a client that was registered. Undefined if it cannot be taken for ours any more. */
-function conditionOfKnown({ reason, message, scope }: RegistrationFailure): DesiredCondition | undefined {
+function conditionOfKnown({ reason, message }: RegistrationFailure): DesiredCondition | undefined {
   if (['SecretTaken', 'SecretForbidden', 'ClientConflict'].includes(reason))
     return registered('False', reason, message);
-  if (scope === 'client' || reason === 'RealmNotServed') return undefined;
+  if (['ClientTaken', 'ClientRefused', 'RealmNotServed'].includes(reason)) return undefined;
   return registered('Unknown', reason, `The client was registered, and cannot be checked now. ${message}`);
 }
 

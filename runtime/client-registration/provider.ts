@@ -44,7 +44,7 @@ export interface EnsureSteps {
   newSecret(): string;
   /** Writes the Secret, before the client is created or changed. */
   deliver(credentials: Credentials, isNew: boolean): Promise<void>;
-  /** Called with what differs on a client of ours, before it is corrected. */
+  /** Called with what differs on a client of ours, before it is corrected; with nothing if the client is gone. */
   correcting(fields: readonly string[]): void;
 }
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
-import { annotations, credentialsSecretName } from '../../runtime/api/names.ts';
+import { annotations, credentialsSecretName, install } from '../../runtime/api/names.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { applyAll } from '../support/operator-platform.ts';
 import { credentialsOf, realm, scenario, secretWith } from './bed.ts';
@@ -91,6 +91,31 @@ test('the Go operator’s client, Secret and scope are adopted as they are', asy
   assert.match(names.sort().join(), /^agent-go-b-a-aud,agent-go-b-a-aud-[0-9a-f]{8},agent-go-weather-aud$/);
 });
 
+test('a workload cannot adopt the registrar, a user client, or the client of its account’s namesake in another cluster', async (t) => {
+  const made = await admin.createClient(realm.name, { id: 'reserved/registrar' });
+  await admin.allowClientManagement(realm.name, made.id);
+  await admin.createClient(realm.name, { id: 'reserved/portal' });
+  const subject = (name: string) => `system:serviceaccount:reserved-b:${name}`;
+  await admin.createClient(realm.name, { id: subject('same'), ...federatedAs(subject('same'), 'other-cluster') });
+  await admin.createClient(realm.name, { id: 'theirs', ...federatedAs(subject('free'), 'other-cluster') });
+  await applyAll(client, [secretWith(install.namespace, 'other', credentialsOf(made))]);
+  t.after(() => client.remove({ kind: kinds.secret, namespace: install.namespace, name: 'other' }));
+  const it = await scenario(t, 'reserved', {
+    registrar: { credentialsSecret: 'other', userClients: ['reserved/portal'] },
+  });
+  await it.defaults({ identity: { clientAuth: 'service-account' } }, 'reserved-b');
+  for (const name of ['registrar', 'portal']) {
+    await it.enrol(name);
+    assert.match(await it.until(name, 'ClientRegistered', 'False ClientTaken'), /is the platform’s/);
+    assert.equal(await it.files(name), undefined);
+  }
+  for (const name of ['same', 'free'])
+    await it.enrol(name, { namespace: 'reserved-b', pod: { serviceAccountName: name } });
+  assert.match(await it.until('reserved-b/same', 'ClientRegistered', 'False ClientTaken'), /another identity provider/);
+  assert.match(await it.untilRegistered('reserved-b/free'), /^Client system:serviceaccount:reserved-b:free /);
+  assert.equal((await realm.client('theirs')).attributes?.['rossoctl.owner'], undefined);
+});
+
 test('a client of another install is never changed, read into a Secret or removed', async (t) => {
   const it = await scenario(t, 'installs');
   await it.enrol('weather');
@@ -109,4 +134,11 @@ test('a client of another install is never changed, read into a Secret or remove
   await it.resync();
   await it.resync();
   assert.deepEqual((await realm.client('installs/weather')).attributes, theirs.attributes);
+});
+
+test('the registrar’s role reads the secret of any client, and nothing of the realm’s users', async () => {
+  const headers = { authorization: `Bearer ${await admin.token(realm.name, realm.registrar)}` };
+  const read = (path: string) => fetch(`${keycloak.url}/admin/realms/${realm.name}${path}`, { headers });
+  assert.ok((await (await read('/clients?clientId=application')).text()).includes(realm.application.secret));
+  assert.equal((await read('/users')).status, 403);
 });

@@ -191,7 +191,30 @@ promises:
   Protected from the first pod:
     operator-cluster/created.test.ts:
       - "its first pod is injected, and there is no second rollout"
+  Own clients only:
+    identity-cluster/adoption.suite.ts:
+      - "a workload cannot adopt the registrar"
+      - "a client of another install is never changed"
+    identity-cluster/registration.suite.ts:
+      - "nor take another trust domain"
+    identity-cluster/drift.suite.ts:
+      - "what people change of the stated fields is put back"
+  Registrar confinement:
+    identity-cluster/registration.suite.ts:
+      - "a tenant cannot send the operator to another server"
+    runtime/config/registrars.test.ts:
+      - "a namespace names no registrar"
+  Consent:
+    identity-cluster/registration.suite.ts:
+      - "a route to another namespace gets tokens only with the called side’s consent"
+  Fair turns:
+    runtime/client-registration/queue.test.ts:
+      - "namespaces take turns"
+    identity-cluster/outage.suite.ts:
+      - "a realm that does not answer holds up no other"
   Operator privileges:
+    constructs/platform/oauth-clients.test.ts:
+      - "no registrar lets the operator read or patch"
     constructs/platform/rbac.test.ts:
       - "Secrets only in the operator's own namespace, and readable only by name"
       - "the operator cannot write roles, bindings or admission policies"
@@ -253,6 +276,9 @@ promises:
     sidecar-keycloak/faults.test.ts:
       - "instead of keys: 503 until there are some, and those stay"
       - "instead of a token: 503 in time, once for a crowd"
+  No blocked rollouts:
+    identity-cluster/outage.suite.ts:
+      - "while Keycloak is down, only first enrolments that need a client and changes of client wait"
   SPIRE outage:
     runtime/sidecar/spiffe/keeper.test.ts:
       - "while the agent is down the last SVID stays and is degraded, and it expires without a further message"
@@ -296,6 +322,15 @@ limits:
   A patch reads a Secret:
     policy-cluster/operator-limits.test.ts:
       - "a patch that fails before admission shows a Secret; a create, update or delete that fails does not"
+  What a tenant can do with clients:
+    identity-cluster/adoption.suite.ts:
+      - "a hand-made client is adopted with its secret"
+      - "a federated client with the workload’s identity is adopted"
+    identity-cluster/registration.suite.ts:
+      - "a route to another namespace gets tokens only with the called side’s consent"
+  A registrar reads every client secret:
+    identity-cluster/adoption.suite.ts:
+      - "the registrar’s role reads the secret of any client"
   Calls that need no token:
     sidecar-capture/capture.test.ts:
       - "the mesh's tunnels"

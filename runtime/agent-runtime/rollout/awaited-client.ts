@@ -1,6 +1,12 @@
 /** Holds back a step whose new pods would need an OAuth client that the operator has not registered yet. */
 
-import { conditionOf, passingClientReasons } from '../../api/conditions.ts';
+import {
+  clientConditionTypes,
+  conditionOf,
+  type DesiredCondition,
+  passingClientReasons,
+  runtimeCondition,
+} from '../../api/conditions.ts';
 import { containers } from '../../api/names.ts';
 import { componentsOf } from '../../config/injection/components.ts';
 import { clientFor, registeredClientId } from '../../config/injection/oauth-client.ts';
@@ -35,6 +41,19 @@ export function awaitedClient(
     phase: why === undefined || passingClientReasons.includes(why.reason) ? 'Pending' : 'Error',
     message: [why?.message, `${workload.ref.kind} ${workload.name} ${meanwhile}.`].filter(Boolean).join(' '),
   };
+}
+
+/** The conditions of `clientregistration`, for `Healthy`. A short wait for a client is not in the status, but is not healthy either. */
+export function clientConditions(facts: Facts, workload: Workload | undefined): readonly DesiredCondition[] {
+  const stored = clientConditionTypes.flatMap((type) => conditionOf(facts.runtime.status, type) ?? []);
+  const used = inForce(facts.configuration);
+  const isUnexplained = conditionOf(facts.runtime.status, 'ClientRegistered')?.status !== 'False';
+  if (workload === undefined || used === undefined || !isUnexplained || !lacksClient(facts, workload, used))
+    return stored;
+  return [
+    ...stored,
+    runtimeCondition('ClientRegistered')('False', 'ClientPending', 'Its OAuth client is not registered yet.'),
+  ];
 }
 
 /** Pods that register themselves, or accept calls by `allowedAudiences`, can start without one. */

@@ -1,10 +1,9 @@
 /** Finds the client of an identity in a realm: in a listing of all candidates, or by asking for it. */
 
-import type { Registrar } from '../../config/registrars.ts';
 import { isObject } from '../../encoding/json.ts';
 import { type AdminRequest, ProviderError } from '../../oauth/admin-session.ts';
 import type { DesiredClient } from '../provider.ts';
-import { attributeOf, attributes, federated, type KeycloakClient } from './representation.ts';
+import { aliasOf, attributeOf, attributes, federated, type KeycloakClient, type Stating } from './representation.ts';
 
 export interface Directory {
   /** Every client that could be an agent's, and how many requests that took. */
@@ -14,7 +13,8 @@ export interface Directory {
   lookUp(desired: DesiredClient, knownId: string | undefined): Promise<KeycloakClient | undefined>;
 }
 
-export function createDirectory(request: AdminRequest, registrar: Registrar, owner: string): Directory {
+export function createDirectory(request: AdminRequest, by: Stating): Directory {
+  const { registrar } = by;
   let pageSize = 200;
 
   async function search(operation: string, query: Readonly<Record<string, string>>) {
@@ -70,7 +70,7 @@ export function createDirectory(request: AdminRequest, registrar: Registrar, own
         ...[...ids].map((clientId) => ({ clientId })),
       ];
       for (const query of queries) {
-        const found = indexClients(await search('read', query), owner)(desired);
+        const found = indexClients(await search('read', query), by)(desired);
         if (found !== undefined) return found;
       }
       return undefined;
@@ -79,15 +79,18 @@ export function createDirectory(request: AdminRequest, registrar: Registrar, own
 }
 
 /** Returns the function that picks an identity's client: ours, else the one that Keycloak would take for it, else the Go operator's. */
-export function indexClients(clients: readonly KeycloakClient[], owner: string) {
+export function indexClients(clients: readonly KeycloakClient[], { owner, registrar }: Stating) {
   const index = (keyOf: (client: KeycloakClient) => string | undefined) =>
     new Map(clients.map((client) => [keyOf(client), client]));
   const ours = index((each) => (attributeOf(each, 'owner') === owner ? attributeOf(each, 'identity') : undefined));
   const isFederated = (each: KeycloakClient) => each.enabled === true && each.clientAuthenticatorType === federated;
-  const bySubject = index((each) => (isFederated(each) ? attributeOf(each, 'subject') : undefined));
+  const bySubject = index((each) =>
+    isFederated(each) ? `${attributeOf(each, 'issuerAlias')} ${attributeOf(each, 'subject')}` : undefined,
+  );
   const byId = index(({ clientId }) => clientId);
   return ({ identity, method, spiffeId }: DesiredClient): KeycloakClient | undefined => {
-    if (method !== 'client-secret') return ours.get(identity) ?? bySubject.get(identity) ?? byId.get(identity);
+    if (method !== 'client-secret')
+      return ours.get(identity) ?? bySubject.get(`${aliasOf(method, registrar)} ${identity}`) ?? byId.get(identity);
     const earlier = byId.get(spiffeId);
     const isEarlier = earlier?.name === identity && earlier.clientAuthenticatorType === method;
     return ours.get(identity) ?? byId.get(identity) ?? (isEarlier ? earlier : undefined);

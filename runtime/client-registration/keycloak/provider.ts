@@ -3,6 +3,7 @@
 import { ProviderError } from '../../oauth/admin-session.ts';
 import { RegistrationFailure } from '../failure.ts';
 import type { ClientProvider, DesiredClient, EnsuredClient, EnsureSteps, OwnClient } from '../provider.ts';
+import { refuseAdoption, refuseTaken } from './adoption.ts';
 import { createDirectory, indexClients } from './directory.ts';
 import {
   attributeOf,
@@ -34,8 +35,8 @@ const longestId = 239;
 
 export function createKeycloak(options: KeycloakOptions): ClientProvider {
   const { registrar, owner, now, newId } = options;
-  const { request, issuer } = createSession(options);
-  const directory = createDirectory(request, registrar, owner);
+  const { request, issuer, registrarId } = createSession(options);
+  const directory = createDirectory(request, options);
   /** The IDs of our clients that differ from their identity. */
   const adoptedIds = new Map<string, string>();
   let scopes: UserScopes | undefined;
@@ -60,7 +61,7 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
       const message = `The client ID would have ${clientId.length} characters, and Keycloak takes ${longestId}. Shorten the name of the workload or of its ServiceAccount.`;
       throw new RegistrationFailure('ClientIdTooLong', message);
     }
-    if (steps.isExpected) steps.correcting(['the whole client']);
+    if (steps.isExpected) steps.correcting([]);
     const secret = hasSecret(desired) ? steps.newSecret() : undefined;
     if (secret !== undefined) await steps.deliver({ clientId, secret }, true);
     const fields = statedFields(desired, undefined, options);
@@ -82,6 +83,7 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
 
   async function converge(desired: DesiredClient, steps: EnsureSteps, live: KeycloakClient): Promise<EnsuredClient> {
     refuseTaken(live, desired, owner);
+    if (!isOurs(live)) refuseAdoption(live, desired, registrar, registrarId());
     const fields = statedFields(desired, live, options);
     const { clientId } = fields;
     const secret = hasSecret(desired) ? live.secret || steps.newSecret() : undefined;
@@ -123,7 +125,7 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
       const audiences: string[] = [];
       for (const id of registrar.audiences) if ((await directory.byId(id)) !== undefined) audiences.push(id);
       scopes = await readUserScopes({ request, directory, registrar, newId });
-      const find = indexClients(clients, owner);
+      const find = indexClients(clients, options);
       const grantedTo = (client: KeycloakClient) => ownMappers(client).flatMap((mapper) => audienceOf(mapper) ?? []);
       return {
         issuer: await issuer(),
@@ -172,14 +174,4 @@ function ensured(client: Stated, audiences: readonly string[], value: string | u
     secret: value === undefined ? undefined : { value, sinceMs, request },
     notes: [],
   };
-}
-
-function refuseTaken(live: KeycloakClient, { identity }: DesiredClient, owner: string): void {
-  const [holder = owner, holds = identity] = [attributeOf(live, 'owner'), attributeOf(live, 'identity')];
-  if (holder === owner && holds === identity) return;
-  const why =
-    holder === owner
-      ? 'serves another identity or authentication method. Delete it, or give the workload another ServiceAccount'
-      : 'belongs to another install of rossoctl. Give each install a realm of its own; one that replaces another takes its oauthClients.owner, which is the client’s attribute rossoctl.owner';
-  throw new RegistrationFailure('ClientTaken', `Client ${live.clientId} ${why}.`);
 }

@@ -85,8 +85,13 @@ export function statedFields(desired: DesiredClient, live: KeycloakClient | unde
   };
 }
 
-function loginFields({ identity, method, logsIn }: DesiredClient, { kubernetesAlias, spiffeAlias }: Registrar) {
-  const alias = method === 'spiffe' ? spiffeAlias : kubernetesAlias;
+/** The identity provider that vouches for a federated client. */
+export function aliasOf(method: DesiredClient['method'], { kubernetesAlias, spiffeAlias }: Registrar): string {
+  return method === 'spiffe' ? spiffeAlias : kubernetesAlias;
+}
+
+function loginFields({ identity, method, logsIn }: DesiredClient, registrar: Registrar) {
+  const alias = aliasOf(method, registrar);
   const proof: Texts =
     method === 'client-secret' ? {} : { [attributes.issuerAlias]: alias, [attributes.subject]: identity };
   return {

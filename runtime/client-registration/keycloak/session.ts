@@ -21,12 +21,15 @@ export interface Session {
   readonly request: AdminRequest;
   /** What the realm calls itself. */
   readonly issuer: () => Promise<string>;
+  /** The client of the last login with a secret. */
+  readonly registrarId: () => string | undefined;
 }
 
 const discoveryMs = 3_600_000;
 
 export function createSession({ registrar, send, monotonicMs, ...own }: SessionOptions): Session {
   const url = realmUrl(registrar);
+  let registrarId: string | undefined;
   let discovered: { readonly issuer: string; readonly untilMs: number } | undefined;
 
   async function issuer(): Promise<string> {
@@ -47,7 +50,8 @@ export function createSession({ registrar, send, monotonicMs, ...own }: SessionO
       return { method: 'jwt-bearer', assertion: await own.accountToken(await issuer()) };
     }
     const files = await own.readCredentials('client-id.txt', 'client-secret.txt');
-    return { method: 'client_secret_basic', id: files['client-id.txt'], secret: files['client-secret.txt'] };
+    registrarId = files['client-id.txt'];
+    return { method: 'client_secret_basic', id: registrarId, secret: files['client-secret.txt'] };
   }
 
   const request = createAdminSession({
@@ -66,5 +70,5 @@ export function createSession({ registrar, send, monotonicMs, ...own }: SessionO
       return { ...form, secret: 'secret' in client ? client.secret : client.assertion };
     },
   });
-  return { request, issuer };
+  return { request, issuer, registrarId: () => registrarId };
 }

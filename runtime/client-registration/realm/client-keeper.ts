@@ -58,7 +58,7 @@ export function createClientKeeper(options: KeeperOptions): (attempt: Attempt) =
     const text = JSON.stringify(desired);
     const isUnchanged = done === undefined ? wasRegistered : done === text;
     let maker: string | undefined;
-    let corrected: readonly string[] = [];
+    let corrected: readonly string[] | undefined;
     const steps: EnsureSteps = {
       isExpected: done !== undefined || wasRegistered,
       newSecret: () => attempt.podsSecret ?? newSecret(),
@@ -68,15 +68,18 @@ export function createClientKeeper(options: KeeperOptions): (attempt: Attempt) =
       },
       correcting: (fields) => {
         if (!isUnchanged) return;
-        refuseFight(fields);
+        if (fields.length > 0) refuseFight(fields);
         corrected = fields;
       },
     };
     const client = await provider.ensure(desired, steps);
     done = text;
-    if (corrected.length > 0) {
+    if (corrected !== undefined) {
       corrections = [...corrections, clock.monotonicMs()];
-      const note = `Somebody had changed client ${client.clientId}. The operator put back: ${corrected.join(', ')}.`;
+      const note =
+        corrected.length === 0
+          ? `Client ${client.clientId} was gone. The operator created it again, without what people had added.`
+          : `Somebody had changed client ${client.clientId}. The operator put back: ${corrected.join(', ')}.`;
       emit({ type: 'Normal', reason: 'ClientCorrected', action, note });
     }
     return { client, maker };

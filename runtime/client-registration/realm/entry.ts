@@ -1,7 +1,7 @@
 /** One client in a realm's queue: when it is due, how its last attempt ended, and what its AgentRuntimes are told. */
 
 import type { Registrar } from '../../config/registrars.ts';
-import type { KubeEvent } from '../../engine/types.ts';
+import type { KubeEvent, Log } from '../../engine/types.ts';
 import { delayMs } from '../../process/back-off.ts';
 import { failureOf, type RegistrationFailure } from '../failure.ts';
 import type { ClientProvider, Listing, OwnClient } from '../provider.ts';
@@ -12,6 +12,7 @@ import type { Job } from './queue.ts';
 
 export interface EntryOptions extends Omit<KeeperOptions, 'emit'> {
   readonly members: Members;
+  readonly log: Log;
   readonly resyncMs: number;
   readonly random: () => number;
   readonly unfitPods: (registration: Registration) => readonly string[];
@@ -91,6 +92,8 @@ export function createEntry({ identity, key: { namespace } }: Registration, opti
     } catch (error) {
       const found = failureOf(error, registrar);
       if (found.scope === 'realm') return found;
+      if (found.message !== failure?.message)
+        options.log.info('OAuth client fails', { identity, reason: found.message });
       failure = found;
       const baseMs = found.reason === 'ClientPending' ? 1_000 : 30_000;
       const backOff = { baseMs, capMs: Math.max(baseMs, options.resyncMs), jitter: 0.1 };

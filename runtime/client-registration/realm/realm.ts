@@ -73,6 +73,8 @@ export function createRealm(first: Connection, options: RealmOptions): Realm {
   function onFailure(failure: RegistrationFailure | undefined): void {
     cancelPoll?.();
     if (failure?.reason === 'LoginRefused' || failure?.reason === 'RealmNotServed') pollCredentials();
+    // Keycloak may have lost its database, and with it every client.
+    if (failure?.reason === 'LoginRefused' || failure?.reason === 'RealmMissing') isResyncDue = true;
     // A job that needs no request would end the pause without reason.
     if (failure !== undefined) dropListings();
     if (failure?.message === logged) return;

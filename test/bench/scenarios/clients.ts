@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds } from '../../../runtime/api/kinds.ts';
 import type { Deployment } from '../../../runtime/api/kubernetes.ts';
 import { mergePatched } from '../../../runtime/encoding/merge-patch.ts';
-import type { ObjectKey } from '../../../runtime/engine/types.ts';
+import type { Kind, ObjectKey } from '../../../runtime/engine/types.ts';
 import { createIdpClient } from '../../../runtime/oauth/fetch.ts';
 import { maxAdminBytes } from '../../../runtime/oauth/keycloak-admin.ts';
 import { exchangeProblem, registerClient } from '../../../runtime/oauth/register-client.ts';
@@ -67,7 +67,7 @@ export async function measureClients(world: World): Promise<Finding> {
       what: '… writes to the API server for each, more than without',
       value: more(withSecrets),
       unit: '',
-      goal: { atMost: 2, why: 'the event Registered, and ClientPending for those that wait 5 s' },
+      goal: { atMost: 2, why: 'the event Registered, and ClientPending for those that wait 30 s' },
       note: breakdown(withSecrets.writes, count),
     },
     {
@@ -147,7 +147,7 @@ async function enrolment({ bed, front }: ClientsBed, fleet: Fleet) {
   const versions = async () =>
     JSON.stringify(
       await Promise.all(
-        [kinds.secret, kinds.agentRuntime].map(async (kind) =>
+        [kinds.secret, kinds.agentRuntime].map(async (kind: Kind) =>
           (await bed.client.list(kind, { metadataOnly: true })).items.map(({ metadata }) => metadata.resourceVersion),
         ),
       ),
