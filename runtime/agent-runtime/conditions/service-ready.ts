@@ -50,11 +50,12 @@ export function serviceReady(input: ServiceInput): DesiredCondition | undefined 
   return condition('True', 'PortOpen', 'A Service leads to a port on which the application listens.');
 }
 
-/** For mode `proxy-sidecar`, where only calls to the proxy's own port need a token. Undefined if a Service leads there, or none to the pods. */
+/** For mode `proxy-sidecar`, where only calls to the proxy's own port need a token. Undefined if every Service of the pods leads there. */
 export function proxyBypassed(pods: readonly PodFacts[], proxyPort: number): DesiredCondition | undefined {
   const targets = pods.flatMap((pod) => pod.targets ?? []);
-  const [first] = targets;
-  if (first === undefined || targets.some(({ port }) => port === proxyPort || port === proxyPortName)) return undefined;
+  const checked = targets.filter(({ port }) => port === proxyPort || port === proxyPortName);
+  const first = targets.find(({ service }) => !checked.some((each) => each.service === service));
+  if (first === undefined) return undefined;
   const message = `Callers need no token: Service ${first.service} leads to port ${first.port}, and mode proxy-sidecar checks tokens only at port ${proxyPort}. Set targetPort: ${proxyPort} on the Service.`;
   return condition('False', 'ProxyBypassed', message);
 }

@@ -67,10 +67,12 @@ for (const [what, services, sidecar, says] of rows) {
   });
 }
 
-test('ServiceReady in mode proxy-sidecar: only a warning, if Services lead to the pods and none to the proxy', () => {
+test('ServiceReady in mode proxy-sidecar: only a warning, if a Service leads to the pods and not to the proxy', () => {
   const said = (...services: readonly Service[]) =>
     proxyBypassed([pod('a', { targets: serviceTargets(running, services) })], 15_124)?.message;
   assert.match(said(service({ http: 'web' })) ?? '', /^Callers need no token: .* port 8080, .* Set targetPort: 15124/);
+  const checked = { ...service({ http: 15_124 }), metadata: { name: 'checked' } };
+  assert.match(said(checked, service({ http: 'web' })) ?? '', /^Callers need no token: .* port 8080/);
   const inOrder = [said(), said(service({ http: 'rossoctl-in' })), said(service({ http: 15_124, metrics: 9100 }))];
   assert.deepEqual(inOrder, [undefined, undefined, undefined]);
 });
