@@ -51,6 +51,7 @@ const conflictRules: readonly ((config: PlatformConfig) => readonly Conflict[])[
   limitConflicts,
   mtlsConflicts,
   registrationConflicts,
+  tokenAudienceConflicts,
 ];
 
 function portConflicts({ proxy }: PlatformConfig): readonly Conflict[] {
@@ -102,6 +103,19 @@ function registrationConflicts({ identity, clientRegistration }: PlatformConfig)
       paths: ['clientRegistration.mode', 'identity.clientAuth'],
       message: (where) =>
         `a pod registers a client with a secret, and with identity.clientAuth ${identity.clientAuth} there is none; set clientRegistration.mode: operator; see also ${where}`,
+    },
+  ];
+}
+
+/** The issuer is the audience of the pod's ServiceAccount token. Another could be that of the API server or of a cloud. */
+function tokenAudienceConflicts({ identity }: PlatformConfig): readonly Conflict[] {
+  const { clientAuth, issuer } = identity;
+  if (clientAuth !== 'service-account' || issuer === '' || /\/realms\/[^/]+$/.test(issuer)) return [];
+  return [
+    {
+      paths: ['identity.issuer', 'identity.clientAuth'],
+      message: (where) =>
+        `a ServiceAccount token is issued only for a realm of Keycloak, so identity.issuer must end in /realms/NAME; see also ${where}`,
     },
   ];
 }

@@ -72,15 +72,16 @@ export function createRealm(first: Connection, options: RealmOptions): Realm {
 
   function onFailure(failure: RegistrationFailure | undefined): void {
     cancelPoll?.();
-    if (failure?.reason === 'LoginRefused' || failure?.reason === 'RealmNotServed') pollCredentials();
+    const is = (...reasons: readonly string[]) => reasons.includes(failure?.reason ?? '');
+    if (is('LoginRefused', 'RealmNotServed')) pollCredentials();
     // Keycloak may have lost its database, and with it every client.
-    if (failure?.reason === 'LoginRefused' || failure?.reason === 'RealmMissing') isResyncDue = true;
+    if (is('LoginRefused', 'RealmMissing')) isResyncDue = true;
     // A job that needs no request would end the pause without reason.
     if (failure !== undefined) dropListings();
     if (failure?.message === logged) return;
     logged = failure?.message;
     if (failure === undefined) log.info('OAuth clients are registered again');
-    else log[failure.reason === 'RealmNotServed' ? 'info' : 'warn']('OAuth clients wait', { reason: failure.message });
+    else log[is('RealmNotServed') ? 'info' : 'warn']('OAuth clients wait', { reason: failure.message });
     for (const identity of entries.keys()) wake(identity);
   }
 

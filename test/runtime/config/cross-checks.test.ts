@@ -90,6 +90,13 @@ test('a pod cannot register a client with a secret where there is none', () => {
   assert.deepEqual(judged(mode, 'identity: {clientAuth: client-secret}').problems, []);
 });
 
+test('a namespace cannot have ServiceAccount tokens issued for the API server', () => {
+  const auth = 'identity: {clientAuth: service-account}';
+  const { problems } = judged(auth, 'identity: {issuer: "https://kubernetes.default.svc.cluster.local"}');
+  assert.match(problems.join(), /team1\/defaults.*: identity\.issuer: .* must end in \/realms\/NAME/);
+  assert.deepEqual(judged(auth, 'identity: {issuer: "https://login.example/auth/realms/agents"}').problems, []);
+});
+
 test('an AgentRuntime cannot turn off mutual TLS that a route of a lower layer requires', () => {
   const routes = 'tokenExchange: {routes: [{host: b, action: passthrough, mtls: required}]}';
   const layers = layersOf({
