@@ -75,6 +75,7 @@ const status: Command = {
   usage: 'rossoctl status [NAME…] [-n NAMESPACE] [flags]',
   help: `Reads AgentRuntimes, their workloads and pods and shows them on one screen: errors first, then waiting agents, then warnings.
 CURRENT, OTHER and BARE count pods with the current settings, with other settings, and without sidecars.
+CLIENT-ID, where the operator registers OAuth clients, is the audience that a caller's token or a route needs.
 PODS-READY is ready pods / desired pods. PHASE and READY describe the enrolment, STATE the agent:
   error    calls fail, pods have older settings or no sidecars, or a person must act
   waiting  pods are starting, or their sidecars have not reported yet
@@ -82,7 +83,7 @@ PODS-READY is ready pods / desired pods. PHASE and READY describe the enrolment,
   ok       it lacks nothing; a line that begins with - notes something that may be intended, such as an agent without a Service
 
 For scripts, -o json prints {"agents": […], "unread": […], "operatorAway": false}. Each agent has namespace, name, type, target {kind, name},
-phase, ready, state, pods {ready, wanted, current, other, bare} and troubles [{severity, type, reason, message, since}].
+phase, ready, state, clientId (if it has one), pods {ready, wanted, current, other, bare} and troubles [{severity, type, reason, message, since}].
 
 Exit code: 0 shown, 2 wrong usage or the cluster cannot be read. With --exit-code or --wait also 1: an agent is in error or waiting,
 there is no agent, or no operator is running. With --strict a warning counts as well.`,

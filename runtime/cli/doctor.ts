@@ -10,6 +10,7 @@ import { agents, issuerKeys } from './checks/agents.ts';
 import { type Check, type Cluster, type Outcome, unknown } from './checks/check.ts';
 import { installRights, kubernetesVersion, spire } from './checks/cluster.ts';
 import { dns } from './checks/dns.ts';
+import { oauthClients } from './checks/oauth-clients.ts';
 import { openShift } from './checks/openshift.ts';
 import { configuration, crds, leader, operatorHealth, operatorReady } from './checks/operator.ts';
 import { webhookReachable } from './checks/webhook.ts';
@@ -39,6 +40,7 @@ const installed: Checks = {
   openshift: openShift,
   spire,
   dns,
+  'oauth-clients': oauthClients,
   'issuer-keys': issuerKeys,
   agents,
 };

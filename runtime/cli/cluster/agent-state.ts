@@ -37,6 +37,8 @@ export interface AgentState {
   readonly phase: string;
   /** The status of the `Ready` condition (the workload is configured); `-` if it is absent. */
   readonly ready: Condition['status'] | '-';
+  /** Of the OAuth client that the operator has registered, if any. It is the audience of callers' tokens. */
+  readonly clientId?: string;
   readonly pods: PodNumbers;
   readonly troubles: readonly Trouble[];
 }

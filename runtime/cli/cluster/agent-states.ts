@@ -71,9 +71,15 @@ function agentState(runtime: AgentRuntime, { pods, target, policies, now }: Arou
     state: stateOf(troubles),
     phase: metadata.deletionTimestamp === undefined ? (status?.phase ?? '-') : 'Deleting',
     ready: status?.conditions?.find(({ type }) => type === 'Ready')?.status ?? '-',
+    ...clientOf(runtime),
     pods: { ...readiness, current, other, bare: bare.length + older },
     troubles,
   };
+}
+
+function clientOf({ status }: AgentRuntime): Pick<AgentState, 'clientId'> {
+  const { idpRegistered, clientId } = status?.identity ?? {};
+  return idpRegistered === true && clientId !== undefined ? { clientId } : {};
 }
 
 function rolloutOf(

@@ -3,7 +3,7 @@
 import { severities, severityOf } from '../../agent-runtime/conditions/healthy.ts';
 import { sentence, worstOfPods } from '../../agent-runtime/conditions/pods-ready.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
-import type { Condition } from '../../api/conditions.ts';
+import { type Condition, conditionOf } from '../../api/conditions.ts';
 import type { NetworkPolicy, Pod } from '../../api/kubernetes.ts';
 import { podReasons } from '../../workload/readiness/pod-trouble.ts';
 import { type AgentState, states, type Trouble } from './agent-state.ts';
@@ -59,8 +59,11 @@ function isShown(condition: Condition, { isRolling, isIdle }: Seen): boolean {
   return !((isRolling || isIdle) && condition.status === 'Unknown' && severityOf(condition) === 'waiting');
 }
 
-function troubleOf(condition: Condition, { isRolling }: Seen): readonly Trouble[] {
-  const { type, reason, message, lastTransitionTime: since } = condition;
+function troubleOf(condition: Condition, { runtime, isRolling }: Seen): readonly Trouble[] {
+  const { type, reason, lastTransitionTime: since } = condition;
+  // `ClientAwaited` begins with the message of `ClientRegistered`, which has a line of its own.
+  const cause = reason === 'ClientAwaited' ? conditionOf(runtime.status, 'ClientRegistered') : undefined;
+  const message = cause?.status === 'False' ? condition.message.replace(`${cause.message} `, '') : condition.message;
   const severity = isRolling && reason === 'PodsOutdated' ? 'waiting' : severityOf(condition);
   return severity === undefined ? [] : [{ severity, type, reason, message, since }];
 }

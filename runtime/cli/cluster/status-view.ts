@@ -43,15 +43,30 @@ export function screen(
   const sorted = states.flatMap((state) => of.get(state) ?? []);
   const count = (state: AgentState['state']) => of.get(state)?.length ?? 0;
   const shown = sorted.slice(0, Math.max(mostRows, count('error') + count('waiting')));
-  const line = columns([header, ...shown.map(cellsOf)]);
   return [
-    line(header),
-    ...shown.flatMap((agent) => [line(cellsOf(agent)), ...agent.troubles.map((trouble) => troubleLine(trouble, now))]),
+    ...table(shown, now),
     ...moreLine(shown),
     ...hiddenLines(sorted.slice(shown.length)),
     ...unread.map((kind) => `${kind} cannot be read: BARE leaves out their pods from before the enrolment`),
     ...away,
     summary(agents),
+  ];
+}
+
+/** CLIENT-ID is there only if an agent has one. People copy it, so it is never truncated. */
+function table(agents: readonly AgentState[], now: Date): readonly string[] {
+  const hasClients = agents.some(({ clientId }) => clientId !== undefined);
+  const rows = [header, ...agents.map(cellsOf)];
+  const line = columns(rows);
+  const width = rows.reduce((most, cells) => Math.max(most, line(cells).length), 0);
+  const row = (cells: readonly string[], clientId = '-') =>
+    hasClients ? `${line(cells).padEnd(width)}  ${plainText(clientId, 300)}` : line(cells);
+  return [
+    row(header, 'CLIENT-ID'),
+    ...agents.flatMap((agent) => [
+      row(cellsOf(agent), agent.clientId),
+      ...agent.troubles.map((trouble) => troubleLine(trouble, now)),
+    ]),
   ];
 }
 

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { fakeCluster, listOf } from './api-server.ts';
+import { condition, runtime } from './cluster/objects.ts';
 
 const replica = {
   metadata: { name: 'newer', namespace: 'rossoctl-system' },
@@ -25,14 +26,14 @@ test('the failing check of a replica is named', async (t) => {
 
 test('an operator that no node takes is reported at once, and its webhook is not blamed on the network', async (t) => {
   const message = '0/3 nodes are available: 3 node(s) had untolerated taint.';
-  const condition = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message };
+  const scheduled = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message };
   const metadata = { ...replica.metadata, creationTimestamp: new Date().toISOString() };
   const hook = { name: 'inject.rossoctl.io', failurePolicy: 'Fail', clientConfig: {} };
   const pending: typeof answers = {
     '/version': [200, { gitVersion: 'v1.34.3' }],
     '/api/v1/namespaces/rossoctl-system/pods': [
       200,
-      listOf([{ ...replica, metadata, status: { phase: 'Pending', conditions: [condition] } }]),
+      listOf([{ ...replica, metadata, status: { phase: 'Pending', conditions: [scheduled] } }]),
     ],
     '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations': [
       200,
@@ -113,3 +114,39 @@ test('on OpenShift, a platform in mode proxy-sidecar is not asked for an SCC', a
   const run = await clusterWith(t, 'authBridge: {mode: proxy-sidecar}', { securitycontextconstraints: [] });
   assert.match((await run('doctor')).out, /^ok +openshift +The cluster is OpenShift/m);
 });
+
+const client = (status: 'True' | 'False' | 'Unknown', reason: string) =>
+  condition('ClientRegistered', status, reason, 'Why.');
+const registered = client('True', 'Registered');
+const clients: readonly (readonly [what: string, conditions: readonly (typeof registered)[], says: RegExp])[] = [
+  ['all are registered', [registered, registered], /^ok .* 2 of 3 AgentRuntimes/],
+  ['no registrar serves the realm', [client('Unknown', 'RealmNotServed')], /^unknown .*prepare-realm/],
+  [
+    'one waits for its turn',
+    [registered, client('False', 'ClientPending')],
+    /^unknown .*team1\/a1: ClientPending: Why\.$/,
+  ],
+  [
+    'Keycloak does not answer',
+    [client('False', 'ProviderUnavailable')],
+    /^failed .*team1\/a0: ProviderUnavailable: Why\.$/,
+  ],
+  [
+    'the worst cause is named, with how many have it',
+    [client('True', 'SharedIdentity'), client('False', 'LoginRefused'), client('False', 'LoginRefused')],
+    /^failed .*team1\/a1 and 1 more: LoginRefused: Why\.$/,
+  ],
+  ['a registered one cannot be checked', [client('Unknown', 'RightMissing')], /^warning .*RightMissing/],
+  [
+    'an audience is not granted',
+    [registered, condition('AudiencesGranted', 'False', 'NotGranted', 'Why.')],
+    /^warning .*NotGranted/,
+  ],
+];
+for (const [what, conditions, says] of clients) {
+  test(`OAuth clients: ${what}`, async (t) => {
+    const agentruntimes = conditions.map((each, at) => runtime(`a${at}`, { conditions: [each] }));
+    const run = await clusterWith(t, '{}', { agentruntimes: [...agentruntimes, runtime('new', undefined)] });
+    assert.match((await run('doctor')).out.match(/^\w+ +oauth-clients .*/m)?.[0] ?? '', says);
+  });
+}

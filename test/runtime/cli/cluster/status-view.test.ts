@@ -157,6 +157,36 @@ test('a name of the maximum length is truncated, and the columns stay aligned', 
   assert.match(lines[2] ?? '', /^team1 {6}x{39}… {2}agent {2}Deployment\/x{28}… {2}Active/);
 });
 
+test('the id of a registered client is the last column, and is never truncated', () => {
+  const clientId = 'system:serviceaccount:team1:an-account-with-a-long-name';
+  const runtimes = [
+    runtime('a', { ...ready, identity: { idpRegistered: true, clientId } }),
+    runtime('b', { ...ready, identity: { idpRegistered: false, clientId: 'former' } }),
+  ];
+  const lines = statusLines(view({ runtimes }), now).slice(0, 3);
+  assert.deepEqual(
+    lines.map((line) => line.split(/ +/).slice(10)),
+    [
+      ['STATE', 'CLIENT-ID'],
+      ['ok', clientId],
+      ['ok', '-'],
+    ],
+  );
+});
+
+test('a failing registration is shown once, although Ready repeats it', () => {
+  const cause = 'Realm agents does not exist.';
+  const meanwhile = 'Deployment a keeps its pods until its new OAuth client exists.';
+  const conditions = [
+    condition('ClientRegistered', 'False', 'RealmMissing', cause),
+    condition('Ready', 'False', 'ClientAwaited', `${cause} ${meanwhile}`),
+  ];
+  assert.deepEqual(statusLines(view({ runtimes: [runtime('a', { phase: 'Error', conditions })] }), now).slice(2, 4), [
+    `  ! ClientRegistered (RealmMissing): ${cause}`,
+    `  ! Ready (ClientAwaited): ${meanwhile}`,
+  ]);
+});
+
 test('no AgentRuntimes', () => {
   assert.deepEqual(statusLines(view({}), now), ['There are no AgentRuntimes.']);
 });
