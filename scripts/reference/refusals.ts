@@ -40,7 +40,8 @@ const outbound: Readonly<Record<OutboundRefusal, string>> = {
   refused:
     'Check that the session is active, and that Keycloak has [a fixed hostname](../sidecar.md#identity-provider).',
   forbidden: "Check that the token's audience includes the agent's client, the user's consent, and Keycloak's events.",
-  misconfigured: 'Check that the client has token exchange turned on, and that the audience is a client of the realm.',
+  misconfigured:
+    "Where the operator registers clients, see the AgentRuntime's condition `AudiencesGranted`. Otherwise check that the client has token exchange turned on, and that the audience is a client of the realm.",
   unavailable: "Check Keycloak and the agent's [client credentials](../sidecar.md#client-credentials).",
   itself: 'Send no token on calls within the pod.',
   loop: "In mode `proxy-sidecar`: call the application's port.",
