@@ -32,7 +32,7 @@ export function agentsApp({ agent }: AgentImages): App {
     replicas: 1,
     healthPath: '/.well-known/agent-card.json',
     resources: { requests: { cpu: '10m', memory: '16Mi' }, limits: { memory: '64Mi' } },
-    runtime: { skills: ['forecast'], identity: { allowedAudiences: ['weather'] } },
+    runtime: { skills: ['forecast'] },
     card: { syncPeriod: '5s', identityBinding: { scope: 'workload' } },
   });
   new Agent(agents, 'billing', {
@@ -44,7 +44,6 @@ export function agentsApp({ agent }: AgentImages): App {
     replicas: 1,
     healthPath: '/.well-known/agent-card.json',
     resources: { requests: { cpu: '10m', memory: '16Mi' }, limits: { memory: '64Mi' } },
-    runtime: { identity: { allowedAudiences: ['billing'] } },
   });
   return app;
 }

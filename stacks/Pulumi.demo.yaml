@@ -1,5 +1,5 @@
 # What `npm run demo` installs in a lab: like local, plus signature verification and NetworkPolicies. The demo publishes the trust
-# bundle of SPIRE's upstream CA, and makes its Keycloak reachable from pods at this address.
+# bundle of SPIRE's upstream CA, makes its Keycloak reachable from pods at this address, and runs `rossoctl prepare-realm` against it.
 config:
   rossoctl:platform:
     image: lab.local/rossoctl:dev
@@ -21,6 +21,14 @@ config:
       identity:
         url: http://keycloak.idp.svc:8080
         realm: agents
+        clientAuth: service-account
+      oauthClients:
+        registrars:
+          - url: http://keycloak.idp.svc:8080
+            realm: agents
+            # The client through which the lab's user logs in. Her token has an agent's audience only if it asks for that agent's scope.
+            userClients: [application]
+            userScopes: optional
       trace:
         sampling:
           type: always

@@ -1,20 +1,16 @@
 /** Runs the real Keycloak and SPIRE that the lab's pods need. Both run on this machine, outside the cluster. */
 
-import type { ClientCredentials } from '../../test/lab/keycloak/admin.ts';
-import { agentsRealm } from '../../test/lab/keycloak/agents-realm.ts';
 import { ensureLabKeycloak } from '../../test/lab/keycloak/lab-keycloak.ts';
 import { endBeside } from '../../test/lab/owner.ts';
 import type { Report } from '../../test/lab/progress.ts';
 import { endSpireOfLab, type SpiffePlace, startSpireOfLab } from '../../test/lab/spire/lab-spire.ts';
-import { agentId, members, namespace, users } from './team3.ts';
+import { type DemoRealm, prepareRealm } from './realm.ts';
+import { namespace, users } from './team3.ts';
 
 /** The servers outside the cluster that the lab's pods use. */
 export interface Beside {
   readonly lab: string;
-  /** The OAuth client of the assistant. */
-  readonly assistant: ClientCredentials;
-  /** A new token of the user alice for an audience. */
-  readonly userToken: (audience: string) => Promise<string>;
+  readonly realm: DemoRealm;
   /** Undefined: there is no SPIRE, and pods have no identity. */
   readonly spiffe: SpiffePlace | undefined;
 }
@@ -27,15 +23,11 @@ export interface Starting {
 
 /** Starts both in parallel, reusing a running Keycloak. They run until `endServers` or until the lab is removed. */
 export async function startBeside({ lab, withSpire, report }: Starting): Promise<Beside> {
-  const [admin, spiffe] = await Promise.all([
-    ensureLabKeycloak(lab, report),
+  const [realm, spiffe] = await Promise.all([
+    ensureLabKeycloak(lab, report).then((admin) => prepareRealm(lab, admin)),
     withSpire ? startSpire(lab, report) : endSpireOfLab(lab).then(() => undefined),
   ]);
-  const realm = await agentsRealm(admin, 3600);
-  for (const tool of members.tools) await realm.createTool(tool);
-  for (const agent of members.agents) await realm.createAgent(agent, members.tools);
-  const assistant = await realm.createAgent(agentId, members.tools);
-  return { lab, assistant, userToken: realm.userToken, spiffe };
+  return { lab, realm, spiffe };
 }
 
 async function startSpire(lab: string, report: Report): Promise<SpiffePlace> {

@@ -1,12 +1,13 @@
 /** Shows calls without a token, with a wrong one and with a valid one, and the exchanged token that the agent's tool receives. */
 
+import { conditionOf } from '../../runtime/api/conditions.ts';
+import { kinds } from '../../runtime/api/kinds.ts';
 import { curlInside } from '../../test/lab/curl.ts';
 import { runCommand } from '../../test/lab/run-command.ts';
-import { credentialsSecret } from '../../test/support/identity-provider.ts';
 import type { Beside } from './beside.ts';
 import { type Cluster, DemoFailure, labCommand, timeoutFlag, until, untilPod } from './cluster.ts';
 import type { Narration } from './narration.ts';
-import { agentId, namespace, workloads } from './team3.ts';
+import { agentId, namespace, toolId, workloads } from './team3.ts';
 
 export interface CallScene {
   readonly cluster: Cluster;
@@ -52,7 +53,7 @@ interface Expected {
 /** Makes a call, shows it as the commands a person would type, and throws when it is not answered as expected. */
 export async function show(scene: CallScene, { path, audience, status, says }: Expected): Promise<void> {
   const { tell, beside } = scene;
-  const token = audience === undefined ? undefined : await beside.userToken(audience);
+  const token = audience === undefined ? undefined : await beside.realm.userToken(audience);
   if (audience !== undefined) tell.say(`$ TOKEN=$(${labCommand(beside.lab, 'token')} ${audience})`);
   const header = audience === undefined ? '' : ' -H "Authorization: Bearer $TOKEN"';
   tell.say(`$ ${labCommand(beside.lab, 'curl')} -i${header} ${address}${path}`);
@@ -74,21 +75,32 @@ export async function show(scene: CallScene, { path, audience, status, says }: E
   }
 }
 
-/** Needs the platform, Keycloak and SPIRE. Throws on any unexpected result. */
+/** Needs the platform and Keycloak. Throws on any unexpected result. */
 export async function showCalls(scene: CallScene): Promise<void> {
+  await deploy(scene);
+  scene.tell.step('No token, a token for another agent, a token for this agent');
+  await show(scene, { path: '/', status: 401, says: /missing_token.*Authorization: Bearer/ });
+  await show(scene, {
+    path: '/',
+    audience: 'system:serviceaccount:team1:weather',
+    status: 401,
+    says: /team3:assistant/,
+  });
+  await show(scene, { path: '/', audience: agentId, status: 200, says: /at your service/ });
+  await consent(scene);
+  await exchange(scene);
+  await noSecrets(scene);
+}
+
+async function deploy(scene: CallScene): Promise<void> {
   const { cluster, tell, beside } = scene;
-  tell.step(
-    'A person calls an agent: a new team deploys an assistant and the tool that it calls; both are Keycloak clients',
-  );
+  tell.step('A new team deploys an assistant and its tool, and the operator registers an OAuth client for each');
   // The namespace of an earlier demo may still be terminating.
   await cluster.kubectl(['wait', '--for=delete', `namespace/${namespace}`, timeoutFlag]);
-  await cluster.apply([
-    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
-    credentialsSecret(namespace, 'assistant', beside.assistant),
-  ]);
-  const token = await beside.userToken(agentId);
   const began = performance.now();
   tell.show(await cluster.apply(workloads(scene.nodeImage)));
+  tell.show(await assistantCondition(cluster, 'ClientRegistered', 'True'));
+  const token = await beside.realm.userToken(agentId);
   // Until it is injected the agent accepts every call, so first wait for a call without a token to be refused.
   await until('the agent to refuse a call without a token, and to answer one with it', async () => {
     if ((await call(scene, '/'))?.status !== 401) return undefined;
@@ -97,16 +109,41 @@ export async function showCalls(scene: CallScene): Promise<void> {
   const seconds = ((performance.now() - began) / 1000).toFixed(1);
   tell.say(`${seconds} s from kubectl apply to the first authenticated call`);
   for (const name of ['assistant', 'tickets']) await untilPod(cluster, { namespace, name }, 'injected');
+}
 
-  tell.step('No token, a token for another audience, a token for this agent');
-  await show(scene, { path: '/', status: 401, says: /missing_token.*Authorization: Bearer/ });
-  await show(scene, { path: '/', audience: 'team1/weather', status: 401, says: /team3\/assistant/ });
-  await show(scene, { path: '/', audience: agentId, status: 200, says: /at your service/ });
+/** Waits until the condition has this status; returns it as one line. */
+function assistantCondition({ client }: Cluster, type: string, wanted: 'True' | 'False'): Promise<string> {
+  return until(`the assistant to be ${type}=${wanted}`, async () => {
+    const { status } = await client.get(kinds.agentRuntime, { namespace, name: 'assistant' });
+    const found = conditionOf(status, type);
+    if (found?.status !== wanted) throw new Error(found?.message ?? 'it has no such condition');
+    return `${type}  ${wanted}  ${found.reason}: ${found.message}`;
+  });
+}
 
+async function consent(scene: CallScene): Promise<void> {
+  const { cluster, tell } = scene;
+  tell.step('The tool decides who gets tokens for it: nobody at first, then the assistant  [spec.identity.callers]');
+  tell.show(await assistantCondition(cluster, 'AudiencesGranted', 'False'));
+  await show(scene, {
+    path: '/ask',
+    audience: agentId,
+    status: 200,
+    says: /"status":503.*not_configured.*AudiencesGranted/,
+  });
+  const patch = JSON.stringify({ spec: { identity: { callers: ['./assistant'] } } });
+  const command = ['patch', 'agentruntime', 'tickets', '-n', namespace, '--type=merge', '-p'];
+  tell.say(`$ kubectl ${command.join(' ')} '${patch}'`);
+  await cluster.kubectl([...command, patch]);
+  tell.show(await assistantCondition(cluster, 'AudiencesGranted', 'True'));
+}
+
+async function exchange(scene: CallScene): Promise<void> {
+  const { cluster, tell } = scene;
   tell.step(
     'The agent forwards the token to its tool, and the sidecar exchanges it: the audience is the tool, the client the agent, the subject alice',
   );
-  const seen = /"for":"tickets","by":"team3\/assistant","about":"alice"/;
+  const seen = new RegExp(`"for":"${toolId}","by":"${agentId}","about":"alice"`);
   await show(scene, { path: '/ask', audience: agentId, status: 200, says: seen });
   tell.say('The tool’s own log:');
   const asked = ['logs', '-n', namespace, '-l', 'app.kubernetes.io/name=tickets', '-c', 'agent', '--tail=1'];
@@ -115,4 +152,12 @@ export async function showCalls(scene: CallScene): Promise<void> {
     return seen.test(lines) ? lines : undefined;
   });
   tell.show(printed);
+}
+
+async function noSecrets({ cluster, tell }: CallScene): Promise<void> {
+  tell.step('No agent has a Secret: each logs in to Keycloak with its ServiceAccount token, and so does the operator');
+  tell.say('$ kubectl get secrets -A');
+  tell.show(await cluster.kubectl(['get', 'secrets', '-A']));
+  const { items } = await cluster.client.list(kinds.secret, { namespace });
+  if (items.length > 0) throw new DemoFailure(`namespace ${namespace} should have no Secret`);
 }

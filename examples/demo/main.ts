@@ -11,7 +11,7 @@ import { labKubeconfigPath } from '../../test/lab/locations.ts';
 import { ensureBusybox } from '../../test/lab/node/debian-program.ts';
 import { ensureNeeds, secondsFor } from '../../test/lab/preparation.ts';
 import { canRunNode } from '../../test/lab/up.ts';
-import { providerUrl, realm } from '../../test/support/identity-provider.ts';
+import { providerUrl } from '../../test/support/identity-provider.ts';
 import type { Authority } from '../../test/support/svid.ts';
 import { type Beside, endServers, startBeside } from './beside.ts';
 import { publishBundle } from './cards.ts';
@@ -59,9 +59,9 @@ const tell = narration(process.stdout, stepsInAll());
 function stepsInAll(): number {
   const { context, 'only-images': onlyImages, 'only-platform': onlyPlatform } = values;
   if (onlyImages) return 3;
-  // Steps before the story: cluster, images, Keycloak and SPIRE, platform. After it: final settings and next steps.
-  if (onlyPlatform) return 5;
-  return context === undefined ? 6 + storySteps({ withCalls: true, withIdentity: withSpire }) : 4 + storySteps({});
+  // Steps before the story: cluster, images, Keycloak and SPIRE, realm, platform. After it: final settings and next steps.
+  if (onlyPlatform) return 6;
+  return context === undefined ? 7 + storySteps({ withCalls: true, withIdentity: withSpire }) : 4 + storySteps({});
 }
 
 async function script(file: string, ...args: readonly string[]): Promise<string> {
@@ -94,16 +94,18 @@ async function loadImages(lab: string): Promise<void> {
 
 /** Starts Keycloak and SPIRE while the images are loaded. */
 async function prepare(cluster: Cluster, lab: string): Promise<Beside> {
-  // The namespace of an earlier demo has a stale OAuth client, and its pods take half a minute to terminate.
+  // The story creates this namespace anew, and the pods of an earlier demo take half a minute to terminate.
   await cluster.kubectl(['delete', 'namespace', team3, '--ignore-not-found', '--wait=false']);
   const starting = startBeside({ lab, withSpire, report: (line) => tell.say(line.trim()) });
   const [beside] = await withProgress('images and what runs beside the lab', Promise.all([starting, loadImages(lab)]));
   tell.step(`Beside the cluster: Keycloak${withSpire ? ' and SPIRE' : ''}`);
-  tell.show(`${providerUrl}/realms/${realm}  for pods${beside.spiffe ? `\n${beside.spiffe.socketPath}` : ''}`);
+  tell.show(`${providerUrl}  for pods${beside.spiffe ? `\n${beside.spiffe.socketPath}` : ''}`);
   if (!withSpire) {
     tell.say('SPIRE is not built here yet, so pods get no identity and the two steps that show it are skipped.');
     tell.say('With them:  npm run demo -- --keep  (builds it once, in minutes)');
   }
+  tell.step('One command prepares Keycloak, once for all agents  [rossoctl prepare-realm]');
+  beside.realm.show(tell);
   return beside;
 }
 
@@ -121,7 +123,7 @@ async function leaveUsable(cluster: Cluster, beside: Beside | undefined): Promis
   const isOver = beside !== undefined && !values.keep;
   if (isOver) await endServers(beside.lab);
   const spiffe = isOver ? 'none' : beside?.spiffe;
-  await applyPlatform(cluster, { image: values.image, spiffe, areEnforced: false });
+  await applyPlatform(cluster, { image: values.image, spiffe, hasKeycloak: beside !== undefined, areEnforced: false });
 }
 
 function checkFlags(): void {
@@ -145,7 +147,7 @@ async function runDemo(cluster: Cluster): Promise<void> {
   const authority = await labAuthority(lab);
   const beside = context === undefined ? await prepare(cluster, lab) : undefined;
   const spiffe = beside === undefined ? undefined : (beside.spiffe ?? 'none');
-  await install(cluster, authority, { spiffe, areEnforced: !onlyPlatform });
+  await install(cluster, authority, { spiffe, hasKeycloak: beside !== undefined, areEnforced: !onlyPlatform });
   if (!onlyPlatform) {
     const calls = beside && { cluster, tell, beside, nodeImage: sidecarImage };
     await showStory({ cluster, tell, authority, agentImage: 'lab.local/demo-agent:1', calls });
@@ -161,7 +163,8 @@ function showNextSteps(lab: string, beside: Beside | undefined): void {
   tell.step(`Done. The cluster is still up${besides}`);
   if (beside !== undefined) {
     tell.say('an agent of your own, from its program to its first answer:  docs/first-agent.md');
-    tell.say(`a token for an agent${isOver ? ' (starts Keycloak again)' : ''}:  ${labCommand(lab, 'token')} AUDIENCE`);
+    const starts = isOver ? ' (starts Keycloak again, which a new agent needs for its client)' : '';
+    tell.say(`a token for an agent${starts}:  ${labCommand(lab, 'token')} CLIENT-ID`);
   }
   tell.say(`look around:  ${labCommand(lab, 'kubectl')} get agentruntimes,agentcards,networkpolicies,pods -A`);
   tell.say(`on one screen:  KUBECONFIG=${path.relative(process.cwd(), labKubeconfigPath(lab))} npx rossoctl status`);

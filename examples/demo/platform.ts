@@ -15,20 +15,23 @@ export interface PlatformOptions {
   readonly image: string;
   /** SPIRE's location. `none`: pods get no identity. Undefined: use the environment's setting. */
   readonly spiffe: SpiffePlace | 'none' | undefined;
+  /** Without one, the operator registers no clients. */
+  readonly hasKeycloak: boolean;
   /** Whether an agent with an unsigned card has its network closed, rather than only being reported. */
   readonly areEnforced: boolean;
 }
 
 /** The environment `demo`, with this run's options applied. */
-function writeManifests(out: string, { image, spiffe, areEnforced }: PlatformOptions): void {
+function writeManifests(out: string, { image, spiffe, hasKeycloak, areEnforced }: PlatformOptions): void {
   const settings = readSettings('demo', { image });
   if (!('platform' in settings)) throw new DemoFailure('stacks/Pulumi.demo.yaml is no environment of a platform');
   const { platform } = settings;
   const place = typeof spiffe === 'object' ? spiffe : {};
   const gate = spiffe === 'none' ? { spiffeHelper: false } : {};
+  const clients = hasKeycloak ? {} : { oauthClients: { registrars: [] } };
   const adjusted: typeof platform = {
     ...platform,
-    config: { ...platform.config, spiffe: { ...platform.config?.spiffe, ...place } },
+    config: { ...platform.config, ...clients, spiffe: { ...platform.config?.spiffe, ...place } },
     featureGates: { ...platform.featureGates, ...gate },
     verification: { ...platform.verification, audit: !areEnforced },
   };

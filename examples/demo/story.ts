@@ -180,7 +180,7 @@ async function deletion({ cluster, tell }: Scene, before: Deployment): Promise<v
 
 /** How many steps `showStory` has. */
 export function storySteps(parts: { readonly withCalls?: boolean; readonly withIdentity?: boolean }): number {
-  return 10 + (parts.withCalls === true ? 3 : 0) + (parts.withIdentity === true ? 2 : 0);
+  return 10 + (parts.withCalls === true ? 5 : 0) + (parts.withIdentity === true ? 2 : 0);
 }
 
 /** Shows the whole story on a cluster that has the platform. Throws when anything is not as expected. */

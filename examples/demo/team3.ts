@@ -5,11 +5,9 @@ import { Agent, AgentNamespace, Tool } from '../../constructs/index.ts';
 import { assistant, tickets } from './programs.ts';
 
 export const namespace = 'team3';
-/** Its client in Keycloak. */
-export const agentId = `${namespace}/assistant`;
-
-/** The realm's other clients: another agent, and the tool as an audience. */
-export const members = { agents: ['team1/weather'], tools: ['tickets'] };
+/** The clients that the operator registers, each named after its ServiceAccount. A token's audience is such an id. */
+export const agentId = `system:serviceaccount:${namespace}:assistant`;
+export const toolId = `system:serviceaccount:${namespace}:tickets`;
 
 /** Each has its own user ID, as in `examples/agents.ts`. */
 export const users = { assistant: 1003, tickets: 1004 } as const;
@@ -18,7 +16,7 @@ export const users = { assistant: 1003, tickets: 1004 } as const;
 export function workloads(image: string): readonly unknown[] {
   const app = new App();
   const chart = new Chart(app, 'team3', { disableResourceNameHashes: true });
-  const routes = [{ host: 'tickets.team3.svc', audience: 'tickets', scopes: ['tickets-aud'] }];
+  const routes = [{ host: 'tickets.team3.svc', audience: toolId }];
   new AgentNamespace(chart, 'namespace', {
     name: namespace,
     defaults: { trace: { endpoint: 'traces.team3:4317' }, tokenExchange: { routes } },
@@ -36,7 +34,8 @@ export function workloads(image: string): readonly unknown[] {
     ...common,
     user: users.tickets,
     command: ['/usr/bin/node', '-e', tickets],
-    runtime: { identity: { allowedAudiences: ['tickets'] } },
+    // Nobody may get tokens for it, to show the refusal. By default its own namespace may.
+    runtime: { identity: { callers: [] } },
   });
   return chart.toJson() as readonly unknown[];
 }

@@ -9,17 +9,33 @@ import type * as Owner from '../lab/owner.ts';
 import { runToEnd } from './run-to-end.ts';
 
 const lab = 'demo';
+const assistant = 'system:serviceaccount:team3:assistant';
+const exchanged = `"for":"system:serviceaccount:team3:tickets","by":"${assistant}","about":"alice"`;
 
 /** What each step must show; the demo throws by itself where a call is not answered as expected, so this is that it made them all. */
 const expected: readonly (readonly [what: string, text: RegExp])[] = [
+  [
+    'Keycloak begins empty',
+    /realms before: master\n +\$ npx rossoctl prepare-realm .*\n(.*\n)* +created +realm agents\n/,
+  ],
+  ['prepare-realm prints the demo’s kind of login', /clientAuth: service-account\n/],
+  [
+    'the operator registers a client',
+    /ClientRegistered +True +Registered: Client system:serviceaccount:team3:assistant /,
+  ],
   ['an agent without a token', /HTTP 401\n +www-authenticate: Bearer .*\n.*"error":"missing_token"/],
   [
     'with a token for another',
-    / token .*team1\/weather\)\n.*\$TOKEN".*\n +HTTP 401\n +www-authenticate: Bearer .*error="invalid_token"/,
+    / token .*team1:weather\)\n.*\$TOKEN".*\n +HTTP 401\n +www-authenticate: Bearer .*error="invalid_token"/,
   ],
-  ['with a token for it', / token .*team3\/assistant\)\n.*\$TOKEN" http:\S+\/\n +HTTP 200\n.*at your service/],
-  ['the tool is sent another token', /HTTP 200\n.*"for":"tickets","by":"team3\/assistant","about":"alice"/],
-  ['the tool’s own log', /called with a token \{"for":"tickets","by":"team3\/assistant","about":"alice"\}/],
+  ['with a token for it', / token .*team3:assistant\)\n.*\$TOKEN" http:\S+\/\n +HTTP 200\n.*at your service/],
+  [
+    'without consent there is no exchange',
+    /False +NotGranted: .*\n(.*\n){4}.*"status":503.*\n(.*\n){2}.*True +Granted: /,
+  ],
+  ['the tool is sent another token', new RegExp(`HTTP 200\\n.*${exchanged}`)],
+  ['the tool’s own log', new RegExp(`called with a token \\{${exchanged}\\}`)],
+  ['only the operator’s namespace has a Secret', /get secrets -A\n +NAMESPACE .*\n( +rossoctl-system .*\n)+\n/],
   ['the identity in Envoy', /spiffe:\/\/lab\.local\/ns\/team3\/sa\/assistant\n +serial \w+/],
   ['an agent that lacks nothing', /Healthy: Serving/],
   ['a label by hand is refused', /Labelling a workload by hand:\n.*agent-label-protection.*denied request/],
@@ -34,7 +50,7 @@ const expected: readonly (readonly [what: string, text: RegExp])[] = [
   ['the Deployment is as it was', /byte for byte/],
   [
     'the end, and how many steps there were',
-    /\n21 of 21\. Done\. The cluster is still up; Keycloak and SPIRE beside it ended/,
+    /\n24 of 24\. Done\. The cluster is still up; Keycloak and SPIRE beside it ended/,
   ],
 ];
 
@@ -61,10 +77,10 @@ export function demoSuite(checkout: string): void {
     const { besideLab } = (await import(path.join(checkout, 'test/lab/owner.ts'))) as typeof Owner;
     const { labToken } = (await import(path.join(checkout, 'test/lab/keycloak/lab-keycloak.ts'))) as typeof LabKeycloak;
     assert.deepEqual(besideLab(lab), []);
-    const [, claims = ''] = (await labToken(lab, 'team3/assistant', () => {})).split('.');
+    const [, claims = ''] = (await labToken(lab, assistant, () => {})).split('.');
     const { aud, iss } = JSON.parse(String(Buffer.from(claims, 'base64url'))) as Readonly<Record<string, unknown>>;
     assert.equal(iss, 'http://keycloak.idp.svc:8080/realms/agents');
-    assert.ok([aud].flat().includes('team3/assistant'), JSON.stringify(aud));
+    assert.ok([aud].flat().includes(assistant), JSON.stringify(aud));
     assert.deepEqual(
       besideLab(lab).map(({ component }) => component),
       ['keycloak'],

@@ -39,7 +39,8 @@ A Kubernetes cluster on this machine, used by the tests and the demo, and to try
   load FILE.tar           import an image archive into its node
   curl …                  run curl inside of it, where http://SERVICE.NAMESPACE.svc:PORT/ is reached
   token AUDIENCE          print a token for an agent, good for an hour: of the user alice, by a Keycloak that runs beside the
-                          lab and is started when it does not
+                          lab and is started when it does not. AUDIENCE: the CLIENT-ID that "rossoctl status" shows, or one
+                          of the agent's allowedAudiences
   svid NAMESPACE/ACCOUNT FOLDER
                           write svid.pem, svid_key.pem and bundle.crt there, by which that agent's card can be signed and
                           verified; good for a day
@@ -120,7 +121,7 @@ function commandOf(options: Options): LabCommand {
 /** What a verb needs to be told, in order. */
 const needs: ReadonlyMap<string, readonly string[]> = new Map([
   ['load', ['the file of an image archive']],
-  ['token', ['the audience that the agent expects, such as "weather"']],
+  ['token', ['the audience that the agent expects, such as "system:serviceaccount:team1:weather"']],
   ['svid', ['an agent by its namespace and ServiceAccount, such as "team1/weather"', 'a folder to write into']],
 ]);
 

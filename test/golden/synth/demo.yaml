@@ -740,6 +740,14 @@ data:
     identity:
       url: http://keycloak.idp.svc:8080
       realm: agents
+      clientAuth: service-account
+    oauthClients:
+      registrars:
+        - url: http://keycloak.idp.svc:8080
+          realm: agents
+          userClients:
+            - application
+          userScopes: optional
     trace:
       sampling:
         type: always
@@ -1212,6 +1220,7 @@ metadata:
       leases.coordination.k8s.io (get, update): The writer renews the Lease; the others read it to take over.
       secrets (create): The Secret of the serving certificate is created by the first replica.
       secrets (get, list, update, watch): The serving certificate and its authority live in one Secret, read by every replica and rotated before they expire.
+      serviceaccounts/token (create): The operator logs in to Keycloak with a token of its own account.
   labels:
     app.kubernetes.io/component: rbac
     app.kubernetes.io/name: rossoctl-operator
@@ -1269,6 +1278,14 @@ rules:
       - list
       - update
       - watch
+  - apiGroups:
+      - ""
+    resourceNames:
+      - rossoctl-operator
+    resources:
+      - serviceaccounts/token
+    verbs:
+      - create
   - apiGroups:
       - apps
     resourceNames:

@@ -15,6 +15,8 @@ export interface AgentsRealm {
   allowAudience(audience: string): Promise<void>;
   /** A new token of the user, for an audience that was allowed, or for nobody. */
   readonly userToken: (audience?: string) => Promise<string>;
+  /** The same by the scope that the operator made for an agent's client; undefined if it has given her application none. */
+  readonly agentToken: (clientId: string) => Promise<string | undefined>;
   /** The subject of her tokens. */
   readonly userId: string;
 }
@@ -33,6 +35,8 @@ export async function agentsRealm(admin: KeycloakAdmin, tokenSeconds = 300): Pro
     await admin.createAudienceScope(realm, scopeFor(audience), audience);
     await admin.allowScope(realm, application.id, scopeFor(audience));
   };
+  const token = (scope: string | undefined) =>
+    admin.token(realm, application, { grant_type: 'password', ...user, ...(scope === undefined ? {} : { scope }) });
   return {
     createTool: async (tool) => {
       await admin.createAudienceScope(realm, `${tool}-aud`, tool);
@@ -43,14 +47,29 @@ export async function agentsRealm(admin: KeycloakAdmin, tokenSeconds = 300): Pro
       return admin.createClient(realm, { id, mayExchange: true, optionalScopes: tools.map((tool) => `${tool}-aud`) });
     },
     allowAudience,
-    userToken: (audience) =>
-      admin.token(realm, application, {
-        grant_type: 'password',
-        ...user,
-        ...(audience === undefined ? {} : { scope: scopeFor(audience) }),
-      }),
+    userToken: (audience) => token(audience === undefined ? undefined : scopeFor(audience)),
+    agentToken: async (clientId) => {
+      const scope = await registeredScope(admin, application.id, clientId);
+      return scope === undefined ? undefined : token(scope);
+    },
     userId: await makeUser(admin),
   };
+}
+
+interface Scope {
+  readonly name: string;
+  readonly protocolMappers?: readonly { readonly config: Readonly<Record<string, string>> }[];
+}
+
+async function registeredScope(admin: KeycloakAdmin, application: string, clientId: string) {
+  const found = await admin.request('GET', `/realms/${realm}/clients?clientId=${application}`);
+  const [client] = found as readonly { readonly optionalClientScopes: readonly string[] }[];
+  const scopes = (await admin.request('GET', `/realms/${realm}/client-scopes`)) as readonly Scope[];
+  return scopes.find(
+    ({ name, protocolMappers = [] }) =>
+      client?.optionalClientScopes.includes(name) === true &&
+      protocolMappers.some(({ config }) => config['included.client.audience'] === clientId),
+  )?.name;
 }
 
 async function makeUser(admin: KeycloakAdmin): Promise<string> {

@@ -93,7 +93,8 @@ function writeAdmin(dir: string, admin: AdminFile): void {
   writeFileSync(join(dir, adminFile), JSON.stringify(admin));
 }
 
-function readAdmin(dir: string): AdminFile {
+/** The secret of the server's administrator, and where this machine reaches the server. */
+export function readAdmin(dir: string): AdminFile {
   return JSON.parse(readFileSync(join(dir, adminFile), 'utf8')) as AdminFile;
 }
 

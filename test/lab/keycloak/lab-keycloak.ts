@@ -38,9 +38,11 @@ export async function ensureLabKeycloak(lab: string, report: Report): Promise<Ke
   });
 }
 
-/** A token of the lab's user for an audience, which the lab's Keycloak hears of if it has not yet; it is good for an hour. */
+/** A token of the lab's user, good for an hour. An audience that is no client of the operator's gets a scope first. */
 export async function labToken(lab: string, audience: string, report: Report): Promise<string> {
   const realm = await agentsRealm(await ensureLabKeycloak(lab, report), 3600);
+  const token = await realm.agentToken(audience);
+  if (token !== undefined) return token;
   await realm.allowAudience(audience);
   return realm.userToken(audience);
 }

@@ -1,0 +1,45 @@
+/** All that the demo does at Keycloak: `rossoctl prepare-realm`, and a user with her application. The operator does the rest. */
+
+import type { KeycloakAdmin } from '../../test/lab/keycloak/admin.ts';
+import { agentsRealm, realm } from '../../test/lab/keycloak/agents-realm.ts';
+import { adminClient } from '../../test/lab/keycloak/distribution.ts';
+import { readAdmin } from '../../test/lab/keycloak/keycloak.ts';
+import { providerUrl } from '../../test/lab/keycloak/lab-keycloak.ts';
+import { labKubeconfigPath } from '../../test/lab/locations.ts';
+import { theLab } from '../../test/lab/owner.ts';
+import { DemoFailure, runScript, until } from './cluster.ts';
+import type { Narration } from './narration.ts';
+
+export interface DemoRealm {
+  /** Shows how it was prepared. That ran earlier, while the images were built. */
+  readonly show: (tell: Narration) => void;
+  /** A new token of the user alice, once the operator has registered the client. */
+  readonly userToken: (clientId: string) => Promise<string>;
+}
+
+export async function prepareRealm(lab: string, admin: KeycloakAdmin): Promise<DemoRealm> {
+  const before = (await admin.request('GET', '/realms?briefRepresentation=true')) as readonly {
+    readonly realm: string;
+  }[];
+  const { url = '', secret } = readAdmin(theLab(lab, 'keycloak').dir);
+  const where = ['--url', providerUrl, '--realm', realm];
+  const login = ['--admin-url', url, '--admin-client', adminClient, '--admin-password-file', '-'];
+  const args = ['prepare-realm', ...where, ...login, '--apply'];
+  const { code, out, err } = await runScript('runtime/cli/run.ts', [...args, '--kubeconfig', labKubeconfigPath(lab)], {
+    input: secret,
+  });
+  if (code !== 0) throw new DemoFailure(`rossoctl prepare-realm failed with exit code ${code}:\n${err}`);
+  const { agentToken } = await agentsRealm(admin, 3600);
+  return {
+    show: (tell) => {
+      tell.say(`Keycloak’s realms before: ${before.map((each) => each.realm).join(', ')}`);
+      tell.say(`$ npx rossoctl ${args.join(' ')}`);
+      tell.show(`${err}${out}`);
+      tell.say(
+        'stacks/Pulumi.demo.yaml has these settings. The demo adds only a user, alice, and the client of her application,',
+      );
+      tell.say('which that file names in userClients. It creates nothing for any agent.');
+    },
+    userToken: (clientId) => until(`the client scope for ${clientId}`, () => agentToken(clientId)),
+  };
+}
