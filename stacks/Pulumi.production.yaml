@@ -26,6 +26,8 @@ config:
         sidecar: registry.example/rossoctl-sidecar@sha256:a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1
       spiffe:
         trustDomain: prod.example
+      # For the operator to register each agent's OAuth client, add what `rossoctl prepare-realm` prints. Where agents run already, read
+      # docs/identity.md first: another clientAuth changes the audience of their tokens.
       identity:
         url: https://keycloak.prod.example
         realm: agents

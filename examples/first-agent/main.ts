@@ -1,4 +1,4 @@
-/** The agent `recipes` in a namespace of its own, as YAML on standard output: `node main.ts IMAGE AUDIENCE…`. */
+/** The agent `recipes` in a namespace of its own, as YAML on standard output: `node main.ts IMAGE [AUDIENCE…]`. */
 
 import { App, Chart } from 'cdk8s';
 import { Agent, AgentNamespace } from 'rossoctl';
@@ -17,8 +17,8 @@ new Agent(chart, 'recipes', {
   healthPath: '/.well-known/agent-card.json',
   // Must be unique: the lab's SPIRE identifies agents by user ID.
   user: 1100,
-  // The audiences that a caller's token may have.
-  runtime: { identity: { allowedAudiences: audiences.length === 0 ? ['recipes'] : audiences } },
+  // Audiences that a caller's token may have besides the agent's client id. Usually there are none.
+  ...(audiences.length > 0 && { runtime: { identity: { allowedAudiences: audiences } } }),
 });
 
 process.stdout.write(streamOf(manifestsOf(app)));

@@ -12,7 +12,7 @@ new AgentRuntime(chart, 'search', {
   target: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'search' },
   type: 'agent',
   skills: ['search'],
-  // A caller's token must be for one of these audiences.
+  // Audiences that callers' tokens may have. Not needed where the platform registers OAuth clients: the client id is one.
   identity: { allowedAudiences: ['search'] },
 });
 

@@ -13,7 +13,7 @@ new Agent(chart, 'weather', {
   user: 1000,
   // A Secret that you create separately; its keys become environment variables.
   envFromSecrets: ['weather-model'],
-  // A caller's token must be for one of these audiences.
+  // Audiences that callers' tokens may have. Not needed where the platform registers OAuth clients: the client id is one.
   runtime: { skills: ['forecast'], identity: { allowedAudiences: ['weather'] } },
 });
 
