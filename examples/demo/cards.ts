@@ -20,7 +20,7 @@ export interface CardScene {
 const trustDomain = 'lab.local';
 
 /** Lifetime in seconds of the certificate whose expiry is shown. Only the signing has to happen within it. */
-const shortLife = 30;
+const shortLife = 25;
 
 /** Publishes SPIRE's upstream CA in the ConfigMap where SPIRE would publish its bundle. */
 export async function publishBundle(cluster: Cluster, authority: Authority): Promise<void> {
