@@ -99,12 +99,13 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
     const { wrong, missing } = mapperChanges(live, audiences);
     const drift = [...differing, ...(wrong.length + missing.length > 0 ? ['protocolMappers'] : [])];
     if (isOurs(live) && drift.length > 0) steps.correcting(drift);
-    // Never with protocolMappers: that list would replace people's mappers too.
-    const body = update(live, { ...stated, ...(differing.includes('secret') ? { secret } : {}) });
-    if (differing.length > 0) await request('update', 'PUT', `/clients/${live.id}`, body);
+    // Mappers first: an adopted client may owe an audience to `fullScopeAllowed`, which the update turns off.
     await removeMappers(live, wrong);
     const path = `/clients/${live.id}/protocol-mappers/add-models`;
     if (missing.length > 0) await request('mappers', 'POST', path, missing.map(audienceMapper));
+    // Never with protocolMappers: that list would replace people's mappers too.
+    const body = update(live, { ...stated, ...(differing.includes('secret') ? { secret } : {}) });
+    if (differing.length > 0) await request('update', 'PUT', `/clients/${live.id}`, body);
     return ensured({ clientId, attributes: { ...live.attributes, ...stated.attributes } }, audiences, secret);
   }
 

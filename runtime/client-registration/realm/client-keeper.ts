@@ -94,8 +94,17 @@ export function createClientKeeper(options: KeeperOptions): (attempt: Attempt) =
     const wallMs = clock.now().getTime();
     const need = rotationNeed({ ...attempt, secret, request, nowMs: wallMs, maker });
     const noting = (note: string) => ({ ...client, notes: [...client.notes, note] });
-    if (need.kind === 'none' || need.kind === 'held') {
+    /** Leaves the Secret with the provider's secret alone. That is the next one also if the answer to its replacement was lost. */
+    async function endRotation(current: string): Promise<void> {
+      const next = rotation?.next;
       [rotation, turnMs] = [undefined, undefined];
+      if (next === current)
+        emit({ type: 'Normal', reason: 'SecretRotated', action, note: `Client ${clientId} has a new secret.` });
+      // `keep` would not notice that only a key is too many.
+      if (next !== undefined) await secrets.write({ namespace, owners, clientId, secret: current }, 'take');
+    }
+    if (need.kind === 'none' || need.kind === 'held') {
+      await endRotation(secret.value);
       return need.kind === 'none' ? { client } : { client: noting(need.note), afterMs: need.retryMs };
     }
     const nowMs = clock.monotonicMs();
@@ -114,9 +123,7 @@ export function createClientKeeper(options: KeeperOptions): (attempt: Attempt) =
     }
     const { next } = rotation;
     await provider.replaceSecret(client, next, request);
-    [rotation, turnMs] = [undefined, undefined];
-    emit({ type: 'Normal', reason: 'SecretRotated', action, note: `Client ${clientId} has a new secret.` });
-    await secrets.write({ namespace, owners, clientId, secret: next }, 'keep');
+    await endRotation(next);
     return { client: { ...client, secret: { value: next, sinceMs: wallMs, request } } };
   };
 }
