@@ -5,5 +5,7 @@ import './registration.suite.ts';
 import './drift.suite.ts';
 import './adoption.suite.ts';
 import './outage.suite.ts';
+import './rotation.suite.ts';
+import './migration.suite.ts';
 // Last, because it deletes the CRD.
 import './removal.suite.ts';

@@ -6,6 +6,7 @@ import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { readState } from '../lab/state.ts';
 import { loadOwnImage, localPlatform, setUp, startNodeBed, untilInjected } from '../node-cluster/node-bed.ts';
+import { providerUrl, realm } from '../support/identity-provider.ts';
 import { createIssuer } from '../support/issuer.ts';
 import { applyAll } from '../support/operator-platform.ts';
 import { untilSucceeds } from '../support/until.ts';
@@ -27,7 +28,10 @@ export interface Answer {
 export async function startSidecarNode(socketPath?: string) {
   const local = localPlatform();
   const images = { envoyProxy: sidecarImage, proxyInit: sidecarImage, sidecar: sidecarImage };
-  const config = { ...local.config, images, spiffe: { ...local.config?.spiffe, ...(socketPath && { socketPath }) } };
+  const spiffe = { ...local.config?.spiffe, ...(socketPath && { socketPath }) };
+  // The install grants the operator a registrar's rights. A suite names the namespaces that it serves.
+  const oauthClients = { registrars: [{ url: providerUrl, realm, namespaces: ['none'] }] };
+  const config = { ...local.config, images, spiffe, oauthClients };
   return setUp(await startNodeBed({ ...local, config, featureGates: { injectTools: true } }), async (node) => {
     await loadOwnImage(node, 'sidecar', sidecarImage);
     const state = readState(node.name);

@@ -1,14 +1,14 @@
 /** The whole journey with a real Keycloak on a real kubelet: a user's token to the agent, the agent's call with a token made for the tool; by plain programs, and by the public SDKs. */
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { before, test } from 'node:test';
 import { TaskState } from '@a2a-js/sdk';
 import { decodeJwt } from 'jose';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { ClientCredentials } from '../lab/keycloak/admin.ts';
 import { restartsOf } from '../node-cluster/node-bed.ts';
 import { eventually } from '../support/engine-bed.ts';
-import { credentialsSecret, type Provider, providerUrl, realm, startProvider } from '../support/identity-provider.ts';
+import { credentialsSecret, type Provider, providerUrl, realm } from '../support/identity-provider.ts';
 import { applyAll } from '../support/operator-platform.ts';
 import { untilSucceeds } from '../support/until.ts';
 import { namespaceDefaults, putConfigMap, runtimeFor } from '../support/workload-objects.ts';
@@ -20,7 +20,7 @@ import { bundleSdkPrograms, sdkCaller, sdkWorkloads } from './sdk/workloads.ts';
 const namespace = 'team1';
 const agentId = `${namespace}/agent`;
 const plannerId = `${namespace}/planner`;
-const members = { agents: [agentId, plannerId], tools: ['tool', 'clock'] };
+export const members = { agents: [agentId, plannerId], tools: ['tool', 'clock'] };
 const nodePort = 30_080;
 const plannerPort = 30_081;
 const toTool = `/call?u=http://tool.${namespace}.svc:8080/t`;
@@ -42,31 +42,18 @@ tokenExchange:
       scopes: [clock-aud]
 `;
 
-const selfRegistration = `
-identity:
-  url: ${providerUrl}
-  realm: ${realm}
-  adminCredentialsSecret: registrar
-clientRegistration:
-  mode: sidecar
-tokenExchange:
-  routes:
-    - host: tool.registered.svc
-      scopes: [profile]
-      noToken: client-credentials
-`;
-
-export function exchangeSuite(node: () => SidecarNode): void {
+/** Returns the declaration of its last tests, which disturb every other user of Keycloak. */
+export function exchangeSuite(started: () => { readonly node: SidecarNode; readonly provider: Provider }): () => void {
   let bed: SidecarBed;
   let provider: Provider;
   let callAgent: ReturnType<typeof sdkCaller>;
   let pod: string | undefined;
 
   before(async () => {
-    bed = await bedIn(node(), namespace);
+    bed = await bedIn(started().node, namespace);
     await putConfigMap(bed.client, namespaceDefaults(namespace, configuration));
     const plannerUrl = `http://${bed.nodeAddress}:${plannerPort}/`;
-    provider = await startProvider(bed, members);
+    ({ provider } = started());
     const sdk = await bundleSdkPrograms(bed.folder);
     callAgent = sdkCaller(bed, plannerUrl);
     const readinessProbe = { httpGet: { path: '/ready', port: 8080 } };
@@ -83,7 +70,6 @@ export function exchangeSuite(node: () => SidecarNode): void {
     ]);
     pod = (await bed.untilInjected('agent')).metadata.name;
   });
-  after(() => provider?.stop());
 
   /** Calls the agent by its node port. Waits while its Service is not there yet, or Keycloak is too slow for the sidecar. */
   function call(path: string, token?: string): Promise<Answer> {
@@ -189,56 +175,38 @@ export function exchangeSuite(node: () => SidecarNode): void {
     assert.deepEqual([same.metadata.name, restartsOf(same)], [pod, 0]);
   });
 
-  test('an agent that registers itself gets tokens by a client of its own name, without a restart', async () => {
-    const { namespace: ns, client, logOf, untilInjected, untilServed } = await bedIn(node(), 'registered');
-    await putConfigMap(client, namespaceDefaults(ns, selfRegistration));
-    const registrar = await provider.admin.createClient(realm, { id: 'registrar' });
-    await provider.admin.allowClientManagement(realm, registrar.id);
-    const own = deployment({ namespace: ns, name: 'agent', program: ['-e', agent] });
-    await applyAll(client, [
-      { ...credentialsSecret(ns, 'registrar', registrar), metadata: { namespace: ns, name: 'registrar' } },
-      deployment({ namespace: ns, name: 'tool', program: ['-e', tool] }),
-      service(ns, 'tool'),
-      own,
-      runtimeFor(own),
-    ]);
-    await untilInjected('agent');
-    assert.equal(claimsSent(await untilServed('agent', `http://tool.${ns}.svc:8080/own`))['azp'], `${ns}/agent`);
-    const log = () => logOf('agent', 'client-registration');
-    await untilSucceeds(async () => assert.match(await log(), /"client":"registered\/agent".*the agent is registered/));
-    assert.equal(restartsOf(await untilInjected('agent')), 0);
-  });
+  return () => {
+    test('after a rotation of the keys new tokens are good at once, old ones no more', async () => {
+      const old = await provider.userToken(agentId);
+      assert.equal((await call('/x', old)).status, 200);
+      await provider.admin.rotateKeys(realm);
+      const token = await provider.userToken(agentId);
+      assert.equal((await call('/x', token)).status, 200);
+      assert.equal((await call('/x', old)).status, 401);
+      assert.equal((await claimsAtTool(token))['aud'], 'tool');
+    });
 
-  test('after a rotation of the keys new tokens are good at once, old ones no more', async () => {
-    const old = await provider.userToken(agentId);
-    assert.equal((await call('/x', old)).status, 200);
-    await provider.admin.rotateKeys(realm);
-    const token = await provider.userToken(agentId);
-    assert.equal((await call('/x', token)).status, 200);
-    assert.equal((await call('/x', old)).status, 401);
-    assert.equal((await claimsAtTool(token))['aud'], 'tool');
-  });
-
-  test('without Keycloak held keys and tokens serve, an exchange is 503; with it again all is as before', async () => {
-    const [known, fresh] = [await provider.userToken(agentId), await provider.userToken(agentId)];
-    const asked = await provider.userToken(plannerId);
-    assert.equal((await callTool(known)).status, 200);
-    // So that its pod, too, has the keys of after the rotation.
-    await untilPlannerServes(await provider.userToken(plannerId));
-    await provider.end();
-    assert.equal((await call('/x', fresh)).status, 200);
-    assert.equal((await callTool(known)).status, 200);
-    const answer = await bed.ask('agent', `http://tool.${namespace}.svc:8080/t`, fresh);
-    assert.equal(answer.status, 503);
-    assert.match(answer.body ?? '', /"error":"idp_unavailable"/);
-    assert.match(answer.retryAfter ?? '', /^[1-9]\d*$/);
-    const last = (await callAgent(asked)).at(-1);
-    assert.equal(last?.state, TaskState.TASK_STATE_FAILED);
-    assert.match(last?.text ?? '', /idp_unavailable/);
-    await provider.start();
-    await eventually(async () => assert.equal((await callTool(fresh)).status, 200));
-    assert.equal((await claimsAtTool(await provider.userToken(agentId)))['sub'], provider.userId);
-  });
+    test('without Keycloak held keys and tokens serve, an exchange is 503; with it again all is as before', async () => {
+      const [known, fresh] = [await provider.userToken(agentId), await provider.userToken(agentId)];
+      const asked = await provider.userToken(plannerId);
+      assert.equal((await callTool(known)).status, 200);
+      // So that its pod, too, has the keys of after the rotation.
+      await untilPlannerServes(await provider.userToken(plannerId));
+      await provider.end();
+      assert.equal((await call('/x', fresh)).status, 200);
+      assert.equal((await callTool(known)).status, 200);
+      const answer = await bed.ask('agent', `http://tool.${namespace}.svc:8080/t`, fresh);
+      assert.equal(answer.status, 503);
+      assert.match(answer.body ?? '', /"error":"idp_unavailable"/);
+      assert.match(answer.retryAfter ?? '', /^[1-9]\d*$/);
+      const last = (await callAgent(asked)).at(-1);
+      assert.equal(last?.state, TaskState.TASK_STATE_FAILED);
+      assert.match(last?.text ?? '', /idp_unavailable/);
+      await provider.start();
+      await eventually(async () => assert.equal((await callTool(fresh)).status, 200));
+      assert.equal((await claimsAtTool(await provider.userToken(agentId)))['sub'], provider.userId);
+    });
+  };
 }
 
 const issuer = `${providerUrl}/realms/${realm}`;

@@ -3,9 +3,11 @@
 import { after, before, describe } from 'node:test';
 import { type LabSpire, startLabSpire } from '../lab/spire/lab-spire.ts';
 import { canRunNode } from '../lab/up.ts';
+import { type Provider, startProvider } from '../support/identity-provider.ts';
 import { type SidecarNode, startSidecarNode } from './bed.ts';
-import { exchangeSuite } from './exchange.suite.ts';
+import { exchangeSuite, members } from './exchange.suite.ts';
 import { podSuite } from './pod.suite.ts';
+import { registrationSuite } from './registration.suite.ts';
 import { rolloutSuite } from './rollout.suite.ts';
 import { spireSuite } from './spire.suite.ts';
 
@@ -25,7 +27,24 @@ describe('the sidecar on a node', { skip, concurrency: true }, () => {
   });
 
   describe('an agent that needs 15 s to start', inOrder, () => rolloutSuite(() => node));
-  describe('an agent, a tool and Keycloak', inOrder, () => exchangeSuite(() => node));
+  describe('pods beside Keycloak', inOrder, () => {
+    let provider: Provider;
+    before(async () => {
+      provider = await startProvider(node, members);
+    });
+    after(() => provider?.stop());
+    const started = () => ({ node, spire, provider });
+    const disturbing: (() => void)[] = [];
+    describe('while it is left alone', { concurrency: true }, () => {
+      describe('clients made by hand', inOrder, () => void disturbing.push(exchangeSuite(started)));
+      describe(
+        'clients made by the operator',
+        { concurrency: true },
+        () => void disturbing.push(registrationSuite(started)),
+      );
+    });
+    for (const declare of disturbing) declare();
+  });
   describe('pods beside SPIRE', inOrder, () => spireSuite(() => ({ node, spire })));
   describe('an injected pod', inOrder, () => podSuite(() => node));
 });

@@ -191,7 +191,8 @@ export function spireSuite(started: () => { readonly node: SidecarNode; readonly
     }
 
     test('while the SPIRE agent is away calls go on and health says so; back again it gives the next SVID, and calls go on by it', async () => {
-      const called = async () => (await bed.ask('caller', `http://callee.${namespace}.svc:8080/x`, token)).status;
+      const assertCalled = async () =>
+        assertEcho(await bed.ask('caller', `http://callee.${namespace}.svc:8080/x`, token), '/x', token);
       const podIP = (await bed.untilInjected('caller')).status?.podIP;
       const unhealthy = async (): Promise<string | undefined> => {
         const { status, body = '' } = await bed.ask('tool', `http://${podIP}:15125/readyz?verbose`);
@@ -205,7 +206,7 @@ export function spireSuite(started: () => { readonly node: SidecarNode; readonly
       await spire.endAgent();
       const why = /\/sa\/caller is not kept up and ends at .*: the SPIRE agent does not answer at /;
       await untilSucceeds(async () => assert.match((await unhealthy()) ?? '', why));
-      assert.equal(await called(), 200);
+      await assertCalled();
       assert.deepEqual(await serials(), before);
 
       await spire.startAgent();
@@ -217,7 +218,7 @@ export function spireSuite(started: () => { readonly node: SidecarNode; readonly
         );
         assert.equal(await unhealthy(), undefined);
       });
-      assert.equal(await called(), 200);
+      await assertCalled();
     });
   });
 }

@@ -1,11 +1,13 @@
 /** A real Keycloak of a test's own that pods reach by the name of a Service, with a realm of agents, tools and one user. */
 
+import path from 'node:path';
 import { credentialFiles, credentialsSecretName } from '../../runtime/api/names.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
 import type { ClientCredentials } from '../lab/keycloak/admin.ts';
 import { agentsRealm } from '../lab/keycloak/agents-realm.ts';
 import { type Keycloak, startKeycloak } from '../lab/keycloak/keycloak.ts';
-import { keycloakObjects, providerUrl } from '../lab/keycloak/lab-keycloak.ts';
+import { keycloakObjects, providerUrl, publicIssuer } from '../lab/keycloak/lab-keycloak.ts';
+import { labDir } from '../lab/locations.ts';
 import { applyAll } from './operator-platform.ts';
 import type { Written } from './workload-objects.ts';
 
@@ -20,16 +22,20 @@ export interface Members {
 }
 
 export interface ProviderPlace {
+  /** Of the lab, whose ServiceAccount tokens Keycloak can verify. */
+  readonly name: string;
   /** Where pods reach processes of this machine. */
   readonly hostAddress: string;
   readonly client: Client;
 }
 
 /** It runs beside the lab and ends with `stop()`; the lab's own end takes the Service away. */
-export async function startProvider({ hostAddress, client }: ProviderPlace, members: Members) {
-  const keycloak = await startKeycloak({ host: hostAddress, hostname: providerUrl });
+export async function startProvider({ name, hostAddress, client }: ProviderPlace, members: Members) {
+  const trusted = [path.join(labDir(name), 'certificates', 'ca.crt')];
+  const keycloak = await startKeycloak({ host: hostAddress, hostname: providerUrl, trusted });
   try {
-    await applyAll(client, keycloakObjects({ address: hostAddress, port: Number(new URL(keycloak.url).port) }));
+    const port = Number(new URL(keycloak.url).port);
+    await applyAll(client, [publicIssuer, ...keycloakObjects({ address: hostAddress, port })]);
     return { ...keycloak, ...(await realmOf(keycloak, members)) };
   } catch (error) {
     await keycloak.stop();
@@ -52,6 +58,7 @@ async function realmOf({ admin }: Pick<Keycloak, 'admin'>, { agents, tools }: Me
       if (client === undefined) throw new Error(`${agent} is none of the agents`);
       return client;
     },
+    allowAudience: (audience: string) => realm.allowAudience(audience),
     userId: realm.userId,
     userToken: realm.userToken,
   };
