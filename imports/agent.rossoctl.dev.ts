@@ -619,7 +619,7 @@ export function toJson_AgentRuntimeSpecIdentitySpiffe(obj: AgentRuntimeSpecIdent
  */
 export interface AgentRuntimeSpecIdentityClientRegistration {
   /**
-   * Kind of the identity provider.
+   * Kind of the identity provider. oidc: url is its issuer.
    *
    * @schema AgentRuntimeSpecIdentityClientRegistration#provider
    */
@@ -698,13 +698,15 @@ export function toJson_AgentRuntimeSpecTraceSampling(obj: AgentRuntimeSpecTraceS
 /* eslint-enable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
 
 /**
- * Kind of the identity provider.
+ * Kind of the identity provider. oidc: url is its issuer.
  *
  * @schema AgentRuntimeSpecIdentityClientRegistrationProvider
  */
 export const AgentRuntimeSpecIdentityClientRegistrationProvider = {
   /** keycloak */
   KEYCLOAK: "keycloak",
+  /** oidc */
+  OIDC: "oidc",
 } as const;
 export type AgentRuntimeSpecIdentityClientRegistrationProvider = (typeof AgentRuntimeSpecIdentityClientRegistrationProvider)[keyof typeof AgentRuntimeSpecIdentityClientRegistrationProvider];
 

@@ -161,7 +161,8 @@ spec:
                           type: string
                           enum:
                             - keycloak
-                          description: Kind of the identity provider.
+                            - oidc
+                          description: "Kind of the identity provider. oidc: url is its issuer."
                         keycloak:
                           type: object
                           properties:

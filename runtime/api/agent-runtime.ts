@@ -31,6 +31,8 @@ export const HttpUrl = Type.String({
   pattern: `^${httpUrlPattern}$`,
   description: 'An http or https URL without user name, query and fragment, for example https://keycloak.example:8443.',
 });
+export const identityProviders = ['keycloak', 'oidc'] as const;
+const Provider = oneOf(identityProviders, { description: 'Kind of the identity provider. oidc: url is its issuer.' });
 /** `host:port`, optionally with an http or https scheme before it. */
 export const Endpoint = Type.String({
   minLength: 1,
@@ -110,7 +112,7 @@ const Identity = Type.Object(
     clientRegistration: Type.Optional(
       Type.Object(
         {
-          provider: Type.Optional(oneOf(['keycloak'], { description: 'Kind of the identity provider.' })),
+          provider: Type.Optional(Provider),
           keycloak: Type.Optional(Keycloak),
         },
         { description: 'Where the workload is registered as an OAuth client.' },

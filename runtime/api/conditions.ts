@@ -124,6 +124,8 @@ export const agentRuntimeReasons = {
     'ClientTaken',
     'ClientConflict',
     'ClientIdTooLong',
+    'ClientUnconfirmed',
+    'SecretExpired',
     'SecretTaken',
     'SecretForbidden',
   ],

@@ -25,6 +25,8 @@ export const labels = {
   /** Informational, on every object of a named instance. Argo CD reserves `app.kubernetes.io/instance` for itself. */
   instance: 'rossoctl.io/instance',
   defaults: 'rossoctl.io/defaults',
+  /** On the Secret of a dynamic registration: a hash of the issuer's URL. */
+  issuer: 'rossoctl.io/issuer',
   /** Set by the developer, for example `protocol.rossoctl.io/a2a`. Its value is ignored. */
   protocolPrefix: 'protocol.rossoctl.io/',
   signatureVerified: 'agent.rossoctl.dev/signature-verified',
@@ -66,6 +68,10 @@ export const annotations = {
   podSecurityExempt: 'rossoctl.io/pod-security-exempt',
   /** On an AgentRuntime: each new value rotates its client secret, at most once an hour. */
   rotateClientSecret: 'rossoctl.io/rotate-client-secret',
+  /** On the Secret of a dynamic registration: how many clients the provider may hold that the operator cannot manage. */
+  unconfirmedClients: 'rossoctl.io/unconfirmed-clients',
+  /** On the Secret of a dynamic registration: `NAMESPACE/KIND/NAME`. */
+  workload: 'rossoctl.io/workload',
   /** `disabled` on a Namespace: the operator does not label it for Istio. */
   istioMesh: 'rossoctl.io/istio-mesh',
   skills: 'rossoctl.io/skills',
@@ -117,6 +123,8 @@ export const configMaps = {
   lastGood: { name: 'rossoctl-last-good-config' },
   /** Exists in the operator's namespace while the API server cannot call its webhooks. */
   webhookFailure: { name: 'rossoctl-webhook-failure', message: 'message', watched: 'namespaces' },
+  /** Exists in the operator's namespace while `rossoctl uninstall --oauth-clients` waits for the operator, which adds `result`. */
+  clientRemoval: { name: 'rossoctl-client-removal', result: 'result.json' },
 } as const;
 
 export const files = {

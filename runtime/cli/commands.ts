@@ -193,6 +193,9 @@ the operator, every AgentRuntime and AgentCard, its NetworkPolicies and Istio la
 in the operator's place, and they roll once to drop their sidecars. Afterwards remove the CRDs, RBAC and the namespace with the tool
 that installed them: kubectl delete -R -f DIR, or pulumi destroy.
 
+OAuth clients and their Secrets stay. With --oauth-clients the AgentRuntimes are deleted first, and the running operator removes its
+clients, except those with oauthClients.deletion: retain. If that fails, the command stops there and the operator stays installed.
+
 If the cluster has several installs, only the chosen one is removed, from the namespaces that it watches. Shared objects stay.
 
 Exit code: 0 nothing is left or --yes was not given, 1 something is left, 2 wrong usage or the cluster cannot be read.`,
@@ -205,6 +208,7 @@ Exit code: 0 nothing is left or --yes was not given, 1 something is left, 2 wron
       value: 'A,B,…',
       help: 'the watched namespaces, if the operator and its webhooks are already gone',
     },
+    { name: 'oauth-clients', help: 'also remove the OAuth clients that the operator has registered' },
     { name: 'within', value: 'SECONDS', help: 'how long to wait for deletions (default 300)' },
     ...clusterFlags,
   ],

@@ -1,7 +1,8 @@
 /** `rossoctl uninstall`: leaves workloads running and nothing of the platform on them, also when the operator is gone. */
 
+import type { ClientRemoval } from '../api/client-removal.ts';
 import type { Log, ObjectRef } from '../engine/types.ts';
-import { textOf } from '../operator/install/installed-objects.ts';
+import { type InstalledObjects, textOf } from '../operator/install/installed-objects.ts';
 import { ChoiceError, type Chosen, textOf as installText } from '../operator/install/installs.ts';
 import { meshLabelsText } from '../operator/install/mesh-labels.ts';
 import { createUninstaller } from '../operator/install/uninstall.ts';
@@ -35,6 +36,8 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
     const objects = [...gates, ...operators, ...resources, ...networkPolicies];
     const every = [...objects.map(textOf), ...found.meshNamespaces.map(meshLabelsText)];
     reportOtherInstalls(found.install, terminal);
+    const withClients = given.switches.has('oauth-clients');
+    reportClients(found, withClients, terminal);
     if (every.length === 0) {
       const where = found.install.others.length === 0 ? 'the platform is left in this cluster' : 'this install is left';
       terminal.out(`nothing of ${where} but what its manifests hold\n`);
@@ -45,6 +48,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
       terminal.err(`${every.length} objects would be deleted; do it with --yes`);
       return exitCodes.ok;
     }
+    if (withClients && !reportRemovals(await uninstaller.removeOAuthClients(found), terminal)) return exitCodes.denied;
     return reportRemaining(await uninstaller.run(found), terminal);
   } catch (error) {
     if (error instanceof ChoiceError) throw new CliError(error.message);
@@ -66,6 +70,33 @@ function reportOtherInstalls({ namespaces, others }: Chosen, terminal: Terminal)
   terminal.err(
     `there is ${others.map(installText).join(', and ')}: keep what they share with this one, the CRDs and signature-label-protection`,
   );
+}
+
+function reportClients({ oauthClients, operators }: InstalledObjects, withClients: boolean, terminal: Terminal): void {
+  if (withClients && operators.length === 0) {
+    throw new CliError(
+      '--oauth-clients: only the operator can remove clients, and it is gone. Install it again, or leave the flag out and delete them at the identity provider',
+    );
+  }
+  const counted = `OAuth clients of these AgentRuntimes: ${oauthClients}`;
+  if (withClients)
+    terminal.err(
+      `${counted}. With --yes the operator removes them and its unused ones, except those that are retained`,
+    );
+  else if (oauthClients > 0)
+    terminal.err(`${counted}. They stay, with their Secrets; --oauth-clients removes them while the operator runs`);
+}
+
+/** Returns whether the uninstall may go on. */
+function reportRemovals(removals: readonly ClientRemoval[], terminal: Terminal): boolean {
+  for (const { outcome, text } of removals) terminal.out(`${outcome}: ${text}\n`);
+  const count = (wanted: ClientRemoval['outcome']) => removals.filter(({ outcome }) => outcome === wanted).length;
+  terminal.err(`OAuth clients: ${count('removed')} removed, ${count('kept')} kept`);
+  if (count('failed') === 0) return true;
+  terminal.err(
+    'others may be left, so the operator stays installed. Run it again, or without --oauth-clients to leave them',
+  );
+  return false;
 }
 
 function reportRemaining(left: readonly ObjectRef[], terminal: Terminal): number {

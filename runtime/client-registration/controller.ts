@@ -6,7 +6,7 @@ import { containers, fieldManagers } from '../api/names.ts';
 import { readable } from '../api/readable.ts';
 import type { ConfigWatches, PlatformReader } from '../config/read.ts';
 import { type Registrar, registrarsOf } from '../config/registrars.ts';
-import { realmUrl } from '../config/schema/oauth-clients.ts';
+import { realmKey } from '../config/schema/oauth-clients.ts';
 import type {
   Clock,
   Controller,
@@ -28,13 +28,16 @@ import { fileSources, keyOf, trigger } from '../workload/trigger.ts';
 import { agentRuntimes, enrolledPods, enrolledReplicaSets, namespaces } from '../workload/watches.ts';
 import { decide, type Observed, release } from './decide.ts';
 import { createKeycloak } from './keycloak/provider.ts';
-import { registrationMetrics } from './metrics.ts';
+import { realmLabel, registrationMetrics } from './metrics.ts';
 import { type Need, needOf, type Observing } from './observe.ts';
+import { createDynamicRegistration } from './oidc/provider.ts';
+import { createRecords } from './oidc/records.ts';
 import { createOperatorAccount } from './operator-account.ts';
 import { type Connection, createRealm } from './realm/realm.ts';
 import { createRealms, type Realms } from './realms.ts';
 import type { Registration } from './registration.ts';
 import { createReleases } from './releases.ts';
+import { createRemovalRequests, removalRequestWatch } from './removal-request.ts';
 import { createSecrets } from './secrets.ts';
 import { everyRuntime, triggers } from './triggers.ts';
 
@@ -62,6 +65,8 @@ export function createClientRegistrationController(
 ): Controller<AgentRuntime, Observed, AgentRuntimeStatus> {
   /** Present while this replica leads. */
   let realms: Realms | undefined;
+  let removal: ReturnType<typeof createRemovalRequests> | undefined;
+  const requests = removalRequestWatch(options.operatorNamespace);
   const counted = registrationMetrics(options.metrics, options.clock, () => realms?.all() ?? []);
 
   /** An invalid platform configuration changes no realm. */
@@ -89,10 +94,12 @@ export function createClientRegistrationController(
     name: 'realms',
     start: (wake, reader, context) => {
       realms = realmsOf({ ...options, counted }, { ...context, wake, reader });
+      removal = createRemovalRequests({ ...options, ...context, realms });
       configure(reader);
+      readable(() => removal?.(reader.get(requests, { namespace: options.operatorNamespace, name: requests.name })));
       return () => {
         realms?.configure([]);
-        realms = undefined;
+        [realms, removal] = [undefined, undefined];
       };
     },
   };
@@ -102,6 +109,10 @@ export function createClientRegistrationController(
       realms?.forget(keyOf(last));
     return [];
   });
+  const requested = trigger(requests, ({ now }) => {
+    removal?.(now);
+    return [];
+  });
   const pods = [enrolledPods as Watch, enrolledReplicaSets];
   return {
     name: 'clientregistration',
@@ -109,7 +120,8 @@ export function createClientRegistrationController(
     primary: agentRuntimes,
     reads: pods,
     optional: workloadRows.map((row) => row.watch),
-    triggers: [...triggers(options.watches, configure), deletions],
+    hints: [requests as Watch],
+    triggers: [...triggers(options.watches, configure), deletions, requested],
     sources: [source, ...fileSources(options.files, configure)],
     concurrency: 8,
     wakeOn: 'spec',
@@ -144,7 +156,7 @@ function realmsOf(options: Wiring, running: Running): Realms {
   return createRealms({
     connect: (registrar) => connect(registrar, options, running),
     open: (connection) => {
-      const url = realmUrl(connection.registrar);
+      const url = realmKey(connection.registrar);
       return createRealm(connection, {
         ...options,
         log: options.log.child({ realm: url }),
@@ -154,7 +166,7 @@ function realmsOf(options: Wiring, running: Running): Realms {
         secrets,
         unfitPods,
         releases: createReleases({
-          realmUrl: url,
+          realmKey: url,
           reader,
           live,
           secrets,
@@ -178,17 +190,23 @@ function connect(registrar: Registrar, options: Wiring, running: Running): Conne
   });
   const account = createOperatorAccount(registrar, { namespace, name }, running);
   const cluster = running.reader.get(namespaces, { name: 'kube-system' })?.metadata.uid;
-  const provider = createKeycloak({
+  const common = {
     ...account,
     registrar,
-    owner: options.owner || `${cluster}/${options.instance}`,
-    send: options.counted(registrar.realm, (operation, request) => {
+    send: options.counted(realmLabel(registrar), (operation, request) => {
       running.writer.assertLeading();
       return idp.ask({ ...request, timeoutMs: timeoutOf(operation) });
     }),
-    monotonicMs: () => clock.monotonicMs(),
     now: () => clock.now(),
-    newId: randomUUID,
-  });
+  };
+  const provider =
+    registrar.provider === 'oidc'
+      ? createDynamicRegistration({ ...common, records: createRecords(registrar, namespace, running) })
+      : createKeycloak({
+          ...common,
+          owner: options.owner || `${cluster}/${options.instance}`,
+          monotonicMs: () => clock.monotonicMs(),
+          newId: randomUUID,
+        });
   return { registrar, provider, hasNewCredentials: account.hasNewCredentials, close: () => void idp.close() };
 }

@@ -9,6 +9,7 @@ import {
   runtimeCondition,
   stampConditions,
 } from '../api/conditions.ts';
+import { whereOf } from '../config/registrars.ts';
 import { withoutUndefined } from '../encoding/json.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import type { KubeEvent, Plan } from '../engine/types.ts';
@@ -42,7 +43,7 @@ export function decide({ runtime, need, report }: Observed, now: Date): Plan<Age
   if (need.registration.wasRegistered) return {};
   const leftMs = quietClientWaitMs - (report.waitingMs ?? 0);
   if (leftMs > 0) return { afterMs: Math.ceil(leftMs) };
-  const message = `Client ${need.registration.identity} waits for its turn in realm ${need.registrar.realm}.`;
+  const message = `Client ${need.registration.identity} waits for its turn ${whereOf(need.registrar)}.`;
   return planOf(runtime, unregistered(runtime, { reason: 'ClientPending', message }), now);
 }
 
@@ -84,10 +85,12 @@ function isDelay({ reason, scope }: RegistrationFailure): boolean {
 }
 
 /** For a client that was registered. Undefined if it cannot be taken for ours any more. */
-function conditionOfKnown({ reason, message }: RegistrationFailure): DesiredCondition | undefined {
-  if (['SecretTaken', 'SecretForbidden', 'ClientConflict'].includes(reason))
+function conditionOfKnown({ reason, message, scope }: RegistrationFailure): DesiredCondition | undefined {
+  if (['SecretTaken', 'SecretForbidden', 'SecretExpired', 'ClientConflict'].includes(reason))
     return registered('False', reason, message);
-  if (['ClientTaken', 'ClientRefused', 'RealmNotServed'].includes(reason)) return undefined;
+  if (['ClientTaken', 'ClientRefused', 'ClientUnconfirmed', 'RealmNotServed'].includes(reason)) return undefined;
+  // Only a client that is gone needs an initial access token again.
+  if (reason === 'LoginRefused' && scope === 'client') return undefined;
   return registered('Unknown', reason, `The client was registered, and cannot be checked now. ${message}`);
 }
 
@@ -103,18 +106,18 @@ function unregistered(
 
 function registeredCondition(need: Wanted, client: Registered, { issuer, sharedWith }: Report): DesiredCondition {
   const { registration, registrar } = need;
+  const isKeycloak = registrar.provider === 'keycloak';
   const isAdoptedId = client.clientId !== registration.identity && registration.method !== 'client-secret';
   const say = (...more: readonly string[]) =>
     [
-      `Client ${client.clientId} is registered in realm ${registrar.realm}; tokens for this workload have that audience.`,
+      `Client ${client.clientId} is registered ${whereOf(registrar)}; tokens for this workload ${isKeycloak ? 'have' : 'need'} that audience.`,
       ...(isAdoptedId ? ['Pods that were created before it was adopted must be restarted to accept them.'] : []),
       ...more,
       ...client.notes,
     ].join(' ');
   if (registration.logsIn && issuer !== undefined && issuer !== need.issuer) {
     const differs = `But the provider at ${registrar.url} calls itself ${plainText(issuer, 300)} and the pods expect ${need.issuer}, so tokens will be refused.`;
-    const remedy =
-      'Correct identity.issuer, or start Keycloak with --hostname and --hostname-backchannel-dynamic=true.';
+    const remedy = `Correct identity.issuer${isKeycloak ? ', or start Keycloak with --hostname and --hostname-backchannel-dynamic=true' : ''}.`;
     return registered('True', 'IssuerDiffers', say(differs, remedy));
   }
   if (sharedWith.length === 0) return registered('True', 'Registered', say());

@@ -33,7 +33,7 @@ export function failureOf(error: unknown, registrar: Registrar): RegistrationFai
 
 function providerFailure(error: ProviderError, registrar: Registrar): RegistrationFailure {
   const waitMs = Math.min((error.retryAfterSeconds ?? 0) * 1000, longestWaitMs);
-  const ofRealm = realmVerdict(error, registrar);
+  const ofRealm = outageVerdict(error) ?? realmVerdict(error, registrar);
   const [reason, next] = ofRealm ?? clientVerdict(error, registrar);
   const message = `The identity provider at ${registrar.url} ${error.message.replace(/\.$/, '')}. ${next}`;
   return new RegistrationFailure(reason, message, ofRealm === undefined ? 'client' : 'realm', waitMs);
@@ -41,24 +41,38 @@ function providerFailure(error: ProviderError, registrar: Registrar): Registrati
 
 type Verdict = readonly [reason: Reason, next: string];
 
+function outageVerdict({ status = 0, retryAfterSeconds }: ProviderError): Verdict | undefined {
+  if (status === 429 || (status === 503 && retryAfterSeconds)) return ['ClientPending', 'The operator slows down.'];
+  return [0, 502, 503, 504].includes(status) ? ['ProviderUnavailable', 'The operator tries again.'] : undefined;
+}
+
 /** Undefined if the failure concerns one client. */
 function realmVerdict(error: ProviderError, registrar: Registrar): Verdict | undefined {
-  const { operation, status = 0, retryAfterSeconds } = error;
+  const { operation, status = 0 } = error;
+  if (registrar.provider === 'oidc') {
+    const next = 'Check url in oauthClients.registrars: it must be the issuer.';
+    return operation === 'discovery' ? ['ProviderUnavailable', next] : undefined;
+  }
   const isLogin = ['login', 'discovery'].includes(operation);
-  if (status === 429 || (status === 503 && retryAfterSeconds)) return ['ClientPending', 'The operator slows down.'];
   if (status === 404 && /realm (does not exist|not found)/i.test(error.message)) {
     return ['RealmMissing', `Create realm ${registrar.realm} with rossoctl prepare-realm.`];
   }
   if ((isLogin ? [400, 401, 403] : [401]).includes(status)) return ['LoginRefused', loginRemedy(registrar)];
   if (status === 403)
     return ['RightMissing', 'Give the registrar’s service account the role manage-clients of realm-management.'];
-  if ([0, 502, 503, 504].includes(status)) return ['ProviderUnavailable', 'The operator tries again.'];
   if (!isLogin && operation !== 'list') return undefined;
   const next = 'Check url in oauthClients.registrars: it must lead to the realm and to the admin API.';
   return ['ProviderUnavailable', status < 500 ? next : 'Its log says why.'];
 }
 
-function clientVerdict({ status = 0 }: ProviderError, { realm }: Registrar): Verdict {
+function clientVerdict({ operation, status = 0 }: ProviderError, registrar: Registrar): Verdict {
+  const { provider, realm, credentialsSecret } = registrar;
+  if (provider === 'oidc' && status < 500) {
+    // Clients that exist have tokens of their own, so this stops no other.
+    const renew = `The initial access token may be expired or used up: put a new one into Secret ${credentialsSecret} in the operator’s namespace.`;
+    if (operation === 'create' && [401, 403].includes(status)) return ['LoginRefused', renew];
+    return ['ClientRefused', 'Check its rules for dynamic client registration.'];
+  }
   // The client was deleted after it was read.
   if (status === 404) return ['ClientPending', 'The operator tries again.'];
   if (status >= 500) return ['ProviderUnavailable', 'Its log says why.'];

@@ -1,8 +1,12 @@
 /** The metrics of client registration: requests to identity providers, and the state of each realm. */
 
+import type { Registrar } from '../config/registrars.ts';
 import type { Clock, Metrics } from '../engine/types.ts';
 import type { Send } from '../oauth/admin-session.ts';
 import type { Realm } from './realm/realm.ts';
+
+/** An issuer without realms goes by its URL. */
+export const realmLabel = ({ realm, url }: Registrar): string => realm || url;
 
 /** Returns the function that wraps a realm's `send` to count its requests. */
 export function registrationMetrics(metrics: Metrics, clock: Clock, realms: () => readonly Realm[]) {
@@ -19,8 +23,8 @@ export function registrationMetrics(metrics: Metrics, clock: Clock, realms: () =
   /** Realms of one name at several providers are added up; one that has been closed counts 0. */
   const seen = new Set<string>();
   const totals = (state: keyof ReturnType<Realm['counts']>) => {
-    for (const { registrar } of realms()) seen.add(registrar.realm);
-    const named = (realm: string) => realms().filter(({ registrar }) => registrar.realm === realm);
+    for (const { registrar } of realms()) seen.add(realmLabel(registrar));
+    const named = (realm: string) => realms().filter(({ registrar }) => realmLabel(registrar) === realm);
     return [...seen].map(
       (realm) => [realm, named(realm).reduce((sum, each) => sum + each.counts()[state], 0)] as const,
     );

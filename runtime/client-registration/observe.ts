@@ -10,7 +10,7 @@ import type { Effective } from '../config/layers.ts';
 import { runtimeConfig } from '../config/merge-cache.ts';
 import type { LayerReader } from '../config/read.ts';
 import { type Registrar, registrarFor, registrarsOf } from '../config/registrars.ts';
-import { realmUrl } from '../config/schema/oauth-clients.ts';
+import { defaultIssuer, realmKey } from '../config/schema/oauth-clients.ts';
 import type { KubeObject, Reader } from '../engine/types.ts';
 import { targetOf } from '../workload/cards/agent-cards.ts';
 import { lookUpTarget } from '../workload/find.ts';
@@ -28,7 +28,7 @@ export interface Observing {
 
 /** The realm and identity of a workload's pods. */
 export interface Place {
-  readonly realmUrl: string;
+  readonly realmKey: string;
   readonly identity: string;
 }
 
@@ -105,9 +105,10 @@ function needIn(registrar: Registrar | undefined, subject: Subject): Need {
   const { config } = effective;
   const { identity: settings, oauthClients, spiffe } = config;
   const { namespace, name, uid, ref } = workload;
-  const place = { realmUrl: realmUrl(settings), identity: clientIdentity(config, workload) };
+  const place = { realmKey: realmKey(settings), identity: clientIdentity(config, workload) };
   if (registrar === undefined) {
-    const message = `No entry of oauthClients.registrars serves realm ${settings.realm} at ${settings.url} for this namespace, so the operator registers no client there.`;
+    const what = settings.provider === 'oidc' ? 'provider oidc' : `realm ${settings.realm}`;
+    const message = `No entry of oauthClients.registrars serves ${what} at ${settings.url} for this namespace, so the operator registers no client there.`;
     return { kind: 'refused', place, failure: new RegistrationFailure('RealmNotServed', message) };
   }
   if (settings.clientAuth === 'spiffe' && spiffe.trustDomain !== registrar.trustDomain) {
@@ -123,7 +124,7 @@ function needIn(registrar: Registrar | undefined, subject: Subject): Need {
     registrar,
     place,
     clientFor: hash,
-    issuer: settings.issuer || place.realmUrl,
+    issuer: settings.issuer || defaultIssuer(settings),
     needed: logsIn ? distinct(asked.filter(({ scopes = [] }) => scopes.length === 0)) : [],
     registration: {
       key: { namespace, name: runtime.metadata.name ?? '' },

@@ -1,6 +1,6 @@
 /** What the API server must allow the registration of OAuth clients, and why. Its status and events need no further right. */
 
-import { policies } from '../api/names.ts';
+import { policies, secretPrefixes } from '../api/names.ts';
 import type { Registrar } from '../config/registrars.ts';
 import type { Permission } from '../engine/types.ts';
 
@@ -38,7 +38,15 @@ export function permissions({ registrars, serviceAccountName, writesSecrets }: R
     scope: 'watched',
     why: `The credentials of agents’ OAuth clients. The admission policy ${policies.operatorLimits} refuses writes of any other Secret.`,
   };
+  const records: Permission = {
+    apiGroup: '',
+    resources: ['secrets'],
+    verbs: ['get', 'list', 'create', 'update', 'delete'],
+    scope: 'own',
+    why: `What a provider answers to a dynamic client registration is kept in Secrets ${secretPrefixes.registration}*. RBAC cannot select names by prefix.`,
+  };
   return [
+    ...(registrars.some(({ provider }) => provider === 'oidc') ? [records] : []),
     ...(secrets.length > 0 ? [credentials] : []),
     ...(names.includes('') ? [token] : []),
     ...(registrars.length > 0 && writesSecrets ? [agents] : []),

@@ -68,6 +68,6 @@ export interface ClientProvider {
   readonly replaceSecret?: (client: OwnClient, secret: string, request: string) => Promise<void>;
   /** Takes these audiences away. Absent if it grants none. */
   readonly revoke?: (client: OwnClient, audiences: readonly string[]) => Promise<void>;
-  /** A client that is gone counts as removed. */
-  remove(client: OwnClient): Promise<void>;
+  /** A client that is gone counts as removed. Resolves to sentences on what is left, if a person must remove that. */
+  remove(client: OwnClient): Promise<string | undefined>;
 }

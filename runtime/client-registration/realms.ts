@@ -1,7 +1,7 @@
 /** The realms of the platform's registrars, and which AgentRuntime is registered in which. */
 
 import type { Registrar } from '../config/registrars.ts';
-import { realmUrl } from '../config/schema/oauth-clients.ts';
+import { realmKey } from '../config/schema/oauth-clients.ts';
 import { isEqualJson } from '../encoding/json.ts';
 import type { ObjectKey } from '../engine/types.ts';
 import type { Connection, Realm } from './realm/realm.ts';
@@ -29,8 +29,8 @@ export function createRealms({ connect, open }: RealmsOptions): Realms {
   let configured: readonly Registrar[] | undefined;
 
   function realmOf(registrar: Registrar): Realm {
-    const realm = realms.get(realmUrl(registrar)) ?? open(connect(registrar));
-    realms.set(realmUrl(registrar), realm);
+    const realm = realms.get(realmKey(registrar)) ?? open(connect(registrar));
+    realms.set(realmKey(registrar), realm);
     return realm;
   }
 
@@ -38,7 +38,7 @@ export function createRealms({ connect, open }: RealmsOptions): Realms {
     configure: (registrars) => {
       if (registrars === configured) return;
       configured = registrars;
-      const wanted = new Set(registrars.map(realmUrl));
+      const wanted = new Set(registrars.map(realmKey));
       for (const [url, realm] of realms) if (!wanted.has(url) && realms.delete(url)) realm.stop();
       for (const registrar of registrars) {
         const realm = realmOf(registrar);

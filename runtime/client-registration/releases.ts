@@ -14,14 +14,14 @@ import { partsOfPath } from './registration.ts';
 import type { Secrets } from './secrets.ts';
 
 export interface ReleasesOptions {
-  readonly realmUrl: string;
+  readonly realmKey: string;
   readonly reader: Reader;
   readonly live: LiveReader;
   readonly needOf: (runtime: AgentRuntime) => Need;
   readonly secrets: Secrets;
 }
 
-export function createReleases({ realmUrl, reader, live, needOf, secrets }: ReleasesOptions): Releases {
+export function createReleases({ realmKey, reader, live, needOf, secrets }: ReleasesOptions): Releases {
   /** No AgentRuntime names its workload any more, or all pods have moved to another client. */
   function isReleasedBy(runtimes: readonly AgentRuntime[], { identity, workload }: OwnClient): boolean {
     const { kind, name } = partsOfPath(workload);
@@ -29,7 +29,7 @@ export function createReleases({ realmUrl, reader, live, needOf, secrets }: Rele
       .filter(({ spec }) => spec?.targetRef?.kind === kind && spec.targetRef.name === name)
       .every((runtime) => {
         const need = needOf(runtime);
-        const hasMoved = 'place' in need && (need.place.realmUrl !== realmUrl || need.place.identity !== identity);
+        const hasMoved = 'place' in need && (need.place.realmKey !== realmKey || need.place.identity !== identity);
         return hasMoved && conditionOf(runtime.status, 'PodsInjected')?.reason === 'AllInjected';
       });
   }

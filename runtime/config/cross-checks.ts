@@ -42,7 +42,7 @@ export function crossCheck(config: readonly Layer<PartialConfig>[]): CrossChecke
 /** The AgentRuntime's layer, or a problem if it is invalid or conflicts with the layers below. */
 export function agentRuntimeOver(layers: Layers, runtime: AgentRuntime): Layer<PartialConfig> | LayerProblem {
   const own = agentRuntimeLayer(runtime);
-  if ('message' in own || own.values.mtls === undefined) return own;
+  if ('message' in own || (own.values.mtls ?? own.values.identity?.provider) === undefined) return own;
   return crossCheck([...layers.config, own]).problems.find(({ source }) => source === own.source) ?? own;
 }
 
@@ -52,6 +52,7 @@ const conflictRules: readonly ((config: PlatformConfig) => readonly Conflict[])[
   mtlsConflicts,
   registrationConflicts,
   tokenAudienceConflicts,
+  providerConflicts,
 ];
 
 function portConflicts({ proxy }: PlatformConfig): readonly Conflict[] {
@@ -118,4 +119,22 @@ function tokenAudienceConflicts({ identity }: PlatformConfig): readonly Conflict
         `a ServiceAccount token is issued only for a realm of Keycloak, so identity.issuer must end in /realms/NAME; see also ${where}`,
     },
   ];
+}
+
+/** The other values rest on Keycloak's URLs and client authenticators. */
+function providerConflicts(config: PlatformConfig): readonly Conflict[] {
+  const { identity, tokenExchange, clientRegistration } = config;
+  if (identity.provider !== 'oidc') return [];
+  const needs = [
+    ['identity.jwksUrl', identity.jwksUrl !== '', 'the jwks_uri of the issuer'],
+    ['tokenExchange.tokenUrl', tokenExchange.tokenUrl !== '', 'the token_endpoint of the issuer'],
+    ['identity.clientAuth', identity.clientAuth === 'client-secret', 'client-secret'],
+    ['clientRegistration.mode', clientRegistration.mode === 'operator', 'operator'],
+  ] as const;
+  return needs
+    .filter(([, isMet]) => !isMet)
+    .map(([path, , value]) => ({
+      paths: ['identity.provider', path],
+      message: (where) => `with identity.provider oidc, set ${path} to ${value}; see also ${where}`,
+    }));
 }

@@ -4,7 +4,7 @@ import { isPartLike } from '../encoding/wildcard.ts';
 import type { Layers } from './layers.ts';
 import { mergeLayers } from './merge.ts';
 import { perLayers } from './merge-cache.ts';
-import { type RegistrarText, realmUrl } from './schema/oauth-clients.ts';
+import { type RegistrarText, realmKey } from './schema/oauth-clients.ts';
 import type { PlatformConfig } from './schema/platform.ts';
 
 export interface Registrar extends Required<RegistrarText> {
@@ -17,6 +17,9 @@ export interface Registrar extends Required<RegistrarText> {
 }
 
 const defaults = {
+  provider: 'keycloak',
+  realm: '',
+  origins: [],
   credentialsSecret: '',
   namespaces: ['*'],
   kubernetesAlias: 'kubernetes',
@@ -33,10 +36,16 @@ export function registrarsIn(platform: PlatformConfig): readonly Registrar[] {
   const listed = oauthClients.registrars.map((text) => ({ ...common, ...text, isImplied: false }));
   const { url, realm, adminCredentialsSecret: credentialsSecret } = identity;
   const isImplied =
+    identity.provider === 'keycloak' &&
     clientRegistration.mode === 'operator' &&
     credentialsSecret !== '' &&
-    !listed.some((each) => realmUrl(each) === realmUrl(identity));
+    !listed.some((each) => realmKey(each) === realmKey(identity));
   return isImplied ? [...listed, { ...common, url, realm, credentialsSecret, isImplied }] : listed;
+}
+
+/** For messages: `in realm agents`, or `at https://login.example`. */
+export function whereOf({ provider, url, realm }: Pick<Registrar, 'provider' | 'url' | 'realm'>): string {
+  return provider === 'oidc' ? `at ${url}` : `in realm ${realm}`;
 }
 
 export const registrarsOf: (layers: Layers) => readonly Registrar[] = perLayers((layers) => {
@@ -51,6 +60,6 @@ export function registrarFor(
   namespace: string,
 ): Registrar | undefined {
   return registrars.find(
-    (each) => realmUrl(each) === realmUrl(identity) && each.namespaces.some((glob) => isPartLike(glob, namespace)),
+    (each) => realmKey(each) === realmKey(identity) && each.namespaces.some((glob) => isPartLike(glob, namespace)),
   );
 }

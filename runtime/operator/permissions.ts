@@ -75,6 +75,14 @@ export const operatorPermissions: readonly Permission[] = Object.freeze([
   {
     apiGroup: '',
     resources: ['configmaps'],
+    verbs: ['list', 'watch', 'update'],
+    resourceNames: [configMaps.clientRemoval.name],
+    scope: 'own',
+    why: 'Here rossoctl uninstall --oauth-clients asks for the removal of OAuth clients, and the operator answers.',
+  },
+  {
+    apiGroup: '',
+    resources: ['configmaps'],
     verbs: ['list', 'watch'],
     scope: 'watched',
     why: 'Namespace defaults are ConfigMaps in the agents’ namespaces.',

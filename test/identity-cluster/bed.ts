@@ -47,11 +47,11 @@ const registrars = ['', 'registrar', 'other'].map((credentialsSecret, i) => ({
   realm: `r${i}`,
   credentialsSecret,
 }));
-const installed = platformObjects({ config: { oauthClients: { registrars } } }, 0);
-await applyAll(client, [
-  ...installed.filter(({ kind }) => !/WebhookConfiguration|^Service$/.test(kind)),
-  secretWith(install.namespace, 'registrar', credentialsOf(realm.registrar)),
-]);
+export const installed = (...more: readonly RegistrarText[]) =>
+  platformObjects({ config: { oauthClients: { registrars: [...registrars, ...more] } } }, 0).filter(
+    ({ kind }) => !/WebhookConfiguration|^Service$/.test(kind),
+  );
+await applyAll(client, [...installed(), secretWith(install.namespace, 'registrar', credentialsOf(realm.registrar))]);
 const token = await tokenOf(transport);
 export const audit = followAuditLog(plane.auditLogPath ?? '', operatorSubject);
 

@@ -7,5 +7,7 @@ import './adoption.suite.ts';
 import './outage.suite.ts';
 import './rotation.suite.ts';
 import './migration.suite.ts';
+import './dynamic-registration.suite.ts';
+import './uninstall.suite.ts';
 // Last, because it deletes the CRD.
 import './removal.suite.ts';

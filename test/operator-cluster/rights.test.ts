@@ -30,6 +30,8 @@ const occasions: Readonly<Record<string, string>> = {
   'create /configmaps rossoctl-system rossoctl-webhook-failure': unreachable,
   'patch /configmaps rossoctl-system rossoctl-webhook-failure': unreachable,
   'delete /configmaps rossoctl-system rossoctl-webhook-failure': unreachable,
+  'update /configmaps rossoctl-system rossoctl-client-removal':
+    'rossoctl uninstall --oauth-clients waits for the result',
   'get apps/deployments *': fight,
   'get apps/statefulsets *': fight,
   'get apps/daemonsets *': fight,

@@ -373,3 +373,9 @@ limits:
     constructs/platform/spire-operands.test.ts:
       - "cluster mode may create and patch the operands, and never delete them"
       - "no rights over SPIRE"
+  The operator and dynamic client registration:
+    constructs/platform/dynamic-registration.test.ts:
+      - "only a registrar of provider oidc lets the operator read the Secrets of its namespace, and none lets it patch one"
+    identity-cluster/dynamic-registration.suite.ts:
+      - "an initial access token for one client registers one"
+      - "tokens go to no other origin than the registrar names, and follow no redirect"

@@ -15,7 +15,7 @@ export const oauthClientMeanings: ConditionMeanings<Reasons> = {
       SharedIdentity:
         'Workloads with one ServiceAccount share a client, so a token for one is good for all. Give each its own `serviceAccountName`; the operator creates the account.',
       IssuerDiffers:
-        'Keycloak calls itself something other than `identity.issuer`, so tokens are refused. Correct that setting, or start Keycloak with `--hostname` and `--hostname-backchannel-dynamic=true`.',
+        'The provider calls itself something other than `identity.issuer`, so tokens are refused. Correct that setting, or start Keycloak with `--hostname` and `--hostname-backchannel-dynamic=true`.',
       RealmNotServed: 'No registrar serves this realm for this namespace. Add one, or create the client yourself.',
       ClientPending: 'The client waits for its turn, or the identity provider has asked the operator to slow down.',
       ProviderUnavailable: 'The identity provider does not answer, or fails. The operator tries again by itself.',
@@ -31,6 +31,10 @@ export const oauthClientMeanings: ConditionMeanings<Reasons> = {
         'Another tool keeps changing fields that the operator states. Stop it; the operator puts them back within an hour.',
       ClientIdTooLong:
         'Keycloak takes client IDs of at most 239 characters. Shorten the name of the workload or its ServiceAccount.',
+      ClientUnconfirmed:
+        'The provider has not confirmed three [dynamic registrations](dynamic-registration.md#registrations-without-an-answer), so the operator sends no more. Delete the clients that they may have made, then remove the annotation that the message names.',
+      SecretExpired:
+        'The secret of a dynamically registered client has expired, and the provider issues no new one. The message says how to register a new client.',
       SecretTaken:
         "Somebody else made the workload's Secret, for another client. Pods go on using it. [Hand it over](../identity.md#adopt-existing-clients), or opt out.",
       SecretForbidden:

@@ -159,10 +159,11 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
     },
     remove: async (client) => {
       const live = await readOwn(client);
-      if (live === undefined) return;
+      if (live === undefined) return undefined;
       await scopes?.remove(client);
       await request('delete', 'DELETE', `/clients/${live.id}`);
       adoptedIds.delete(client.identity);
+      return undefined;
     },
   };
 }

@@ -36,6 +36,15 @@ export function createOrphans({ members, releases, removalMs, clock, log }: Orph
   let count = 0;
   const isUnused = ({ identity }: OwnClient) => members.of(identity).length === 0;
 
+  /** A client that the provider will not delete must not hold up the others. */
+  async function remove(client: OwnClient, provider: ClientProvider): Promise<boolean> {
+    const fields = { client: client.clientId, workload: client.workload };
+    const obstacle = await provider.remove(client);
+    if (obstacle === undefined) log.info('OAuth client removed', fields);
+    else log.warn('an unused OAuth client is left', { ...fields, reason: obstacle });
+    return obstacle === undefined;
+  }
+
   return {
     sweep: async (clients, provider) => {
       const nowMs = clock.monotonicMs();
@@ -49,11 +58,9 @@ export function createOrphans({ members, releases, removalMs, clock, log }: Orph
         if (audiences.length > 0 && isUnused(client)) await provider.revoke?.(client, audiences);
       }
       const isDue = ({ identity }: OwnClient) => nowMs - (releasedAtMs.get(identity) ?? Infinity) >= removalMs;
-      for (const client of released.filter(isDue).slice(0, mostRemovals)) {
-        if (!(await releases.release(client)) || !isDue(client)) continue;
-        await provider.remove(client);
-        count -= 1;
-        log.info('OAuth client removed', { client: client.clientId, workload: client.workload });
+      for (const client of released.filter(isDue)) {
+        if (unused.length - count === mostRemovals) break;
+        if ((await releases.release(client)) && isDue(client) && (await remove(client, provider))) count -= 1;
       }
     },
     spare: (identity) => void releasedAtMs.delete(identity),

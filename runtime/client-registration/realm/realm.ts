@@ -1,5 +1,6 @@
 /** Works off the registrations of one realm outside of reconciles, and wakes an AgentRuntime when there is news for it. */
 
+import type { ClientRemoval } from '../../api/client-removal.ts';
 import type { Registrar } from '../../config/registrars.ts';
 import type { ObjectKey } from '../../engine/types.ts';
 import { failureOf, type RegistrationFailure } from '../failure.ts';
@@ -9,6 +10,7 @@ import { createEntry, type Entry, type EntryOptions } from './entry.ts';
 import { createMembers } from './members.ts';
 import { createOrphans, type OrphansOptions } from './orphans.ts';
 import { createQueue, type Job, type Queue } from './queue.ts';
+import { removeUnused } from './remove-unused.ts';
 import { spreadMs } from './rotation.ts';
 
 /** A registrar's way to its provider. */
@@ -33,6 +35,8 @@ export interface Realm {
   /** Returns the secret that its pods have, if that is known. */
   remove(registration: Registration): string | undefined;
   report(registration: Registration): Report | undefined;
+  /** For an uninstall. */
+  removeUnused(): Promise<readonly ClientRemoval[]>;
   /** For a changed registrar. */
   reconnect(connection: Connection): void;
   counts(): Readonly<Record<Entry['state'] | 'orphaned' | 'paused' | 'queued', number>>;
@@ -188,6 +192,7 @@ export function createRealm(first: Connection, options: RealmOptions): Realm {
         issuer: last?.issuer,
       };
     },
+    removeUnused: () => removeUnused(connection, options),
     reconnect: (next) => {
       connection.close();
       connection = next;

@@ -1,7 +1,7 @@
 /** The settings an injected sidecar reads from its environment: one table of variable → configuration, for literals and for the ConfigMap alike. */
 
 import type { Effective } from '../layers.ts';
-import { realmUrl } from '../schema/oauth-clients.ts';
+import { defaultIssuer, realmUrl } from '../schema/oauth-clients.ts';
 import type { PlatformConfig } from '../schema/platform.ts';
 
 /** One variable: which configuration it comes from, and how that is written as text. */
@@ -23,7 +23,7 @@ export const issuerSetting = derived(
   'ISSUER',
   'identity.issuer',
   ({ identity }) => identity.issuer,
-  ({ identity }) => realmUrl(identity),
+  ({ identity }) => defaultIssuer(identity),
 );
 
 /**
@@ -98,7 +98,7 @@ function hasTraces({ trace }: PlatformConfig): boolean {
   return trace.sampling.type !== 'never';
 }
 
-/** A setting that defaults to a URL derived from Keycloak's. */
+/** A setting that defaults to a URL derived from the identity provider's. */
 function derived(
   name: string,
   path: string,
@@ -109,7 +109,10 @@ function derived(
     name,
     path,
     isUsed: () => true,
-    paths: (config) => (own(config) === '' ? ['identity.url', 'identity.realm'] : [path]),
+    paths: (config) => {
+      if (own(config) !== '') return [path];
+      return ['identity.url', config.identity.provider === 'oidc' ? 'identity.provider' : 'identity.realm'];
+    },
     value: (config) => own(config) || otherwise(config),
   };
 }

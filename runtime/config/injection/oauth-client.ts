@@ -3,7 +3,7 @@
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { spiffeId } from '../../api/names.ts';
 import { sha256Hex } from '../../encoding/digest.ts';
-import { realmUrl } from '../schema/oauth-clients.ts';
+import { realmKey } from '../schema/oauth-clients.ts';
 import type { PlatformConfig } from '../schema/platform.ts';
 
 export interface ClientSubject {
@@ -28,7 +28,7 @@ export function clientIdentity({ identity, spiffe }: PlatformConfig, subject: Cl
  */
 export function clientFor(config: PlatformConfig, subject: ClientSubject, logsIn: boolean): string {
   const proof = logsIn ? config.identity.clientAuth : 'none';
-  return sha256Hex([realmUrl(config.identity), proof, clientIdentity(config, subject)].join('\0')).slice(0, 16);
+  return sha256Hex([realmKey(config.identity), proof, clientIdentity(config, subject)].join('\0')).slice(0, 16);
 }
 
 /** The ID of the client with which these pods log in, once the operator has registered it. */

@@ -5,13 +5,17 @@ import { anyBlank } from '../yaml-errors.ts';
 
 /** One warning per value, starting with its path. */
 export function pastedValues(value: unknown, path = ''): readonly string[] {
-  return stringsOf(value, path).flatMap(([at, text]) => {
-    const problem = problemIn(text, at);
+  const strings = stringsOf(value, path);
+  // With provider oidc, the URL is an issuer's.
+  const isOidc = (url: string) =>
+    strings.some(([at, text]) => text === 'oidc' && at === url.replace(/(keycloak\.)?url$/, 'provider'));
+  return strings.flatMap(([at, text]) => {
+    const problem = problemIn(text, /(identity|keycloak)\.url$/.test(at) && !isOidc(at));
     return problem === undefined ? [] : [`${at}: ${problem}`];
   });
 }
 
-function problemIn(text: string, path: string): string | undefined {
+function problemIn(text: string, isKeycloakUrl: boolean): string | undefined {
   if (/^[“”„‘’«].*[“”‘’»]$/.test(text))
     return 'its curly quotes are part of the value; remove them, or type straight ones';
   const [hidden] = anyBlank.exec(text) ?? [];
@@ -19,7 +23,7 @@ function problemIn(text: string, path: string): string | undefined {
     const code = hidden.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
     return `it holds the invisible character U+${code}; type the value again`;
   }
-  const hasRealm = /(identity|keycloak)\.url$/.test(path) && /\/realms\/[^/]+\/?$/.test(text);
+  const hasRealm = isKeycloakUrl && /\/realms\/[^/]+\/?$/.test(text);
   return hasRealm
     ? 'it ends in a realm, and /realms/REALM is added to it; give the address of Keycloak alone'
     : undefined;

@@ -1,21 +1,26 @@
 /** The section `oauthClients`: in which realms the operator registers clients, and who may get tokens for them. */
 
 import { Type } from 'typebox';
-import { Callers, HttpUrl, Realm } from '../../api/agent-runtime.ts';
+import { Callers, HttpUrl, identityProviders, Realm } from '../../api/agent-runtime.ts';
 import { oneOf } from '../../api/schema.ts';
 import type { Violation } from '../violation.ts';
 
 const userScopeKinds = ['default', 'optional'] as const;
 
-/** An account with which the operator registers clients in one realm. */
+/** An account with which the operator registers clients in one realm, or at one issuer. */
 export interface RegistrarText {
+  /**
+   * `keycloak` (the default): Keycloak's admin API. `oidc`: dynamic client registration (RFC 7591). It serves the workloads whose
+   * `identity.provider` is the same.
+   */
+  readonly provider?: (typeof identityProviders)[number];
   /** It serves the workloads whose `identity.url` is exactly this. */
   readonly url: string;
-  /** It serves the workloads whose `identity.realm` is exactly this. */
-  readonly realm: string;
+  /** It serves the workloads whose `identity.realm` is exactly this. Required with `keycloak`. */
+  readonly realm?: string;
   /**
    * Secret in the operator's namespace with `client-id.txt` and `client-secret.txt`. Default: none; the operator logs in with its
-   * ServiceAccount token, which needs Keycloak 26.6.
+   * ServiceAccount token, which needs Keycloak 26.6. With `oidc` it is required, and holds `initial-access-token.txt`.
    */
   readonly credentialsSecret?: string;
   /** Globs of the namespaces that it serves. Default: all. */
@@ -30,6 +35,8 @@ export interface RegistrarText {
   readonly userScopes?: (typeof userScopeKinds)[number];
   /** IDs of clients that are no enrolled workloads, and for which every agent may get tokens. Default: none. */
   readonly audiences?: readonly string[];
+  /** With `oidc`: origins besides that of `url` to which the operator may send tokens, such as `https://api.example`. Default: none. */
+  readonly origins?: readonly string[];
 }
 
 const clientIds = (maxItems: number) => Type.Array(Type.String({ minLength: 1, maxLength: 255 }), { maxItems });
@@ -42,8 +49,9 @@ const Alias = Type.String({
 
 const Registrar = Type.Unsafe<RegistrarText>(
   Type.Object({
+    provider: Type.Optional(oneOf(identityProviders)),
     url: HttpUrl,
-    realm: Realm,
+    realm: Type.Optional(Realm),
     credentialsSecret: Type.Optional(
       Type.String({
         maxLength: 253,
@@ -66,6 +74,7 @@ const Registrar = Type.Unsafe<RegistrarText>(
     userClients: Type.Optional(clientIds(16)),
     userScopes: Type.Optional(oneOf(userScopeKinds)),
     audiences: Type.Optional(clientIds(64)),
+    origins: Type.Optional(Type.Array(HttpUrl, { maxItems: 8 })),
   }),
 );
 
@@ -91,23 +100,55 @@ export const oauthClientsDefaults: OAuthClientsSection = {
   secretDays: 90,
 };
 
-/** The same for every spelling of a realm's address. */
-export function realmUrl({ url, realm }: Pick<RegistrarText, 'url' | 'realm'>): string {
+type Address = Pick<RegistrarText, 'provider' | 'url' | 'realm'>;
+
+/** The same for every spelling of a Keycloak realm's address. */
+export function realmUrl({ url, realm = '' }: Address): string {
   return `${url.replace(/\/+$/, '')}/realms/${realm}`;
 }
 
+/** Names the place of a client. A realm of Keycloak that is used as `oidc` is another place, with other clients. */
+export function realmKey(address: Address): string {
+  return address.provider === 'oidc' ? `oidc ${address.url.replace(/\/+$/, '')}` : realmUrl(address);
+}
+
+/** The default of `identity.issuer`. A last slash is part of some issuers' names. */
+export function defaultIssuer(address: Address): string {
+  return address.provider === 'oidc' ? address.url : realmUrl(address);
+}
+
+const fieldsOf = {
+  keycloak: { required: ['url', 'realm'], unused: ['origins'] },
+  oidc: {
+    required: ['url', 'credentialsSecret'],
+    unused: ['realm', 'kubernetesAlias', 'spiffeAlias', 'userClients', 'userScopes', 'audiences'],
+  },
+} as const;
+
 /** Checks beyond the schema. Paths are relative to the list: `[0].url`. */
 export function registrarViolations(rows: readonly RegistrarText[]): readonly Violation[] {
-  const missing = rows.flatMap((row, i) =>
-    (['url', 'realm'] as const)
-      .filter((key) => row[key] === undefined)
-      .map((key) => ({ path: `[${i}].${key}`, message: 'is missing' })),
-  );
-  if (missing.length > 0) return missing;
-  const realms = rows.map(realmUrl);
-  return realms.flatMap((realm, i) => {
-    const first = realms.indexOf(realm);
+  const wrong = rows.flatMap((row, i) => rowViolations(row).map((it) => ({ ...it, path: `[${i}].${it.path}` })));
+  if (wrong.length > 0) return wrong;
+  const keys = rows.map(realmKey);
+  return keys.flatMap((key, i) => {
+    const first = keys.indexOf(key);
     const message = `has a registrar already, number ${first}; list all its namespaces there`;
-    return first === i ? [] : [{ path: `[${i}].realm`, message }];
+    return first === i ? [] : [{ path: `[${i}].${rows[i]?.provider === 'oidc' ? 'url' : 'realm'}`, message }];
   });
+}
+
+function rowViolations(row: RegistrarText): readonly Violation[] {
+  const { provider = 'keycloak', origins = [] } = row;
+  const { required, unused } = fieldsOf[provider];
+  return [
+    ...required.filter((key) => !row[key]).map((path) => ({ path, message: 'is missing' })),
+    ...unused
+      .filter((key) => row[key] !== undefined)
+      .map((path) => ({ path, message: `has no meaning with provider ${provider}; remove it` })),
+    ...origins.flatMap((origin, i) =>
+      URL.parse(origin)?.pathname === '/'
+        ? []
+        : [{ path: `origins[${i}]`, message: 'must be an origin, without a path' }],
+    ),
+  ];
 }

@@ -6,6 +6,7 @@ import {
   Endpoint,
   HttpUrl,
   httpUrlPattern,
+  identityProviders,
   mtlsModes,
   Realm,
   TrustDomain,
@@ -136,8 +137,8 @@ export const PlatformConfig = Type.Object({
   }),
   /** The identity provider, and which tokens an agent accepts. */
   identity: Type.Object({
-    /** Kind of the identity provider. */
-    provider: oneOf(['keycloak']),
+    /** Kind of the identity provider. `oidc` is any other: `url` is then its issuer, `realm` is not used, and `jwksUrl` and `tokenExchange.tokenUrl` must be set. */
+    provider: oneOf(identityProviders),
     /** Base URL of the identity provider. */
     url: HttpUrl,
     /** Realm in which agents are clients. */

@@ -29,6 +29,8 @@ export interface InstalledObjects {
   readonly networkPolicies: readonly ObjectRef[];
   /** Namespaces that the operator has labelled for Istio. */
   readonly meshNamespaces: readonly ObjectMeta[];
+  /** How many OAuth clients the operator has registered for these AgentRuntimes. */
+  readonly oauthClients: number;
   readonly install: Chosen;
 }
 
@@ -83,6 +85,7 @@ export async function findInstalledObjects(
     resources: await resourcesIn(client, chosen.namespaces),
     networkPolicies: await networkPoliciesIn(client, chosen.namespaces),
     meshNamespaces: await findMeshNamespaces(client, chosen.namespaces),
+    oauthClients: await countClients(client, chosen.namespaces),
     install: chosen,
   };
 }
@@ -159,6 +162,15 @@ export async function resourcesIn(client: Client, namespaces?: Namespaces): Prom
   const [runtimes, cards] = await Promise.all([all(client, kinds.agentRuntime), all(client, kinds.agentCard)]);
   const refs = [...runtimes.map(ref(kinds.agentRuntime)), ...cards.map(ref(kinds.agentCard))];
   return refs.filter((each) => isIn(each, namespaces));
+}
+
+/** Workloads can share a client, and realms an ID. */
+async function countClients(client: Client, namespaces: Namespaces): Promise<number> {
+  const runtimes = (await all(client, kinds.agentRuntime)).filter((it) =>
+    isIn(refOf(kinds.agentRuntime, it), namespaces),
+  );
+  return new Set(runtimes.flatMap(({ status }) => (status?.identity?.idpRegistered ? [status.identity.clientFor] : [])))
+    .size;
 }
 
 /** Lists the NetworkPolicies that the operator created. */

@@ -2,6 +2,7 @@
 
 import { createAgentCardController, createVerifiedLabelController } from '../../agent-card/controller.ts';
 import { createAgentRuntimeController } from '../../agent-runtime/controller.ts';
+import type { ClientRemoval } from '../../api/client-removal.ts';
 import { kinds } from '../../api/kinds.ts';
 import { configWatches, createLayerReader } from '../../config/read.ts';
 import { createCache } from '../../engine/cache/cache.ts';
@@ -25,6 +26,7 @@ import {
 } from './installed-objects.ts';
 import type { Chosen, InstallQuery } from './installs.ts';
 import { findMeshNamespaces, meshLabelsText, releaseMeshNamespace } from './mesh-labels.ts';
+import { removeOAuthClients } from './oauth-clients.ts';
 
 export interface UninstallOptions {
   readonly connection: Connection;
@@ -42,6 +44,8 @@ const pollMs = 1_000;
 export interface Uninstaller {
   /** Throws `ChoiceError` if the install is ambiguous. */
   find(): Promise<InstalledObjects>;
+  /** Before `run`, since it needs the operator. See `removeOAuthClients`. */
+  removeOAuthClients(found: InstalledObjects): Promise<readonly ClientRemoval[]>;
   /** Deletes in an order that leaves nothing blocked. Resolves to the objects that remain after `withinMs`. */
   run(found: InstalledObjects): Promise<readonly ObjectRef[]>;
   close(): Promise<void>;
@@ -54,6 +58,7 @@ export function createUninstaller(options: UninstallOptions): Uninstaller {
   const client = createClient(createTransport({ ...shared, userAgent: 'rossoctl-uninstall' }));
   return {
     find: () => findInstalledObjects(client, asked.namespace, asked),
+    removeOAuthClients: (found) => removeOAuthClients(client, found, options),
     run: async (found) => {
       // Webhooks and policies go first: without an operator they would block other clients.
       await removeAll(client, found.gates, report);

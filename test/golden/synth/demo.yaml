@@ -455,9 +455,10 @@ spec:
                               type: string
                           type: object
                         provider:
-                          description: Kind of the identity provider.
+                          description: "Kind of the identity provider. oidc: url is its issuer."
                           enum:
                             - keycloak
+                            - oidc
                           type: string
                       type: object
                     spiffe:
@@ -1211,6 +1212,7 @@ metadata:
     rossoctl.io/why: |-
       configmaps (create, delete, list, patch, watch): While the API server cannot call the webhooks, the reason is stored here for rossoctl status.
       configmaps (create, list, patch, watch): The last good platform configuration is stored here, so that an invalid edit refuses no pod after a restart.
+      configmaps (list, update, watch): Here rossoctl uninstall --oauth-clients asks for the removal of OAuth clients, and the operator answers.
       configmaps (list, watch): Platform configuration and feature gates are ConfigMaps in the operator’s namespace.
       configmaps (list, watch): The platform configuration and the feature gates.
       configmaps (list, watch): The platform configuration names the trust domain.
@@ -1228,6 +1230,16 @@ metadata:
   name: rossoctl-operator-own-role
   namespace: rossoctl-system
 rules:
+  - apiGroups:
+      - ""
+    resourceNames:
+      - rossoctl-client-removal
+    resources:
+      - configmaps
+    verbs:
+      - list
+      - update
+      - watch
   - apiGroups:
       - ""
     resourceNames:

@@ -97,6 +97,25 @@ test('a namespace cannot have ServiceAccount tokens issued for the API server', 
   assert.deepEqual(judged(auth, 'identity: {issuer: "https://login.example/auth/realms/agents"}').problems, []);
 });
 
+test('provider oidc needs its URLs spelt out, a client secret and the operator', () => {
+  const oidc = 'identity: {provider: oidc, jwksUrl: "https://a/keys"}\ntokenExchange: {tokenUrl: "https://a/token"}';
+  assert.deepEqual(judged(oidc, '{}').problems, []);
+  for (const [text, path] of [
+    ['identity: {jwksUrl: ""}', 'identity.jwksUrl'],
+    ['tokenExchange: {tokenUrl: ""}', 'tokenExchange.tokenUrl'],
+    ['identity: {clientAuth: service-account}', 'identity.clientAuth'],
+    ['clientRegistration: {mode: sidecar}', 'clientRegistration.mode'],
+  ] as const) {
+    assert.match(judged(oidc, text).problems.join(), new RegExp(`: ${path}: with identity.provider oidc, set ${path}`));
+  }
+  const layers = layersOf({ operatorNamespace: 'rossoctl-system', namespace: 'team1', configMaps: [] });
+  const found = agentRuntimeOver(layers, runtime({ identity: { clientRegistration: { provider: 'oidc' } } }));
+  assert.match(
+    'message' in found ? found.message : '',
+    /spec.identity.clientRegistration.provider: .*identity.jwksUrl/,
+  );
+});
+
 test('an AgentRuntime cannot turn off mutual TLS that a route of a lower layer requires', () => {
   const routes = 'tokenExchange: {routes: [{host: b, action: passthrough, mtls: required}]}';
   const layers = layersOf({
