@@ -1,7 +1,7 @@
 // Writes the certificates, kubeconfigs and the audit policy of one control plane, and says where they are.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type CertificateSubjects, writeCertificates } from './certificates.ts';
+import type { CertificateSubjects } from './certificates.ts';
 import { apiServerClusterIp, type ControlPlaneLayout } from './flags.ts';
 import { writeKubeconfig } from './kubeconfig.ts';
 
@@ -32,6 +32,8 @@ export async function writeControlPlaneFiles(place: ControlPlanePlace): Promise<
     kubeconfigDir: join(dir, 'kubeconfigs'),
     audit: place.isAudited ? audit : undefined,
   };
+  // Its library takes a tenth of a second to load, and most tests only borrow a control plane.
+  const { writeCertificates } = await import('./certificates.ts');
   await writeCertificates(certificatesDir, {
     apiServerHosts: [...new Set(['127.0.0.1', address]), apiServerClusterIp, ...apiServerNames],
     ...(node === undefined ? {} : { node }),
