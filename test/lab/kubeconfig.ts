@@ -13,12 +13,14 @@ export interface KubeconfigSource {
 /** Writes a self-contained kubeconfig (JSON, which is YAML too) readable by its owner only. */
 export function writeKubeconfig(path: string, { server, certificatesDir, user }: KubeconfigSource): void {
   const encoded = (file: string): string => readFileSync(join(certificatesDir, file)).toString('base64');
+  // Compression only costs CPU time on one machine, and Pulumi and kubectl fetch megabytes of OpenAPI at every start.
+  const cluster = { server, 'certificate-authority-data': encoded('ca.crt'), 'disable-compression': true };
   const kubeconfig = {
     apiVersion: 'v1',
     kind: 'Config',
     'current-context': 'lab',
     contexts: [{ name: 'lab', context: { cluster: 'lab', user } }],
-    clusters: [{ name: 'lab', cluster: { server, 'certificate-authority-data': encoded('ca.crt') } }],
+    clusters: [{ name: 'lab', cluster }],
     users: [
       {
         name: user,
