@@ -10,6 +10,8 @@ import { setImmediate } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { bundle } from '../scripts/bundle.ts';
 import { startPool } from './lab/control-plane-pool.ts';
+import { bundleLibraries } from './lab/library-bundles.ts';
+import { nodeFlags } from './lab/node-flags.ts';
 import { makeOwnedDir } from './lab/owned-dir.ts';
 import { type Part, runAfter } from './support/after-build.ts';
 import { runWhileIdle } from './support/pool.ts';
@@ -108,9 +110,6 @@ function longestFirst(names: readonly string[]): string[] {
   return [...names].sort((a, b) => rank(a) - rank(b) || (a < b ? -1 : 1));
 }
 
-/** Most code runs too briefly to repay the last compiler tier, and no core is free for a parallel collector. */
-const nodeFlags = ['--no-turbofan', '--single-threaded-gc'];
-
 /** Pure tests share one process a core, up to two. The halves take equally long, and need different libraries. */
 async function runUnit(tally: Tally): Promise<void> {
   const isFirst = (file: string) =>
@@ -164,6 +163,23 @@ async function bundleOperator(): Promise<void> {
   Object.assign(process.env, { ROSSOCTL_TEST_OPERATOR: file, ROSSOCTL_TEST_IMAGES: dir });
 }
 
+/** Processes that are started with `nodeFlags` find the bundles by this variable. */
+async function provideLibraries(): Promise<void> {
+  const dir = makeOwnedDir('libraries');
+  process.on('exit', () => rmSync(dir, { recursive: true, force: true }));
+  await bundleLibraries(dir);
+  process.env['ROSSOCTL_TEST_LIBRARIES'] = dir;
+}
+
+/** Fills the compile cache; else each file would start a TypeScript compiler. The first import exits when all are loaded and none has run. */
+async function precompile(chosen: readonly string[]): Promise<void> {
+  const modules = ['data:text/javascript,process.exit()', ...chosen.map((file) => `./${file}`)];
+  const source = modules.map((each) => `import '${each}';`).join('');
+  // A file that does not load says so in its own run.
+  const how = { cwd: root, stdio: 'ignore' } as const;
+  await once(spawn(process.execPath, [...nodeFlags, '--input-type=module', '--eval', source], how), 'exit');
+}
+
 /** With all cores taken, CPU time counts and latency does not. Every process of the run inherits these settings. */
 function favourThroughput(): void {
   process.env['NODE_COMPILE_CACHE'] = path.join(root, 'node_modules/.cache/compiled');
@@ -186,11 +202,14 @@ async function main(): Promise<void> {
   const slow: readonly Slow[] = slowParts.map((part) => ({ ...part, files: values.unit ? [] : files(part.patterns) }));
   const slowFiles = slow.flatMap((part) => part.files);
   const clusterFiles = values.unit ? [] : files(clusterPatterns).filter((file) => !slowFiles.includes(file));
-  const built =
-    clusterFiles.length + slowFiles.length > 0 ? bundleOperator().then(() => buildLab()) : Promise.resolve();
+  const processFiles = values.cluster || values.unit ? [] : files(processPatterns);
+  const prepare = async (): Promise<void> => {
+    await Promise.all([bundleOperator(), provideLibraries()]);
+    await Promise.all([buildLab(), precompile([...processFiles, ...clusterFiles, ...slowFiles])]);
+  };
+  const built = clusterFiles.length + slowFiles.length > 0 ? prepare() : Promise.resolve();
   const builds = buildsOf(slow, built);
   if (!values.cluster) await runUnit(tally);
-  const processFiles = values.cluster || values.unit ? [] : files(processPatterns);
   // They need no lab. If it is built, they fill the time in which cluster tests wait.
   const isBuilt = await Promise.race([
     built.then(
