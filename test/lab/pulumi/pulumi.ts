@@ -70,10 +70,11 @@ export async function pulumiIn(dir: string) {
   const stub = path.join(bin, 'pulumi-language-nodejs');
   writeFileSync(stub, `#!/bin/sh\nexec '${process.execPath}' '${host}' "$@"\n`);
   chmodSync(stub, 0o755);
-  const { PATH = '', HOME = '', NODE_COMPILE_CACHE = '' } = process.env;
+  const { PATH = '', HOME = '', NODE_COMPILE_CACHE = '', ROSSOCTL_TEST_LIBRARIES = '' } = process.env;
   const environment = {
     HOME,
     NODE_COMPILE_CACHE,
+    ROSSOCTL_TEST_LIBRARIES,
     // CLI and provider live for seconds, much of which would be garbage collection.
     GOGC: '400',
     PATH: [bin, path.dirname(process.execPath), PATH].join(path.delimiter),
