@@ -6,6 +6,7 @@ import { below, sentence } from '../constructs/props/refusal.ts';
 import { labels } from '../runtime/api/names.ts';
 import { stringsOf } from '../runtime/config/overlay.ts';
 import { pastedValues } from '../runtime/config/rules/pasted-values.ts';
+import { realmKey } from '../runtime/config/schema/oauth-clients.ts';
 import { compiledDefaults } from '../runtime/config/schema/platform.ts';
 import { suggestion } from '../runtime/config/suggest.ts';
 import type { Violation } from '../runtime/config/violation.ts';
@@ -47,7 +48,16 @@ function platformWarnings(settings: PlatformSettings): readonly Violation[] {
       path: 'proxyInitScc.namespaces',
       message: `does not list ${name}, so OpenShift will refuse its agents' pods; add it, or set authBridge.mode: proxy-sidecar in its defaults`,
     }));
-  return [...builtInImages(settings), ...sidecarPullSecrets(settings), ...unbound];
+  return [...builtInImages(settings), ...sidecarPullSecrets(settings), ...unservedRealm(settings), ...unbound];
+}
+
+function unservedRealm({ config = {} }: PlatformSettings): readonly Violation[] {
+  const { provider, url, realm } = { ...compiledDefaults.identity, ...config.identity };
+  const own = realmKey({ provider, url, realm });
+  const served = (config.oauthClients?.registrars ?? []).map(realmKey);
+  if (served.length === 0 || served.includes(own) || config.identity === undefined) return [];
+  const message = `names ${own}, where the operator will register no clients: oauthClients.registrars serve only ${served.join(', ')}`;
+  return [{ path: 'config.identity', message }];
 }
 
 /** Pull secrets of the operator's namespace do not help the pods of agents. */

@@ -122,7 +122,7 @@ function registeredCondition(need: Wanted, client: Registered, { issuer, sharedW
   }
   if (sharedWith.length === 0) return registered('True', 'Registered', say());
   const remedy = registration.method === 'client-secret' ? 'another name' : 'a serviceAccountName of its own';
-  const shared = `A token for it is also good at other AgentRuntimes, among them ${sharedWith.join(', ')}. Give each workload ${remedy}.`;
+  const shared = `A token for it is also good at other AgentRuntimes, among them ${sharedWith.join(', ')}. Each can call whatever one of them may call. Give each workload ${remedy}.`;
   return registered('True', 'SharedIdentity', say(shared));
 }
 

@@ -96,6 +96,8 @@ function unknownKey(key: string, path: string, known: readonly string[], hint: H
   const meant = close ?? hint(key);
   if (meant === undefined) return `unknown key; allowed are ${shortenedList(known)}`;
   const above = meant.slice(0, -key.length);
+  if (close === undefined && above !== '' && `${path}.`.endsWith(`.${above}`))
+    return `unknown key; ${meant} belongs beside ${path.slice(0, -above.length)}, not below it`;
   if (close !== undefined || !path.startsWith(above)) return `unknown key; did you mean ${meant}?`;
   // The key belongs to an enclosing section. "Did you mean" would only seem to repeat what the user wrote.
   const [beside = ''] = path.slice(above.length).split(/[.[]/);

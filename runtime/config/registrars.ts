@@ -56,7 +56,7 @@ export const registrarsOf: (layers: Layers) => readonly Registrar[] = perLayers(
 /** The one that registers workloads of `namespace` with this effective configuration. */
 export function registrarFor(
   registrars: readonly Registrar[],
-  { identity }: PlatformConfig,
+  { identity }: { readonly identity: Pick<Registrar, 'provider' | 'url' | 'realm'> },
   namespace: string,
 ): Registrar | undefined {
   return registrars.find(

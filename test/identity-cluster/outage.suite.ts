@@ -121,6 +121,15 @@ test('a realm that does not answer holds up no other, and a move between realms 
   assert.deepEqual([await it.hashOf('frozen'), dead.requests().length <= 3], [undefined, true]);
 
   const before = await it.files('weather');
+  await it.until('weather', 'Ready', 'True Configured');
+  const hash = await it.hashOf('weather');
+  await it.defaults({ identity: { realm: 'mien' } });
+  assert.match(await it.until('weather', 'Ready', 'False ClientAwaited'), /no registrar serves .*\/mien\./);
+  assert.equal(await it.hashOf('weather'), hash, 'a misspelt realm restarts nothing');
+  await it.defaults({});
+  await it.untilRegistered('weather');
+  assert.deepEqual([await it.hashOf('weather'), await it.files('weather')], [hash, before]);
+
   await it.edit('weather', { spec: at(second) });
   assert.match(
     await it.until('weather', 'ClientRegistered', 'False LoginRefused'),

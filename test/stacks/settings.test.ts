@@ -90,6 +90,11 @@ const refused: readonly (readonly [what: string, text: string, says: RegExp])[] 
     /rossoctl:platform\.config\.mtls\.mod: unknown key; did you mean mode\?/,
   ],
   [
+    'a prop inside the configuration’s section of the same name',
+    platform('image: i\nconfig:\n  oauthClients:\n    writeSecrets: true'),
+    /unknown key; oauthClients\.writeSecrets belongs beside config, not below it/,
+  ],
+  [
     'an unknown gate',
     platform('image: i\nfeatureGates:\n  injectTool: true'),
     /featureGates\.injectTool: unknown key; did you mean injectTools\?/,

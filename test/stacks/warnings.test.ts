@@ -17,6 +17,9 @@ const ofAgent = (props: Partial<AgentProps>, on: PlatformSettings = {}) =>
   );
 const ofPlatform = (settings: PlatformSettings) =>
   warningsOf({ environment: 'p', platform: { ...settings, image: 'i' } });
+const url = 'https://login.example';
+const withRegistrar = (realm: string) =>
+  ofPlatform({ config: { identity: { url, realm }, oauthClients: { registrars: [{ url, realm: 'mine' }] } } });
 
 test('the environments of the checkout get no warning', () => {
   const all = environments().map(settingsFor);
@@ -93,6 +96,8 @@ const rows: readonly (readonly [what: string, found: () => readonly string[], ..
   ],
   ['images.sidecar alone', () => images({ sidecar: 's:1' }), /envoyProxy: .*set it to s:1/, /proxyInit: is not set/],
   ['the image of the only container', () => images({ envoyProxy: 's:1' }, explicit)],
+  ['a realm that no registrar serves', () => withRegistrar('mien'), /config\.identity: names .*\/mien, .*\/mine$/],
+  ['the registrar’s realm', () => withRegistrar('mine')],
   ['pull secrets alone', () => images({ pullSecrets: ['regcred'] })],
 ];
 for (const [what, found, ...says] of rows) {

@@ -68,7 +68,8 @@ function identityState(input: SpiffeInput): DesiredCondition {
     const consequence =
       mtls.mode === 'strict' ? 'With mtlsMode strict new pods are refused.' : 'New pods start without an identity.';
     if (csiRefusal !== undefined) return condition('False', 'SpiffeUnavailable', `${consequence} ${csiRefusal}`);
-    const message = `The cluster has no CSI driver csi.spiffe.io. ${consequence} Install SPIRE with its CSI driver. If SPIRE runs without one, set spiffe.volume: hostPath.`;
+    const without = mtls.mode === 'strict' ? '' : ' To do without SPIRE, set the feature gate spiffeHelper: false.';
+    const message = `The cluster has no CSI driver csi.spiffe.io. ${consequence} Install SPIRE with its CSI driver. If SPIRE runs without one, set spiffe.volume: hostPath.${without}`;
     return condition('False', 'SpiffeUnavailable', message);
   }
   return sidecarCondition(condition('True', 'SpiffeAvailable', 'Running pods have their SPIFFE identity.'), input);

@@ -11,7 +11,9 @@ import { containers } from '../../api/names.ts';
 import { componentsOf } from '../../config/injection/components.ts';
 import { clientFor, registeredClientId } from '../../config/injection/oauth-client.ts';
 import type { PodSettings } from '../../config/injection/pod-settings.ts';
-import { registrarFor } from '../../config/registrars.ts';
+import { type Registrar, registrarFor } from '../../config/registrars.ts';
+import { realmKey } from '../../config/schema/oauth-clients.ts';
+import { compiledDefaults } from '../../config/schema/platform.ts';
 import { enrolled } from '../../workload/enrolment.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { inForce } from '../configuration.ts';
@@ -26,7 +28,12 @@ export function awaitedClient(
   settings: PodSettings | undefined,
 ): EnrolmentObstacle | undefined {
   const used = inForce(facts.configuration);
-  if (used === undefined || !lacksClient(facts, workload, used)) return undefined;
+  if (used === undefined) return undefined;
+  if (leavesRegistrar(facts, workload, used)) {
+    const message = `${workload.ref.kind} ${workload.name} keeps its pods, because no registrar serves its new identity provider, ${realmKey(used.effective.config.identity)}. Correct identity.url and identity.realm, or add a registrar. To move with a client of your own, set oauthClients.await: false.`;
+    return { reason: 'ClientAwaited', phase: 'Error', message };
+  }
+  if (!lacksClient(facts, workload, used)) return undefined;
   const isFirst = enrolled(workload).configHash === undefined;
   if (!isFirst && !changesClient(facts, workload, used, settings)) return undefined;
   const condition = conditionOf(facts.runtime.status, 'ClientRegistered');
@@ -56,21 +63,40 @@ export function clientConditions(facts: Facts, workload: Workload | undefined): 
   ];
 }
 
-/** Pods that register themselves, or accept calls by `allowedAudiences`, can start without one. */
-function lacksClient(facts: Facts, workload: Workload, { effective, registrars }: Usable): boolean {
-  const { config } = effective;
-  const registrar = registrarFor(registrars, config, workload.namespace);
-  if (registrar === undefined || !config.oauthClients.await || config.identity.allowedAudiences.length > 0)
-    return false;
+function lacksClient(facts: Facts, workload: Workload, used: Usable): boolean {
+  const { config } = used.effective;
+  const registrar = registrarFor(used.registrars, config, workload.namespace);
+  if (registrar === undefined) return false;
   if (registrar.isImplied && conditionOf(facts.runtime.status, 'ClientRegistered')?.reason === 'RealmNotServed')
     return false;
+  return needsClient(facts, workload, used) && registeredClientId(facts.runtime, config, workload) === undefined;
+}
+
+/** A listed registrar serves the running pods, and none would serve new ones: most likely a misspelt realm or URL. */
+function leavesRegistrar(facts: Facts, workload: Workload, used: Usable): boolean {
+  const { effective, registrars } = used;
+  const { config } = effective;
+  const before = facts.runtime.status?.podSettings;
+  if (before === undefined || before['sidecars'] === 'none') return false;
+  if (registrarFor(registrars, config, workload.namespace) !== undefined) return false;
+  const { url: defaultUrl, realm: defaultRealm } = compiledDefaults.identity;
+  const { 'identity.url': url = defaultUrl, 'identity.realm': realm = defaultRealm } = before;
+  if (url === config.identity.url && realm === config.identity.realm) return false;
+  const served = (each: Registrar) =>
+    registrarFor([each], { identity: { provider: each.provider, url, realm } }, workload.namespace) !== undefined;
+  return registrars.some((each) => !each.isImplied && served(each)) && needsClient(facts, workload, used);
+}
+
+/** Pods that register themselves, or accept calls by `allowedAudiences`, can start without a client. */
+function needsClient(facts: Facts, workload: Workload, { effective }: Usable): boolean {
+  const { config } = effective;
+  if (!config.oauthClients.await || config.identity.allowedAudiences.length > 0) return false;
   const components = componentsOf({ metadata: { labels: workload.templateLabels } }, effective, true);
   return (
     components.credentials.inject &&
     components.containers[containers.envoyProxy].inject &&
     config.clientRegistration.mode === 'operator' &&
-    injectionOff(facts, workload) === undefined &&
-    registeredClientId(facts.runtime, config, workload) === undefined
+    injectionOff(facts, workload) === undefined
   );
 }
 

@@ -24,6 +24,8 @@ export async function oauthClients(cluster: Cluster): Promise<Outcome> {
   const registered = all.filter(({ reason }) => reason === 'Registered').length;
   if (registered > 0)
     return ok(`The operator has registered the clients of ${registered} of ${runtimes.length} AgentRuntimes.`);
+  const unserved = all.find(({ reason }) => reason === 'RealmNotServed');
+  if (unserved !== undefined) return unknown(`AgentRuntime ${unserved.of}: RealmNotServed: ${unserved.message}`);
   return unknown(
     'The operator has registered none. It needs an AgentRuntime, and a registrar: rossoctl prepare-realm --help',
   );

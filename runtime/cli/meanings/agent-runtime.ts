@@ -178,7 +178,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
         'The pod that the message names has no SVID, or an expired one; the message quotes its sidecar. [What to do](../reference/sidecar.md#degraded-checks).',
       SidecarsSilent: sidecarsSilent,
       SpiffeUnavailable:
-        'The cluster has no CSI driver `csi.spiffe.io`. Install SPIRE with it. Pods start without identity, unless `mtlsMode: strict`.',
+        'The cluster has no CSI driver `csi.spiffe.io`. Install SPIRE with it, or set the feature gate `spiffeHelper: false`. Pods start without identity, unless `mtlsMode: strict`.',
       SpiffeDisabled: 'A gate or label turned it off.',
     },
   },

@@ -13,7 +13,7 @@ export const oauthClientMeanings: ConditionMeanings<Reasons> = {
       Registered:
         'The client exists as the operator states it. `status.identity.clientId` is the audience of tokens for the workload.',
       SharedIdentity:
-        'Workloads with one ServiceAccount share a client, so a token for one is good for all. Give each its own `serviceAccountName`; the operator creates the account.',
+        'Workloads with one ServiceAccount share a client, so a token for one is good for all, and `callers` that allow one allow all. Give each its own `serviceAccountName`; the operator creates the account.',
       IssuerDiffers:
         'The provider calls itself something other than `identity.issuer`, so tokens are refused. Correct that setting, or start Keycloak with `--hostname` and `--hostname-backchannel-dynamic=true`.',
       RealmNotServed: 'No registrar serves this realm for this namespace. Add one, or create the client yourself.',

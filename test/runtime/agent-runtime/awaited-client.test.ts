@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { severityOf } from '../../../runtime/agent-runtime/conditions/healthy.ts';
-import { clientConditions } from '../../../runtime/agent-runtime/rollout/awaited-client.ts';
+import { awaitedClient, clientConditions } from '../../../runtime/agent-runtime/rollout/awaited-client.ts';
 import { type Condition, conditionOf, quietClientWaitMs } from '../../../runtime/api/conditions.ts';
 import { configHash } from '../../../runtime/config/config-hash.ts';
 import type { Layers } from '../../../runtime/config/layers.ts';
@@ -12,7 +12,8 @@ import { configuration, enrolledWorkload, noLayers, now, observed, planOf, runti
 
 const { url, realm } = compiledDefaults.identity;
 const values = { oauthClients: { registrars: [{ url, realm }] } };
-const layers: Layers = { ...noLayers, config: [{ source: { layer: 'platform', where: 'platform' }, values }] };
+const source = { layer: 'platform', where: 'platform' } as const;
+const layers: Layers = { ...noLayers, config: [{ source, values }] };
 
 function created(agoMs: number) {
   const { metadata, ...rest } = runtime();
@@ -35,6 +36,27 @@ test('a workload that was enrolled as it was created is not healthy before its c
   assert.equal(conditionOf(planOf(state).status, 'Ready')?.status, 'True');
   assert.deepEqual(clientConditions(state, found).map(severityOf), ['waiting']);
 });
+
+const moves = [
+  ['to a realm without a registrar waits', {}, { identity: { realm: 'mien' } }, 'ClientAwaited'],
+  ['to another URL waits', {}, { identity: { url: 'https://typo.example' } }, 'ClientAwaited'],
+  [
+    'goes ahead with await: false',
+    {},
+    { identity: { realm: 'own' }, oauthClients: { ...values.oauthClients, await: false } },
+    undefined,
+  ],
+  ['between realms without registrars goes ahead', { 'identity.realm': 'a' }, { identity: { realm: 'b' } }, undefined],
+] as const;
+for (const [what, podSettings, change, reason] of moves) {
+  test(`a move ${what}`, () => {
+    const moved: Layers = { ...noLayers, config: [{ source, values: { ...values, ...change } }] };
+    const found = enrolledWorkload({ hash: configHash(layers, 'agent') });
+    const own = runtime({ status: { podSettings } });
+    const state = observed({ runtime: own, configuration: configuration(moved, own), target: { found } });
+    assert.equal(awaitedClient(state, found, {})?.reason, reason);
+  });
+}
 
 for (const [status, reason, severity] of [
   ['False', 'LoginRefused', 'error'],

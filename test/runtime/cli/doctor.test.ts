@@ -120,7 +120,8 @@ const client = (status: 'True' | 'False' | 'Unknown', reason: string) =>
 const registered = client('True', 'Registered');
 const clients: readonly (readonly [what: string, conditions: readonly (typeof registered)[], says: RegExp])[] = [
   ['all are registered', [registered, registered], /^ok .* 2 of 3 AgentRuntimes/],
-  ['no registrar serves the realm', [client('Unknown', 'RealmNotServed')], /^unknown .*prepare-realm/],
+  ['no registrar serves the realm', [client('Unknown', 'RealmNotServed')], /^unknown .*a0: RealmNotServed: Why\.$/],
+  ['there is no registrar', [], /^unknown .*prepare-realm/],
   [
     'one waits for its turn',
     [registered, client('False', 'ClientPending')],
