@@ -31,10 +31,9 @@ export async function startBeside({ lab, withSpire, report }: Starting): Promise
 }
 
 async function startSpire(lab: string, report: Report): Promise<SpiffePlace> {
-  const spire = await startSpireOfLab(lab, report);
   // Rotated at half its lifetime, so that the demo can show the rotation.
-  await spire.createPodEntry({ namespace, account: 'assistant', group: users.assistant, seconds: 90 });
-  return spire.place;
+  const assistant = { namespace, account: 'assistant', group: users.assistant, seconds: 90 };
+  return (await startSpireOfLab(lab, report, [assistant])).place;
 }
 
 /** Stops both. Keycloak's data is kept for the next start. */

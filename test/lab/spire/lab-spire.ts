@@ -61,9 +61,9 @@ const socketsOfNode = '/run/spire/agent-sockets';
 
 /**
  * Starts the lab's own, below its authority, in the place of one that runs; it goes on until the lab ends. Every enrolled pod that has a group of its
- * own (`user` of an Agent gives it one) gets an SVID.
+ * own (`user` of an Agent gives it one) gets an SVID. The entries of `known` are created first, so that the registrar cannot take their place.
  */
-export async function startSpireOfLab(lab: string, report: Report): Promise<LabSpire> {
+export async function startSpireOfLab(lab: string, report: Report, known: readonly KnownPod[] = []): Promise<LabSpire> {
   const state = readState(lab);
   if (state?.kind !== 'node' || state.init === undefined)
     throw new LabError(`The lab "${lab}" has no node whose pods could have an identity.`);
@@ -76,6 +76,7 @@ export async function startSpireOfLab(lab: string, report: Report): Promise<LabS
   const spire = await timed(report, `starting SPIRE beside the lab "${lab}"`, () =>
     startLabSpire({ trustDomain, upstream, owner }),
   );
+  for (const pod of known) await spire.createPodEntry(pod);
   const registration: Registration = {
     server: state.server,
     certificatesDir: join(labDir(lab), 'certificates'),
