@@ -279,6 +279,8 @@ promises:
   No blocked rollouts:
     identity-cluster/outage.suite.ts:
       - "while Keycloak is down, only first enrolments that need a client and changes of client wait"
+    sidecar-cluster/registration.suite.ts:
+      - "with Keycloak frozen, then gone, pods are replaced, added and rolled; new ones serve only open paths"
   SPIRE outage:
     runtime/sidecar/spiffe/keeper.test.ts:
       - "while the agent is down the last SVID stays and is degraded, and it expires without a further message"
