@@ -30,6 +30,8 @@ export interface Spire {
   createEntry(spiffeId: string, selectors?: readonly string[], seconds?: number): Promise<void>;
   /** The SVID as the Workload API gives it, once it gives one that is wanted (default: any); throws after two minutes. */
   fetchSvid(spiffeId: string, isWanted?: (svid: X509Svid) => boolean): Promise<X509Svid>;
+  /** A JWT-SVID straight from the server, with a lifetime such as `1h`. */
+  mintJwtSvid(spiffeId: string, audience: string, ttl: string): Promise<string>;
   /** The roots as PEM. */
   bundlePem(): Promise<string>;
   /** The roots and the keys of JWT-SVIDs as a SPIFFE bundle document. */
@@ -81,6 +83,8 @@ export async function startSpire(options: SpireOptions = {}): Promise<Spire> {
     },
     fetchSvid: (spiffeId, isWanted = () => true) =>
       untilSvid(agentSocket, running, (svid) => svid.spiffeId === spiffeId && isWanted(svid)),
+    mintJwtSvid: async (spiffeId, audience, ttl) =>
+      (await askServer('jwt', 'mint', '-spiffeID', spiffeId, '-audience', audience, '-ttl', ttl)).trim(),
     bundlePem: () => askServer('bundle', 'show', '-format', 'pem'),
     bundleSpiffeJson: () => askServer('bundle', 'show', '-format', 'spiffe'),
     endAgent: () => endProcesses(running.splice(1), 0),
