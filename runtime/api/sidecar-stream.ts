@@ -1,0 +1,55 @@
+/** The stream between a sidecar and the operator: where it is, and what is said on it. */
+
+import { canonicalJson } from '../encoding/canonical-json.ts';
+import { sha256Hex } from '../encoding/digest.ts';
+
+/** On the Service of the webhooks. Only the replica that holds the Lease listens. */
+export const streamPort = 9444;
+
+/** What the webhook gives `envoy-proxy`, so that it can reach the operator. */
+export const operatorAccess = {
+  /** `HOST:PORT`. The host is also the audience of the token. */
+  addressVariable: 'OPERATOR_ADDRESS',
+  /** For tests: another directory than `directory`. */
+  directoryVariable: 'OPERATOR_DIR',
+  volume: 'rossoctl-operator',
+  directory: '/etc/rossoctl/operator',
+  tokenFile: 'token',
+  caFile: 'ca.crt',
+  /** The key of `configMaps.authBridge` that `caFile` is projected from. */
+  caKey: 'operator-ca.crt',
+} as const;
+
+/** On `envoy-proxy` of a pod that is created in quarantine: the reason. */
+export const quarantineVariable = 'QUARANTINE';
+
+/** Says which settings a sidecar of this release takes while it runs. */
+export const sidecarLevel = 1;
+
+/** The whole state of each topic. */
+export interface TopicBodies {
+  /** Null: the agent is open. */
+  readonly quarantine: { readonly reason: string } | null;
+  /** By variable. An empty text is "not set"; a variable that is missing comes from the pod's environment. */
+  readonly settings: Readonly<Record<string, string>>;
+}
+
+export type Topic = keyof TopicBodies;
+
+/** The most urgent first. */
+export const topics: readonly Topic[] = ['quarantine', 'settings'];
+
+export interface Fault {
+  /** The variable, if one is to blame. */
+  readonly setting?: string | undefined;
+  readonly sentence: string;
+}
+
+/** With `waiting` the pod goes on trying; with `refused` it does not. Both keep the last good version in force. */
+export type Outcome =
+  | { readonly outcome: 'in-force' }
+  | { readonly outcome: 'waiting' | 'refused'; readonly fault: Fault };
+
+export function versionOf(body: TopicBodies[Topic]): string {
+  return sha256Hex(canonicalJson(body)).slice(0, 16);
+}

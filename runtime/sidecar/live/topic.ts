@@ -1,0 +1,15 @@
+/** What the stream to the operator needs of the parts that put its documents in force. */
+
+import type { Outcome, Topic, TopicBodies } from '../../api/sidecar-stream.ts';
+
+export interface TopicHandler<Body> {
+  /** The version in force. */
+  version(): string;
+  /**
+   * Answers within a second. After `waiting` it answers again when the outcome changes. A later call takes the place of this one, which
+   * is then not answered any more and does not come into force after it. An offer of the version in force ends the tries for another.
+   */
+  offer(body: Body, answer: (outcome: Outcome) => void): void;
+}
+
+export type TopicHandlers = { readonly [T in Topic]: TopicHandler<TopicBodies[T]> };

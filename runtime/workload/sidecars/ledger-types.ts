@@ -1,0 +1,39 @@
+/** What the holder of the Lease knows of the sidecars that follow it. */
+
+import type { Fault, Topic } from '../../api/sidecar-stream.ts';
+import type { Source } from '../../engine/types.ts';
+
+export interface TopicEntry {
+  /** By the pod's own word. */
+  readonly inForce: string;
+  /** Undefined: nothing can be sent, for example because a layer cannot be read. */
+  readonly wanted: string | undefined;
+  readonly state: 'in-force' | 'behind' | 'waiting' | 'refused';
+  /** Since when `state` holds for `wanted`, by `Clock.now`. */
+  readonly sinceMs: number;
+  /** With `waiting` and `refused`; cleaned and cut. */
+  readonly fault?: Fault | undefined;
+}
+
+/** Kept after the stream is lost, until the pod is deleted or the Lease is given back. */
+export interface PodEntry {
+  readonly release: string;
+  readonly level: number;
+  readonly isConnected: boolean;
+  /** When the stream began or was lost, by `Clock.now`. */
+  readonly sinceMs: number;
+  /** Those that the pod named. */
+  readonly topics: Readonly<Partial<Record<Topic, TopicEntry>>>;
+}
+
+export interface LedgerReader {
+  /** Undefined: the pod has not connected to this holder. */
+  of(podUid: string): PodEntry | undefined;
+  /** When the port was opened, by `Clock.now`; undefined while it is closed. */
+  openedMs(): number | undefined;
+  /**
+   * A source for one controller. It enqueues an AgentRuntime when all of its connected pods have answered, when one is waiting or has
+   * refused, and when one has connected or lost its stream.
+   */
+  source(): Source;
+}
