@@ -66,7 +66,9 @@ export function createIdpClient(options: IdpClientOptions = {}): IdpClient {
     },
   });
   return {
-    ask: async ({ method, url, headers = {}, body, timeoutMs }) => {
+    ask: async ({ method, url, headers = {}, body, timeoutMs: leftMs }) => {
+      // `AbortSignal.timeout` throws for a fraction or a negative number.
+      const timeoutMs = Math.max(1, Math.ceil(leftMs));
       const endless = new AbortController();
       try {
         const answer = await request(url, {

@@ -114,7 +114,7 @@ const defaultTimeoutMs = 5_000;
 async function sendWithRetry(options: TokenFetcherOptions, request: Omit<IdpRequest, 'timeoutMs'>, endMs: number) {
   const { client, clock, timeoutMs = defaultTimeoutMs } = options;
   const leftMs = (): number => Math.min(timeoutMs, endMs - clock.monotonicMs());
-  const answer = await client.ask({ ...request, timeoutMs: Math.max(1, leftMs()) });
+  const answer = await client.ask({ ...request, timeoutMs: leftMs() });
   if (!isRetryable(answer)) return answer;
   await pause(clock, 50 + 200 * Math.random(), new AbortController().signal);
   return leftMs() > 0 ? client.ask({ ...request, timeoutMs: leftMs() }) : answer;

@@ -49,6 +49,13 @@ test('the timeout covers the whole request: a silent server and a dripping one e
   assert.deepEqual(await asked(t, dripping, {}, 200), expected);
 });
 
+test('a timeout may be what is left of a deadline: a fraction, or already past', async (t) => {
+  const answer = await asked(t, (_, reply) => void reply.end(), {}, hourMs + 0.25);
+  assert.equal(answer.kind, 'answer');
+  const late = await asked(t, () => undefined, {}, -0.25);
+  assert.deepEqual(late, { kind: 'no-answer', reason: 'timeout', why: 'does not answer within 0.001 s' });
+});
+
 test('a few 1xx responses are skipped; an endless series is a failure', async (t) => {
   const after =
     (count: number): RequestListener =>
