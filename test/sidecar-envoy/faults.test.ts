@@ -200,6 +200,8 @@ test("a terminating pod closes its callers' connections, idle or not, and keeps 
   assert.doesNotMatch(String(await once(idle, 'data')), /connection: close/);
   bed.envoy.discourage();
   await closed(idle);
+  // During a delayed close the connection looks open to the caller, and a request on it is lost.
+  assert.equal(await bed.stat('http.inbound.downstream_cx_delayed_close_timeout'), 0);
   await until(async () => {
     const answer = await request(bed.url(), { headers }).catch(() => undefined);
     return answer?.status === 200 && answer.headers.connection === 'close';

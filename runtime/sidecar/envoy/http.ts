@@ -39,6 +39,8 @@ export function http(direction: Direction, intent: Intent, variant?: Variant): J
     http2ProtocolOptions: { ...http2, maxConcurrentStreams: isInbound ? 100 : 1_000, allowConnect: true },
     // The time between announcing a close and closing, also after an idle timeout.
     drainTimeout: '1s',
+    // By default Envoy waits a second before it closes, and drops a request that a caller sends on the connection meanwhile.
+    ...(isInbound ? { delayedCloseTimeout: '0s' } : {}),
     maxRequestHeadersKb: headersKb,
     requestHeadersTimeout: seconds(headersSeconds),
     streamIdleTimeout: seconds(idleSeconds),
