@@ -50,6 +50,17 @@ export type Outcome =
   | { readonly outcome: 'in-force' }
   | { readonly outcome: 'waiting' | 'refused'; readonly fault: Fault };
 
+/** What a pod says of itself when it connects. */
+export interface Hello {
+  readonly release: string;
+  readonly level: number;
+  /** The version in force, for each topic that it follows. */
+  readonly has: Readonly<Partial<Record<Topic, string>>>;
+}
+
+/** What became of a document. `has` is the version in force at that moment. */
+export type Answer = Outcome & { readonly topic: Topic; readonly version: string; readonly has: string };
+
 export function versionOf(body: TopicBodies[Topic]): string {
   return sha256Hex(canonicalJson(body)).slice(0, 16);
 }

@@ -20,6 +20,7 @@ import type { Clock } from '../process/clock.ts';
 import type { Metrics } from '../process/metrics.ts';
 import { createSpireOperandController } from '../spire-operand/controller.ts';
 import { type CardVerdicts, createCardVerdicts } from '../workload/cards/verdicts.ts';
+import type { LedgerReader } from '../workload/sidecars/ledger-types.ts';
 import { createLastGoodController } from './last-good.ts';
 import type { Settings } from './settings.ts';
 
@@ -35,6 +36,8 @@ export interface Shared {
   readonly log: Log;
   /** Why the API server cannot call the webhooks, if that is known. */
   readonly webhookProblem?: () => string | undefined;
+  /** What is known of the sidecars that follow this process. If absent, none does. */
+  readonly ledger?: LedgerReader;
   /** For tests: the verdicts to share, and the fetcher of cards. */
   readonly verdicts?: CardVerdicts | undefined;
   readonly fetchCard?: ReturnType<typeof createFetcher>;

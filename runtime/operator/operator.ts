@@ -19,6 +19,7 @@ import { createHealth } from '../process/health.ts';
 import { createMetrics } from '../process/metrics.ts';
 import { serveStatus } from '../process/status-server.ts';
 import { createAgentCardValidator, createAgentRuntimeValidator } from '../validation/webhook.ts';
+import { createLedger } from '../workload/sidecars/ledger.ts';
 import { keepCertificate } from './certificates.ts';
 import { openConfigurationFile } from './configuration-files.ts';
 import { createClients } from './connect.ts';
@@ -88,7 +89,8 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
     metrics,
     onLost: options.onLost,
   });
-  const shared = { settings, layers, watches, files, metrics, clock, log };
+  const ledger = createLedger(clock);
+  const shared = { settings, layers, watches, files, metrics, clock, log, ledger };
   const webhookCheck = createWebhookCheck({ ...shared, reader: cache, health });
   const controllers = createControllers({ ...shared, webhookProblem: webhookCheck.problem });
   for (const controller of [...controllers, webhookCheck.controller]) manager.addController(controller);
