@@ -125,6 +125,8 @@ export const configMaps = {
   webhookFailure: { name: 'rossoctl-webhook-failure', message: 'message', watched: 'namespaces' },
   /** Exists in the operator's namespace while `rossoctl uninstall --oauth-clients` waits for the operator, which adds `result`. */
   clientRemoval: { name: 'rossoctl-client-removal', result: 'result.json' },
+  /** In the operator's namespace: the agents that are closed. The Role that may edit it has the same name. */
+  quarantine: { name: 'rossoctl-quarantine' },
 } as const;
 
 export const files = {

@@ -20,6 +20,8 @@ export interface ConfigWatches {
   readonly defaults: Watch<ConfigMap>;
   /** The stored last good platform layers. */
   readonly kept: Watch<ConfigMap>;
+  /** The list of closed agents. The roles of an earlier release may forbid it, so nothing may wait for it then. */
+  readonly quarantine: Watch<ConfigMap>;
 }
 
 /** The controller creates one in each namespace with agents. It also stores the namespace's last good configuration. */
@@ -58,6 +60,7 @@ export function configWatches(operatorNamespace: string): ConfigWatches {
   return Object.freeze({
     platform: Object.freeze({ id: 'platform-configmap', name: configMaps.platform.name, ...own }),
     gates: Object.freeze({ id: 'gates-configmap', name: configMaps.gates.name, ...own }),
+    quarantine: Object.freeze({ id: 'quarantine-configmap', name: configMaps.quarantine.name, ...own }),
     defaults: Object.freeze({ id: 'defaults-configmaps', kind, labels: `${labels.defaults}=true`, keep }),
     kept: Object.freeze({
       id: 'last-good-configmap',

@@ -96,8 +96,8 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   for (const controller of [...controllers, webhookCheck.controller]) manager.addController(controller);
 
   const needed = [...authBridgeReads, watches.platform, watches.gates, watches.defaults] as readonly Watch[];
-  /** These hold the last good configuration. An older role may forbid reading them, which must not block pods. */
-  const kept = [watches.kept, authBridgeConfigMaps] as readonly Watch[];
+  /** The last good configuration and the closed agents. An older role may forbid reading them, which must not block pods. */
+  const kept = [watches.kept, authBridgeConfigMaps, watches.quarantine] as readonly Watch[];
   reportOpenShift(cache, settings.namespace, log);
   for (const watch of [...needed, ...kept]) cache.start(watch);
   health.ready('webhook-cache', () => unsynced(cache, [...needed, ...kept.filter((watch) => !cache.isRefused(watch))]));

@@ -157,14 +157,15 @@ for (const watch of modes) {
     for (const role of roles) assert.deepEqual(broadBesideNarrow(role['rules']), [], role.metadata.name);
   });
 
-  test(`${watch.kind} mode: of its own namespace's ConfigMaps the operator lists the two it reads, writes the two it keeps, and answers in one`, () => {
+  test(`${watch.kind} mode: of its own namespace's ConfigMaps the operator lists the three it reads, writes the two it keeps, and answers in one`, () => {
     const own = roles.filter(({ metadata }) => metadata.namespace === 'rossoctl-system');
     for (const { resourceNames, verbs } of rulesAbout(own, 'configmaps')) {
       const isWritten = verbs.includes('patch');
       const kept = verbs.includes('delete') ? 'rossoctl-webhook-failure' : 'rossoctl-last-good-config';
-      const read = verbs.includes('update')
-        ? ['rossoctl-client-removal']
+      const listed = resourceNames?.includes('rossoctl-quarantine')
+        ? ['rossoctl-quarantine']
         : ['rossoctl-feature-gates', 'rossoctl-platform-config'];
+      const read = verbs.includes('update') ? ['rossoctl-client-removal'] : listed;
       const names = isWritten ? [kept] : read;
       assert.deepEqual(resourceNames, names);
     }

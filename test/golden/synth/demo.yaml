@@ -1214,6 +1214,7 @@ metadata:
       configmaps (create, list, patch, watch): The last good platform configuration is stored here, so that an invalid edit refuses no pod after a restart.
       configmaps (list, update, watch): Here rossoctl uninstall --oauth-clients asks for the removal of OAuth clients, and the operator answers.
       configmaps (list, watch): Platform configuration and feature gates are ConfigMaps in the operator’s namespace.
+      configmaps (list, watch): The list of closed agents. The operator only reads it.
       configmaps (list, watch): The platform configuration and the feature gates.
       configmaps (list, watch): The platform configuration names the trust domain.
       configmaps (list, watch): The platform configuration: who may reach verified agents, and where DNS is.
@@ -1260,6 +1261,15 @@ rules:
       - create
       - list
       - patch
+      - watch
+  - apiGroups:
+      - ""
+    resourceNames:
+      - rossoctl-quarantine
+    resources:
+      - configmaps
+    verbs:
+      - list
       - watch
   - apiGroups:
       - ""

@@ -1191,6 +1191,7 @@ metadata:
       configmaps (create, list, patch, watch): The last good platform configuration is stored here, so that an invalid edit refuses no pod after a restart.
       configmaps (list, update, watch): Here rossoctl uninstall --oauth-clients asks for the removal of OAuth clients, and the operator answers.
       configmaps (list, watch): Platform configuration and feature gates are ConfigMaps in the operator’s namespace.
+      configmaps (list, watch): The list of closed agents. The operator only reads it.
       configmaps (list, watch): The platform configuration and the feature gates.
       configmaps (list, watch): The platform configuration names the trust domain.
       deployments.apps (get): On shutdown the operator checks whether its install is being removed, and if so releases every workload.
@@ -1235,6 +1236,15 @@ rules:
       - create
       - list
       - patch
+      - watch
+  - apiGroups:
+      - ""
+    resourceNames:
+      - rossoctl-quarantine
+    resources:
+      - configmaps
+    verbs:
+      - list
       - watch
   - apiGroups:
       - ""
