@@ -62,6 +62,8 @@ export const annotations = {
   defaultsHash: 'rossoctl.io/defaults-hash',
   /** On an injected pod: the settings it was built from, as far as they are not the release's defaults (`PodSettings`). */
   settings: 'rossoctl.io/settings',
+  /** On an injected pod whose sidecar takes settings from the operator while it runs: `LEVEL.SHAPE` (`Follows`). */
+  follows: 'rossoctl.io/follows',
   /** `"true"` on an AgentRuntime: its workload is restarted without a dry run of a new pod. */
   skipDryRun: 'rossoctl.io/skip-dry-run',
   /** `"true"` on an AgentRuntime: the API server exempts its pods from the namespace's Pod Security level. */

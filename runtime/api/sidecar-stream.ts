@@ -30,7 +30,7 @@ export const sidecarLevel = 1;
 export interface TopicBodies {
   /** Null: the agent is open. */
   readonly quarantine: { readonly reason: string } | null;
-  /** By variable. An empty text is "not set"; a variable that is missing comes from the pod's environment. */
+  /** By variable. An empty text is "not set"; a variable that is missing stays as it is in force. */
   readonly settings: Readonly<Record<string, string>>;
 }
 

@@ -20,9 +20,13 @@ const gatesWithoutEffect: Readonly<Record<'agent' | 'tool', readonly GateName[]>
  * one.
  */
 export function configHash(layers: Layers, type: 'agent' | 'tool'): string {
+  return sha256Hex(canonicalJson(hashedValues(layers, type)));
+}
+
+export function hashedValues(layers: Layers, type: 'agent' | 'tool'): Readonly<Record<'config' | 'gates', Section>> {
   const config = without(mergedValues(layers.config), sectionsNotAffectingPods);
   const gates = without(mergedValues(layers.gates), gatesWithoutEffect[type]);
-  return sha256Hex(canonicalJson({ config, gates }));
+  return { config, gates };
 }
 
 /** No pull secrets is what every release has injected, so that default is left out. */

@@ -14,7 +14,7 @@ interface Store<K, V> {
   set(key: K, value: V): unknown;
 }
 
-function memoized<K, V>(store: Store<K, V>, compute: (key: K) => V): (key: K) => V {
+export function memoized<K, V>(store: Store<K, NoInfer<V>>, compute: (key: K) => V): (key: K) => V {
   return (key) => {
     const cached = store.get(key);
     if (cached !== undefined) return cached;

@@ -63,3 +63,14 @@ export function registrarFor(
     (each) => realmKey(each) === realmKey(identity) && each.namespaces.some((glob) => isPartLike(glob, namespace)),
   );
 }
+
+/** Whether one of them serves the place that a pod has recorded, which does not name the provider. */
+export function isServed(
+  registrars: readonly Registrar[],
+  place: Pick<Registrar, 'url' | 'realm'>,
+  namespace: string,
+): boolean {
+  return registrars.some(
+    (each) => registrarFor([each], { identity: { ...place, provider: each.provider } }, namespace) !== undefined,
+  );
+}

@@ -12,6 +12,7 @@ const podAnnotations: readonly string[] = [
   annotations.configHash,
   annotations.defaultsHash,
   annotations.settings,
+  annotations.follows,
   annotations.cardPath,
 ];
 

@@ -10,10 +10,9 @@ import {
 import { containers } from '../../api/names.ts';
 import { componentsOf } from '../../config/injection/components.ts';
 import { clientFor, registeredClientId } from '../../config/injection/oauth-client.ts';
-import type { PodSettings } from '../../config/injection/pod-settings.ts';
-import { type Registrar, registrarFor } from '../../config/registrars.ts';
+import { type PodSettings, settingOf } from '../../config/injection/pod-settings.ts';
+import { isServed, registrarFor } from '../../config/registrars.ts';
 import { realmKey } from '../../config/schema/oauth-clients.ts';
-import { compiledDefaults } from '../../config/schema/platform.ts';
 import { enrolled } from '../../workload/enrolment.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { inForce } from '../configuration.ts';
@@ -79,12 +78,10 @@ function leavesRegistrar(facts: Facts, workload: Workload, used: Usable): boolea
   const before = facts.runtime.status?.podSettings;
   if (before === undefined || before['sidecars'] === 'none') return false;
   if (registrarFor(registrars, config, workload.namespace) !== undefined) return false;
-  const { url: defaultUrl, realm: defaultRealm } = compiledDefaults.identity;
-  const { 'identity.url': url = defaultUrl, 'identity.realm': realm = defaultRealm } = before;
+  const [url, realm] = [settingOf(before, 'identity.url'), settingOf(before, 'identity.realm')];
   if (url === config.identity.url && realm === config.identity.realm) return false;
-  const served = (each: Registrar) =>
-    registrarFor([each], { identity: { provider: each.provider, url, realm } }, workload.namespace) !== undefined;
-  return registrars.some((each) => !each.isImplied && served(each)) && needsClient(facts, workload, used);
+  const listed = registrars.filter(({ isImplied }) => !isImplied);
+  return isServed(listed, { url, realm }, workload.namespace) && needsClient(facts, workload, used);
 }
 
 /** Pods that register themselves, or accept calls by `allowedAudiences`, can start without a client. */

@@ -103,7 +103,10 @@ const mostCharacters = 200;
 
 function textOf([, , , comparable]: Row, value: unknown): string {
   const compared = comparable === undefined ? value : comparable(value as never);
-  const text = typeof compared === 'string' ? compared : canonicalJson(compared);
+  return shortened(typeof compared === 'string' ? compared : canonicalJson(compared));
+}
+
+function shortened(text: string): string {
   return text.length <= mostCharacters ? text : `sha256:${sha256Hex(text)}`;
 }
 
@@ -151,8 +154,29 @@ export function parseSettingsAnnotation(text: string | undefined): PodSettings |
 
 /** The settings in which a pod differs from a new one. Changed compiled defaults do not count. */
 export function differingSettings(had: PodSettings, now: PodSettings): readonly string[] {
+  return settingNames(differingPaths(had, now));
+}
+
+/** As `differingSettings`, by the keys of `PodSettings`. */
+export function differingPaths(had: PodSettings, now: PodSettings): readonly string[] {
   const names = [...new Set([...Object.keys(had), ...Object.keys(now)])];
-  return settingNames(names.filter((name) => (had[name] ?? defaults[name]) !== (now[name] ?? defaults[name])));
+  return names.filter((name) => settingOf(had, name) !== settingOf(now, name));
+}
+
+/** The paths of those among the variables `names` that `config` gives another value than the pod started with. */
+export function differingVariables(
+  had: PodSettings,
+  config: PlatformConfig,
+  names: readonly string[],
+): readonly string[] {
+  return authBridgeSettings
+    .filter(({ name, path, value }) => names.includes(name) && settingOf(had, path) !== shortened(value(config)))
+    .map(({ path }) => path);
+}
+
+/** The recorded text, else that of the default. */
+export function settingOf(settings: PodSettings, name: string): string {
+  return settings[name] ?? defaults[name] ?? '';
 }
 
 /** Sorted user-facing names: the AgentRuntime field (`mtlsMode`) if there is one, else the path (`images.envoyProxy`). */
