@@ -21,19 +21,24 @@ export function clientsUrl(tokenUrl: string): KeycloakResult<string> {
   return { value: `${server}/admin/realms/${realm}/clients` };
 }
 
-/** An agent's client: it has a secret, gets tokens of its own, and exchanges its callers' (RFC 8693). No user logs in to it. */
+/** A confidential client that logs in as itself, and to which no user logs in. */
+export const serviceClientFields = {
+  protocol: 'openid-connect',
+  enabled: true,
+  publicClient: false,
+  serviceAccountsEnabled: true,
+  standardFlowEnabled: false,
+  implicitFlowEnabled: false,
+  directAccessGrantsEnabled: false,
+} as const;
+
+/** An agent's client: it has a secret, gets tokens of its own, and exchanges its callers' (RFC 8693). */
 export function clientRepresentation(clientId: string): JsonObject {
   return {
     clientId,
     name: clientId,
     description: 'An agent, registered by its pod',
-    protocol: 'openid-connect',
-    enabled: true,
-    publicClient: false,
-    serviceAccountsEnabled: true,
-    standardFlowEnabled: false,
-    implicitFlowEnabled: false,
-    directAccessGrantsEnabled: false,
+    ...serviceClientFields,
     // Keycloak's default puts all of a user's roles into each token, and their clients into its audience.
     fullScopeAllowed: false,
     attributes: { 'standard.token.exchange.enabled': 'true' },

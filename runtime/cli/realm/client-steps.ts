@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { member } from '../../encoding/json.ts';
+import { serviceClientFields } from '../../oauth/keycloak-admin.ts';
 import { CliError } from '../cli-error.ts';
 import { createPrivateFile, readInput } from '../input/files.ts';
 import { type Keycloak, textAt } from './keycloak.ts';
@@ -91,13 +92,7 @@ export async function fileStep(keycloak: Keycloak, wanted: SecretFile, hasClient
 function fieldsOf({ clientId, federated }: WantedClient) {
   return {
     clientId,
-    protocol: 'openid-connect',
-    enabled: true,
-    publicClient: false,
-    serviceAccountsEnabled: true,
-    standardFlowEnabled: false,
-    implicitFlowEnabled: false,
-    directAccessGrantsEnabled: false,
+    ...serviceClientFields,
     clientAuthenticatorType: federated === undefined ? 'client-secret' : 'federated-jwt',
   };
 }
