@@ -118,19 +118,20 @@ function validator({ namespace, watched }: OperatorWebhooksProps, hook: Hook, { 
 /** If the operator does not answer quickly, the request proceeds without it. */
 const failOpen = { failurePolicy: 'Ignore', timeoutSeconds: 3 };
 
-/** Matches every new workload, because an AgentRuntime may target any of them, and updates of enrolled workloads. */
+/** Matches every new workload, because an AgentRuntime may target any of them, updates of enrolled workloads, and new AgentRuntimes. */
 function enroller(props: OperatorWebhooksProps): Json {
+  const workloads = [...grouped(targetKinds, ({ apiVersion }) => groupOf(apiVersion))].map(([group, of]) =>
+    rule(
+      group,
+      of.map(({ plural }) => plural),
+      ['CREATE', 'UPDATE'],
+    ),
+  );
   return {
     ...webhook(props.namespace, webhooks.enrol),
     ...failOpen,
     reinvocationPolicy: 'Never',
-    rules: [...grouped(targetKinds, ({ apiVersion }) => groupOf(apiVersion))].map(([group, of]) =>
-      rule(
-        group,
-        of.map(({ plural }) => plural),
-        ['CREATE', 'UPDATE'],
-      ),
-    ),
+    rules: [...workloads, rule(apiGroup, [kinds.agentRuntime.plural], ['CREATE'])],
     namespaceSelector: agentNamespaces(props),
     matchConditions: [
       { name: 'is-not-the-operator', expression: isNoneOf([props]) },

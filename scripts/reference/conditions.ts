@@ -76,7 +76,7 @@ function admissionParts(): readonly string[] {
     'Let pass:',
     meaningTable(passedPodMeanings),
     '## Decisions on workloads',
-    `The reasons of ${code(webhooks.enrol.name)} for a created or changed workload, counted in the same metric. It refuses nothing, and is skipped if it does not answer.`,
+    `The reasons of ${code(webhooks.enrol.name)} for a created or changed workload and for a new AgentRuntime, counted in the same metric. It refuses nothing, and is skipped if it does not answer.`,
     meaningTable(workloadMeanings),
     '## Decisions on AgentRuntimes and AgentCards',
     `The reasons of ${validators}, counted in the same metric. A refusal is answered 403 \`Forbidden\` with a sentence that begins with the path of the field.`,

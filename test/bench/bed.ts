@@ -106,6 +106,12 @@ export function planeCpuSeconds({ plane }: BenchBed): number {
   return plane.processes().reduce((total, { pid }) => total + usageOf(pid).cpuMs, 0) / 1000;
 }
 
+/** Seconds of CPU so far of the control plane, the operator and this process, which sends the load. */
+export async function allCpuSeconds(bed: BenchBed): Promise<number> {
+  const { user, system } = process.cpuUsage();
+  return planeCpuSeconds(bed) + (await bed.operator()).usage().cpuMs / 1000 + (user + system) / 1e6;
+}
+
 const restingShare = 0.25;
 const longestMs = 60_000;
 

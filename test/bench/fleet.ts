@@ -140,14 +140,15 @@ export async function watchFleet(users: Bed, fleet: Fleet) {
 }
 
 /** Creates every AgentRuntime and waits until all are Ready and their Deployments carry the hash. */
-export async function enrol(users: Bed, fleet: Fleet): Promise<Enrolment> {
+export async function enrol(users: Bed, fleet: Fleet, onCreated?: (runtime: AgentRuntime) => void): Promise<Enrolment> {
   const watching = await watchFleet(users, fleet);
   const sent = new Map<string, number>();
   const begun = performance.now();
   const enrolled = watching.allEnrolled();
-  await inParallel(fleet.keys, writers, (key) => {
+  await inParallel(fleet.keys, writers, async (key) => {
     sent.set(textOf(key), performance.now());
-    return users.client.create(kinds.agentRuntime, agentRuntime(key));
+    const created = await users.client.create(kinds.agentRuntime, agentRuntime(key));
+    onCreated?.(created);
   });
   const creating = (performance.now() - begun) / 1000;
   const times = await enrolled;

@@ -42,7 +42,7 @@ const nextEnrolment = ['agentruntimes', 'deployments', 'agentruntimes/status', '
 /** The first in a namespace also writes the ConfigMap that its pods need. */
 const firstEnrolment = nextEnrolment.toSpliced(1, 0, 'configmaps');
 
-test('an enrolment costs four requests, in this order: finalizer, labels, status, event', async () => {
+test('without the webhook an enrolment costs four writes, in this order: finalizer, labels, status, event', async () => {
   const { ns, agent } = await withEnrolledAgent('budget', 1);
   const { configHash: hash = '', target } = await ns.status();
   assert.match(hash, /^[0-9a-f]{64}$/);

@@ -5,12 +5,12 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { before, describe, test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
-import { annotations, install, labels, managedBy } from '../../runtime/api/names.ts';
+import { annotations, finalizer, install, labels, managedBy } from '../../runtime/api/names.ts';
 import type { KubeObject } from '../../runtime/engine/types.ts';
 import { kubectl } from '../policy-cluster/kubectl.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { carriedBy, nothingCarried, untilDeleted, untilGone, untilSays } from '../support/enrolments.ts';
-import { useOperatorBed } from '../support/operator-bed.ts';
+import { untilIdle, useOperatorBed } from '../support/operator-bed.ts';
 import { kindOf, userOf } from '../support/operator-platform.ts';
 import type { OperatorProcess } from '../support/operator-process.ts';
 import { createNamespace, runtimeFor, type Written, workload, workloadKinds } from '../support/workload-objects.ts';
@@ -79,6 +79,23 @@ describe('workloads as they are created and changed', () => {
       assert.equal((await stored(client, object)).metadata.generation, 1);
     });
   }
+
+  test('an enrolment costs four requests, because the AgentRuntime is stored with its finalizer', async () => {
+    const object = workload('Deployment', namespace, 'counted', { replicas: 0 });
+    await client.create(kindOf(object), object);
+    const created = await client.create(kinds.agentRuntime, runtimeFor(object));
+    assert.deepEqual(created.metadata.finalizers, [finalizer]);
+    const requests = () =>
+      bed
+        .requestsOf(operator)
+        .filter(({ requestURI, objectRef }) => `${requestURI} ${objectRef?.name ?? ''}`.includes('counted'))
+        .map(({ verb, objectRef }) => [verb, objectRef?.resource, objectRef?.subresource].filter(Boolean).join(' '));
+    await eventually(() => assert.ok(requests().includes('create events')));
+    await untilIdle(operator);
+    const forDeployment = ['list agentruntimes'];
+    const forRuntime = ['list agentruntimes', 'patch deployments', 'patch agentruntimes status', 'create events'];
+    assert.deepEqual(requests().sort(), [...forDeployment, ...forRuntime].sort());
+  });
 
   test('its first pod is injected, and there is no second rollout', async () => {
     const object = await agent('injected', 1);

@@ -15,6 +15,8 @@ export type Reason =
   | 'AlreadyInjected'
   | 'NoAgentRuntime'
   | 'LabelledByHand'
+  | 'FinalizerSet'
+  | 'NotWatched'
   | 'NotAWorkload';
 
 export interface WorkloadRequest {

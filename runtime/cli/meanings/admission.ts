@@ -56,6 +56,9 @@ export const workloadMeanings: Meanings<WorkloadReason> = {
     'The type label says something else than the AgentRuntime, so the policy `agent-label-protection` refuses the workload: leave the label out.',
   AlreadyInjected:
     'Its template is what `rossoctl inject` has printed, which is a preview; the same policy refuses it.',
+  FinalizerSet: 'It is a new AgentRuntime, and is stored with the finalizer `rossoctl.io/cleanup`; nothing to do.',
+  NotWatched:
+    'It is a new AgentRuntime in a namespace whose AgentRuntimes the operator has not listed. The controller sets the finalizer once it has.',
   NotAWorkload: 'The request is about something that cannot be enrolled; nothing to do.',
 };
 

@@ -1,14 +1,11 @@
 /** Many AgentRuntimes on existing Deployments: time, requests and CPU until all are enrolled, and until the operator is quiet. */
 
-import { kinds } from '../../../runtime/api/kinds.ts';
-import type { ConfigMap } from '../../../runtime/api/kubernetes.ts';
-import type { Client } from '../../../runtime/engine/client/client.ts';
-import type { ObjectKey } from '../../../runtime/engine/types.ts';
 import type { AuditedRequest } from '../audit.ts';
-import { type BenchBed, planeCpuSeconds } from '../bed.ts';
+import { allCpuSeconds, type BenchBed, planeCpuSeconds, startBenchBed, untilPlaneRests } from '../bed.ts';
 import { type Figure, type Finding, numberText } from '../figures.ts';
-import { createDeployments, type Enrolment, enrol, type Fleet, inParallel, planFleet } from '../fleet.ts';
+import { createDeployments, type Enrolment, enrol, type Fleet, planFleet } from '../fleet.ts';
 import { peer } from '../peer.ts';
+import { enrolByPlainClient, sampleOf } from '../plain-client.ts';
 import type { Usage } from '../process-usage.ts';
 import { percentile, tally } from '../statistics.ts';
 import type { World } from '../world.ts';
@@ -26,6 +23,8 @@ export interface Enrolled {
   readonly cpuSeconds: number;
   /** Of etcd, the API server and the controller manager meanwhile. */
   readonly planeCpuSeconds: number;
+  /** Of all processes, the writers included. */
+  readonly allCpuSeconds: number;
   readonly usage: Usage;
 }
 
@@ -40,8 +39,10 @@ export async function enrolFleet(
   await operator.untilReady();
   await bed.webhookAuthority();
   await bed.audit.untilQuiet(Date.now());
+  await untilPlaneRests(bed);
   const before = operator.usage().cpuMs;
   const planeBefore = planeCpuSeconds(bed);
+  const allBefore = await allCpuSeconds(bed);
   const from = Date.now();
   const enrolment = await enrol(bed.users, fleet);
   const readyAt = Date.now();
@@ -58,6 +59,7 @@ export async function enrolFleet(
     quietAfter: Math.max(0, last - readyAt) / 1000,
     cpuSeconds: (usage.cpuMs - before) / 1000,
     planeCpuSeconds: planeCpuSeconds(bed) - planeBefore,
+    allCpuSeconds: (await allCpuSeconds(bed)) - allBefore,
   };
 }
 
@@ -79,11 +81,12 @@ export function breakdown(requests: readonly AuditedRequest[], count: number): s
 
 export async function reportEnrolment(world: World): Promise<Finding> {
   world.say('enrol: Deployments, then AgentRuntimes');
-  const { bed, fleet, enrolment, requests, requestsUntilReady, quietAfter, cpuSeconds, planeCpuSeconds, usage } =
-    await world.enrolled();
+  const enrolled = await world.enrolled();
+  const { fleet, enrolment, requests, requestsUntilReady, quietAfter, cpuSeconds, planeCpuSeconds, usage } = enrolled;
   const count = fleet.keys.length;
-  world.say('enrol: the same writes by a plain client');
-  const plain = await plainWritesPerSecond(bed.client, world.size(100));
+  const plain = await measurePlainClient(world, enrolled);
+  const ofNamespaces = requests.filter(({ resource }) => resource === 'configmaps');
+  const ofRuntimes = requests.filter(({ resource }) => resource !== 'configmaps');
   const theirs = peer.enrol;
   const isWhole = !world.isQuick;
   const figures: readonly Figure[] = [
@@ -98,11 +101,19 @@ export async function reportEnrolment(world: World): Promise<Finding> {
       ...(isWhole ? { peer: theirs.seconds } : {}),
       note: `the last AgentRuntime was created after ${enrolment.creating.toFixed(1)} s`,
     },
+    { what: '… runtimes a second', value: count / enrolment.seconds, unit: '/s' },
     {
-      what: '… runtimes a second',
-      value: count / enrolment.seconds,
-      unit: '/s',
-      ratio: `a plain client that sends the same writes, 8 at a time, and thinks nothing: ${numberText(plain)}/s in this run`,
+      what: '… as fast as a plain client that sends the same writes',
+      value: plain.seconds / enrolment.seconds,
+      unit: '×',
+      goal: { atLeast: 1, why: 'the operator watches and decides on the cores that the API server needs' },
+      ratio: `the plain client: ${numberText(plain.seconds)} s in this run, ${breakdown(ofFleet(fleet, plain.requests), count)}`,
+    },
+    {
+      what: '… the same by the CPU of all processes, which other work hardly changes',
+      value: plain.allCpuSeconds / enrolled.allCpuSeconds,
+      unit: '×',
+      ratio: `${numberText(plain.allCpuSeconds)} s with the plain client, ${numberText(enrolled.allCpuSeconds)} s with the operator`,
     },
     {
       what: '… each, p50',
@@ -119,14 +130,17 @@ export async function reportEnrolment(world: World): Promise<Finding> {
     },
     {
       what: 'requests a runtime until quiet',
-      value: requests.length / count,
+      value: ofRuntimes.length / count,
       unit: '',
-      goal: {
-        atMost: 4,
-        why: 'the fifth is the list by which the validating webhook makes sure that the target is free',
-      },
+      goal: { atMost: 4 },
       peer: theirs.requestsInAll,
-      note: breakdown(requests, count),
+      note: `${breakdown(ofRuntimes, count)}; the list is the validating webhook's check that the target is free`,
+    },
+    {
+      what: '… and for each namespace',
+      value: ofNamespaces.length / fleet.namespaces.length,
+      unit: '',
+      note: breakdown(ofNamespaces, fleet.namespaces.length),
     },
     { what: 'last request after the last enrolment', value: quietAfter, unit: 's', goal: { atMost: 1 } },
     {
@@ -153,34 +167,20 @@ export async function reportEnrolment(world: World): Promise<Finding> {
   ];
   return {
     title: `enrol: ${count} AgentRuntimes on existing Deployments`,
-    how: `${count} Deployments with 0 replicas (no node runs pods here) in ${fleet.namespaces.length} namespaces exist; the operator has just been started. The AgentRuntimes are created by 16 writers as fast as the API server answers, the validating webhook included. A watch sees when each Deployment carries the hash and its runtime is Ready. Requests are those of the operator's account in the audit log, without lease renewals and watches.`,
+    how: `${count} Deployments with 0 replicas (no node runs pods here) in ${fleet.namespaces.length} namespaces exist; the operator has just been started. The AgentRuntimes are created by 16 writers as fast as the API server answers, the validating webhook included. A watch sees when each Deployment carries the hash and its runtime is Ready. Requests are those of the operator's account in the audit log, without lease renewals and watches. The plain client gets a control plane of its own with the same objects, writers and webhooks. For each AgentRuntime that is created it sends what the operator sent (the Deployment's labels, the status, the event), 8 at a time.`,
     figures,
   };
 }
 
-/** As many as the operator works on at once. */
-const width = 8;
-
-const configMap = ({ namespace, name }: Required<ObjectKey>): ConfigMap => ({
-  apiVersion: 'v1',
-  kind: 'ConfigMap',
-  metadata: { namespace, name },
-});
-
-/** The baseline: objects a second when a plain client sends an enrolment's writes. Each is created, patched twice, has its Deployment's template changed and one more object created. */
-async function plainWritesPerSecond(client: Client, count: number): Promise<number> {
-  const fleet = planFleet('plain', count);
-  await createDeployments(client, fleet);
-  const begun = performance.now();
-  await inParallel(fleet.keys, width, async (key) => {
-    const patch = (label: string) =>
-      client.mergePatch({ kind: kinds.configMap, ...key }, { metadata: { labels: { [label]: 'x' } } });
-    await client.create(kinds.configMap, configMap(key));
-    await patch('first');
-    const template = { spec: { template: { metadata: { labels: { changed: 'x' } } } } };
-    await client.mergePatch({ kind: kinds.deployment, ...key }, template);
-    await patch('second');
-    await client.create(kinds.configMap, configMap({ ...key, name: `${key.name}-event` }));
-  });
-  return count / ((performance.now() - begun) / 1000);
+/** On a control plane of its own, so that both begin with the same objects. */
+async function measurePlainClient(world: World, { bed, fleet }: Enrolled) {
+  world.say('enrol: the same writes by a plain client');
+  const sample = await sampleOf(bed.client, fleet);
+  await untilPlaneRests(bed);
+  const own = await startBenchBed({ name: 'plain', bundle: world.bundle, withControllerManager: true });
+  try {
+    return await enrolByPlainClient(own, fleet, sample);
+  } finally {
+    await own.stop();
+  }
 }

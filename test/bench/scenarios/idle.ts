@@ -17,7 +17,13 @@ export async function measureIdle(world: World): Promise<Finding> {
     title: `idle: ${seconds} s with ${fleet.keys.length} runtimes`,
     how: 'Nothing changes. The Go operator ran without leader election; ours holds its lease and renews it.',
     figures: [
-      { what: 'CPU of the operator', value: rest.cpuPercent, unit: '% of a core', peer: peer.idle.cpuPercent },
+      {
+        what: 'CPU of the operator',
+        value: rest.cpuPercent,
+        unit: '% of a core',
+        goal: { atMost: 1 },
+        peer: peer.idle.cpuPercent,
+      },
       { what: 'requests', value: rest.requests, unit: '' },
       { what: 'writes', value: rest.writes, unit: '', goal: { atMost: 0 }, peer: peer.idle.writes },
       { what: 'renewals of the lease', value: rest.renewals, unit: '' },

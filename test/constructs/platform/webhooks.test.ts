@@ -27,6 +27,7 @@ test('only enrolment and the deletion warning fail open', () => {
         ['cronjobs', 'jobs'],
         ['CREATE', 'UPDATE'],
       ],
+      [['agentruntimes'], ['CREATE']],
     ],
   );
   assert.equal(enroller.clientConfig.service.path, '/mutate-workloads-enrolment');

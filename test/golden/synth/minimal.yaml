@@ -1901,6 +1901,15 @@ webhooks:
           - cronjobs
           - jobs
         scope: Namespaced
+      - apiGroups:
+          - agent.rossoctl.dev
+        apiVersions:
+          - v1alpha1
+        operations:
+          - CREATE
+        resources:
+          - agentruntimes
+        scope: Namespaced
     sideEffects: None
     timeoutSeconds: 3
 ---
