@@ -59,6 +59,7 @@ export type Decision = Pass | CallRefusal;
 
 /**
  * The rules of one direction. `signal` aborts with the request or its deadline. If it is already aborted, no work may start and
- * only a synchronous decision counts; a returned promise may reject.
+ * only a synchronous decision counts; a returned promise may reject. Rules that decide synchronously must not keep the signal:
+ * the next request gets the same one.
  */
 export type Decide = (head: RequestHead, signal: AbortSignal) => Decision | Promise<Decision>;

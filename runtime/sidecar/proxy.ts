@@ -49,7 +49,7 @@ export async function startProxy(settings: ProxySettings, host: ProxyHost): Prom
   const following = keeper?.run(ending.signal);
   const traffic = await openTraffic(settings, { clock, log, metrics, health, identity });
   const sockets = socketsIn(settings.folder);
-  const processor = await serveProcessor({ socket: sockets.processor, rules: traffic.rules, clock, log, metrics });
+  const processor = await serveProcessor({ sockets: sockets.processor, rules: traffic.rules, clock, log, metrics });
   const intent = intentOf(settings, host);
   const now = (): XdsSnapshot => snapshotAt(intent, identity?.state);
   const discovery = await serveDiscovery({

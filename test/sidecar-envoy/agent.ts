@@ -10,6 +10,8 @@ export interface Call {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string | string[]>>;
   readonly body?: string;
+  /** By the connection of the last such call, while that is open. */
+  readonly isKeptAlive?: boolean;
   /** By HTTP/2, as gRPC does. */
   readonly isHttp2?: boolean;
   /** By HTTP/2 alone: the proxy that is asked for a tunnel first. */

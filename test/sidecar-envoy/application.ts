@@ -9,6 +9,7 @@ import tls from 'node:tls';
 import type { Call, Order, Result } from './agent.ts';
 
 const waiting = new Map<string, ServerResponse>();
+const keptAlive = new http.Agent({ keepAlive: true, maxSockets: 1 });
 
 function serve(request: IncomingMessage, response: ServerResponse): void {
   const url = new URL(request.url ?? '/', 'http://application');
@@ -58,11 +59,11 @@ function start(port: number): Promise<void> {
 }
 
 /** One request; its answer as it is. Errors are said by their code. */
-function call({ url, method, headers, body }: Call): Promise<Result> {
+function call({ url, method, headers, body, isKeptAlive = false }: Call): Promise<Result> {
   return new Promise((resolve) => {
     // A proxy is asked by the authority alone.
     const path = method === 'CONNECT' ? { path: String(headers?.['host']) } : {};
-    const options = { method: method ?? 'GET', headers: headers ?? {}, agent: false, ...path };
+    const options = { method: method ?? 'GET', headers: headers ?? {}, agent: isKeptAlive && keptAlive, ...path };
     const sent = http.request(url, options, (response) => {
       text(response).then(
         (body) => resolve({ status: response.statusCode, headers: response.headers, body }),

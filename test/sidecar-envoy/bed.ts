@@ -124,7 +124,7 @@ export async function startBed(options: BedOptions = {}) {
     return current[head.direction](head, signal);
   };
   const rules = { inbound: recorded, outbound: recorded };
-  const deciding = { log, metrics, socket: sockets.processor, clock: systemClock, rules, deadlineMs };
+  const deciding = { log, metrics, sockets: sockets.processor, clock: systemClock, rules, deadlineMs };
   const processor = resources.adopt(await serveProcessor(deciding), (it) => it.close());
 
   const access: Readonly<Record<string, unknown>>[] = [];

@@ -59,7 +59,7 @@ test('a processor that is gone: every request is refused in both directions, unt
   assert.equal(result.status, 503);
   const back = await serveProcessor(bed.deciding);
   t.after(() => back.close());
-  chownSync(bed.sockets.processor, proxyUid, proxyUid);
+  chownSync(bed.sockets.processor.inbound, proxyUid, proxyUid);
   await until(async () => (await request(bed.url())).status === 200);
 });
 

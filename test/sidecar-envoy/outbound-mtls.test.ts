@@ -7,6 +7,7 @@ import net from 'node:net';
 import { after, test } from 'node:test';
 import type { Decision } from '../../runtime/sidecar/decision.ts';
 import type { TlsIdentity } from '../../runtime/sidecar/envoy/secrets.ts';
+import { snapshot } from '../../runtime/sidecar/envoy/snapshot.ts';
 import { type Authority, type Dates } from '../support/svid.ts';
 import { droppedPort, pass, refusedPort, startBed, until } from './bed.ts';
 import { request } from './client.ts';
@@ -229,6 +230,27 @@ test('a domain that is trusted no more: not by a connection that is open either'
   await Promise.all([caller.setIdentity(own), callee.setIdentity(await identity(home, calleeId))]);
   assert.equal(result.status, 503);
   assert.match(result.body ?? '', /CERTIFICATE_VERIFY_FAILED/);
+});
+
+test('a connection from before mutual TLS was turned on never sends in plain HTTP what needs it', async () => {
+  await using pod = await startBed();
+  const port = await pod.listening(http.createServer(count));
+  const call = (path: string) => pod.agent.call({ url: pod.outsideUrl(port, path), isKeptAlive: true });
+  assert.equal((await call('/before')).status, 200);
+  const before = seen;
+  pod.rule('outbound', () => overMtls);
+  const early = await call('/rules-first');
+  assert.match(`${early.status} ${early.body}`, /^503 .*"error":"mtls_failed"/);
+  pod.rule('outbound', () => pass);
+  assert.equal((await call('/again')).status, 200);
+  const connections = await pod.stat('listener.outbound.downstream_cx_total');
+  pod.discovery.publish(snapshot({ ...pod.intent, mtls: 'strict' }, await identity(home, callerId)));
+  await until(async () => pod.discovery.isSettled && (await pod.stat('cluster_manager.warming_clusters')) === 0);
+  pod.rule('outbound', () => overMtls);
+  const late = await call('/envoy-first');
+  assert.match(`${late.status} ${late.body}`, /^503 .*WRONG_VERSION_NUMBER/);
+  assert.equal(await pod.stat('listener.outbound.downstream_cx_total'), connections, 'by the old connection');
+  assert.equal(seen, before + 1);
 });
 
 test('no admin page shows a private key', async () => {

@@ -1,5 +1,6 @@
 /** Where Envoy connects to: original destinations in both directions, and our own program. */
 
+import { callLimits } from '../ext-proc/calls.ts';
 import { type Intent, limitsOf, seconds } from './intent.ts';
 import { clusters, type JsonObject, metadata, type Named, type Sockets } from './names.ts';
 import type { TlsIdentity } from './secrets.ts';
@@ -19,7 +20,12 @@ export function outboundClusters(intent: Intent, identity: TlsIdentity | undefin
 
 /** What the bootstrap holds: our discovery server and our processor. */
 export function ownClusters(sockets: Sockets): JsonObject[] {
-  return [own(clusters.discovery, sockets.discovery), own(clusters.processor, sockets.processor)];
+  const processors = (['inbound', 'outbound'] as const).map((direction) => ({
+    // The limit holds from the first request on, before the processor's SETTINGS arrive.
+    ...own(clusters.processor[direction], sockets.processor[direction], { maxConcurrentStreams: callLimits.calls }),
+    altStatName: 'processor',
+  }));
+  return [own(clusters.discovery, sockets.discovery), ...processors];
 }
 
 /** Lets the processor, but no header, override the destination. Outbound only. */
@@ -81,7 +87,7 @@ const unlimited: JsonObject = {
   thresholds: [{ maxConnections: most, maxPendingRequests: most, maxRequests: most, maxRetries: most }],
 };
 
-function own(name: string, socket: string): JsonObject {
+function own(name: string, socket: string, http2ProtocolOptions: JsonObject = {}): JsonObject {
   return {
     name,
     type: 'STATIC',
@@ -94,7 +100,7 @@ function own(name: string, socket: string): JsonObject {
     typedExtensionProtocolOptions: {
       [httpOptions]: {
         '@type': `type.googleapis.com/${httpOptions}`,
-        explicitHttpConfig: { http2ProtocolOptions: {} },
+        explicitHttpConfig: { http2ProtocolOptions },
       },
     },
   };

@@ -5,7 +5,7 @@ import { accessLog } from './access-log.ts';
 import { http2 } from './clusters.ts';
 import { type Intent, limitsOf, seconds } from './intent.ts';
 import { answers, closeAfterUpstreamFailure, isForMtls } from './local-replies.ts';
-import { clusters, directionKey, extension, type JsonObject, metadata, requestAttributes } from './names.ts';
+import { clusters, extension, type JsonObject, metadata, requestAttributes } from './names.ts';
 
 const manager = 'envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager';
 
@@ -51,9 +51,9 @@ export function http(direction: Direction, intent: Intent, variant?: Variant): J
     localReplyConfig: { mappers: answers(direction, intent) },
     routeConfig: {
       name: direction,
-      virtualHosts: [{ name: direction, domains: ['*'], routes: routes(direction, intent, variant?.connect) }],
+      virtualHosts: [{ name: direction, domains: ['*'], routes: routes(direction, variant?.connect) }],
       // The cluster of mutual TLS comes and goes with the identity.
-      validateClusters: !isMtls(direction, intent),
+      validateClusters: isInbound,
     },
     httpFilters: [
       closeAfterUpstreamFailure,
@@ -87,10 +87,6 @@ const upgrades: Readonly<Record<Direction, readonly string[]>> = {
   outbound: ['websocket', 'CONNECT'],
 };
 
-function isMtls(direction: Direction, { mtls }: Intent): boolean {
-  return direction === 'outbound' && mtls !== 'disabled';
-}
-
 /**
  * An HTTP/2 server that goes away refuses the streams it has not begun, and a client without a proxy would repeat them.
  * `reset-before-request` is left out: it also repeats failed connects, which doubles the wait for a closed network.
@@ -100,8 +96,12 @@ const retryPolicy: JsonObject = { retryOn: 'refused-stream', numRetries: 1, retr
 /** Envoy keeps a copy of a body up to this size for the retry. A larger request is sent only once. */
 const retryBytes = 16 * 1024;
 
-/** The processor's metadata selects the cluster. Envoy has already picked a route by then, so the processor sets `clear_route_cache`. */
-function routes(direction: Direction, intent: Intent, tunnel: JsonObject = {}): JsonObject[] {
+/**
+ * The processor's metadata selects the cluster. Envoy has already picked a route by then, so the processor sets `clear_route_cache`.
+ * The routes of mutual TLS exist in every mode, because a connection keeps its routes when the mode changes: without them it would
+ * send in plain HTTP what the new rules want encrypted. Without their cluster the answer is 503.
+ */
+function routes(direction: Direction, tunnel: JsonObject = {}): JsonObject[] {
   const to = (cluster: string, match: JsonObject = {}, connecting: JsonObject = {}): JsonObject[] => {
     const route: JsonObject = { cluster, timeout: '0s' };
     const all: JsonObject = {
@@ -112,7 +112,7 @@ function routes(direction: Direction, intent: Intent, tunnel: JsonObject = {}): 
     const connect: JsonObject = { match: { connectMatcher: {}, ...match }, route: { ...route, ...connecting } };
     return direction === 'outbound' ? [connect, all] : [all];
   };
-  const mtls = isMtls(direction, intent) ? to(clusters.outboundMtls, { dynamicMetadata: [isForMtls] }) : [];
+  const mtls = direction === 'outbound' ? to(clusters.outboundMtls, { dynamicMetadata: [isForMtls] }) : [];
   return [...mtls, ...to(clusters[direction], {}, tunnel)];
 }
 
@@ -121,10 +121,7 @@ function processor(direction: Direction, intent: Intent): JsonObject {
   const { processorSeconds } = limitsOf(intent);
   return extension('envoy.filters.http.ext_proc', 'envoy.extensions.filters.http.ext_proc.v3.ExternalProcessor', {
     statPrefix: 'processor',
-    grpcService: {
-      envoyGrpc: { clusterName: clusters.processor },
-      initialMetadata: [{ key: directionKey, value: direction }],
-    },
+    grpcService: { envoyGrpc: { clusterName: clusters.processor[direction], skipEnvoyHeaders: true } },
     failureModeAllow: false,
     statusOnError: { code: 'ServiceUnavailable' },
     messageTimeout: seconds(processorSeconds),
@@ -137,7 +134,7 @@ function processor(direction: Direction, intent: Intent): JsonObject {
       requestTrailerMode: 'SKIP',
       responseTrailerMode: 'SKIP',
     },
-    requestAttributes: [...requestAttributes],
+    requestAttributes: [...requestAttributes[direction]],
     // The processor may remove a client's x-envoy headers, but not change host, path or method.
     mutationRules: { allowAllRouting: false, allowEnvoy: true, disallowSystem: true },
     metadataOptions: {

@@ -6,9 +6,8 @@ import { extension, type JsonObject, metadata } from './names.ts';
 
 /** For `localReplyConfig`: the first that fits counts. The processor's refusals fit none. */
 export function answers(direction: Direction, intent: Intent): JsonObject[] {
-  const isMtls = direction === 'outbound' && intent.mtls !== 'disabled';
   return [
-    ...(isMtls ? mtlsFailures(intent) : []),
+    ...(direction === 'outbound' ? mtlsFailures(intent) : []),
     ...unreachable[direction](intent),
     notRepeated,
     ...unfit(direction, intent),

@@ -2,6 +2,7 @@
 
 import path from 'node:path/posix';
 import type { JsonObject } from '@bufbuild/protobuf';
+import type { Direction } from '../decision.ts';
 
 export type { JsonObject };
 
@@ -19,7 +20,7 @@ export const clusters = {
   outboundMtls: 'outbound_mtls',
   /** Deliberately undefined, so that Envoy logs and closes connections routed to it. */
   refused: 'refused',
-  processor: 'processor',
+  processor: { inbound: 'processor_inbound', outbound: 'processor_outbound' },
   discovery: 'discovery',
 } as const;
 
@@ -35,7 +36,8 @@ export const secretNames = {
 export interface Sockets {
   readonly admin: string;
   readonly discovery: string;
-  readonly processor: string;
+  /** One a direction. Envoy's configuration chooses it, so no client can. */
+  readonly processor: Readonly<Record<Direction, string>>;
   /** A file that changes from 0 to 1 when the pod terminates, which makes Envoy close idle connections. */
   readonly ending: string;
 }
@@ -45,13 +47,10 @@ export function socketsIn(folder: string): Sockets {
   return {
     admin: at('admin.sock'),
     discovery: at('discovery.sock'),
-    processor: at('processor.sock'),
+    processor: { inbound: at('inbound.sock'), outbound: at('outbound.sock') },
     ending: at('ending'),
   };
 }
-
-/** Metadata of the processor's gRPC call that says which listener it serves. Set by Envoy's configuration; a client cannot reach it. */
-export const directionKey = 'rossoctl-direction';
 
 /**
  * Dynamic metadata with which the processor overrides the destination or requires mutual TLS: `{ rossoctl: { destination:
@@ -59,8 +58,11 @@ export const directionKey = 'rossoctl-direction';
  */
 export const metadata = { namespace: 'rossoctl', destination: 'destination', mtls: 'mtls' } as const;
 
-/** The connection attributes sent to the processor. */
-export const requestAttributes = ['destination.address', 'connection.mtls'] as const;
+/** The connection attributes sent to the processor. Only callers can come by mutual TLS. */
+export const requestAttributes: Readonly<Record<Direction, readonly string[]>> = {
+  inbound: ['destination.address', 'connection.mtls'],
+  outbound: ['destination.address'],
+};
 
 /** Kinds of what the discovery server serves. */
 export const types = {

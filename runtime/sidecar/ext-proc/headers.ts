@@ -1,68 +1,110 @@
-/** Converts an ext_proc request into the rules' input. */
+/** Reads `envoy.service.ext_proc.v3.ProcessingRequest` as the rules' input. */
 
 import type { Direction, Endpoint, RequestHead } from '../decision.ts';
-
-/** The parts of `envoy.service.ext_proc.v3.ProcessingRequest` that are read. */
-export interface ProcessingRequest {
-  readonly request:
-    | { readonly case: 'requestHeaders'; readonly value: HttpHeaders }
-    | { readonly case: Exclude<string, 'requestHeaders'>; readonly value: unknown }
-    | { readonly case: undefined };
-  /** By filter; the attributes that were asked for, those without a value left out. */
-  readonly attributes: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
-}
-
-interface HttpHeaders {
-  readonly headers?: { readonly headers: readonly HeaderValue[] } | undefined;
-  readonly endOfStream: boolean;
-}
-
-interface HeaderValue {
-  readonly key: string;
-  /** Older Envoys' field; empty where `rawValue` is filled. */
-  readonly value: string;
-  readonly rawValue: Uint8Array;
-}
+import { Fields, numeric, sized } from './protobuf.ts';
 
 /** Headers by lower-case name, each with all its values. Pseudo headers are among them. */
 export type Headers = ReadonlyMap<string, readonly string[]>;
 
-/** The headers of the message; undefined when it is about something else (a body, trailers, a response). */
-export function headersOf({ request }: ProcessingRequest): Headers | undefined {
-  if (request.case !== 'requestHeaders') return undefined;
-  const { headers } = request.value as HttpHeaders;
-  const found = new Map<string, string[]>();
-  for (const { key, value, rawValue } of headers?.headers ?? []) {
-    const name = key.toLowerCase();
-    // Header values are bytes. Latin 1 keeps each as it is, also one that is no UTF-8.
-    const text = rawValue.length > 0 ? Buffer.from(rawValue).toString('latin1') : value;
-    const values = found.get(name);
-    if (values === undefined) found.set(name, [text]);
-    else values.push(text);
-  }
-  return found;
+export interface Question {
+  readonly head: RequestHead;
+  readonly headers: Headers;
 }
 
-/** `direction` comes from the listener, never from the request. */
-export function requestHead(direction: Direction, headers: Headers, message: ProcessingRequest): RequestHead {
-  const attributes: Readonly<Record<string, unknown>> = Object.assign({}, ...Object.values(message.attributes));
+interface Found {
+  readonly headers: Map<string, string[]>;
+  isAboutHeaders: boolean;
+  hasBody: boolean;
+  destination: string | undefined;
+  isTls: boolean;
+}
+
+/** By message. A map is a list of entries. */
+const tags = {
+  request: { requestHeaders: sized(2), attributes: sized(9) },
+  httpHeaders: { headers: sized(1), endOfStream: numeric(3) },
+  headerMap: { headers: sized(1) },
+  headerValue: { key: sized(1), value: sized(2), rawValue: sized(3) },
+  entry: { key: sized(1), value: sized(2) },
+  struct: { fields: sized(1) },
+  value: { text: sized(3), bool: numeric(4) },
+} as const;
+
+/**
+ * Undefined if the message is about something else (a body, trailers, a response); throws if it is malformed. `direction` comes
+ * from the socket, never from the request.
+ */
+export function questionOf(direction: Direction, message: Buffer): Question | undefined {
+  const found: Found = {
+    headers: new Map(),
+    isAboutHeaders: false,
+    hasBody: true,
+    destination: undefined,
+    isTls: false,
+  };
+  for (const fields = new Fields(message); fields.next(); ) {
+    if (fields.tag === tags.request.requestHeaders) readHttpHeaders(fields.message(), found);
+    if (fields.tag !== tags.request.attributes) continue;
+    each(fields.message(), tags.entry.value, (struct) => each(struct, tags.struct.fields, readAttribute, found), found);
+  }
+  if (!found.isAboutHeaders) return undefined;
+  const { headers, isTls, hasBody } = found;
   const values = (name: string): readonly string[] => headers.get(name) ?? [];
-  const { value } = message.request as { readonly value?: HttpHeaders };
-  return {
+  const head = {
     direction,
     method: values(':method')[0] ?? '',
     path: values(':path')[0] ?? '',
     authority: values(':authority')[0] ?? '',
     values,
-    destination: endpointOf(attributes['destination.address']),
-    isTls: attributes['connection.mtls'] === true,
-    hasBody: value?.endOfStream !== true,
+    destination: endpointOf(found.destination),
+    isTls,
+    hasBody,
   };
+  return { head, headers };
+}
+
+function each(fields: Fields, tag: number, read: (message: Fields, found: Found) => void, found: Found): void {
+  while (fields.next()) if (fields.tag === tag) read(fields.message(), found);
+}
+
+function readHttpHeaders(fields: Fields, found: Found): void {
+  found.isAboutHeaders = true;
+  while (fields.next()) {
+    if (fields.tag === tags.httpHeaders.headers) each(fields.message(), tags.headerMap.headers, readHeader, found);
+    if (fields.tag === tags.httpHeaders.endOfStream) found.hasBody = !fields.isTrue();
+  }
+}
+
+function readHeader(fields: Fields, { headers }: Found): void {
+  let [name, raw, older] = ['', '', ''];
+  while (fields.next()) {
+    if (fields.tag === tags.headerValue.key) name = fields.text('latin1').toLowerCase();
+    // Header values are bytes. Latin 1 keeps each as it is, also one that is no UTF-8.
+    if (fields.tag === tags.headerValue.rawValue) raw = fields.text('latin1');
+    if (fields.tag === tags.headerValue.value) older = fields.text('utf8');
+  }
+  const value = raw === '' ? older : raw;
+  const values = headers.get(name);
+  if (values === undefined) headers.set(name, [value]);
+  else values.push(value);
+}
+
+function readAttribute(entry: Fields, found: Found): void {
+  let name = '';
+  let value: Fields | undefined;
+  while (entry.next()) {
+    if (entry.tag === tags.entry.key) name = entry.text('latin1');
+    if (entry.tag === tags.entry.value) value = entry.message();
+  }
+  while (value?.next() === true) {
+    if (name === 'destination.address' && value.tag === tags.value.text) found.destination = value.text('latin1');
+    if (name === 'connection.mtls' && value.tag === tags.value.bool) found.isTls = value.isTrue();
+  }
 }
 
 /** `10.0.0.1:80` and `[fd00::1]:80`; undefined for anything else. */
-export function endpointOf(text: unknown): Endpoint | undefined {
-  const match = typeof text === 'string' ? /^(?:\[([^\]]+)\]|([^:]+)):(\d{1,5})$/.exec(text) : null;
+export function endpointOf(text = ''): Endpoint | undefined {
+  const match = /^(?:\[([^\]]+)\]|([^:]+)):(\d{1,5})$/.exec(text);
   const address = match?.[1] ?? match?.[2];
   return match === null || address === undefined ? undefined : { address, port: Number(match[3]) };
 }

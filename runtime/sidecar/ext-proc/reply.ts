@@ -1,44 +1,58 @@
-/** Converts a decision into an ext_proc response. */
+/** Writes a decision as `envoy.service.ext_proc.v3.ProcessingResponse`. */
 
-import { create, type Message } from '@bufbuild/protobuf';
 import type { CallRefusal, Decision, Pass } from '../decision.ts';
 import { defaultLimits } from '../envoy/intent.ts';
 import { metadata } from '../envoy/names.ts';
-import { messageOf } from '../grpc/messages.ts';
 import { endpointText, type Headers } from './headers.ts';
+import { nested, scalar } from './protobuf.ts';
 
-const responseType = messageOf('envoy.service.ext_proc.v3.ProcessingResponse');
+/** Field numbers by message. A map is a list of entries. */
+const fields = {
+  response: { requestHeaders: 1, immediateResponse: 7, dynamicMetadata: 8 },
+  headersResponse: { response: 1 },
+  commonResponse: { headerMutation: 2, clearRouteCache: 5 },
+  immediateResponse: { status: 1, headers: 2, body: 3, details: 5 },
+  status: { code: 1 },
+  headerMutation: { setHeaders: 1, removeHeaders: 2 },
+  headerOption: { header: 1, appendAction: 3 },
+  headerValue: { key: 1, rawValue: 3 },
+  entry: { key: 1, value: 2 },
+  struct: { fields: 1 },
+  value: { text: 3, bool: 4, struct: 5 },
+} as const;
 
-/** The answer to a request's headers, as a `ProcessingResponse`. */
-export function reply(decision: Decision, headers: Headers): Message {
-  return create(responseType, { ...(decision.kind === 'pass' ? passed(decision, headers) : refused(decision)) });
-}
-
-interface Reply {
-  readonly response: { readonly case: string; readonly value: object };
-  readonly dynamicMetadata?: object;
+/** The answer to a request's headers, in Latin 1. */
+export function reply(decision: Decision, headers: Headers): string {
+  return decision.kind === 'pass' ? passed(decision, headers) + way(decision) : refused(decision);
 }
 
 /** Stripped from every request: a client could use them to set Envoy's retries and timeouts, or to impersonate us. */
-const reserved = /^x-(?:envoy|rossoctl)-/;
+const isReserved = (name: string): boolean => name.startsWith('x-envoy-') || name.startsWith('x-rossoctl-');
 
 /** Envoy removes before it sets, so a repeated header ends up with one value. */
-function removed({ set = {}, remove = [] }: Pass, headers: Headers): readonly string[] {
-  const foreign = [...headers.keys()].filter((name) => reserved.test(name));
-  return [...new Set([...foreign, ...remove, ...Object.keys(set)])];
+function removed({ set = {}, remove = [] }: Pass, headers: Headers): ReadonlySet<string> {
+  const names = new Set<string>();
+  for (const name of headers.keys()) if (isReserved(name)) names.add(name);
+  for (const name of remove) names.add(name);
+  for (const name of Object.keys(set)) names.add(name);
+  return names;
 }
 
 /** Refuses a request whose headers pass a limit only with Envoy's additions or ours. Envoy would answer a bare 503. */
 export function withinLimits(decision: Decision, headers: Headers): Decision {
   if (decision.kind !== 'pass') return decision;
-  const gone = new Set(removed(decision, headers));
-  const sizes = Object.entries(decision.set ?? {}).map(([name, value]) => name.length + value.length);
-  for (const [name, values] of headers) {
-    if (!gone.has(name)) sizes.push(...values.map((value) => name.length + value.length));
-  }
+  const gone = removed(decision, headers);
+  const total = { count: 0, bytes: 0 };
+  const add = (name: string, value: string): void => {
+    total.count += 1;
+    total.bytes += name.length + value.length;
+  };
+  for (const [name, value] of Object.entries(decision.set ?? {})) add(name, value);
+  headers.forEach((values, name) => {
+    if (!gone.has(name)) for (const value of values) add(name, value);
+  });
   const { headersCount, headersKb } = defaultLimits;
-  const fits = sizes.length <= headersCount && sizes.reduce((sum, size) => sum + size, 0) <= headersKb * 1024;
-  return fits ? decision : tooLarge;
+  return total.count <= headersCount && total.bytes <= headersKb * 1024 ? decision : tooLarge;
 }
 
 const tooLarge: CallRefusal = {
@@ -49,40 +63,49 @@ const tooLarge: CallRefusal = {
   description: 'Send fewer headers, or smaller tokens and cookies.',
 };
 
-function passed(decision: Pass, headers: Headers): Reply {
-  const { set = {}, destination, isMtls = false } = decision;
-  const removeHeaders = removed(decision, headers);
-  const response = {
-    headerMutation: { setHeaders: options(set), removeHeaders },
-    // The route that Envoy has chosen is that of plain HTTP.
-    ...(isMtls ? { clearRouteCache: true } : {}),
-  };
-  const way = {
-    ...(destination === undefined ? {} : { [metadata.destination]: endpointText(destination) }),
-    ...(isMtls ? { [metadata.mtls]: true } : {}),
-  };
-  const dynamicMetadata = Object.keys(way).length > 0 ? { dynamicMetadata: { [metadata.namespace]: way } } : {};
-  return { response: { case: 'requestHeaders', value: { response } }, ...dynamicMetadata };
+function passed(decision: Pass, headers: Headers): string {
+  let mutation = setHeaders(decision.set ?? {});
+  for (const name of removed(decision, headers)) mutation += nested(fields.headerMutation.removeHeaders, name);
+  // The route that Envoy has chosen is that of plain HTTP.
+  const routing = decision.isMtls === true ? scalar(fields.commonResponse.clearRouteCache, 1) : '';
+  const common = nested(fields.commonResponse.headerMutation, mutation) + routing;
+  return nested(fields.response.requestHeaders, nested(fields.headersResponse.response, common));
+}
+
+/** The dynamic metadata that says where a request goes and how. */
+function way({ destination, isMtls = false }: Pass): string {
+  if (destination === undefined && !isMtls) return '';
+  const where = destination && member(metadata.destination, nested(fields.value.text, endpointText(destination)));
+  const how = isMtls ? member(metadata.mtls, scalar(fields.value.bool, 1)) : '';
+  const ours = member(metadata.namespace, nested(fields.value.struct, (where ?? '') + how));
+  return nested(fields.response.dynamicMetadata, ours);
+}
+
+function member(key: string, value: string): string {
+  return nested(fields.struct.fields, nested(fields.entry.key, key) + nested(fields.entry.value, value));
 }
 
 /** The body is the same JSON for every refusal; `details` is what Envoy's access log says of it. */
-function refused({ status, error, description, headers = {}, reason }: CallRefusal): Reply {
-  const body = Buffer.from(`${JSON.stringify({ error, error_description: description })}\n`);
-  const value = {
-    status: { code: status },
-    headers: { setHeaders: options({ ...headers, 'content-type': 'application/json' }) },
-    body,
-    details: `rossoctl_${reason.replaceAll(/\W+/g, '_')}`,
-  };
-  return { response: { case: 'immediateResponse', value } };
+function refused({ status, error, description, headers = {}, reason }: CallRefusal): string {
+  const body = Buffer.from(`${JSON.stringify({ error, error_description: description })}\n`).toString('latin1');
+  const { immediateResponse } = fields;
+  return nested(
+    fields.response.immediateResponse,
+    nested(immediateResponse.status, scalar(fields.status.code, status)) +
+      nested(immediateResponse.headers, setHeaders({ ...headers, 'content-type': 'application/json' })) +
+      nested(immediateResponse.body, body) +
+      nested(immediateResponse.details, `rossoctl_${reason.replaceAll(/\W+/g, '_')}`),
+  );
 }
 
 /** `OVERWRITE_IF_EXISTS_OR_ADD`. */
-const overwrite = 2;
+const overwrite = scalar(fields.headerOption.appendAction, 2);
 
-function options(headers: Readonly<Record<string, string>>): readonly object[] {
-  return Object.entries(headers).map(([key, value]) => ({
-    header: { key, rawValue: Buffer.from(value, 'latin1') },
-    appendAction: overwrite,
-  }));
+function setHeaders(headers: Readonly<Record<string, string>>): string {
+  let options = '';
+  for (const [name, value] of Object.entries(headers)) {
+    const header = nested(fields.headerValue.key, name) + nested(fields.headerValue.rawValue, value);
+    options += nested(fields.headerMutation.setHeaders, nested(fields.headerOption.header, header) + overwrite);
+  }
+  return options;
 }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type JsonValue, toJson } from '@bufbuild/protobuf';
+import { create, fromBinary, type JsonValue, toBinary, toJson } from '@bufbuild/protobuf';
+import * as fc from 'fast-check';
 import type { Decision } from '../../../../runtime/sidecar/decision.ts';
 import { reply } from '../../../../runtime/sidecar/ext-proc/reply.ts';
-import { messageOf } from '../../../../runtime/sidecar/grpc/messages.ts';
+import { responseType as type } from './fixtures.ts';
 
-const type = messageOf('envoy.service.ext_proc.v3.ProcessingResponse');
 const base64 = (text: string) => Buffer.from(text, 'latin1').toString('base64');
 
 const cases: readonly {
@@ -96,6 +96,56 @@ const cases: readonly {
 for (const { what, decision, headers = [], expected } of cases) {
   test(`reply: ${what}`, () => {
     const names = new Map(headers.map((name) => [name, ['value']]));
-    assert.deepEqual(toJson(type, reply(decision, names)), expected);
+    assert.deepEqual(toJson(type, fromBinary(type, Buffer.from(reply(decision, names), 'latin1'))), expected);
   });
 }
+
+const names = fc.stringMatching(/^[a-z][a-z-]{0,20}$/);
+/** Around the lengths at which a varint grows. */
+const lengths = fc.oneof(fc.nat(140), fc.integer({ min: 16_350, max: 16_400 }));
+const values = fc
+  .tuple(fc.uint8Array({ minLength: 1 }), lengths)
+  .map(([fill, length]) => Buffer.alloc(length + 1, fill).toString('latin1'));
+const headerSets = fc.dictionary(names, values, { maxKeys: 3 });
+
+const options = (headers: Readonly<Record<string, string>>) =>
+  Object.entries(headers).map(([key, value]) => ({
+    header: { key, rawValue: Buffer.from(value, 'latin1') },
+    appendAction: 2,
+  }));
+
+function assertBytes(decision: Decision, expected: object): void {
+  const generated = Buffer.from(toBinary(type, create(type, { ...expected })));
+  assert.equal(reply(decision, new Map()), generated.toString('latin1'));
+}
+
+test('a pass has the bytes that the generated codec writes', () => {
+  const property = fc.property(headerSets, fc.array(names), fc.ipV4(), fc.boolean(), (set, remove, address, isMtls) => {
+    const headerMutation = { setHeaders: options(set), removeHeaders: [...new Set([...remove, ...Object.keys(set)])] };
+    assertBytes(
+      { kind: 'pass', reason: 'x', set, remove, isMtls, destination: { address, port: 80 } },
+      {
+        response: { case: 'requestHeaders', value: { response: { headerMutation, clearRouteCache: isMtls } } },
+        dynamicMetadata: { rossoctl: { destination: `${address}:80`, ...(isMtls ? { mtls: true } : {}) } },
+      },
+    );
+  });
+  fc.assert(property);
+});
+
+test('a refusal has the bytes that the generated codec writes', () => {
+  const statuses = fc.integer({ min: 400, max: 599 });
+  const property = fc.property(statuses, fc.string({ unit: 'binary' }), headerSets, (status, description, headers) => {
+    const value = {
+      status: { code: status },
+      headers: { setHeaders: options({ ...headers, 'content-type': 'application/json' }) },
+      body: Buffer.from(`${JSON.stringify({ error: 'e', error_description: description })}\n`),
+      details: 'rossoctl_r',
+    };
+    assertBytes(
+      { kind: 'refuse', reason: 'r', status, error: 'e', description, headers },
+      { response: { case: 'immediateResponse', value } },
+    );
+  });
+  fc.assert(property);
+});
