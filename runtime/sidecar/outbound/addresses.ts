@@ -11,8 +11,8 @@ export type Place =
   | { readonly kind: 'elsewhere'; readonly address: string }
   | { readonly kind: 'unknown' };
 
-/** Rejects if the signal is already aborted. */
-export type PlaceOf = (host: string, destination: string | undefined, signal: AbortSignal) => Promise<Place>;
+/** Synchronous while the host's addresses are known. Rejects if the signal is already aborted. */
+export type PlaceOf = (host: string, destination: string | undefined, signal: AbortSignal) => Place | Promise<Place>;
 
 export interface AddressesOptions {
   readonly resolve: (host: string) => Promise<readonly string[]>;
@@ -57,17 +57,20 @@ export function createAddresses({ resolve, clock, ttlMs = 5_000 }: AddressesOpti
     return lookup;
   }
 
-  return async (host, destination, signal) => {
-    signal.throwIfAborted();
+  return (host, destination, signal) => {
+    if (signal.aborted) return Promise.reject(signal.reason);
     const wanted = destination === undefined ? undefined : sameAddress(destination);
     if (isAddress(host)) return host === wanted ? { kind: 'there' } : { kind: 'elsewhere', address: host };
     const held = known.get(host);
     const ageMs = held === undefined ? Infinity : clock.monotonicMs() - held.atMs;
     const isIn = wanted !== undefined && held?.addresses.includes(wanted) === true;
-    const isGood = held !== undefined && ageMs < (isIn ? ttlMs : leastMs);
-    const { addresses = [] } = (isGood ? held : await untilAborted(lookUp(host), signal)) ?? {};
-    if (wanted !== undefined && addresses.includes(wanted)) return { kind: 'there' };
-    const [address] = addresses;
-    return address === undefined ? { kind: 'unknown' } : { kind: 'elsewhere', address };
+    if (held !== undefined && ageMs < (isIn ? ttlMs : leastMs)) return placeAmong(held.addresses, wanted);
+    return untilAborted(lookUp(host), signal).then((found) => placeAmong(found?.addresses ?? [], wanted));
   };
+}
+
+function placeAmong(addresses: readonly string[], wanted: string | undefined): Place {
+  if (wanted !== undefined && addresses.includes(wanted)) return { kind: 'there' };
+  const [address] = addresses;
+  return address === undefined ? { kind: 'unknown' } : { kind: 'elsewhere', address };
 }

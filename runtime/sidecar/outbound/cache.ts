@@ -109,10 +109,10 @@ const crowded: TokenOutcome = {
   retryAfterSeconds: 1,
 };
 
-/** Covers every input of the request. JSON keeps the fields unambiguous. */
+/** Covers every input of the request. JSON keeps the fields unambiguous; the token follows it, since escaping it is slow. */
 function keyOf({ subject, audience, scopes, tokenUrl }: TokenSpec, clientId: string): string {
   const grant = subject === undefined ? 'client-credentials' : 'access-token';
-  return sha256Hex(JSON.stringify([grant, subject?.token ?? '', audience, [...scopes].sort(), tokenUrl, clientId]));
+  return sha256Hex(JSON.stringify([grant, audience, [...scopes].sort(), tokenUrl, clientId]) + (subject?.token ?? ''));
 }
 
 /** When an outcome is refreshed and how long it may be cached, in milliseconds from now. With 0, only current waiters get it. */

@@ -1,17 +1,18 @@
 /** Decides each request the agent makes: left alone, with a token made for where it goes, or refused. */
 
 import { type Authority, authorityOf, isAddress, sameAddress } from '../../encoding/authority.ts';
-import { unverifiedClaims } from '../../oauth/bearer.ts';
 import type { TokenSpec, TokenTarget } from '../../oauth/token-request.ts';
 import type { TokenOutcome } from '../../oauth/token-response.ts';
 import type { Clock } from '../../process/clock.ts';
 import type { Decide, Decision, Pass, RequestHead } from '../decision.ts';
 import type { MtlsMode } from '../envoy/intent.ts';
-import type { PlaceOf } from './addresses.ts';
+import type { Place, PlaceOf } from './addresses.ts';
+import { andThen } from './and-then.ts';
 import type { TokenFor } from './cache.ts';
 import { isService } from './names.ts';
 import { outboundRefusal } from './refusals.ts';
 import { type Route, routeOf } from './routes.ts';
+import { createSubjectOf, hasSeveralCredentials } from './subject.ts';
 
 export interface OutboundOptions {
   /** Tokens of this issuer count as callers' tokens. */
@@ -49,11 +50,14 @@ interface Call {
  * route matches.
  */
 export function createOutbound(options: OutboundOptions): Decide {
+  const subjectOf = createSubjectOf(options.issuer);
   return (head, signal) => {
     const values = head.values('authorization');
-    if (values.length > 1) return outboundRefusal('several-authorizations');
+    const subject = subjectOf(values[0]);
+    // The agent's own credentials may have any form, so only a header with a caller's token is held to one.
+    const isSeveral = values.length > 1 || (subject !== undefined && hasSeveralCredentials(values[0] ?? ''));
+    if (isSeveral) return outboundRefusal('several-authorizations');
     const authority = authorityOf(head.authority);
-    const subject = subjectOf(values[0], options.issuer);
     if (authority === undefined) return outboundRefusal('authority');
     return decide(options, { head, authority, subject, signal });
   };
@@ -65,7 +69,7 @@ function decide(options: OutboundOptions, call: Call): Decision | Promise<Decisi
   if (route === undefined && subject !== undefined && isShortName(call)) return asService(options, call);
   const decision = route === undefined ? unrouted(options, call) : routed(options, call, route);
   if (!isMtlsRequired(options.mtls.mode, route, authority.host)) return decision;
-  return decision instanceof Promise ? decision.then((it) => byMtls(options, it)) : byMtls(options, decision);
+  return andThen(decision, (it) => byMtls(options, it));
 }
 
 /** Two labels: NAME.NAMESPACE, or a domain of the internet. A final dot makes it the domain. */
@@ -74,12 +78,14 @@ function isShortName({ head, authority }: Call): boolean {
 }
 
 /** Decides NAME.NAMESPACE as NAME.NAMESPACE.svc, if that Service exists and the agent dialled no other address. */
-async function asService(options: OutboundOptions, call: Call): Promise<Decision> {
+function asService(options: OutboundOptions, call: Call): Decision | Promise<Decision> {
   const { head, authority, signal } = call;
   const host = `${authority.host}.svc`;
-  const { kind } = await options.placeOf(host, head.destination?.address, signal);
-  const isThatService = head.destination === undefined ? kind !== 'unknown' : kind === 'there';
-  return isThatService ? decide(options, { ...call, authority: { ...authority, host } }) : outboundRefusal('no-route');
+  return andThen(options.placeOf(host, head.destination?.address, signal), ({ kind }) => {
+    const isThatService = head.destination === undefined ? kind !== 'unknown' : kind === 'there';
+    if (!isThatService) return outboundRefusal('no-route');
+    return decide(options, { ...call, authority: { ...authority, host } });
+  });
 }
 
 /** The route decides first. Otherwise `strict` mode requires it for cluster Services. */
@@ -96,17 +102,6 @@ function byMtls({ mtls }: OutboundOptions, decision: Decision): Decision {
   return outboundRefusal('mtls-unavailable', {
     description: `this host is called by mutual TLS alone, and this pod cannot: ${why}`,
   });
-}
-
-/** Finds the first JWT of our issuer in the header, under any scheme. */
-function subjectOf(value: string | undefined, issuer: string): TokenSpec['subject'] {
-  for (const token of value?.split(/[\s,="]+/) ?? []) {
-    const claims = unverifiedClaims(token);
-    if (claims?.['iss'] !== issuer) continue;
-    const { exp } = claims;
-    return { token, expiresAtMs: typeof exp === 'number' ? exp * 1000 : 0 };
-  }
-  return undefined;
 }
 
 function unrouted(options: OutboundOptions, call: Call): Decision | Promise<Decision> {
@@ -131,16 +126,27 @@ function routed(options: OutboundOptions, call: Call, route: Route): Decision | 
   return route.noToken === 'allow' ? { kind: 'pass', reason: 'no-token-allowed' } : outboundRefusal('no-token');
 }
 
-async function exchanged(options: OutboundOptions, call: Call, target: TokenTarget, reason: string): Promise<Decision> {
+function exchanged(
+  options: OutboundOptions,
+  call: Call,
+  target: TokenTarget,
+  reason: string,
+): Decision | Promise<Decision> {
   const { subject, signal } = call;
-  signal.throwIfAborted();
-  const decision = withToken(await options.tokenFor({ ...target, subject }, signal), reason);
-  return decision.kind === 'pass' ? bound(options, call, decision) : decision;
+  if (signal.aborted) return Promise.reject(signal.reason);
+  return andThen(options.tokenFor({ ...target, subject }, signal), (outcome) => {
+    const decision = withToken(outcome, reason);
+    return decision.kind === 'pass' ? bound(options, call, decision) : decision;
+  });
 }
 
 /** Sends the request to the host that it names. Otherwise a forged Host header could carry a token to another address. */
-async function bound(options: OutboundOptions, { head, authority, signal }: Call, pass: Pass): Promise<Decision> {
-  const place = await options.placeOf(authority.host, head.destination?.address, signal);
+function bound(options: OutboundOptions, call: Call, pass: Pass): Decision | Promise<Decision> {
+  const place = options.placeOf(call.authority.host, call.head.destination?.address, call.signal);
+  return andThen(place, (it) => sentTo(options, call, pass, it));
+}
+
+function sentTo(options: OutboundOptions, { head, authority }: Call, pass: Pass, place: Place): Decision {
   if (place.kind === 'unknown') return outboundRefusal('unresolved');
   const address = place.kind === 'elsewhere' ? place.address : head.destination?.address;
   if (address !== undefined && !isAddress(address)) return outboundRefusal('unresolved');

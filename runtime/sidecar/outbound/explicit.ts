@@ -3,6 +3,7 @@
 import { authorityOf, isAddress, sameAddress } from '../../encoding/authority.ts';
 import type { CallRefusal, Decide, Decision, Endpoint, RequestHead } from '../decision.ts';
 import type { PlaceOf } from './addresses.ts';
+import { andThen } from './and-then.ts';
 import { defaultPort, isOwn } from './decide.ts';
 import type { FindAddresses } from './find.ts';
 import { outboundRefusal } from './refusals.ts';
@@ -33,16 +34,19 @@ export function createExplicit(options: ExplicitOptions): Decide {
   };
 }
 
-async function proxied(options: ExplicitOptions, head: RequestHead, signal: AbortSignal): Promise<Decision> {
+function proxied(options: ExplicitOptions, head: RequestHead, signal: AbortSignal): Decision | Promise<Decision> {
   if (head.values(':scheme')[0] === 'https') return outboundRefusal('not-a-tunnel');
-  const decision = await options.outbound({ ...head, destination: undefined }, signal);
-  if (decision.kind === 'refuse') return decision;
-  const authority = authorityOf(head.authority);
-  if (authority === undefined) return outboundRefusal('authority');
-  const wanted = { host: authority.host, port: authority.port ?? defaultPort };
-  const destination = decision.destination ?? (await placed(options, wanted, signal));
-  if ('kind' in destination) return destination;
-  return { ...decision, destination, remove: [...(decision.remove ?? []), ...forTheProxy] };
+  return andThen(options.outbound({ ...head, destination: undefined }, signal), (decision) => {
+    if (decision.kind === 'refuse') return decision;
+    const authority = authorityOf(head.authority);
+    if (authority === undefined) return outboundRefusal('authority');
+    const wanted = { host: authority.host, port: authority.port ?? defaultPort };
+    const remove = [...(decision.remove ?? []), ...forTheProxy];
+    return andThen(
+      decision.destination ?? placed(options, wanted, signal),
+      (destination): Decision => ('kind' in destination ? destination : { ...decision, destination, remove }),
+    );
+  });
 }
 
 /** Addressed to the proxy and never forwarded (RFC 9110, section 11.7.2). */
@@ -59,16 +63,17 @@ async function tunnelled(options: ExplicitOptions, head: RequestHead, signal: Ab
 
 const needsPort = 'a tunnel needs a host with its port: CONNECT HOST:PORT';
 
-async function placed(
+function placed(
   { placeOf, own, port: ours }: ExplicitOptions,
   { host, port }: { readonly host: string; readonly port: number },
   signal: AbortSignal,
-): Promise<Endpoint | CallRefusal> {
-  const place = await placeOf(host, undefined, signal);
-  if (place.kind !== 'elsewhere' || !isAddress(place.address)) {
-    return outboundRefusal('unresolved', { description: 'the host cannot be looked up' });
-  }
-  return port === ours && isOwn(place.address, own) ? outboundRefusal('loop') : { address: place.address, port };
+): Endpoint | CallRefusal | Promise<Endpoint | CallRefusal> {
+  return andThen(placeOf(host, undefined, signal), (place) => {
+    if (place.kind !== 'elsewhere' || !isAddress(place.address)) {
+      return outboundRefusal('unresolved', { description: 'the host cannot be looked up' });
+    }
+    return port === ours && isOwn(place.address, own) ? outboundRefusal('loop') : { address: place.address, port };
+  });
 }
 
 /** Sorts addresses of the pod's own IP family first. */

@@ -21,7 +21,7 @@ test('a host’s addresses are cached, and resolved again before a request is re
   assert.deepEqual(await placeOf('svc', '10.0.0.9', noSignal), { kind: 'elsewhere', address: '10.0.0.2' });
   assert.equal(lookups, 2);
   await clock.advance(5_000);
-  await Promise.all(Array.from({ length: 30 }, () => placeOf('svc', '10.0.0.2', noSignal)));
+  await Promise.all(Array.from({ length: 30 }, async () => placeOf('svc', '10.0.0.2', noSignal)));
   assert.equal(lookups, 3);
   assert.deepEqual(await placeOf('10.9.9.9', '10.9.9.9', noSignal), { kind: 'there' });
   assert.deepEqual(await placeOf('fd00::1', '10.9.9.9', noSignal), { kind: 'elsewhere', address: 'fd00::1' });
