@@ -80,6 +80,7 @@ const reserved: readonly (readonly [key: string, value?: string])[] = [
   [annotations.configHash],
   [annotations.injected],
   [annotations.defaultsHash],
+  [annotations.follows],
   [annotations.credentialsSecret],
   [labels.managedBy, managedBy],
 ];

@@ -28,6 +28,7 @@ export function configurationOf(layers: Layers, runtime: AgentRuntime, lastGood?
     kind: 'usable',
     hash: cachedConfigHash(layers, runtime.spec.type),
     warnings: [...layers.warnings, ...pastedValues(runtime.spec, 'spec')],
+    layers,
     shared: namespaceConfig(layers),
     effective,
     registrars: registrarsOf(layers),

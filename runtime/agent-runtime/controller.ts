@@ -6,17 +6,19 @@ import type { ConfigWatches } from '../config/read.ts';
 import type { Controller, Live, Metrics, Watch } from '../engine/types.ts';
 import { agentCards } from '../workload/cards/agent-cards.ts';
 import { workloadRows } from '../workload/kinds.ts';
+import type { LedgerReader } from '../workload/sidecars/ledger-types.ts';
 import { fileSources } from '../workload/trigger.ts';
 import { agentRuntimes, services } from '../workload/watches.ts';
 import { decide, release } from './decide.ts';
 import { createDryRuns } from './dry-run/dry-runs.ts';
 import { createFieldConflicts } from './field-conflicts.ts';
 import { type Observing, observe } from './observe.ts';
+import { createGonePods } from './rollout/gone-pods.ts';
 import { createRollouts, rolloutSource } from './rollout/slots.ts';
 import { createPodObstacles } from './rollout/stuck-pods.ts';
 import { noSidecars, type Sidecars } from './sidecar-health/poller.ts';
 import { type Tracked, type Tracker, track } from './track.ts';
-import { endedPods, everyRuntime, triggers } from './triggers.ts';
+import { endedPods, everyRuntime, newOperatorCa, triggers } from './triggers.ts';
 
 export interface AgentRuntimeOptions extends Observing {
   readonly watches: ConfigWatches;
@@ -25,7 +27,9 @@ export interface AgentRuntimeOptions extends Observing {
   readonly metrics: Pick<Metrics, 'gauge'>;
   /** The health reports of running sidecars. By default none is polled. */
   readonly sidecars?: Sidecars;
-  readonly clock: { monotonicMs(): number };
+  /** What running sidecars have confirmed. Without it none takes settings while it runs. */
+  readonly ledger?: LedgerReader | undefined;
+  readonly clock: { monotonicMs(): number; now(): Date };
 }
 
 /** A reconcile spends nearly all its time waiting for the API server. */
@@ -37,7 +41,8 @@ export function createAgentRuntimeController(
 ): Controller<AgentRuntime, Tracked, AgentRuntimeStatus> {
   const rollouts = createRollouts();
   const monotonicMs = () => options.clock.monotonicMs();
-  const { metrics, sidecars = noSidecars } = options;
+  const { metrics, sidecars = noSidecars, ledger } = options;
+  const injector = options.injector === undefined ? [] : [options.injector];
   metrics.gauge({
     name: 'rossoctl_rollout_in_progress',
     help: 'Workloads whose pods are being restarted for a new configuration.',
@@ -54,7 +59,10 @@ export function createAgentRuntimeController(
     podObstacles: createPodObstacles(),
     dryRuns: createDryRuns(monotonicMs),
     sidecars,
+    ledger,
+    gonePods: createGonePods(),
     monotonicMs,
+    nowMs: () => options.clock.now().getTime(),
     setPodsWithoutSidecars: podsWithoutSidecarsGauge(metrics),
   };
   return {
@@ -62,9 +70,14 @@ export function createAgentRuntimeController(
     fieldManager: fieldManagers.agentRuntime,
     primary: agentRuntimes,
     optional: workloadRows.map((row) => row.watch),
-    hints: [agentCards as Watch, services as Watch],
-    triggers: [...triggers(options.watches), endedPods(sidecars)],
-    sources: [rolloutSource(rollouts, monotonicMs), sidecars.source, ...fileSources(options.files, everyRuntime)],
+    hints: [agentCards as Watch, services as Watch, ...injector],
+    triggers: [...triggers(options.watches), endedPods(sidecars), ...injector.map(newOperatorCa)],
+    sources: [
+      rolloutSource(rollouts, monotonicMs),
+      sidecars.source,
+      ...(ledger === undefined ? [] : [ledger.source()]),
+      ...fileSources(options.files, everyRuntime),
+    ],
     concurrency,
     wakeOn: 'spec',
     finalizer,

@@ -40,7 +40,7 @@ export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan
       ...conditionEvents(observed.runtime.status?.conditions ?? [], status.conditions ?? []),
       ...(gate.isApplied && step.owns !== undefined ? uncheckedEvents(observed, step.owns) : []),
     ],
-    ...earliest(gate.afterMs, report.afterMs, 'unreadable' in observed.target ? unreadableMs : undefined),
+    ...earliest(step.afterMs, gate.afterMs, report.afterMs, 'unreadable' in observed.target ? unreadableMs : undefined),
   };
 }
 

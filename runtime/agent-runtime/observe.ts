@@ -9,7 +9,7 @@ import { isSameTarget, type TargetRef } from '../api/target-ref.ts';
 import { csiRefusalOf } from '../config/injection/csi-driver.ts';
 import { idRangesOf } from '../config/injection/id-ranges.ts';
 import { authBridgeConfigMaps, type LayerReader } from '../config/read.ts';
-import type { Reader } from '../engine/types.ts';
+import type { Reader, Watch } from '../engine/types.ts';
 import { cardsOf, firstCard, targetOf } from '../workload/cards/agent-cards.ts';
 import { findTarget, lookUpTarget, type Target } from '../workload/find.ts';
 import { noPods } from '../workload/pod-counts.ts';
@@ -28,10 +28,13 @@ import type { Workload } from '../workload/workload.ts';
 import { borrowerOf } from './borrowed-template.ts';
 import { configurationOf } from './configuration.ts';
 import type { ClusterState, Facts, PodObjects } from './observed.ts';
+import { operatorCaOf } from './operator-ca.ts';
 
 export interface Observing extends Pick<Facts, 'needsEnabledNamespace' | 'operatorNamespace'> {
   readonly layers: LayerReader;
   readonly enrolsIstioAmbient?: boolean;
+  /** See `injectorWatch`. Without it no pod gets the operator's CA. */
+  readonly injector?: Watch | undefined;
   /** Why the API server cannot call the webhooks, if that is known. */
   readonly webhookProblem?: () => string | undefined;
 }
@@ -47,6 +50,7 @@ export function observe(runtime: AgentRuntime, reader: Reader, by: Observing): C
     previousTarget: previousTargetOf(runtime, reader),
     hasServiceAccount: hasServiceAccount(reader, workload),
     authBridge: reader.get(authBridgeConfigMaps, { namespace, name: configMaps.authBridge.name }),
+    operatorCa: operatorCaOf(reader, by.injector),
     borrower: workload && borrowerOf(reader, workload),
     webhookProblem: by.webhookProblem?.(),
     card: cardOf(reader, workload),

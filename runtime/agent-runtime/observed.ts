@@ -3,15 +3,18 @@
 import type { AgentCard } from '../api/agent-card.ts';
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import type { ConfigMap, Pod, ReplicaSet, Service } from '../api/kubernetes.ts';
+import type { Follows } from '../config/injection/follows.ts';
 import type { IdRanges } from '../config/injection/id-ranges.ts';
 import type { PodSettings } from '../config/injection/pod-settings.ts';
-import type { Effective, LayerProblem } from '../config/layers.ts';
+import type { WantedSettings } from '../config/injection/wanted-settings.ts';
+import type { Effective, LayerProblem, Layers } from '../config/layers.ts';
 import type { Registrar } from '../config/registrars.ts';
 import type { ObjectMeta, OwnerReference } from '../engine/types.ts';
 import type { Target } from '../workload/find.ts';
 import type { PodCounts } from '../workload/pod-counts.ts';
 import type { PodTrouble } from '../workload/readiness/pod-trouble.ts';
 import type { ServiceTarget } from '../workload/services.ts';
+import type { PodEntry } from '../workload/sidecars/ledger-types.ts';
 import type { Workload } from '../workload/workload.ts';
 import type { ConflictState } from './field-conflicts.ts';
 import type { EnrolmentObstacle } from './obstacles.ts';
@@ -35,6 +38,17 @@ export interface PodFacts {
   readonly createdAt: string;
   /** Why the pod is not ready, or may soon fail again. */
   readonly troubles: readonly PodTrouble[];
+  readonly hasProxy?: boolean;
+  /** Absent if its sidecar takes no settings while it runs. */
+  readonly follows?: Follows | undefined;
+  /** The revision of the template that it was made from, as its controller labels it. */
+  readonly revision?: string | undefined;
+  /** The epoch time since which it is ready; absent while it is not. */
+  readonly readyMs?: number | undefined;
+  /** Absent if it has not connected to this holder of the Lease. */
+  readonly entry?: PodEntry | undefined;
+  /** What it is to have in force; absent if it does not follow, or nothing can be sent. */
+  readonly wanted?: WantedSettings | undefined;
   /** The health report of its sidecar. */
   readonly sidecar?: SidecarHealth | undefined;
   /** Where Services send its callers. Absent while it is not ready, or Services cannot be read. */
@@ -46,6 +60,7 @@ export interface Usable {
   readonly kind: 'usable';
   /** The hash of all layers except the AgentRuntime. */
   readonly hash: string;
+  readonly layers: Layers;
   /** The configuration without the AgentRuntime, as written to the namespace's ConfigMap. */
   readonly shared: Effective;
   readonly effective: Effective;
@@ -73,8 +88,18 @@ export interface NamespaceFacts {
   readonly isTerminating: boolean;
 }
 
+/** What `track` knows of the running pods. Times are epoch milliseconds. */
+export interface RunningPods {
+  readonly pods: readonly PodFacts[];
+  /** See `LedgerReader.openedMs`. Without it every change restarts pods. */
+  readonly portOpenedMs?: number | undefined;
+  /** When pods that follow were first missed; absent if there are some, or were none. */
+  readonly podsGoneMs?: number | undefined;
+  readonly nowMs: number;
+}
+
 /** The input of `enrolmentStepOf`. */
-export interface Facts {
+export interface Facts extends Partial<RunningPods> {
   readonly runtime: AgentRuntime;
   readonly target: Target;
   /** The other AgentRuntimes with this target that are not being deleted, in order of precedence. */
@@ -106,6 +131,8 @@ export interface ClusterState extends Facts {
   /** False when the template names a ServiceAccount that does not exist. */
   readonly hasServiceAccount: boolean;
   readonly authBridge: ConfigMap | undefined;
+  /** PEM; absent while it is not known. */
+  readonly operatorCa?: string | undefined;
   /** The target's AgentCard with the highest precedence, if cards can be read. */
   readonly card: AgentCard | undefined;
   /** The Service that has the target's name. */

@@ -1,8 +1,10 @@
 /** What is read from a pod of an enrolled workload. */
 
 import type { Pod } from '../api/kubernetes.ts';
-import { annotations } from '../api/names.ts';
+import { annotations, containers } from '../api/names.ts';
 import { defaultsHash } from '../config/config-hash.ts';
+import { allContainers } from '../config/injection/components.ts';
+import { parseFollows } from '../config/injection/follows.ts';
 import { parseSettingsAnnotation } from '../config/injection/pod-settings.ts';
 import { runtimeVariables } from '../workload/keep-pod.ts';
 import { isInjected } from '../workload/pods.ts';
@@ -20,13 +22,21 @@ export function podFacts(pod: Pod): PodFacts {
     variables: variablesOf(pod),
     createdAt: metadata.creationTimestamp ?? '',
     troubles: troublesOf(pod),
+    hasProxy: allContainers(pod.spec).some(({ name }) => name === containers.envoyProxy),
+    follows: parseFollows(metadata.annotations?.[annotations.follows]),
+    revision: metadata.labels?.['pod-template-hash'] ?? metadata.labels?.['controller-revision-hash'],
+    readyMs: readyMsOf(pod),
   };
+}
+
+function readyMsOf({ metadata, status }: Pod): number | undefined {
+  const ready = status?.conditions?.find((condition) => condition.type === 'Ready' && condition.status === 'True');
+  return ready && (Date.parse(ready.lastTransitionTime ?? metadata.creationTimestamp ?? '') || 0);
 }
 
 /** Read from the first injected container that has them. Injection omits empty variables, so a missing one is empty. */
 function variablesOf({ spec }: Pod): PodFacts['variables'] {
-  const all = [...(spec.initContainers ?? []), ...spec.containers];
-  const env = all.find((container) => container.env?.some(({ name }) => name === 'MTLS_MODE'))?.env;
+  const env = allContainers(spec).find((container) => container.env?.some(({ name }) => name === 'MTLS_MODE'))?.env;
   if (env === undefined) return {};
   return Object.fromEntries(
     runtimeVariables.map((name) => {

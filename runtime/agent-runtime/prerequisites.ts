@@ -2,6 +2,7 @@
 
 import { kinds } from '../api/kinds.ts';
 import { configMaps, labels, managedBy } from '../api/names.ts';
+import { operatorAccess } from '../api/sidecar-stream.ts';
 import { authBridgeData } from '../config/injection/authbridge-data.ts';
 import { isEqualJson } from '../encoding/json.ts';
 import type { Fragment, KubeObject, ObjectRef } from '../engine/types.ts';
@@ -22,12 +23,19 @@ export function prerequisites(observed: Observed, workload: Workload): readonly 
   return [...settingsFor(observed), ...serviceAccount(observed, workload)];
 }
 
-/** The namespace's ConfigMap, with the settings that pods reference and the last good configuration. */
-export function settingsFor({ runtime, configuration, authBridge, namespace: where }: Observed): readonly Fragment[] {
+/** The namespace's ConfigMap, with the settings that pods reference, the operator's CA and the last good configuration. */
+export function settingsFor(observed: Observed): readonly Fragment[] {
+  const { runtime, configuration, authBridge, namespace: where } = observed;
   const used = where.isTerminating ? undefined : inForce(configuration);
   if (used === undefined || (authBridge !== undefined && !isMadeByUs(authBridge))) return [];
   const { namespace = '' } = runtime.metadata;
-  const data = { ...authBridgeData(used.shared), [configMaps.authBridge.lastGood]: used.lastGood };
+  // A `caBundle` that an installer has wiped comes back, and pods need the CA meanwhile.
+  const ca = observed.operatorCa ?? authBridge?.data?.[operatorAccess.caKey];
+  const data = {
+    ...authBridgeData(used.shared),
+    [configMaps.authBridge.lastGood]: used.lastGood,
+    ...(ca === undefined ? {} : { [operatorAccess.caKey]: ca }),
+  };
   if (authBridge !== undefined && isEqualJson(authBridge.data ?? {}, data)) return [];
   return [managedObject(kinds.configMap, { namespace, name: configMaps.authBridge.name }, { data })];
 }

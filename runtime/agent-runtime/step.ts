@@ -22,6 +22,7 @@ import {
   targetUnreadable,
 } from './obstacles.ts';
 import { awaitedClient } from './rollout/awaited-client.ts';
+import { keepsPodsForMs } from './rollout/following.ts';
 import { newPodSettings } from './rollout/outdated.ts';
 import { templateRefusal } from './rollout/template-refusal.ts';
 
@@ -35,6 +36,8 @@ export interface EnrolmentStep {
   readonly obstacle: EnrolmentObstacle | undefined;
   /** What the status records once the step is applied; undefined leaves it unchanged. */
   readonly settled?: Settled | undefined;
+  /** When the wait ends for a pod that may yet take a change while it runs. */
+  readonly afterMs?: number | undefined;
 }
 
 const untouched = (obstacle: EnrolmentObstacle, owns?: Workload): EnrolmentStep => ({
@@ -71,11 +74,11 @@ function stepOn(workload: Workload, facts: Facts): EnrolmentStep {
   const broken = configuration.kind === 'broken' ? configurationObstacle(configuration) : undefined;
   const wanted = templateHash(facts, workload);
   if (wanted === undefined) return untouched(broken ?? immutable(workload), workload);
-  const { configHash, settled } = wanted;
+  const { configHash, settled, afterMs } = wanted;
   const restarts = configHash !== now.configHash || type !== now.type;
   const awaited = restarts ? awaitedClient(facts, workload, settled?.podSettings) : undefined;
   if (awaited !== undefined) return untouched(awaited, workload);
-  return { ...difference(workload, type, configHash), owns: workload, obstacle: broken, settled };
+  return { ...difference(workload, type, configHash), owns: workload, obstacle: broken, settled, afterMs };
 }
 
 /** What the workload lacks, and whether adding it needs a rollout slot. */
@@ -107,14 +110,15 @@ interface TemplateHash {
   readonly configHash: string;
   /** Undefined leaves the status unchanged. */
   readonly settled: Settled | undefined;
+  readonly afterMs?: number | undefined;
 }
 
 /**
- * A new hash restarts pods, so it changes only if the pods would. Undefined if the workload has no hash yet and there is no usable
+ * A new hash restarts pods, so it changes only if the pods would, and cannot take the change while they run. Undefined if the workload has no hash yet and there is no usable
  * configuration.
  */
 function templateHash(facts: Facts, workload: Workload): TemplateHash | undefined {
-  const { configHash } = enrolled(workload);
+  const { configHash, type } = enrolled(workload);
   const used = inForce(facts.configuration);
   const present = used && { layersHash: used.hash, podSettings: newPodSettings(facts, used, workload) };
   if (configHash === undefined) return present && { configHash: present.layersHash, settled: present };
@@ -125,6 +129,11 @@ function templateHash(facts: Facts, workload: Workload): TemplateHash | undefine
   }
   const isFixed = !workload.row.canLabelTemplate(workload.object);
   if (present === undefined || isFixed || isCurrent(workload, present, status)) return { configHash, settled: present };
+  const newPod = { configuration: facts.configuration, settings: present.podSettings };
+  const isRestart = restartsPods(workload) && type === facts.runtime.spec.type;
+  const forMs = isRestart ? keepsPodsForMs(facts, workload, newPod) : 0;
+  // Nothing is settled: a pod that misses a change is still restarted, and so are all by an older operator.
+  if (forMs > 0) return { configHash, settled: undefined, afterMs: Number.isFinite(forMs) ? forMs : undefined };
   return { configHash: present.layersHash, settled: present };
 }
 

@@ -1,19 +1,25 @@
 /** The stage between `observe` and `decide`: computes the next step and updates the state that outlives a reconcile. */
 
-import { fieldManagers } from '../api/names.ts';
+import type { Pod } from '../api/kubernetes.ts';
+import { annotations, fieldManagers } from '../api/names.ts';
+import { sidecarLevel } from '../api/sidecar-stream.ts';
+import { parseFollows } from '../config/injection/follows.ts';
+import { wantedSettings } from '../config/injection/wanted-settings.ts';
 import type { LiveReader, ObjectKey } from '../engine/types.ts';
 import { enrolled } from '../workload/enrolment.ts';
 import { isReady } from '../workload/pods.ts';
 import { serviceTargets } from '../workload/services.ts';
+import type { LedgerReader } from '../workload/sidecars/ledger-types.ts';
 import { keyOf } from '../workload/trigger.ts';
 import type { Workload } from '../workload/workload.ts';
 import type { DryRuns } from './dry-run/dry-runs.ts';
 import type { Asking } from './dry-run/read.ts';
 import { type ConflictState, type FieldConflicts, lastOtherManager } from './field-conflicts.ts';
 import { injectionOff } from './injection-off.ts';
-import type { ClusterState, Facts, Observed, PodObjects } from './observed.ts';
+import type { ClusterState, Facts, Observed, PodFacts, PodObjects, RunningPods } from './observed.ts';
 import { podFacts } from './pod-facts.ts';
 import { readFirstPods } from './rollout/first-pods.ts';
+import type { GonePods } from './rollout/gone-pods.ts';
 import type { RolloutLimits, RolloutSlot, Rollouts } from './rollout/slots.ts';
 import { type PodObstacle, type PodObstacles, podObstacleOf } from './rollout/stuck-pods.ts';
 import type { Sidecars } from './sidecar-health/poller.ts';
@@ -26,7 +32,11 @@ export interface Tracker {
   readonly podObstacles: PodObstacles;
   readonly dryRuns: DryRuns;
   readonly sidecars: Sidecars;
+  readonly ledger: Pick<LedgerReader, 'of' | 'openedMs'> | undefined;
+  readonly gonePods: GonePods;
   readonly monotonicMs: () => number;
+  /** On the ledger's clock. */
+  readonly nowMs: () => number;
   readonly setPodsWithoutSidecars: (key: ObjectKey, count: number) => void;
 }
 
@@ -36,25 +46,17 @@ export interface Tracked {
 }
 
 /** `asking` serves the requests that depend on the step: the dry run, who reverted our fields, and a new Deployment's first pods. */
-export async function track(
-  { runningPods, services, ...state }: ClusterState & PodObjects,
-  asking: Asking,
-  tracker: Tracker,
-): Promise<Tracked> {
+export async function track(cached: ClusterState & PodObjects, asking: Asking, tracker: Tracker): Promise<Tracked> {
   const { live } = asking;
+  const state = withPods(cached, tracker);
   const step = enrolmentStepOf(state);
   const key = keyOf(state.runtime);
   const workload = 'found' in state.target ? state.target.found : undefined;
   const isDeleted = state.runtime.metadata.deletionTimestamp !== undefined;
 
-  const pods = runningPods.map((pod) => ({
-    ...podFacts(pod),
-    sidecar: tracker.sidecars.of(pod, key),
-    targets: services !== undefined && isReady(pod) ? serviceTargets(pod, services) : undefined,
-  }));
   const podObstacle = workload && trackPodObstacle(workload, state, tracker);
   const needsSidecars = !isDeleted && step.owns !== undefined && injectionOff(state, step.owns) === undefined;
-  const uninjected = pods.filter(({ isInjected }) => !isInjected).length + state.unseen;
+  const uninjected = state.pods.filter(({ isInjected }) => !isInjected).length + state.unseen;
   tracker.setPodsWithoutSidecars(key, needsSidecars ? uninjected : 0);
 
   const slot = isDeleted ? freeSlot(key, tracker) : trackSlot(key, step, state, tracker);
@@ -67,7 +69,31 @@ export async function track(
   if ((isHeld || conflict.kind === 'paused') && slot.kind === 'held') freeSlot(key, tracker);
 
   const firstPods = needsSidecars ? await readFirstPods(step.owns, state.unseen, live) : [];
-  return { step, observed: { ...state, pods, firstPods, podObstacle, slot, dryRun, conflict } };
+  return { step, observed: { ...state, firstPods, podObstacle, slot, dryRun, conflict } };
+}
+
+function withPods(
+  { runningPods, services, ...state }: ClusterState & PodObjects,
+  tracker: Tracker,
+): ClusterState & RunningPods {
+  const key = keyOf(state.runtime);
+  const pods = runningPods.map((pod) => ({
+    ...podFacts(pod),
+    ...streamFacts(pod, state, tracker),
+    sidecar: tracker.sidecars.of(pod, key),
+    targets: services !== undefined && isReady(pod) ? serviceTargets(pod, services) : undefined,
+  }));
+  const nowMs = tracker.nowMs();
+  const podsGoneMs = 'found' in state.target ? tracker.gonePods(state.target.found.uid, pods, nowMs) : undefined;
+  return { ...state, pods, portOpenedMs: tracker.ledger?.openedMs(), podsGoneMs, nowMs };
+}
+
+function streamFacts(pod: Pod, { configuration }: Facts, { ledger }: Tracker): Pick<PodFacts, 'entry' | 'wanted'> {
+  const follows = parseFollows(pod.metadata.annotations?.[annotations.follows]);
+  const entry = ledger?.of(pod.metadata.uid ?? '');
+  if (follows === undefined || configuration.kind === 'broken') return { entry };
+  const wanted = wantedSettings(configuration, pod, Math.min((entry ?? follows).level, sidecarLevel));
+  return { entry, wanted: 'why' in wanted ? undefined : wanted };
 }
 
 /** Pod problems of a workload that is not enrolled are not the operator's doing, and are ignored. */

@@ -9,7 +9,7 @@ import { annotations, labels } from '../api/names.ts';
 import { csiProfileLabel } from '../config/injection/csi-driver.ts';
 import { idRangesOf } from '../config/injection/id-ranges.ts';
 import { authBridgeConfigMaps, type ConfigWatches } from '../config/read.ts';
-import type { Change, KubeObject, ObjectKey, Reader, Trigger } from '../engine/types.ts';
+import type { Change, KubeObject, ObjectKey, Reader, Trigger, Watch } from '../engine/types.ts';
 import { agentCards } from '../workload/cards/agent-cards.ts';
 import { lookUpTarget } from '../workload/find.ts';
 import { type WorkloadRow, workloadRows } from '../workload/kinds.ts';
@@ -42,6 +42,7 @@ import {
 import { workloadOf } from '../workload/workload.ts';
 import { hasForeignReplicaSet } from './borrowed-template.ts';
 import { networkOpen } from './conditions/network-open.ts';
+import { caBundleOf } from './operator-ca.ts';
 import { podFacts } from './pod-facts.ts';
 import { isMadeByUs } from './prerequisites.ts';
 import { fieldsAffectingRefusal } from './rollout/template-refusal.ts';
@@ -68,6 +69,11 @@ export function triggers(config: ConfigWatches): readonly Trigger[] {
     ),
     trigger(serviceAccounts, ofServiceAccount),
   ];
+}
+
+/** A new CA goes into the ConfigMap of every namespace. */
+export function newOperatorCa(injector: Watch): Trigger {
+  return trigger(injector, (change, reader) => (isSame(change, caBundleOf) ? [] : everyRuntime(reader)));
 }
 
 export function everyRuntime(reader: Reader): readonly ObjectKey[] {

@@ -2,9 +2,15 @@
 
 import { canonicalJson } from '../encoding/canonical-json.ts';
 import { sha256Hex } from '../encoding/digest.ts';
+import { install } from './names.ts';
 
 /** On the Service of the webhooks. Only the replica that holds the Lease listens. */
 export const streamPort = 9444;
+
+/** The name by which pods reach the operator. It is on its certificate, and is the audience of their tokens. */
+export function operatorHost(of: { readonly namespace: string; readonly webhookService?: string | undefined }): string {
+  return `${of.webhookService ?? install.webhookService}.${of.namespace}.svc`;
+}
 
 /** What the webhook gives `envoy-proxy`, so that it can reach the operator. */
 export const operatorAccess = {

@@ -3,6 +3,7 @@
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { kinds } from '../api/kinds.ts';
 import type { Pod } from '../api/kubernetes.ts';
+import { operatorHost } from '../api/sidecar-stream.ts';
 import { groupOf } from '../api/target-ref.ts';
 import { spiffeCsiDriver } from '../config/injection/components.ts';
 import { csiRefusalOf } from '../config/injection/csi-driver.ts';
@@ -25,6 +26,8 @@ export interface Sources {
   /** Whether the API server is 1.29 or later. */
   readonly nativeSidecars: () => boolean;
   readonly operatorNamespace: string;
+  /** The operator's Service, if it is not the install's. */
+  readonly webhookService?: string;
 }
 
 /**
@@ -36,6 +39,7 @@ export async function gather(request: AdmissionRequest<Pod>, sources: Sources): 
   const { operation, object: pod, namespace } = request;
   const basics = { operation, pod, namespace, operatorNamespace, layers: layers.lastGood(reader, namespace) };
   const nothing = {
+    operatorHost: undefined,
     namespaceLabels: {},
     owner: undefined,
     runtime: undefined,
@@ -62,6 +66,7 @@ export async function gather(request: AdmissionRequest<Pod>, sources: Sources): 
     csiDriver: driver !== undefined && csiRefusal === undefined,
     csiRefusal,
     nativeSidecars: nativeSidecars(),
+    operatorHost: operatorHost({ namespace: operatorNamespace, webhookService: sources.webhookService }),
     isAddedAtAdmission: await readOrigin(pod, owner, request, sources),
   };
 }

@@ -56,6 +56,7 @@ export function additions(build: BuilderInput): Additions {
       [annotations.injected]: chosen.map(([name]) => name).join(','),
       [annotations.defaultsHash]: defaultsHash,
       [annotations.settings]: canonicalJson(podSettings(build.effective, build.components)),
+      ...(build.following === undefined ? {} : { [annotations.follows]: build.following.annotation }),
       ...(build.configHash === undefined ? {} : { [annotations.configHash]: build.configHash }),
       ...(volumes.has(build.credentialsSecret) ? { [annotations.credentialsSecret]: build.credentialsSecret } : {}),
     },

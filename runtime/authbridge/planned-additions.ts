@@ -3,7 +3,9 @@
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import type { Pod } from '../api/kubernetes.ts';
 import { containers, credentialsSecretName, labels, proxyInitScc } from '../api/names.ts';
+import { sidecarLevel } from '../api/sidecar-stream.ts';
 import { cardPathOf } from '../config/injection/card-path.ts';
+import { followsAnnotation, shapeOf } from '../config/injection/follows.ts';
 import { type IdRanges, rangesFor, sccAnnotation, sidecarIds } from '../config/injection/id-ranges.ts';
 import { clientIdentity, registeredClientId } from '../config/injection/oauth-client.ts';
 import { portExclusions } from '../config/injection/port-exclusions.ts';
@@ -50,11 +52,26 @@ export function plannedAdditions(facts: EligibleFacts): Additions | PodRefusal {
     clientId: `${snapshot.namespace}/${snapshot.runtime.spec.targetRef.name}`,
     federatedClientId: federatedClientId(facts),
     nativeSidecars: snapshot.nativeSidecars,
-    configHash: cachedConfigHash(snapshot.layers, pod.metadata.labels?.[labels.type] === 'tool' ? 'tool' : 'agent'),
+    configHash: cachedConfigHash(snapshot.layers, typeOf(pod)),
+    following: following(facts),
   };
   const added = additions(build);
   const volumes = added.volumes.map(({ name }) => name);
   return volumeTaken(pod.spec, volumes) ?? added;
+}
+
+function typeOf({ metadata }: Pod): 'agent' | 'tool' {
+  return metadata.labels?.[labels.type] === 'tool' ? 'tool' : 'agent';
+}
+
+function following({
+  snapshot: { operatorHost: host, layers },
+  pod,
+  components,
+}: EligibleFacts): BuilderInput['following'] {
+  if (host === undefined || !components.containers[containers.envoyProxy].inject) return undefined;
+  const shape = shapeOf(layers, typeOf(pod), sidecarLevel);
+  return { host, annotation: followsAnnotation({ level: sidecarLevel, shape }) };
 }
 
 function federatedClientId({ snapshot, pod, effective: { config }, components }: EligibleFacts): string | undefined {

@@ -39,6 +39,8 @@ export interface Snapshot {
   /** The API server knows init containers with `restartPolicy: Always` (1.29 and later). */
   readonly nativeSidecars: boolean;
   readonly operatorNamespace: string;
+  /** Where the proxy reaches the operator (`operatorHost`). Undefined rebuilds a pod of a release in which it did not. */
+  readonly operatorHost: string | undefined;
   /** Our containers were added earlier in the same request: the pod's template has none of them. */
   readonly isAddedAtAdmission: boolean;
 }

@@ -59,11 +59,14 @@ function watchesOf(settings: Settings): readonly Watch[] {
   ];
 }
 
+/** Sidecars get a new CA through a mounted ConfigMap, which a kubelet refreshes within about two minutes. */
+const newAuthorityMs = 300_000;
+
 export function keepCertificate(dependencies: CertificateDependencies): CertificateKeeper {
   const { settings, client, cache, health, metrics, log } = dependencies;
   const reader = liveReader(client);
   const configurations = configurationsOf(settings);
-  const shared = { reader, configurations, endpoint: endpointOf(settings), health, metrics, log };
+  const shared = { reader, configurations, endpoint: endpointOf(settings), newAuthorityMs, health, metrics, log };
   const keeper =
     settings.certificates === 'files'
       ? followCertificateFiles({ ...shared, directory: settings.certificateDir })

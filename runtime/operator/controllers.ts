@@ -11,7 +11,7 @@ import { createSidecars, type Sidecars } from '../agent-runtime/sidecar-health/p
 import { managesSpireOperands } from '../api/spire-operands.ts';
 import { createClientRegistrationController } from '../client-registration/controller.ts';
 import type { ConfigWatches, PlatformReader } from '../config/read.ts';
-import type { Controller, Live, Log } from '../engine/types.ts';
+import type { Controller, Live, Log, Watch } from '../engine/types.ts';
 import { createIstioMeshController } from '../istio-mesh/controller.ts';
 import { closingOnDelete } from '../network-policy/card-deletion/controller.ts';
 import { createNetworkPolicyController } from '../network-policy/controller.ts';
@@ -38,6 +38,8 @@ export interface Shared {
   readonly webhookProblem?: () => string | undefined;
   /** What is known of the sidecars that follow this process. If absent, none does. */
   readonly ledger?: LedgerReader;
+  /** The install's injection webhook, whose CA sidecars get. */
+  readonly injector?: Watch;
   /** For tests: the verdicts to share, and the fetcher of cards. */
   readonly verdicts?: CardVerdicts | undefined;
   readonly fetchCard?: ReturnType<typeof createFetcher>;

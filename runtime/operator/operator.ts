@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { createEnrolmentWebhook } from '../agent-runtime/admission/webhook.ts';
+import { injectorWatch } from '../agent-runtime/operator-ca.ts';
 import { release } from '../api/release.ts';
 import { authBridgeReads, createAuthBridgeWebhook } from '../authbridge/webhook.ts';
 import { parseConfig, parseGates } from '../config/parse-layer.ts';
@@ -92,7 +93,11 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   const ledger = createLedger(clock);
   const shared = { settings, layers, watches, files, metrics, clock, log, ledger };
   const webhookCheck = createWebhookCheck({ ...shared, reader: cache, health });
-  const controllers = createControllers({ ...shared, webhookProblem: webhookCheck.problem });
+  const controllers = createControllers({
+    ...shared,
+    injector: injectorWatch(settings.instance),
+    webhookProblem: webhookCheck.problem,
+  });
   for (const controller of [...controllers, webhookCheck.controller]) manager.addController(controller);
 
   const needed = [...authBridgeReads, watches.platform, watches.gates, watches.defaults] as readonly Watch[];
@@ -126,6 +131,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
         layers,
         nativeSidecars: () => version.nativeSidecars,
         operatorNamespace: settings.namespace,
+        webhookService: settings.webhookService,
       }) as Webhook,
       createEnrolmentWebhook({ reader: cache, live, layers, needsEnabledNamespace: settings.requireNamespaceLabel }),
       createAgentRuntimeValidator(validating) as Webhook,

@@ -241,7 +241,7 @@ promises:
       - "the operator has no SPIRE or Keycloak credentials: its only volume is its certificate, and no variable refers to a Secret"
   No live reconfiguration:
     runtime/authbridge/containers/env.test.ts:
-      - "settings reach a container only as environment at its start: no injected volume is a ConfigMap"
+      - "no injected volume holds settings: of a ConfigMap, only the operator’s CA is mounted"
   Sidecar privileges:
     runtime/authbridge/guarantees.test.ts:
       - 'sidecars pass "restricted"; proxy-init adds two capabilities and is not privileged'

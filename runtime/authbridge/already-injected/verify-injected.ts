@@ -1,7 +1,8 @@
 /** Verifies a pod that claims to be injected: rebuilds our containers and compares them with the pod's (decision 0015). */
 
 import type { Container, Pod, PodSpec, Volume } from '../../api/kubernetes.ts';
-import { annotations, containers, healthPort } from '../../api/names.ts';
+import { annotations, containers, healthPort, install } from '../../api/names.ts';
+import { operatorAccess, operatorHost, streamPort } from '../../api/sidecar-stream.ts';
 import {
   allContainers,
   type Components,
@@ -41,7 +42,7 @@ export function verifyInjected(facts: EligibleFacts, names: readonly ContainerNa
   const hasConfiguredUser = ourContainers(pod).some(({ securityContext }) => securityContext?.runAsUser === uid);
   const idRanges = hasConfiguredUser && sidecarIds(uid, snapshot.idRanges).user !== uid ? undefined : snapshot.idRanges;
   const again: EligibleFacts = {
-    snapshot: { ...snapshot, pod: original, nativeSidecars, idRanges },
+    snapshot: { ...snapshot, pod: original, nativeSidecars, idRanges, operatorHost: shownHost(facts) },
     pod: original,
     effective,
     components: shown,
@@ -91,6 +92,17 @@ function shownComponents(pod: Pod, names: readonly ContainerName[]): Components 
       mounts.some(({ mountPath }) => mountPath === mountPaths.credentials || mountPath === mountPaths.idpToken),
     ),
   };
+}
+
+/**
+ * A template that an older release printed names no operator, and one printed without `--operator-namespace` the default install. The
+ * pods of either are restarted for changes. Any other address is not ours.
+ */
+function shownHost({ pod, snapshot }: EligibleFacts): string | undefined {
+  const env = ourContainers(pod).flatMap((container) => container.env ?? []);
+  const address = env.find(({ name }) => name === operatorAccess.addressVariable);
+  const standard = operatorHost(install);
+  return address && (address.value === `${standard}:${streamPort}` ? standard : snapshot.operatorHost);
 }
 
 /** The configuration with the modes that the pod's containers imply. `missingComponent` has already ruled out missing components. */

@@ -30,6 +30,8 @@ export interface BuilderInput {
   /** The id of a client without a secret; undefined if the sidecar takes it from the Secret or the SVID. */
   readonly federatedClientId?: string | undefined;
   readonly nativeSidecars: boolean;
+  /** The operator that the proxy takes settings from, and the pod's annotation for that. Absent in what older releases built. */
+  readonly following?: { readonly host: string; readonly annotation: string } | undefined;
   /** Configuration hash the pod is built from; absent: the pod's annotation stays as it is. */
   readonly configHash: string | undefined;
 }

@@ -2,6 +2,7 @@
 
 import type { ContainerPort, Hook, Probe } from '../../api/kubernetes.ts';
 import { containers, healthPort, proxyPortName } from '../../api/names.ts';
+import { operatorAccess, streamPort } from '../../api/sidecar-stream.ts';
 import type { BuilderInput } from './builder-input.ts';
 import { literals, sidecarEnv } from './env.ts';
 import { type Ports, portRoles } from './ports.ts';
@@ -12,13 +13,14 @@ import {
   idpTokenFile,
   type Mounted,
   mountPaths,
+  operatorCredentials,
   spiffeSocket,
   workDirectory,
 } from './volumes.ts';
 
 /** The startup probe holds back the application containers until the proxy accepts traffic; their first calls would fail otherwise. */
 export function envoyProxy(build: BuilderInput): Sidecar {
-  const { effective, components, ports, probes, applicationProbes, explicit, nativeSidecars } = build;
+  const { effective, components, ports, probes, applicationProbes, explicit, nativeSidecars, following } = build;
   const { config } = effective;
   const client = oauthClient(build);
   return sidecar(
@@ -41,6 +43,7 @@ export function envoyProxy(build: BuilderInput): Sidecar {
           INBOUND_CARD_PATH: build.cardPath ?? '',
           ...client.variables,
           CLIENT_ID: build.federatedClientId ?? '',
+          [operatorAccess.addressVariable]: following === undefined ? '' : `${following.host}:${streamPort}`,
         }),
       ],
       ports: declaredPorts(ports),
@@ -52,7 +55,12 @@ export function envoyProxy(build: BuilderInput): Sidecar {
       readinessProbe: probe('/readyz', ports.health, { periodSeconds: 5, failureThreshold: 3 }),
       ...(nativeSidecars ? { restartPolicy: 'Always', lifecycle: { preStop: podEnds } } : {}),
     },
-    [workDirectory, ...(components.spiffe.inject ? [spiffeSocket(config.spiffe)] : []), ...client.mounted],
+    [
+      workDirectory,
+      ...(components.spiffe.inject ? [spiffeSocket(config.spiffe)] : []),
+      ...client.mounted,
+      ...(following === undefined ? [] : [operatorCredentials(following.host)]),
+    ],
   );
 }
 

@@ -2,6 +2,8 @@
 
 import path from 'node:path/posix';
 import type { Volume, VolumeMount } from '../../api/kubernetes.ts';
+import { configMaps } from '../../api/names.ts';
+import { operatorAccess } from '../../api/sidecar-stream.ts';
 import { issuerSetting } from '../../config/injection/authbridge-data.ts';
 import { spiffeCsiDriver } from '../../config/injection/components.ts';
 import { volumeNames } from '../../config/injection/volume-names.ts';
@@ -71,6 +73,19 @@ export function idpToken(config: PlatformConfig): Mounted {
   return {
     volume: { name, projected: { sources: [{ serviceAccountToken: token }], defaultMode: 0o644 } },
     mount: { name, mountPath: mountPaths.idpToken, readOnly: true },
+  };
+}
+
+/** The token by which the operator knows the pod, and the CA by which the pod knows the operator. No pod waits for the CA. */
+export function operatorCredentials(host: string): Mounted {
+  const { volume: name, directory, tokenFile, caFile, caKey } = operatorAccess;
+  const sources = [
+    { serviceAccountToken: { audience: host, expirationSeconds: 3600, path: tokenFile } },
+    { configMap: { name: configMaps.authBridge.name, items: [{ key: caKey, path: caFile }], optional: true } },
+  ];
+  return {
+    volume: { name, projected: { sources, defaultMode: 0o644 } },
+    mount: { name, mountPath: directory, readOnly: true },
   };
 }
 

@@ -3,6 +3,7 @@
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { ConfigMap, Pod } from '../../api/kubernetes.ts';
 import { install } from '../../api/names.ts';
+import { operatorHost } from '../../api/sidecar-stream.ts';
 import { podOwner, runtimeOf } from '../../authbridge/gather.ts';
 import { malformation } from '../../authbridge/shape.ts';
 import type { Snapshot } from '../../authbridge/snapshot.ts';
@@ -81,6 +82,7 @@ export function offlineCluster(state: ClusterState, setting: ClusterFlags): Offl
       csiDriver,
       nativeSidecars,
       operatorNamespace,
+      operatorHost: operatorHost({ namespace: operatorNamespace }),
       isAddedAtAdmission: false,
     };
   }

@@ -2,6 +2,7 @@
 
 import type { PodSpec } from '../../api/kubernetes.ts';
 import { containers } from '../../api/names.ts';
+import { operatorAccess } from '../../api/sidecar-stream.ts';
 import type { PlatformConfig } from '../schema/platform.ts';
 import type { Components } from './components.ts';
 
@@ -14,6 +15,7 @@ export const volumeNames = {
   credentials: 'rossoctl-credentials',
   idpToken: 'rossoctl-idp-token',
   adminCredentials: 'rossoctl-admin-credentials',
+  operator: operatorAccess.volume,
 } as const;
 
 /** The volumes of one injection. A test checks that the builders add exactly these. */
@@ -29,6 +31,7 @@ export function volumeNamesOf(
   const rows: readonly (readonly [name: string, isAdded: boolean])[] = [
     [volumeNames.run, has(containers.proxyInit)],
     [volumeNames.work, hasProxy],
+    [volumeNames.operator, hasProxy],
     [volumeNames.spiffeSocket, has(containers.spiffeHelper) || (spiffe.inject && (hasProxy || registers))],
     [volumeNames.svid, has(containers.spiffeHelper)],
     [identity.clientAuth === 'service-account' ? volumeNames.idpToken : read, hasProxy && credentials.inject],

@@ -20,6 +20,8 @@ export interface KeeperOptions extends Omit<PublicationOptions, 'patch' | 'clock
   readonly clock?: Clock;
   /** Delay between publishing a new CA and serving its first leaf. Default 10,000. */
   readonly settleMs?: number;
+  /** See `ServingOptions`. */
+  readonly newAuthorityMs?: number;
 }
 
 export interface CertificateOptions extends KeeperOptions {

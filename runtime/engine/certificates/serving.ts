@@ -12,6 +12,8 @@ export interface ServingOptions {
   readonly publication: Publication;
   /** How long a CA must be trusted before its leaf is served, so that every API server has noticed it. */
   readonly settleMs: number;
+  /** The same while the CA of the current certificate has been trusted longer, for clients that learn of it later. Default `settleMs`. */
+  readonly newAuthorityMs?: number | undefined;
   readonly clock: Clock;
   readonly health: Health;
   readonly metrics: Metrics;
@@ -32,7 +34,7 @@ export interface Serving {
 
 /** Registers the checks `certificate` (ready) and `webhook-configuration` (degraded). */
 export function serving(options: ServingOptions): Serving {
-  const { publication, settleMs, clock, health, log } = options;
+  const { publication, settleMs, newAuthorityMs = settleMs, clock, health, log } = options;
   const listeners = new Set<(value: ServingCertificate) => void>();
   const { promise: first, resolve } = Promise.withResolvers<Live<ServingCertificate>>();
   let current: ServingCertificate | undefined;
@@ -64,9 +66,10 @@ export function serving(options: ServingOptions): Serving {
   /** Waiting is pointless if the bundle was replaced without overlap: the current certificate is already untrusted. */
   const isSafe = (next: ServingCertificate): boolean => {
     if (current === undefined || !isCurrentValid()) return true;
-    const trustedMs = publication.trustedForMs(next.certificate);
-    if (trustedMs === undefined) return false;
-    return trustedMs >= settleMs || publication.trustedForMs(current.certificate) === undefined;
+    // In this order, so that one CA of both is not younger for `next`.
+    const [currentMs, nextMs] = [current, next].map(({ certificate }) => publication.trustedForMs(certificate));
+    if (nextMs === undefined) return false;
+    return currentMs === undefined || nextMs >= (nextMs < currentMs ? newAuthorityMs : settleMs);
   };
 
   const ends = [

@@ -11,18 +11,21 @@ const explanatoryTypes: readonly string[] = ['Ready', 'ContainersReady', 'PodSch
 const longestMessage = 1024;
 
 export function keepReadiness({ conditions = [], ...status }: PodStatus = {}): Readiness {
-  const isReady = conditions.some((condition) => condition.type === 'Ready' && condition.status === 'True');
+  const ready = conditions.find((condition) => condition.type === 'Ready' && condition.status === 'True');
   const initContainerStatuses = kept(status.initContainerStatuses);
   const containerStatuses = kept(status.containerStatuses);
   return {
-    conditions: isReady ? [ready] : conditions.filter(({ type }) => explanatoryTypes.includes(type)).map(condition),
+    conditions: ready
+      ? [readySince(ready)]
+      : conditions.filter(({ type }) => explanatoryTypes.includes(type)).map(condition),
     ...(initContainerStatuses.length === 0 ? {} : { initContainerStatuses }),
     ...(containerStatuses.length === 0 ? {} : { containerStatuses }),
   };
 }
 
-/** Shared by all ready pods. */
-const ready: PodCondition = Object.freeze({ type: 'Ready', status: 'True' });
+function readySince({ lastTransitionTime }: PodCondition): PodCondition {
+  return { type: 'Ready', status: 'True', ...withoutUndefined({ lastTransitionTime }) };
+}
 
 function condition({ type, status, reason, message, lastTransitionTime }: PodCondition): PodCondition {
   if (status === 'True') return { type, status };

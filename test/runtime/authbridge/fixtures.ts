@@ -87,6 +87,7 @@ export function snapshot({ gates, config, ...parts }: SnapshotParts = {}): Snaps
     csiDriver: true,
     nativeSidecars: true,
     operatorNamespace: 'rossoctl-system',
+    operatorHost: 'rossoctl-webhook.rossoctl-system.svc',
     isAddedAtAdmission: false,
     ...parts,
   };

@@ -66,6 +66,13 @@ const forgeries: readonly (readonly [what: string, pod: Pod, words: RegExp, part
     changed('envoy-proxy', (c) => ({ env: [...(c.env ?? []), { name: 'MTLS_MODE', value: 'disabled' }] })),
     /MTLS_MODE/,
   ],
+  ['another operator', injectedPod({ operatorHost: 'other.team1.svc' }), /OPERATOR_ADDRESS/],
+  ['another CA for the operator', changed('envoy-proxy', envWith('OPERATOR_DIR', '/run/secrets/x')), /OPERATOR_DIR/],
+  [
+    'the operator’s volume without its address',
+    changed('envoy-proxy', envWithout('OPERATOR_ADDRESS')),
+    /mount \/etc\/rossoctl\/operator/,
+  ],
   ['no environment', changed('envoy-proxy', { env: [] }), /variable/],
   ['code loaded from elsewhere', changed('envoy-proxy', envWith('LD_PRELOAD', '/x.so')), /LD_PRELOAD/],
   [

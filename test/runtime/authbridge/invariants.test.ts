@@ -15,6 +15,7 @@ const ourAnnotations = [
   'rossoctl.io/config-hash',
   'rossoctl.io/defaults-hash',
   'rossoctl.io/settings',
+  'rossoctl.io/follows',
   'rossoctl.io/keycloak-client-credentials-secret-name',
 ];
 

@@ -43,7 +43,7 @@ test('with service-account the proxy alone mounts a token for the issuer, and no
   const name = 'rossoctl-idp-token';
   const serviceAccountToken = { audience: issuer, expirationSeconds: 600, path: 'token' };
   assert.deepEqual(
-    pod.spec.volumes?.filter(({ projected, secret }) => projected ?? secret),
+    pod.spec.volumes?.filter((each) => each.name !== 'rossoctl-operator' && (each.projected ?? each.secret)),
     [{ name, projected: { sources: [{ serviceAccountToken }], defaultMode: 0o644 } }],
   );
   const mounts = allContainers(pod).flatMap(({ name: container, volumeMounts = [] }) =>

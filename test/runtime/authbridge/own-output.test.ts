@@ -24,6 +24,13 @@ const ours: readonly (readonly [what: string, pod: Pod, parts?: SnapshotParts])[
   ['telemetry went elsewhere', injectedPod({ runtime: weatherRuntime({ trace: { endpoint: 'old.test:4317' } }) })],
   ['an older configuration’s hash', withAnnotation('rossoctl.io/config-hash', 'a'.repeat(64))],
   ['an older release’s defaults', withAnnotation('rossoctl.io/defaults-hash', 'b'.repeat(16))],
+  ['a release whose sidecar knew no operator', injectedPod({ operatorHost: undefined })],
+  ['printed without the namespace of the operator', injectedPod(), { operatorHost: 'rossoctl-webhook.blue.svc' }],
+  [
+    'printed with it',
+    injectedPod({ operatorHost: 'rossoctl-webhook.blue.svc' }),
+    { operatorHost: 'rossoctl-webhook.blue.svc' },
+  ],
   ['a component was switched off since', injectedPod(), { gates: { spiffeHelper: false } }],
   ['the proxy was switched off since', injectedPod(), { gates: { envoyProxy: false } }],
   ['the redirection was switched off since', injectedPod(), { runtime: proxySidecar }],

@@ -36,7 +36,8 @@ function made(given: Partial<Given>): { readonly settings: PodSettings; readonly
 }
 
 function resolved({ metadata, spec }: Pod, shared: Readonly<Record<string, string>>): string {
-  const { [annotations.configHash]: _, [annotations.settings]: __, ...others } = metadata.annotations ?? {};
+  const records: readonly string[] = [annotations.configHash, annotations.settings, annotations.follows];
+  const others = Object.entries(metadata.annotations ?? {}).filter(([name]) => !records.includes(name));
   const refers = JSON.stringify(spec).includes('configMapKeyRef');
   return JSON.stringify([others, refers, spec], (_key, value: unknown) => {
     if (!Array.isArray(value) || !value.every((each) => typeof each?.name === 'string')) return value;

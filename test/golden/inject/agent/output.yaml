@@ -17,6 +17,7 @@ metadata:
     rossoctl.io/injected: proxy-init,envoy-proxy
     rossoctl.io/defaults-hash: 918641061508b87e
     rossoctl.io/settings: "{}"
+    rossoctl.io/follows: 1.44136fa355b3678a
     rossoctl.io/config-hash: a49021e4fe397787b6f2454a021ba2038a9d6aa34139d1abb4dde2a2686b4b19
     rossoctl.io/keycloak-client-credentials-secret-name: rossoctl-keycloak-client-credentials-505ef932f6b76b84
 spec:
@@ -231,6 +232,8 @@ spec:
           value: /etc/rossoctl/credentials
         - name: CREDENTIALS_SECRET
           value: rossoctl-keycloak-client-credentials-505ef932f6b76b84
+        - name: OPERATOR_ADDRESS
+          value: rossoctl-webhook.rossoctl-system.svc:9444
       ports:
         - name: rossoctl-out
           containerPort: 15123
@@ -301,6 +304,9 @@ spec:
         - name: rossoctl-keycloak-client-credentials-505ef932f6b76b84
           mountPath: /etc/rossoctl/credentials
           readOnly: true
+        - name: rossoctl-operator
+          mountPath: /etc/rossoctl/operator
+          readOnly: true
   volumes:
     - name: rossoctl-run
       emptyDir:
@@ -318,3 +324,17 @@ spec:
       secret:
         secretName: rossoctl-keycloak-client-credentials-505ef932f6b76b84
         optional: true
+    - name: rossoctl-operator
+      projected:
+        sources:
+          - serviceAccountToken:
+              audience: rossoctl-webhook.rossoctl-system.svc
+              expirationSeconds: 3600
+              path: token
+          - configMap:
+              name: rossoctl-authbridge-config
+              items:
+                - key: operator-ca.crt
+                  path: ca.crt
+              optional: true
+        defaultMode: 420

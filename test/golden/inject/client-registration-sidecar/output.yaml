@@ -17,6 +17,7 @@ metadata:
     rossoctl.io/injected: proxy-init,envoy-proxy,client-registration
     rossoctl.io/defaults-hash: 918641061508b87e
     rossoctl.io/settings: '{"clientRegistration.mode":"sidecar","identity.adminCredentialsSecret":"keycloak-admin"}'
+    rossoctl.io/follows: 1.a4ee57eeba52cd15
     rossoctl.io/config-hash: 0986940ab06027b0aebe3c6e3d12ab4a72e25022c072a91b283885ab9b3b93e2
 spec:
   containers:
@@ -228,6 +229,8 @@ spec:
           value: "15125"
         - name: CREDENTIALS_DIR
           value: /etc/rossoctl/credentials
+        - name: OPERATOR_ADDRESS
+          value: rossoctl-webhook.rossoctl-system.svc:9444
       ports:
         - name: rossoctl-out
           containerPort: 15123
@@ -297,6 +300,9 @@ spec:
           readOnly: true
         - name: rossoctl-credentials
           mountPath: /etc/rossoctl/credentials
+          readOnly: true
+        - name: rossoctl-operator
+          mountPath: /etc/rossoctl/operator
           readOnly: true
     - name: client-registration
       image: ghcr.io/rossoctl/rossoctl-sidecar:0.1.0
@@ -501,6 +507,20 @@ spec:
       emptyDir:
         medium: Memory
         sizeLimit: 1Mi
+    - name: rossoctl-operator
+      projected:
+        sources:
+          - serviceAccountToken:
+              audience: rossoctl-webhook.rossoctl-system.svc
+              expirationSeconds: 3600
+              path: token
+          - configMap:
+              name: rossoctl-authbridge-config
+              items:
+                - key: operator-ca.crt
+                  path: ca.crt
+              optional: true
+        defaultMode: 420
     - name: rossoctl-admin-credentials
       secret:
         secretName: keycloak-admin

@@ -17,6 +17,7 @@ metadata:
     rossoctl.io/injected: proxy-init,envoy-proxy
     rossoctl.io/defaults-hash: 918641061508b87e
     rossoctl.io/settings: '{"identity.allowedAudiences":"[\"weather\",\"urn:x,y\"]","identity.issuer":"https://sso.example/realms/team1-realm","identity.jwksUrl":"https://sso.example/realms/team1-realm/protocol/openid-connect/certs","identity.realm":"team1-realm","identity.url":"https://sso.example/","spiffe.trustDomain":"prod.example","tokenExchange.tokenUrl":"https://sso.example/realms/team1-realm/protocol/openid-connect/token","trace.endpoint":"https://otel.team1:4318","trace.protocol":"http/protobuf","trace.sampling.type":"always_on"}'
+    rossoctl.io/follows: 1.44136fa355b3678a
     rossoctl.io/config-hash: c5b82498227a9439cf5dd0f44cc7df45dd886f9ca67a36fbba298c91ec361f9a
     rossoctl.io/keycloak-client-credentials-secret-name: rossoctl-keycloak-client-credentials-505ef932f6b76b84
 spec:
@@ -195,6 +196,8 @@ spec:
           value: /etc/rossoctl/credentials
         - name: CREDENTIALS_SECRET
           value: rossoctl-keycloak-client-credentials-505ef932f6b76b84
+        - name: OPERATOR_ADDRESS
+          value: rossoctl-webhook.rossoctl-system.svc:9444
       ports:
         - name: rossoctl-out
           containerPort: 15123
@@ -265,6 +268,9 @@ spec:
         - name: rossoctl-keycloak-client-credentials-505ef932f6b76b84
           mountPath: /etc/rossoctl/credentials
           readOnly: true
+        - name: rossoctl-operator
+          mountPath: /etc/rossoctl/operator
+          readOnly: true
   volumes:
     - name: rossoctl-run
       emptyDir:
@@ -282,3 +288,17 @@ spec:
       secret:
         secretName: rossoctl-keycloak-client-credentials-505ef932f6b76b84
         optional: true
+    - name: rossoctl-operator
+      projected:
+        sources:
+          - serviceAccountToken:
+              audience: rossoctl-webhook.rossoctl-system.svc
+              expirationSeconds: 3600
+              path: token
+          - configMap:
+              name: rossoctl-authbridge-config
+              items:
+                - key: operator-ca.crt
+                  path: ca.crt
+              optional: true
+        defaultMode: 420

@@ -138,7 +138,7 @@ test('the ConfigMap holds each setting under the name the environment refers to'
   assert.ok(Object.values(data).every((value) => typeof value === 'string' && value !== ''));
 });
 
-test('settings reach a container only as environment at its start: no injected volume is a ConfigMap', () => {
+test('no injected volume holds settings: of a ConfigMap, only the operator’s CA is mounted', () => {
   for (const perWorkloadConfigResolution of [false, true]) {
     for (const mode of ['operator', 'sidecar'] as const) {
       const { spec } = injectedPod({
@@ -146,7 +146,26 @@ test('settings reach a container only as environment at its start: no injected v
         config: { clientRegistration: { mode }, identity: { adminCredentialsSecret: 'keycloak-registrar' } },
       });
       const kinds = (spec.volumes ?? []).flatMap((volume) => Object.keys(volume).filter((key) => key !== 'name'));
-      assert.deepEqual([...new Set(kinds)].sort(), ['csi', 'emptyDir', 'secret']);
+      assert.deepEqual([...new Set(kinds)].sort(), ['csi', 'emptyDir', 'projected', 'secret']);
+      assert.deepEqual(
+        spec.volumes?.flatMap(({ projected }) => projected?.sources ?? []),
+        [
+          {
+            serviceAccountToken: {
+              audience: 'rossoctl-webhook.rossoctl-system.svc',
+              expirationSeconds: 3600,
+              path: 'token',
+            },
+          },
+          {
+            configMap: {
+              name: 'rossoctl-authbridge-config',
+              items: [{ key: 'operator-ca.crt', path: 'ca.crt' }],
+              optional: true,
+            },
+          },
+        ],
+      );
     }
   }
 });

@@ -142,7 +142,7 @@ test('for a healthy pod the cache keeps no container status', () => {
     initContainerStatuses: [well],
     containerStatuses: [{ ...well, name: 'agent' }],
   };
-  assert.deepEqual(keepPod(pod(status)).status, { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] });
+  assert.deepEqual(keepPod(pod(status)).status, { phase: 'Running', conditions: [status.conditions[0]] });
 });
 
 test('only the end of a long message is cached and reported', () => {
