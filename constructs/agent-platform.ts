@@ -25,6 +25,7 @@ import { PlatformConfigMaps } from './platform/platform-config.ts';
 import { labelInstance, platformObject } from './platform/platform-objects.ts';
 import { leaseFlowSchema, priorityQuota } from './platform/priorities.ts';
 import { ProxyInitScc, sccViolations } from './platform/proxy-init-scc.ts';
+import { QuarantineList } from './platform/quarantine.ts';
 import { OperatorRbac } from './platform/rbac.ts';
 import { verificationFlags, verificationViolations } from './platform/verification.ts';
 import {
@@ -110,6 +111,7 @@ export class AgentPlatform extends Construct {
     const prefix = instance === undefined ? serviceAccountName : nameOfInstance(install.serviceAccount, instance);
     this.#rbac = new OperatorRbac(this, 'rbac', { ...account, prefix, watched, permissions });
     if (watched.kind === 'cluster') new DeveloperRoles(this, 'developer-roles');
+    new QuarantineList(this, 'quarantine', namespace);
     this.#scc(props);
     const operator = this.#operator(props);
     operator.node.addDependency(...crds, configMaps, this.#rbac, this.#priorities(props));

@@ -72,6 +72,7 @@ export function createAgentCardController(options: AgentCardOptions): Controller
     operatorNamespace: options.operatorNamespace ?? install.namespace,
     installBindingOf: (reader, namespace) => ({ trustDomain: trustDomainOf(reader, namespace), scope }),
     bundleOf: bundles && ((reader) => bundles.read(reader)),
+    quarantine: options.watches.quarantine,
     now,
   };
   const forget = (card: AgentCard): void => {
@@ -84,7 +85,10 @@ export function createAgentCardController(options: AgentCardOptions): Controller
     name: 'agentcard',
     fieldManager: fieldManagers.agentCard,
     primary: agentCards,
-    optional: [...workloadRows.map((row) => row.watch), ...(trustBundle === undefined ? [] : [trustBundle as Watch])],
+    optional: [
+      ...workloadRows.map((row) => row.watch),
+      ...(trustBundle === undefined ? [] : ([trustBundle, observing.quarantine] as Watch[])),
+    ],
     hints: [agentRuntimes as Watch],
     triggers: [...triggers({ config: options.watches, trustBundle }), goneTrigger(forget)],
     // A file that changed may name another trust domain.

@@ -3,11 +3,13 @@
 import type { AgentCard } from '../api/agent-card.ts';
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { kinds } from '../api/kinds.ts';
+import type { ConfigMap } from '../api/kubernetes.ts';
 import { isSameTarget, type TargetRef } from '../api/target-ref.ts';
-import type { ObserveContext, Reader } from '../engine/types.ts';
+import type { ObserveContext, Reader, Watch } from '../engine/types.ts';
 import { cardsOf, firstCard, targetOf } from '../workload/cards/agent-cards.ts';
 import { findTarget, lookUpTarget, type Target } from '../workload/find.ts';
 import { firstRuntime } from '../workload/precedence.ts';
+import { closedBecause } from '../workload/quarantine.ts';
 import { servicesOf, slicesOf } from '../workload/services.ts';
 import { agentRuntimes, targetIndex } from '../workload/watches.ts';
 import type { Workload } from '../workload/workload.ts';
@@ -34,6 +36,7 @@ export interface Observing {
   readonly installBindingOf: (reader: Reader, namespace: string) => InstallBinding;
   /** Undefined where signatures are not verified. */
   readonly bundleOf: ((reader: Reader) => TrustBundleState) | undefined;
+  readonly quarantine: Watch<ConfigMap>;
   readonly now: () => Date;
 }
 
@@ -56,6 +59,7 @@ export async function observe(card: AgentCard, context: ObserveContext, by: Obse
   return {
     ...seen,
     fetchStatus,
+    quarantine: closedBecause(reader, by.quarantine, { namespace, runtime: facts.runtime, workload: targetOf(card) }),
     blockingAdvice: fetchStatus.failure?.reason === 'Timeout' ? await blockingAdviceOf(seen, context, by) : undefined,
     assessment: assessmentOf(seen, fetchStatus, by),
     ...(workload === undefined || isOthers ? noPods : labelledPodsOf(reader, workload)),

@@ -52,6 +52,8 @@ export interface Observed extends Facts, LabelledPods {
   /** The verification of the card in the previous status. Set only until the agent has answered in this process. */
   readonly previousSignature: Verification | undefined;
   readonly obstacle: CardObstacle | undefined;
+  /** Why the agent is closed, if it is. */
+  readonly quarantine?: string | undefined;
   readonly fetchStatus: FetchStatus;
   /** Advice on NetworkPolicies that block the operator. Set only after a timeout. */
   readonly blockingAdvice: string | undefined;

@@ -12,6 +12,7 @@ import { type WorkloadRow, workloadRows } from '../workload/kinds.ts';
 import { controllerUid } from '../workload/owner.ts';
 import { ownerTargets, podTargets, replicaSetTargets } from '../workload/owner-targets.ts';
 import { isReady, isRunning } from '../workload/pods.ts';
+import { namespacesConcerned } from '../workload/quarantine.ts';
 import { selectedTargets } from '../workload/services.ts';
 import { isNewData, isSame, namespaceOf, targetQueries, targetsOf, trigger, versionsOf } from '../workload/trigger.ts';
 import {
@@ -47,7 +48,9 @@ export function triggers({ config, trustBundle }: TriggerOptions): readonly Trig
     trigger(endpointSlices, ofSlice),
     trigger(config.platform, ofClusterConfig),
     trigger(config.defaults, (change, reader) => (isNewData(change) ? everyCard(reader, namespaceOf(change)) : [])),
-    ...(trustBundle === undefined ? [] : [trigger(trustBundle, ofClusterConfig)]),
+    ...(trustBundle === undefined
+      ? []
+      : [trigger(trustBundle, ofClusterConfig), trigger(config.quarantine, ofQuarantine)]),
   ];
 }
 
@@ -57,6 +60,12 @@ export function goneTrigger(forget: (card: AgentCard) => void): Trigger {
     if (old !== undefined && old.metadata.uid !== now?.metadata.uid) forget(old);
     return [];
   });
+}
+
+/** Any namespace can be written into the list, also one that is not watched. */
+function ofQuarantine(change: Change<ConfigMap>, reader: Reader): readonly ObjectKey[] {
+  const namespaces = namespacesConcerned(change);
+  return everyCard(reader).filter(({ namespace = '' }) => namespaces.includes(namespace));
 }
 
 function ofSibling(change: Change<AgentCard>, reader: Reader): readonly ObjectKey[] {

@@ -50,7 +50,8 @@ const closed = (reason: string, message: string): SignatureVerdict => ({
 });
 
 /** What makes any verdict void, however good a signature is. */
-function impossible({ obstacle, bundle, binding, fetchStatus }: Observed): SignatureVerdict | undefined {
+function impossible({ obstacle, bundle, binding, fetchStatus, quarantine }: Observed): SignatureVerdict | undefined {
+  if (quarantine !== undefined) return closed('Quarantined', `The agent is in quarantine: ${quarantine}.`);
   if (obstacle?.isFinal === true) return closed('NotFetched', `No card is fetched: ${obstacle.message}`);
   if (bundle?.kind === 'unavailable') {
     return closed('TrustBundleUnavailable', `Signatures cannot be verified: ${bundle.message}`);
@@ -92,7 +93,7 @@ function fromPreviousStatus(observed: Observed, now: Date): SignatureVerdict | u
 }
 
 /** Reasons of condition Verified that each reconcile determines afresh, without an answer from the agent. */
-const recomputedReasons: readonly string[] = ['NotFetched', 'TrustBundleUnavailable'];
+const recomputedReasons: readonly string[] = ['NotFetched', 'TrustBundleUnavailable', 'Quarantined'];
 
 /** A previous refusal opens nothing, so it stays until the agent answers. Withdrawing it for a moment would only be noise. */
 function previousRefusal(observed: Observed): SignatureVerdict | undefined {

@@ -13,6 +13,7 @@ import { decide, release } from './decide.ts';
 import { createDryRuns } from './dry-run/dry-runs.ts';
 import { createFieldConflicts } from './field-conflicts.ts';
 import { type Observing, observe } from './observe.ts';
+import { createProgressTracker } from './quarantine/progress.ts';
 import { createGonePods } from './rollout/gone-pods.ts';
 import { createRollouts, rolloutSource } from './rollout/slots.ts';
 import { createPodObstacles } from './rollout/stuck-pods.ts';
@@ -55,6 +56,7 @@ export function createAgentRuntimeController(
   });
   const tracker: Tracker = {
     rollouts,
+    quarantines: createProgressTracker(ledger, () => options.clock.now().getTime()),
     fieldConflicts: createFieldConflicts(),
     podObstacles: createPodObstacles(),
     dryRuns: createDryRuns(monotonicMs),
@@ -69,7 +71,7 @@ export function createAgentRuntimeController(
     name: 'agentruntime',
     fieldManager: fieldManagers.agentRuntime,
     primary: agentRuntimes,
-    optional: workloadRows.map((row) => row.watch),
+    optional: [...workloadRows.map((row) => row.watch), options.watches.quarantine as Watch],
     hints: [agentCards as Watch, services as Watch, ...injector],
     triggers: [...triggers(options.watches), endedPods(sidecars), ...injector.map(newOperatorCa)],
     sources: [

@@ -8,6 +8,7 @@ import { enrolled, enrolment, releaseEnrolment } from '../workload/enrolment.ts'
 import { healthy } from './conditions/healthy.ts';
 import { istioMeshEnrolled } from './conditions/istio-mesh-enrolled.ts';
 import { soonest } from './conditions/pods-injected.ts';
+import { quarantined } from './conditions/quarantined.ts';
 import { configCondition, readyCondition, targetCondition } from './conditions/ready.ts';
 import { conditionEvents, uncheckedEvents } from './events.ts';
 import type { Observed } from './observed.ts';
@@ -40,7 +41,13 @@ export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan
       ...conditionEvents(observed.runtime.status?.conditions ?? [], status.conditions ?? []),
       ...(gate.isApplied && step.owns !== undefined ? uncheckedEvents(observed, step.owns) : []),
     ],
-    ...earliest(step.afterMs, gate.afterMs, report.afterMs, 'unreadable' in observed.target ? unreadableMs : undefined),
+    ...earliest(
+      step.afterMs,
+      gate.afterMs,
+      report.afterMs,
+      observed.quarantineProgress?.afterMs,
+      'unreadable' in observed.target ? unreadableMs : undefined,
+    ),
   };
 }
 
@@ -103,6 +110,7 @@ function statusOf(observed: Observed, { step, gate, report, now }: StatusInput):
     ready,
     ...report.conditions,
     ...istioMeshEnrolled(observed),
+    ...quarantined(observed),
   ];
   const generation = runtime.metadata.generation;
   const health = healthy([...conditions, ...clientConditions(observed, step.owns)], isScaledToZero(observed));
@@ -154,7 +162,9 @@ function earliest(...times: readonly (number | undefined)[]): { readonly afterMs
 /** A missing target, an unsupported kind or a spec that is no longer valid leaves nothing to do, and never blocks the finalizer. */
 export function release(observed: Observed): Plan<AgentRuntimeStatus> {
   const { target, siblings, previousTarget } = observed;
-  const current = 'found' in target && siblings.length === 0 ? target.found : undefined;
+  // Its pods would come back without sidecars. The controller of strays releases it when it is opened.
+  const isClosed = observed.quarantine?.kind === 'closed' && observed.runtime.metadata.deletionTimestamp !== undefined;
+  const current = 'found' in target && siblings.length === 0 && !isClosed ? target.found : undefined;
   const held = [current, previousTarget].filter((workload) => workload !== undefined);
   const patch = held.flatMap((workload) => releaseEnrolment(workload) ?? []);
   return { patch, remove: leftovers(observed) };

@@ -42,17 +42,28 @@ const rows: readonly Row[] = [
   },
   { type: 'PodsInjected', reasons: ['PodsWithoutSidecars'], action: 'SweepPods' },
   { type: 'SpiffeReady', reasons: ['SpiffeUnavailable'], action: 'ResolveIdentity', onlyLater: true },
+  { type: 'Quarantined', reasons: ['Closed'], action: 'Quarantine', reason: 'Quarantined' },
+  { type: 'Quarantined', reasons: ['PodsSilent', 'NotCaptured'], action: 'Quarantine' },
 ];
 
 export function conditionEvents(before: readonly Condition[], after: readonly Condition[]): readonly KubeEvent[] {
   const old = new Map(before.map((condition) => [condition.type, condition]));
-  return after.flatMap((condition) => {
+  const changes = after.flatMap((condition): readonly KubeEvent[] => {
     const row = rows.find(({ type, reasons }) => type === condition.type && reasons.includes(condition.reason));
     if (row === undefined || !shouldEmit(row, old.get(condition.type), condition)) return [];
     const { eventType: type = 'Warning', action, reason = condition.reason } = row;
     return [{ type, reason, action, note: condition.message }];
   });
+  const isReleased = old.has('Quarantined') && !after.some(({ type }) => type === 'Quarantined');
+  return isReleased ? [...changes, released] : changes;
 }
+
+const released: KubeEvent = {
+  type: 'Normal',
+  reason: 'Released',
+  action: 'Quarantine',
+  note: 'Every pod is open again.',
+};
 
 function shouldEmit(row: Row, old: Condition | undefined, now: Condition): boolean {
   if (old === undefined) return row.onlyLater !== true;

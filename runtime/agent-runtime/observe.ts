@@ -8,13 +8,14 @@ import { neverInjected } from '../api/system-namespaces.ts';
 import { isSameTarget, type TargetRef } from '../api/target-ref.ts';
 import { csiRefusalOf } from '../config/injection/csi-driver.ts';
 import { idRangesOf } from '../config/injection/id-ranges.ts';
-import { authBridgeConfigMaps, type LayerReader } from '../config/read.ts';
+import { authBridgeConfigMaps, type ConfigWatches, type LayerReader } from '../config/read.ts';
 import type { Reader, Watch } from '../engine/types.ts';
 import { cardsOf, firstCard, targetOf } from '../workload/cards/agent-cards.ts';
 import { findTarget, lookUpTarget, type Target } from '../workload/find.ts';
 import { noPods } from '../workload/pod-counts.ts';
 import { podCountsOf, podsOf, unseenPods } from '../workload/pods.ts';
 import { byPrecedence } from '../workload/precedence.ts';
+import { closedBecause } from '../workload/quarantine.ts';
 import { servicesOf } from '../workload/services.ts';
 import {
   agentRuntimes,
@@ -29,9 +30,11 @@ import { borrowerOf } from './borrowed-template.ts';
 import { configurationOf } from './configuration.ts';
 import type { ClusterState, Facts, PodObjects } from './observed.ts';
 import { operatorCaOf } from './operator-ca.ts';
+import { observeQuarantine } from './quarantine/observe.ts';
 
 export interface Observing extends Pick<Facts, 'needsEnabledNamespace' | 'operatorNamespace'> {
   readonly layers: LayerReader;
+  readonly watches: Pick<ConfigWatches, 'quarantine'>;
   readonly enrolsIstioAmbient?: boolean;
   /** See `injectorWatch`. Without it no pod gets the operator's CA. */
   readonly injector?: Watch | undefined;
@@ -46,8 +49,9 @@ export function observe(runtime: AgentRuntime, reader: Reader, by: Observing): C
   return {
     ...facts,
     ...(workload === undefined ? { runningPods: [], counts: noPods, unseen: 0 } : podsAndServices(reader, workload)),
+    ...observeQuarantine(runtime, workload, reader, by.watches.quarantine),
     meshNamespace: meshNamespaceOf(reader, namespace, by),
-    previousTarget: previousTargetOf(runtime, reader),
+    previousTarget: previousTargetOf(runtime, reader, by),
     hasServiceAccount: hasServiceAccount(reader, workload),
     authBridge: reader.get(authBridgeConfigMaps, { namespace, name: configMaps.authBridge.name }),
     operatorCa: operatorCaOf(reader, by.injector),
@@ -110,13 +114,15 @@ function othersAmong(all: readonly AgentRuntime[], { metadata: { uid } }: AgentR
   return all.filter(({ metadata }) => metadata.uid !== uid && metadata.deletionTimestamp === undefined);
 }
 
-/** The workload in `status.target` if the spec now names another, its uid is unchanged, and no other AgentRuntime targets it. */
-function previousTargetOf(runtime: AgentRuntime, reader: Reader): Workload | undefined {
+/** The workload in `status.target` if the spec now names another, its uid is unchanged, no other AgentRuntime targets it, and it is open. */
+function previousTargetOf(runtime: AgentRuntime, reader: Reader, { watches }: Observing): Workload | undefined {
   const recorded = runtime.status?.target;
   const ref = targetOf(runtime);
   if (recorded === undefined || (ref !== undefined && isSameTarget(recorded, ref))) return undefined;
   const target = findTarget(reader, runtime.metadata.namespace ?? '', recorded);
   if (!('found' in target) || target.found.uid !== recorded.uid) return undefined;
+  const { namespace } = target.found;
+  if (closedBecause(reader, watches.quarantine, { namespace, workload: recorded }) !== undefined) return undefined;
   return siblingsOf(reader, runtime, recorded).length > 0 ? undefined : target.found;
 }
 

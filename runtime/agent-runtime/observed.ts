@@ -12,12 +12,14 @@ import type { Registrar } from '../config/registrars.ts';
 import type { ObjectMeta, OwnerReference } from '../engine/types.ts';
 import type { Target } from '../workload/find.ts';
 import type { PodCounts } from '../workload/pod-counts.ts';
+import type { Quarantine } from '../workload/quarantine.ts';
 import type { PodTrouble } from '../workload/readiness/pod-trouble.ts';
 import type { ServiceTarget } from '../workload/services.ts';
 import type { PodEntry } from '../workload/sidecars/ledger-types.ts';
 import type { Workload } from '../workload/workload.ts';
 import type { ConflictState } from './field-conflicts.ts';
 import type { EnrolmentObstacle } from './obstacles.ts';
+import type { Progress } from './quarantine/progress.ts';
 import type { RolloutSlot } from './rollout/slots.ts';
 import type { PodObstacle } from './rollout/stuck-pods.ts';
 import type { SidecarHealth } from './sidecar-health/poller.ts';
@@ -120,6 +122,9 @@ export interface Facts extends Partial<RunningPods> {
 export interface ClusterState extends Facts {
   /** The Namespace, if the install enrols it in Istio's ambient mesh unless it opts out. */
   readonly meshNamespace?: ObjectMeta | undefined;
+  readonly quarantine?: Quarantine;
+  /** With terminating ones. Listed only for a quarantine. */
+  readonly existingPods?: readonly Pod[];
   /** The previous target, if it has to be released. */
   readonly previousTarget: Workload | undefined;
   /** From the workload's own status, so they include pods outside our watch. */
@@ -166,4 +171,5 @@ export interface Observed extends ClusterState {
   readonly slot: RolloutSlot;
   readonly dryRun?: DryRunOutcome | undefined;
   readonly conflict: ConflictState;
+  readonly quarantineProgress?: Progress | undefined;
 }

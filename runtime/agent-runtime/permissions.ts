@@ -108,6 +108,14 @@ export const permissions: readonly Permission[] = [
   },
   {
     apiGroup: '',
+    resources: ['configmaps'],
+    verbs: ['list', 'watch'],
+    resourceNames: [configMaps.quarantine.name],
+    scope: 'own',
+    why: 'The list of closed agents. The operator only reads it.',
+  },
+  {
+    apiGroup: '',
     resources: ['serviceaccounts'],
     verbs: ['list', 'watch', 'create', 'patch'],
     scope: 'watched',

@@ -31,6 +31,8 @@ export interface EnrolmentStep {
   readonly apply: Enrolment | undefined;
   /** `rollout`: `apply` changes only the hash and restarts pods, which needs a slot. */
   readonly pace: 'now' | 'rollout';
+  /** `apply` goes ahead even if new pods would be refused. */
+  readonly skipsDryRun?: boolean;
   /** The workload, if this AgentRuntime may write to it. */
   readonly owns: Workload | undefined;
   readonly obstacle: EnrolmentObstacle | undefined;

@@ -18,6 +18,8 @@ import { type ConflictState, type FieldConflicts, lastOtherManager } from './fie
 import { injectionOff } from './injection-off.ts';
 import type { ClusterState, Facts, Observed, PodFacts, PodObjects, RunningPods } from './observed.ts';
 import { podFacts } from './pod-facts.ts';
+import type { TrackProgress } from './quarantine/progress.ts';
+import { withReplacement } from './quarantine/replace.ts';
 import { readFirstPods } from './rollout/first-pods.ts';
 import type { GonePods } from './rollout/gone-pods.ts';
 import type { RolloutLimits, RolloutSlot, Rollouts } from './rollout/slots.ts';
@@ -34,6 +36,7 @@ export interface Tracker {
   readonly sidecars: Sidecars;
   readonly ledger: Pick<LedgerReader, 'of' | 'openedMs'> | undefined;
   readonly gonePods: GonePods;
+  readonly quarantines: TrackProgress;
   readonly monotonicMs: () => number;
   /** On the ledger's clock. */
   readonly nowMs: () => number;
@@ -49,7 +52,8 @@ export interface Tracked {
 export async function track(cached: ClusterState & PodObjects, asking: Asking, tracker: Tracker): Promise<Tracked> {
   const { live } = asking;
   const state = withPods(cached, tracker);
-  const step = enrolmentStepOf(state);
+  const quarantineProgress = tracker.quarantines(state);
+  const step = withReplacement(enrolmentStepOf(state), state, quarantineProgress);
   const key = keyOf(state.runtime);
   const workload = 'found' in state.target ? state.target.found : undefined;
   const isDeleted = state.runtime.metadata.deletionTimestamp !== undefined;
@@ -69,7 +73,7 @@ export async function track(cached: ClusterState & PodObjects, asking: Asking, t
   if ((isHeld || conflict.kind === 'paused') && slot.kind === 'held') freeSlot(key, tracker);
 
   const firstPods = needsSidecars ? await readFirstPods(step.owns, state.unseen, live) : [];
-  return { step, observed: { ...state, firstPods, podObstacle, slot, dryRun, conflict } };
+  return { step, observed: { ...state, firstPods, podObstacle, slot, dryRun, conflict, quarantineProgress } };
 }
 
 function withPods(

@@ -45,6 +45,7 @@ import { networkOpen } from './conditions/network-open.ts';
 import { caBundleOf } from './operator-ca.ts';
 import { podFacts } from './pod-facts.ts';
 import { isMadeByUs } from './prerequisites.ts';
+import { quarantineTriggers } from './quarantine/observe.ts';
 import { fieldsAffectingRefusal } from './rollout/template-refusal.ts';
 import type { Sidecars } from './sidecar-health/poller.ts';
 
@@ -68,6 +69,7 @@ export function triggers(config: ConfigWatches): readonly Trigger[] {
       isSame(change, ({ metadata }) => [metadata.labels?.[csiProfileLabel]]) ? [] : everyRuntime(reader),
     ),
     trigger(serviceAccounts, ofServiceAccount),
+    ...quarantineTriggers(config.quarantine),
   ];
 }
 

@@ -133,6 +133,8 @@ export const agentRuntimeReasons = {
   AudiencesGranted: ['Granted', 'NotGranted', 'NotManaged'],
   /** Present only while the gate `skillDiscovery` is on. */
   SkillsResolved: ['SkillsFound', 'SkillsInvalid'],
+  /** Present only from `rossoctl quarantine` until every pod is open again. */
+  Quarantined: ['Closed', 'Closing', 'PodsSilent', 'NotCaptured', 'Opening'],
   /** It can also take the reason of the most severe other condition. */
   Healthy: ['Serving', 'NoPods'],
 } as const;
@@ -185,7 +187,7 @@ export const agentCardReasons = {
     ...fetchReasons,
   ],
   /** Present only where signatures are verified. The rest: `signatureReasons` in CamelCase (`X5cMissing`). */
-  Verified: ['SignatureVerified', 'NotFetched', 'ContactLost', 'TrustBundleUnavailable', 'NotBound'],
+  Verified: ['SignatureVerified', 'NotFetched', 'ContactLost', 'TrustBundleUnavailable', 'NotBound', 'Quarantined'],
   /** Present only when `spec.identityBinding` is. */
   Bound: ['Bound', 'TrustDomainMismatch', 'WorkloadMismatch', 'NoIdentity'],
   Ready: ['CardReady', 'NotSynced', 'NotVerified', 'CardTooLarge'],

@@ -109,6 +109,7 @@ export const fieldManagers = {
   istioMesh: 'rossoctl-istio-mesh',
   certificates: 'rossoctl-certificates',
   configuration: 'rossoctl-configuration',
+  quarantine: 'rossoctl-quarantine',
 } as const;
 
 export const configMaps = {

@@ -2,6 +2,7 @@
 
 import { sha256Hex } from '../encoding/digest.ts';
 import { plainText } from '../encoding/plain-text.ts';
+import { kubeTime } from '../encoding/time.ts';
 import type { ConfigMap } from './kubernetes.ts';
 
 export interface QuarantineEntry {
@@ -28,6 +29,16 @@ const workloadLine = /^workload: *(\S+) *$/m;
 export function quarantineKey(namespace: string, runtime: string): string {
   const key = `${namespace}.${runtime}`;
   return key.length <= maxKey ? key : `${key.slice(0, maxKey - 17)}_${sha256Hex(key).slice(0, 16)}`;
+}
+
+/** The value for an agent that is closed at `now`. The time tells this quarantine from an earlier one for the same reason. */
+export function quarantineText(reason: string, { kind, name }: NonNullable<QuarantineSubject['workload']>, now: Date) {
+  return `${reason} (since ${kubeTime(now)})\nworkload: ${kind}/${name}\n`;
+}
+
+/** Whether the condition `Quarantined` is of the quarantine with this reason, and not of an earlier one. */
+export function isAbout({ message }: { readonly message: string }, reason: string): boolean {
+  return message.includes(` confirmed: ${reason}.`);
 }
 
 /** Sorted by key. Every key closes, whatever its value. */

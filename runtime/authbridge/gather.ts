@@ -2,7 +2,7 @@
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { kinds } from '../api/kinds.ts';
-import type { Pod } from '../api/kubernetes.ts';
+import type { ConfigMap, Pod } from '../api/kubernetes.ts';
 import { operatorHost } from '../api/sidecar-stream.ts';
 import { groupOf } from '../api/target-ref.ts';
 import { spiffeCsiDriver } from '../config/injection/components.ts';
@@ -10,12 +10,13 @@ import { csiRefusalOf } from '../config/injection/csi-driver.ts';
 import { idRangesOf, sccAnnotation } from '../config/injection/id-ranges.ts';
 import { markerOf } from '../config/injection/marker.ts';
 import type { LayerReader } from '../config/read.ts';
-import type { AdmissionRequest, KubeObject, LiveReader, OwnerReference, Reader } from '../engine/types.ts';
+import type { AdmissionRequest, KubeObject, LiveReader, OwnerReference, Reader, Watch } from '../engine/types.ts';
 import { declaredController, matches, type Owner, ownerOf } from '../workload/owner.ts';
 import { firstRuntime } from '../workload/precedence.ts';
+import { closedBecause, closesAnyIn } from '../workload/quarantine.ts';
 import { agentRuntimes, csiDrivers, enrolledReplicaSets, namespaces, targetIndex } from '../workload/watches.ts';
 import { isAddedSince, templateOf, templateOfDryRun } from './already-injected/reinvocation.ts';
-import { basicEligibility } from './eligibility.ts';
+import { type Basics, basicEligibility } from './eligibility.ts';
 import { malformation } from './shape.ts';
 import { type PodOwner, type Snapshot, unknownOwner } from './snapshot.ts';
 
@@ -28,11 +29,13 @@ export interface Sources {
   readonly operatorNamespace: string;
   /** The operator's Service, if it is not the install's. */
   readonly webhookService?: string;
+  readonly quarantine: Watch<ConfigMap>;
 }
 
 /**
  * With a warm cache, only a pod that claims to be injected or belongs to a Job costs a request. A failed read throws, which
- * denies. Pods ruled out by labels or gates need no request, so the kill switch works without the API server.
+ * denies. Pods ruled out by labels or gates need no request, so the kill switch works without the API server, except
+ * in a namespace with a closed agent.
  */
 export async function gather(request: AdmissionRequest<Pod>, sources: Sources): Promise<Snapshot> {
   const { reader, layers, nativeSidecars, operatorNamespace } = sources;
@@ -46,7 +49,7 @@ export async function gather(request: AdmissionRequest<Pod>, sources: Sources): 
     csiDriver: false,
     isAddedAtAdmission: false,
   };
-  if (pod === undefined || malformation(pod) !== undefined || basicEligibility(basics).settled !== undefined) {
+  if (pod === undefined || malformation(pod) !== undefined || isRuledOut(basics, sources)) {
     return { ...basics, ...nothing, nativeSidecars: nativeSidecars() };
   }
   // `ownerOf` is pure, so the ReplicaSet or Job between the pod and its workload is read first.
@@ -63,12 +66,18 @@ export async function gather(request: AdmissionRequest<Pod>, sources: Sources): 
     idRanges: idRangesOf(found?.metadata.annotations),
     owner: podOwner(owner),
     runtime,
+    quarantine: closedBecause(reader, sources.quarantine, { namespace, runtime, workload: podOwner(owner) }),
     csiDriver: driver !== undefined && csiRefusal === undefined,
     csiRefusal,
     nativeSidecars: nativeSidecars(),
     operatorHost: operatorHost({ namespace: operatorNamespace, webhookService: sources.webhookService }),
     isAddedAtAdmission: await readOrigin(pod, owner, request, sources),
   };
+}
+
+function isRuledOut(basics: Basics, { reader, quarantine }: Sources): boolean {
+  const mayBeClosed = basics.operation === 'CREATE' && closesAnyIn(reader, quarantine, basics.namespace);
+  return !mayBeClosed && basicEligibility(basics).settled !== undefined;
 }
 
 /**

@@ -17,6 +17,7 @@ import { explicitWarnings } from './containers/explicit-proxy.ts';
 import { eligibility } from './eligibility.ts';
 import { inject } from './inject.ts';
 import { type Eligible, type EligibleFacts, plannedAdditions, probeWarnings } from './planned-additions.ts';
+import { quarantineRefusal } from './quarantine.ts';
 import { meshWarnings, riskWarnings } from './risks.ts';
 import { scrapeWarnings } from './scrapes.ts';
 import { malformation } from './shape.ts';
@@ -24,6 +25,12 @@ import { conflictFacts, type DecisionStep, type Judgement, type PodRefusal, type
 
 /** Pure. Never throws, whatever the pod, its labels or the layers contain. */
 export function judge(snapshot: Snapshot): Judgement {
+  const judged = judgeInjection(snapshot);
+  const refusal = quarantineRefusal(snapshot, judged);
+  return refusal === undefined ? judged : denyAt('quarantine', judged.steps, refusal);
+}
+
+function judgeInjection(snapshot: Snapshot): Judgement {
   const problem = snapshot.pod === undefined ? undefined : malformation(snapshot.pod);
   if (problem !== undefined) return deny([], { reason: 'InvalidPod', note: `the pod is malformed: ${problem}` });
   const { steps, settled } = eligibility(snapshot);

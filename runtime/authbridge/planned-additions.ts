@@ -54,6 +54,7 @@ export function plannedAdditions(facts: EligibleFacts): Additions | PodRefusal {
     nativeSidecars: snapshot.nativeSidecars,
     configHash: cachedConfigHash(snapshot.layers, typeOf(pod)),
     following: following(facts),
+    quarantine: snapshot.quarantine,
   };
   const added = additions(build);
   const volumes = added.volumes.map(({ name }) => name);

@@ -31,6 +31,8 @@ export interface Snapshot {
   readonly owner: PodOwner | undefined;
   /** The AgentRuntime that targets the pod's workload; the oldest when there are several. */
   readonly runtime: AgentRuntime | undefined;
+  /** Why the pod's workload is closed, if it is. */
+  readonly quarantine?: string | undefined;
   readonly layers: Layers;
   /** The SPIFFE CSI driver is installed, and the pod may mount it. */
   readonly csiDriver: boolean;
@@ -68,6 +70,7 @@ export type InjectionReason =
   | 'InvalidPod'
   | 'ConfigInvalid'
   | 'PortConflict'
+  | 'Quarantined'
   | ConflictReason;
 
 /** A request refused: the reason and one sentence with the remedy. */

@@ -2,6 +2,7 @@
 
 import { install } from '../api/names.ts';
 import type { Flag } from './arguments.ts';
+import { quarantine, release } from './closing/help.ts';
 import { clusterFlags } from './cluster/flags.ts';
 import type { Command } from './command.ts';
 import { prepareRealm } from './realm/help.ts';
@@ -197,6 +198,7 @@ OAuth clients and their Secrets stay. With --oauth-clients the AgentRuntimes are
 clients, except those with oauthClients.deletion: retain. If that fails, the command stops there and the operator stays installed.
 
 If the cluster has several installs, only the chosen one is removed, from the namespaces that it watches. Shared objects stay.
+While an agent is in quarantine nothing is deleted, because its pods would come back without sidecars.
 
 Exit code: 0 nothing is left or --yes was not given, 1 something is left, 2 wrong usage or the cluster cannot be read.`,
   flags: [
@@ -240,6 +242,8 @@ export const commands: readonly Command[] = [
   explain,
   status,
   doctor,
+  quarantine,
+  release,
   prepareRealm,
   verify,
   sign,

@@ -5,7 +5,7 @@ import type { Log, ObjectRef } from '../engine/types.ts';
 import { type InstalledObjects, textOf } from '../operator/install/installed-objects.ts';
 import { ChoiceError, type Chosen, textOf as installText } from '../operator/install/installs.ts';
 import { meshLabelsText } from '../operator/install/mesh-labels.ts';
-import { createUninstaller } from '../operator/install/uninstall.ts';
+import { createUninstaller, type Uninstaller } from '../operator/install/uninstall.ts';
 import { instanceText, nameList } from '../operator/option-values.ts';
 import { type Arguments, checked, valueOf } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
@@ -43,13 +43,13 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
       terminal.out(`nothing of ${where} but what its manifests hold\n`);
       return exitCodes.ok;
     }
+    const mayDelete = reportClosedAgents(found, terminal);
     if (!given.switches.has('yes')) {
       terminal.out(`${every.join('\n')}\n`);
       terminal.err(`${every.length} objects would be deleted; do it with --yes`);
       return exitCodes.ok;
     }
-    if (withClients && !reportRemovals(await uninstaller.removeOAuthClients(found), terminal)) return exitCodes.denied;
-    return reportRemaining(await uninstaller.run(found), terminal);
+    return mayDelete ? await removeAll(uninstaller, found, withClients, terminal) : exitCodes.denied;
   } catch (error) {
     if (error instanceof ChoiceError) throw new CliError(error.message);
     if (error instanceof Error && 'code' in error)
@@ -58,6 +58,11 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   } finally {
     await uninstaller.close();
   }
+}
+
+async function removeAll(uninstaller: Uninstaller, found: InstalledObjects, withClients: boolean, terminal: Terminal) {
+  if (withClients && !reportRemovals(await uninstaller.removeOAuthClients(found), terminal)) return exitCodes.denied;
+  return reportRemaining(await uninstaller.run(found), terminal);
 }
 
 /** Warns that deleting this install's manifests can remove objects that other installs need. */
@@ -85,6 +90,15 @@ function reportClients({ oauthClients, operators }: InstalledObjects, withClient
     );
   else if (oauthClients > 0)
     terminal.err(`${counted}. They stay, with their Secrets; --oauth-clients removes them while the operator runs`);
+}
+
+/** Returns whether the uninstall may go on. */
+function reportClosedAgents({ closedAgents }: InstalledObjects, terminal: Terminal): boolean {
+  if (closedAgents.length === 0) return true;
+  terminal.err(
+    `nothing is deleted while agents are in quarantine, because their pods would come back without sidecars: ${closedAgents.join(', ')}. Delete their workloads or scale them to zero, then: rossoctl release NAME -n NAMESPACE`,
+  );
+  return false;
 }
 
 /** Returns whether the uninstall may go on. */

@@ -68,7 +68,7 @@ export function createControllers(shared: Shared): readonly Controller[] {
     }) as Controller,
     clientRegistration(shared, sidecars) as Controller,
     createLastGoodController({ ...shared, operatorNamespace: settings.namespace }),
-    ...createStrayControllers(),
+    ...createStrayControllers(shared.watches.quarantine),
     agentCardController(shared, verdicts),
     createVerifiedLabelController() as Controller,
     ...createAgentCardSyncControllers(),

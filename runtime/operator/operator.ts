@@ -110,6 +110,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   const lastGood = { layers, watches, operatorNamespace: settings.namespace };
   health.ready('upgrade', () => (manager.health().lease.isHeld ? undefined : upgradeObstacle(lastGood, cache)));
   health.degraded('kubernetes-version', () => version.problem);
+  health.degraded('quarantine', () => quarantineProblem(cache, watches.quarantine));
   health.degraded('controllers', () => waitingControllers(manager));
   health.degraded('configuration-files', () => files.config.problem ?? files.gates.problem);
 
@@ -120,20 +121,19 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
       : await serveStatus({ port: settings.metricsPort, health, metrics });
   const keeper = keepCertificate({ settings, client, cache, health, metrics, log });
   const started = manager.start();
+  const admitting = { reader: cache, live, layers, quarantine: watches.quarantine };
   const validating = { live, operatorNamespace: settings.namespace };
   const server = await serveWebhooks({
     port: settings.webhookPort,
     certificate: await keeper.certificate,
     webhooks: [
       createAuthBridgeWebhook({
-        reader: cache,
-        live,
-        layers,
+        ...admitting,
         nativeSidecars: () => version.nativeSidecars,
         operatorNamespace: settings.namespace,
         webhookService: settings.webhookService,
       }) as Webhook,
-      createEnrolmentWebhook({ reader: cache, live, layers, needsEnabledNamespace: settings.requireNamespaceLabel }),
+      createEnrolmentWebhook({ ...admitting, needsEnabledNamespace: settings.requireNamespaceLabel }),
       createAgentRuntimeValidator(validating) as Webhook,
       createAgentCardValidator(validating) as Webhook,
     ],
@@ -168,6 +168,11 @@ function unsynced(cache: Cache, watches: readonly Watch[]): string | undefined {
   // One forbidden or missing namespace must not cause pods in all the others to be rejected.
   const waiting = watches.filter((watch) => !cache.isFresh(watch, -Infinity));
   return describeWatches(cache, waiting);
+}
+
+function quarantineProblem(cache: Cache, list: Watch): string | undefined {
+  if (!cache.isRefused(list)) return undefined;
+  return `ConfigMap ${list.namespace}/${list.name} cannot be read, so no further agent is closed or opened. Apply the roles of this release. ${cache.state(list).reason}`;
 }
 
 /** Lease errors matter only while no holder is known, because then no replica may be running the controllers. */

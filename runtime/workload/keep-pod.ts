@@ -2,6 +2,7 @@
 
 import type { Container, ContainerPort, Pod } from '../api/kubernetes.ts';
 import { annotations, healthPort, containers as injected } from '../api/names.ts';
+import { quarantineVariable } from '../api/sidecar-stream.ts';
 import { withoutUndefined } from '../encoding/json.ts';
 import { isTcp } from './ports.ts';
 import { keepReadiness } from './readiness/keep-readiness.ts';
@@ -61,17 +62,17 @@ export function keepPod(pod: Pod): Pod {
   };
 }
 
-/** For an injected container, keeps only the health port and, without a settings annotation, `runtimeVariables`. */
+/** For an injected container, keeps only the health port, a quarantine's reason and, without a settings annotation, `runtimeVariables`. */
 function keepContainer({ name, ports = [], env }: Container, hasSettings: boolean): Container {
   const isOurs = ourContainers.has(name);
   const read = isOurs ? ports.filter((port) => port.name === healthPort) : ports.filter(isTcp);
   const kept = read.slice(0, mostPorts).map(keepPort);
-  const variables = isOurs && !hasSettings ? keepVariables(env) : {};
+  const variables = isOurs ? keepVariables(env, hasSettings ? [] : runtimeVariables) : {};
   return { name, ...(kept.length === 0 ? {} : { ports: kept }), ...variables };
 }
 
-function keepVariables(env: Container['env'] = []): Pick<Container, 'env'> {
-  const kept = env.filter(({ name }) => runtimeVariables.includes(name));
+function keepVariables(env: Container['env'], names: readonly string[]): Pick<Container, 'env'> {
+  const kept = (env ?? []).filter(({ name }) => name === quarantineVariable || names.includes(name));
   return kept.length === 0 ? {} : { env: kept };
 }
 

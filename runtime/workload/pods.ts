@@ -11,8 +11,13 @@ import { type Workload, workloadOf } from './workload.ts';
 
 /** Sorted by name. Pods that are being deleted or have ended do not run. */
 export function podsOf(reader: Reader, workload: Workload): readonly Pod[] {
+  return existingPodsOf(reader, workload).filter(isRunning);
+}
+
+/** As `podsOf`, with those that are being deleted. */
+export function existingPodsOf(reader: Reader, workload: Workload): readonly Pod[] {
   return labelledPods(reader, workload)
-    .filter(isRunning)
+    .filter(({ status }) => !hasEnded(status?.phase))
     .sort((a, b) => ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1));
 }
 

@@ -79,6 +79,12 @@ const others: readonly EventRow[] = [
     regarding: 'AgentRuntime',
     when: 'somebody had changed or deleted its OAuth client, and the operator has put it back',
   },
+  {
+    reasons: ['Released'],
+    type: 'Normal',
+    regarding: 'AgentRuntime',
+    when: 'every pod is open again after a quarantine',
+  },
   { reasons: ['SecretRotated'], type: 'Normal', regarding: 'AgentRuntime', when: 'its OAuth client has a new secret' },
   {
     reasons: ['DryRunUnavailable'],

@@ -30,9 +30,9 @@ test('what is set is what the operator reads back', () => {
   assert.deepEqual(gates.values, { injectTools: true });
 });
 
-test('what is not set makes no ConfigMap', () => {
+test('what is not set makes no ConfigMap with values', () => {
   assert.equal(
-    platform().some(({ kind }) => kind === 'ConfigMap'),
+    platform().some(({ kind, data }) => kind === 'ConfigMap' && data !== undefined),
     false,
   );
 });

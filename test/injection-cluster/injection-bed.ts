@@ -89,6 +89,7 @@ async function serve(bed: Bed) {
     live: liveReader(client),
     layers: createLayerReader({ watches, operatorNamespace: install.namespace, configFile: noFile, gatesFile: noFile }),
     nativeSidecars: () => true,
+    quarantine: watches.quarantine,
     operatorNamespace: install.namespace,
   });
   const asked: Asked[] = [];

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
-import { install, webhookConfigurations } from '../../runtime/api/names.ts';
+import { configMaps, fieldManagers, install, webhookConfigurations } from '../../runtime/api/names.ts';
 import { findInstalledObjects, textOf } from '../../runtime/operator/install/installed-objects.ts';
 import { kubectl } from '../policy-cluster/kubectl.ts';
 import { eventually, portOf } from '../support/engine-bed.ts';
@@ -56,6 +56,9 @@ test('up on an empty cluster, no change after the operator has written, one fiel
   await eventually(async () => assert.ok((await bundles()).every((one) => one !== '')));
   const given = await bundles();
   assert.ok(given.length >= 2);
+  const list = { kind: kinds.configMap, namespace: install.namespace, name: configMaps.quarantine.name };
+  const data = { 'team1.weather': 'leaks data' };
+  await client.mergePatch(list, { data }, { fieldManager: fieldManagers.quarantine });
   const refreshed = await stack.run('refresh');
   assert.deepEqual(Object.keys(refreshed), ['unchanged'], 'what the operator writes is no drift');
   assert.deepEqual(await bundles(), given, 'nor taken away by a refresh');
@@ -78,6 +81,7 @@ test('up on an empty cluster, no change after the operator has written, one fiel
   const { updated, unchanged } = await stack.run('up');
   assert.deepEqual([updated, unchanged], [1, planned.length - 1]);
   assert.deepEqual(await bundles(), given, 'nor by an up');
+  assert.deepEqual((await client.get(kinds.configMap, list)).data, data, 'a closed agent stays closed');
   assert.deepEqual(await labelsOf(), ['named'], 'an update removes what kubectl wrote under its own name');
 
   await operator.stop();

@@ -87,12 +87,12 @@ test('annotations tell Pulumi what to wait for, or not to wait, and to take over
     'pulumi.com/waitFor': 'jsonpath={.webhooks[*].clientConfig.caBundle}',
     'pulumi.com/timeoutSeconds': '600',
   });
-  assert.deepEqual(await hintsOf({}, 'ConfigMap'), manager);
+  assert.deepEqual(await hintsOf({}, 'ServiceAccount'), manager);
   assert.deepEqual(await hintsOf({ await: false }, 'MutatingWebhookConfiguration'), {
     ...ofWebhooks,
     'pulumi.com/skipAwait': 'true',
   });
-  assert.deepEqual(await hintsOf({ adopt: true }, 'ConfigMap'), { ...manager, 'pulumi.com/patchForce': 'true' });
+  assert.deepEqual(await hintsOf({ adopt: true }, 'ServiceAccount'), { ...manager, 'pulumi.com/patchForce': 'true' });
 });
 
 test('Pulumi waits for sidecars only where they are injected', async () => {

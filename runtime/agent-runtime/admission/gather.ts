@@ -2,13 +2,15 @@
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { kinds } from '../../api/kinds.ts';
+import type { ConfigMap } from '../../api/kubernetes.ts';
 import { isSameTarget, type TargetRef } from '../../api/target-ref.ts';
 import { configHash } from '../../config/config-hash.ts';
 import { idRangesOf } from '../../config/injection/id-ranges.ts';
 import type { LayerReader } from '../../config/read.ts';
-import type { AdmissionRequest, LiveReader, Reader } from '../../engine/types.ts';
+import type { AdmissionRequest, LiveReader, Reader, Watch } from '../../engine/types.ts';
 import { rowOf } from '../../workload/kinds.ts';
 import { firstRuntime } from '../../workload/precedence.ts';
+import { closedBecause } from '../../workload/quarantine.ts';
 import { csiDrivers, namespaces, runtimesTargeting } from '../../workload/watches.ts';
 import { type Workload, workloadOf } from '../../workload/workload.ts';
 import { configurationOf } from '../configuration.ts';
@@ -19,6 +21,7 @@ export interface Sources {
   readonly reader: Reader;
   readonly live: LiveReader;
   readonly layers: LayerReader;
+  readonly quarantine: Watch<ConfigMap>;
   /** See `Facts.needsEnabledNamespace`. */
   readonly needsEnabledNamespace: boolean;
 }
@@ -36,6 +39,7 @@ export async function gather(
     workload,
     before: oldObject === undefined ? undefined : workloadOf(row, oldObject),
     enrolledBy: runtime && enrolledBy(runtime, workload, { ...sources, namespace }),
+    quarantine: closedBecause(sources.reader, sources.quarantine, { namespace, runtime, workload: workload.ref }),
   };
 }
 

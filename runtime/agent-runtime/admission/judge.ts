@@ -7,6 +7,7 @@ import { mergePatched } from '../../encoding/merge-patch.ts';
 import type { AdmissionDecision, KubeObject } from '../../engine/types.ts';
 import { type Enrolment, enrolled, releaseEnrolment, statement, takesManagedBy } from '../../workload/enrolment.ts';
 import type { Workload } from '../../workload/workload.ts';
+import { wayAround } from './quarantine.ts';
 
 /** The reasons of a decision, a bounded set because they are metric labels. */
 export type Reason =
@@ -17,6 +18,7 @@ export type Reason =
   | 'LabelledByHand'
   | 'FinalizerSet'
   | 'NotWatched'
+  | 'Quarantined'
   | 'NotAWorkload';
 
 export interface WorkloadRequest {
@@ -25,6 +27,8 @@ export interface WorkloadRequest {
   /** The stored object; undefined on CREATE. */
   readonly before: Workload | undefined;
   readonly enrolledBy: EnrolledBy | undefined;
+  /** Why the workload is closed, if it is. */
+  readonly quarantine?: string | undefined;
 }
 
 /** The AgentRuntime that names the workload. */
@@ -36,8 +40,20 @@ export interface EnrolledBy {
   readonly refusal: string | undefined;
 }
 
-/** Never denies. The `agent-label-protection` policy runs afterwards and refuses any false label that is left here. */
-export function judge({ workload: given, before: stored, enrolledBy }: WorkloadRequest): AdmissionDecision {
+/** Denies only for a quarantine. The `agent-label-protection` policy runs afterwards and refuses any false label that is left here. */
+export function judge(request: WorkloadRequest): AdmissionDecision {
+  const { workload, before, enrolledBy, quarantine } = request;
+  if (quarantine === undefined) return judgeEnrolment(request);
+  const closed = `${workload.ref.kind} ${workload.name} is in quarantine`;
+  const why = wayAround(workload, before, enrolledBy !== undefined);
+  if (why !== undefined) {
+    const note = `${closed}, and ${why}. Wait until rossoctl release opens it. The reason of the quarantine: ${quarantine}`;
+    return { kind: 'deny', reason: 'Quarantined', note };
+  }
+  return enrolledBy === undefined ? unchanged('Quarantined', `${closed} and stays enrolled`) : judgeEnrolment(request);
+}
+
+function judgeEnrolment({ workload: given, before: stored, enrolledBy }: WorkloadRequest): AdmissionDecision {
   const workload = stored === undefined ? asNew(given) : given;
   const before = stored !== undefined && hasHash(stored) ? stored : undefined;
   if (before === undefined && stored !== undefined && !hasHash(workload)) {

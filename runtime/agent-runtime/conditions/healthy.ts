@@ -11,6 +11,7 @@ export type Severity = (typeof severities)[number];
 
 /** Reasons whose severity does not follow from the condition's status. */
 const byReason: Readonly<Record<string, Severity | 'none'>> = {
+  Closed: 'error',
   TargetNotFound: 'waiting',
   RolloutPending: 'waiting',
   ClientAwaited: 'waiting',
@@ -57,6 +58,7 @@ export function severityOf({ type, status, reason }: DesiredCondition): Severity
 
 /** Breaks ties in severity. `PodsReady` precedes `PodsInjected` because a failing new pod is what keeps outdated pods running. */
 const tieBreakOrder: readonly string[] = [
+  'Quarantined',
   'Ready',
   'PodsReady',
   'StrictMutualTLS',

@@ -75,10 +75,11 @@ export function createDryRuns(monotonicMs: () => number): DryRuns {
 }
 
 /** Undefined unless the step changes the template of a workload that has pods to lose. */
-function questionOf(state: ClusterState, { owns: workload, apply: enrolment }: EnrolmentStep): Question | undefined {
+function questionOf(state: ClusterState, step: EnrolmentStep): Question | undefined {
+  const { owns: workload, apply: enrolment, skipsDryRun = false } = step;
   if (workload === undefined || enrolment === undefined || !workload.row.restartsPods) return undefined;
   const { deletionTimestamp, annotations: own = {} } = state.runtime.metadata;
-  if (deletionTimestamp !== undefined || own[annotations.skipDryRun] === 'true') return undefined;
+  if (skipsDryRun || deletionTimestamp !== undefined || own[annotations.skipDryRun] === 'true') return undefined;
   const { type, configHash } = enrolled(workload);
   if (type === enrolment.type && configHash === enrolment.configHash) return undefined;
   // A rolling Deployment without a ready pod has nothing to lose. Holding it back could let it start serving without sidecars.

@@ -32,6 +32,8 @@ export interface BuilderInput {
   readonly nativeSidecars: boolean;
   /** The operator that the proxy takes settings from, and the pod's annotation for that. Absent in what older releases built. */
   readonly following?: { readonly host: string; readonly annotation: string } | undefined;
+  /** Why the pod starts closed, if it does. */
+  readonly quarantine?: string | undefined;
   /** Configuration hash the pod is built from; absent: the pod's annotation stays as it is. */
   readonly configHash: string | undefined;
 }

@@ -2,7 +2,7 @@
 
 import type { ContainerPort, Hook, Probe } from '../../api/kubernetes.ts';
 import { containers, healthPort, proxyPortName } from '../../api/names.ts';
-import { operatorAccess, streamPort } from '../../api/sidecar-stream.ts';
+import { operatorAccess, quarantineVariable, streamPort } from '../../api/sidecar-stream.ts';
 import type { BuilderInput } from './builder-input.ts';
 import { literals, sidecarEnv } from './env.ts';
 import { type Ports, portRoles } from './ports.ts';
@@ -41,6 +41,7 @@ export function envoyProxy(build: BuilderInput): Sidecar {
           PROBES: probes.length === 0 ? '' : JSON.stringify(probes),
           APPLICATION_PROBES: applicationProbes.length === 0 ? '' : JSON.stringify(applicationProbes),
           INBOUND_CARD_PATH: build.cardPath ?? '',
+          [quarantineVariable]: build.quarantine ?? '',
           ...client.variables,
           CLIENT_ID: build.federatedClientId ?? '',
           [operatorAccess.addressVariable]: following === undefined ? '' : `${following.host}:${streamPort}`,

@@ -6,7 +6,7 @@ import type { InjectionReason } from '../../authbridge/snapshot.ts';
 import type { Meanings } from './meanings.ts';
 
 /** Why `inject.rossoctl.io` refuses a pod. */
-type Refusals = (typeof conflictReasons)[number] | 'InvalidPod' | 'ConfigInvalid' | 'PortConflict';
+type Refusals = (typeof conflictReasons)[number] | 'InvalidPod' | 'ConfigInvalid' | 'PortConflict' | 'Quarantined';
 
 export const refusedPodMeanings: Meanings<Refusals> = {
   InvalidPod: 'The pod is malformed.',
@@ -25,6 +25,8 @@ export const refusedPodMeanings: Meanings<Refusals> = {
     "The container runs as the proxy's user, so its traffic would bypass the proxy: another `runAsUser`, or another `proxy.uid` for the platform. Istio's own containers are let through with a warning.",
   PortConflict:
     'The application uses the configured port and every one above it; the message names port and container.',
+  Quarantined:
+    'The agent is closed, and this pod could not be: it would get no `envoy-proxy` or `proxy-init` from the webhook. It is admitted after `rossoctl release`.',
   InvalidAnnotation: 'An annotation that should hold a list of ports holds something else.',
   UnsupportedOS: 'The pod runs on Windows, by `os.name`, `nodeSelector` or node affinity.',
 };
@@ -45,7 +47,7 @@ export const passedPodMeanings: Meanings<Exclude<InjectionReason, Refusals>> = {
   NothingToInject: 'Every component is switched off by gate or label; `rossoctl inject --explain` lists them.',
 };
 
-/** The outcomes of `enrol.rossoctl.io`, which never refuses a workload. */
+/** The outcomes of `enrol.rossoctl.io`, which refuses a workload only for a quarantine. */
 export const workloadMeanings: Meanings<WorkloadReason> = {
   Enrolled: 'An AgentRuntime names it: type label and configuration hash are on it from the start, or are kept on it.',
   NotEnrolled:
@@ -59,6 +61,8 @@ export const workloadMeanings: Meanings<WorkloadReason> = {
   FinalizerSet: 'It is a new AgentRuntime, and is stored with the finalizer `rossoctl.io/cleanup`; nothing to do.',
   NotWatched:
     'It is a new AgentRuntime in a namespace whose AgentRuntimes the operator has not listed. The controller sets the finalizer once it has.',
+  Quarantined:
+    'The agent is closed. A change that would open its pods is refused until `rossoctl release`, and without an AgentRuntime it stays enrolled.',
   NotAWorkload: 'The request is about something that cannot be enrolled; nothing to do.',
 };
 

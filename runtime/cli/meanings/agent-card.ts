@@ -43,6 +43,7 @@ export const agentCardMeanings: ConditionMeanings<typeof agentCardReasons> = {
     reasons: {
       SignatureVerified: 'A signature is good, its chain trusted, and its identity may sign.',
       NotFetched: 'There is no card to judge; see `Synced`.',
+      Quarantined: 'The agent is closed by `rossoctl quarantine`. Its card is judged again after `rossoctl release`.',
       ContactLost: 'The agent has not served its card for too long; see `Synced`.',
       TrustBundleUnavailable:
         'The bundle does not exist, holds nothing to trust, or may not be read. The message says what was looked for.',

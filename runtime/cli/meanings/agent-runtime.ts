@@ -3,6 +3,7 @@
 import { type agentRuntimeReasons, conflictReasons } from '../../api/conditions.ts';
 import type { ConditionMeanings, Meanings } from './meanings.ts';
 import { oauthClientMeanings } from './oauth-clients.ts';
+import { quarantineMeanings } from './quarantine.ts';
 
 const seeTarget = 'See `TargetResolved`.';
 const seeConfig = 'See `ConfigResolved`.';
@@ -209,6 +210,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
     },
   },
   ...oauthClientMeanings,
+  ...quarantineMeanings,
   SkillsResolved: {
     about: 'Which skills the workload declares. Present only while the gate `skillDiscovery` is on.',
     reasons: {

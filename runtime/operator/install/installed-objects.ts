@@ -2,7 +2,8 @@
 
 import { kinds } from '../../api/kinds.ts';
 import type { Deployment, WebhookConfiguration } from '../../api/kubernetes.ts';
-import { install, nameOfInstance, operatorPodLabels, policies, webhooks } from '../../api/names.ts';
+import { configMaps, install, nameOfInstance, operatorPodLabels, policies, webhooks } from '../../api/names.ts';
+import { quarantineEntries } from '../../api/quarantine.ts';
 import { keyOf } from '../../engine/cache/store.ts';
 import { type Client, liveReader } from '../../engine/client/client.ts';
 import { isNotFound } from '../../engine/errors.ts';
@@ -31,6 +32,8 @@ export interface InstalledObjects {
   readonly meshNamespaces: readonly ObjectMeta[];
   /** How many OAuth clients the operator has registered for these AgentRuntimes. */
   readonly oauthClients: number;
+  /** The keys in the list of closed agents. */
+  readonly closedAgents: readonly string[];
   readonly install: Chosen;
 }
 
@@ -86,8 +89,15 @@ export async function findInstalledObjects(
     networkPolicies: await networkPoliciesIn(client, chosen.namespaces),
     meshNamespaces: await findMeshNamespaces(client, chosen.namespaces),
     oauthClients: await countClients(client, chosen.namespaces),
+    closedAgents: await closedAgentsIn(client, chosen.namespace),
     install: chosen,
   };
+}
+
+async function closedAgentsIn(client: Client, namespace: string): Promise<readonly string[]> {
+  if (namespace === '') return [];
+  const list = await liveReader(client).get(kinds.configMap, { namespace, name: configMaps.quarantine.name });
+  return quarantineEntries(list).map(({ key }) => key);
 }
 
 /** Shared policies are kept while another install exists. */
@@ -103,7 +113,7 @@ function policiesOf({ instances, others }: Chosen): readonly string[] {
 }
 
 /** Finds every install that still has a webhook configuration or an operator. */
-async function installsFor(client: Client, asked: InstallQuery): Promise<readonly Install[]> {
+export async function installsFor(client: Client, asked: InstallQuery): Promise<readonly Install[]> {
   const own = asked.namespace ?? install.namespace;
   const [mutating, validating, operators] = await Promise.all([
     all(client, kinds.mutatingWebhookConfiguration),

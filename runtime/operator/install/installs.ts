@@ -182,7 +182,7 @@ function refuseForeign(namespaces: readonly string[], others: readonly Install[]
   }
 }
 
-const isWatchedBy = (name: string, { namespaces, isEverywhere }: Install): boolean =>
+export const isWatchedBy = (name: string, { namespaces, isEverywhere }: Install): boolean =>
   isEverywhere || namespaces.includes(name);
 
 function namespaceOfInstance(installs: readonly Install[], instance: string | undefined): string {

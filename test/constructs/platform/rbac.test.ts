@@ -158,7 +158,8 @@ for (const watch of modes) {
   });
 
   test(`${watch.kind} mode: of its own namespace's ConfigMaps the operator lists the three it reads, writes the two it keeps, and answers in one`, () => {
-    const own = roles.filter(({ metadata }) => metadata.namespace === 'rossoctl-system');
+    const own = roles.filter(({ metadata }) => metadata.name === 'rossoctl-operator-own-role');
+    assert.equal(own.length, 1);
     for (const { resourceNames, verbs } of rulesAbout(own, 'configmaps')) {
       const isWritten = verbs.includes('patch');
       const kept = verbs.includes('delete') ? 'rossoctl-webhook-failure' : 'rossoctl-last-good-config';

@@ -753,6 +753,18 @@ data:
       sampling:
         type: always
 ---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  annotations:
+    kustomize.toolkit.fluxcd.io/ssa: merge
+  labels:
+    app.kubernetes.io/component: quarantine
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-quarantine
+  namespace: rossoctl-system
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -1331,6 +1343,26 @@ rules:
     verbs:
       - get
       - update
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: quarantine
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-quarantine
+  namespace: rossoctl-system
+rules:
+  - apiGroups:
+      - ""
+    resourceNames:
+      - rossoctl-quarantine
+    resources:
+      - configmaps
+    verbs:
+      - get
+      - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -8,6 +8,7 @@ import { neverFetched } from '../../../runtime/agent-card/fetching/fetch-status.
 import { type Observing, observe } from '../../../runtime/agent-card/observe.ts';
 import { kinds } from '../../../runtime/api/kinds.ts';
 import { apiVersion } from '../../../runtime/api/names.ts';
+import { configWatches } from '../../../runtime/config/read.ts';
 import type { KubeObject, ObserveContext, Watch } from '../../../runtime/engine/types.ts';
 import { cardHash } from '../../../runtime/signature/verify.ts';
 import { agentRuntimes } from '../../../runtime/workload/watches.ts';
@@ -30,6 +31,7 @@ const fetches = {
 };
 
 const observing = (over: Partial<Observing> = {}): Observing => ({
+  quarantine: configWatches('rossoctl-system').quarantine,
   policy: { isRequired: true, isAudit: false, profiles: 'all' },
   fetches,
   cards: createCardStore(() => assert.fail('nothing is verified')),

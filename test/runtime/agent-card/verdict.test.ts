@@ -203,3 +203,13 @@ test('it is replaced by what the agent serves', () => {
   );
   assert.equal(plan.status?.signatureSpiffeId, 'spiffe://cluster.local/x');
 });
+
+test('a closed agent is not verified, whatever it has signed, and is again when it is released', () => {
+  const closed = observed({ ...labelled, target, card: card({}, before), quarantine: 'leaks data' });
+  const plan = decide(closed, now);
+  assert.match(condition(plan, 'Verified'), /^False.Quarantined/);
+  assert.deepEqual(patches(plan), ['-weather', '-a']);
+  assert.deepEqual([cardVerdictOf(closed, now).isVerified, cardVerdictOf(closed, now).reason], [false, 'Quarantined']);
+  assert.equal(cardVerdictOf(observed({ card: card({}, plan.status) }), now).isVerified, true);
+  assert.equal(cardVerdictOf(restarted({}, plan.status), now).reason, 'NotFetched');
+});

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { createStrayControllers } from '../../../runtime/agent-runtime/orphaned-enrolment.ts';
 import type { AgentRuntime } from '../../../runtime/api/agent-runtime.ts';
 import { kinds } from '../../../runtime/api/kinds.ts';
+import { configWatches } from '../../../runtime/config/read.ts';
 import type { KubeObject, LiveReader, Watch } from '../../../runtime/engine/types.ts';
 import { releaseEnrolment } from '../../../runtime/workload/enrolment.ts';
 import { agentRuntimes } from '../../../runtime/workload/watches.ts';
@@ -14,8 +15,9 @@ import { enrolledWorkload, now, runtime, type WorkloadShape, workload } from './
 import { readerOf } from './reader.ts';
 
 const controllerOf = (kind: string) =>
-  createStrayControllers().find(({ name }) => name === `agentruntime-strays-${kind.toLowerCase()}`) ??
-  assert.fail(kind);
+  createStrayControllers(configWatches('rossoctl-system').quarantine).find(
+    ({ name }) => name === `agentruntime-strays-${kind.toLowerCase()}`,
+  ) ?? assert.fail(kind);
 
 interface World {
   readonly cached?: readonly AgentRuntime[];

@@ -6,6 +6,7 @@ import { kinds } from '../../../runtime/api/kinds.ts';
 import type { Pod } from '../../../runtime/api/kubernetes.ts';
 import { gather, type Sources } from '../../../runtime/authbridge/gather.ts';
 import { createAuthBridgeWebhook } from '../../../runtime/authbridge/webhook.ts';
+import { configWatches } from '../../../runtime/config/read.ts';
 import { mergePatched } from '../../../runtime/encoding/merge-patch.ts';
 import type { AdmissionRequest, KubeObject, Reader } from '../../../runtime/engine/types.ts';
 import { agentPod, injectedPod, layers, weatherRuntime } from './fixtures.ts';
@@ -61,6 +62,7 @@ function sources(cached: readonly KubeObject[], live: readonly KubeObject[] | Er
     },
     layers: { read: () => layers(gates), lastGood: () => layers(gates) },
     nativeSidecars: () => true,
+    quarantine: configWatches('rossoctl-system').quarantine,
     operatorNamespace: 'rossoctl-system',
   };
   return { requests, given };
@@ -240,4 +242,22 @@ test('the webhook is served at its path and reviews Pods', () => {
     [webhook.name, webhook.path, webhook.kind],
     ['inject.rossoctl.io', '/mutate-workloads-authbridge', kinds.pod],
   );
+});
+
+const closing = (data: Record<string, string>) => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { namespace: 'rossoctl-system', name: 'rossoctl-quarantine' },
+  data,
+});
+
+test('the kill switch and a deleted AgentRuntime let no pod of a closed agent in, and all others', async () => {
+  const reasonWith = async (cached: readonly KubeObject[], gates = {}) =>
+    (await createAuthBridgeWebhook(sources(cached, [], gates).given).review(request())).reason;
+  const own = closing({ 'team1.weather': 'x\nworkload: Deployment/weather-agent' });
+  const other = closing({ 'team1.other': 'x\nworkload: Deployment/other' });
+  assert.equal(await reasonWith([...warm, own], { globalEnabled: false }), 'Quarantined');
+  assert.equal(await reasonWith([...warm, other], { globalEnabled: false }), 'InjectionOff');
+  assert.equal(await reasonWith([...warm.slice(0, 3), own]), 'Quarantined');
+  assert.equal(await reasonWith([...warm.slice(0, 3), other]), 'NoAgentRuntime');
 });

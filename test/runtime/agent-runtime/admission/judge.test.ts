@@ -198,3 +198,50 @@ test('the verified label of an export is dropped, and the stored one is kept', (
   const byHand = judged({ given: workload({ labels: verified }), by: agent }).stored;
   assert.equal(byHand.metadata.labels?.[labels.signatureVerified], 'true', 'that is for the policy to refuse');
 });
+
+const optedOut = { templateLabels: { [labels.inject]: 'disabled' } };
+const excluding = (ports: string) =>
+  enrolledWorkload({ templateAnnotations: { [annotations.outboundPortsExclude]: ports } });
+
+const whileClosed: readonly (readonly [string, Omit<WorkloadRequest, 'quarantine'>, 'deny' | 'mutate' | 'allow'])[] = [
+  [
+    'may get a new image',
+    { workload: enrolledWorkload(image), before: enrolledWorkload(), enrolledBy: agent },
+    'mutate',
+  ],
+  ['may not opt out', { workload: enrolledWorkload(optedOut), before: enrolledWorkload(), enrolledBy: agent }, 'deny'],
+  ['may not come back opted out', { workload: workload(optedOut), before: undefined, enrolledBy: agent }, 'deny'],
+  [
+    'may not exclude more ports',
+    { workload: excluding('443,5432'), before: excluding('5432'), enrolledBy: agent },
+    'deny',
+  ],
+  [
+    'may keep those it excludes',
+    { workload: excluding('5432'), before: excluding('5432'), enrolledBy: agent },
+    'mutate',
+  ],
+  ['may exclude none', { workload: enrolledWorkload(), before: excluding('5432'), enrolledBy: agent }, 'mutate'],
+  [
+    'may not come back without an AgentRuntime',
+    { workload: workload(), before: undefined, enrolledBy: undefined },
+    'deny',
+  ],
+  [
+    'may not drop its enrolment without one',
+    { workload: workload(), before: enrolledWorkload(), enrolledBy: undefined },
+    'deny',
+  ],
+  [
+    'stays enrolled without one when its labels change',
+    { workload: enrolledWorkload({ labels: { a: 'b' } }), before: enrolledWorkload(), enrolledBy: undefined },
+    'allow',
+  ],
+];
+
+for (const [sentence, request, kind] of whileClosed) {
+  test(`a closed workload ${sentence}`, () => {
+    assert.equal(judge({ ...request, quarantine: 'leaks data' }).kind, kind);
+    assert.notEqual(judge(request).kind, 'deny');
+  });
+}

@@ -1,0 +1,35 @@
+/** Replaces the pods of a workload when one of them does not confirm its quarantine or release. */
+
+import { conditionOf } from '../../api/conditions.ts';
+import { sha256Hex } from '../../encoding/digest.ts';
+import { enrolled, takesManagedBy } from '../../workload/enrolment.ts';
+import type { Facts } from '../observed.ts';
+import type { EnrolmentStep } from '../step.ts';
+import type { Progress } from './progress.ts';
+
+/**
+ * The step with a hash of its own for each quarantine and each release, so that pods are replaced once. It waits for no rollout slot.
+ * The hash stays on the template afterwards, until a change of the configuration restarts pods.
+ */
+export function withReplacement(step: EnrolmentStep, facts: Facts, progress: Progress | undefined): EnrolmentStep {
+  const { owns: workload } = step;
+  const isLate = progress?.pods.some((pod) => pod.state === 'unconfirmed' && pod.isLate) === true;
+  if (!isLate || workload === undefined || !workload.row.restartsPods || !enrolled(workload).complete) return step;
+  const cause = causeOf(facts, progress);
+  if (cause === undefined) return step;
+  const configHash = sha256Hex(cause);
+  const settled = step.apply === undefined ? step.settled : undefined;
+  const isWritten = enrolled(workload).configHash === configHash;
+  if (isWritten && (step.apply === undefined || step.pace === 'rollout')) {
+    return { ...step, apply: undefined, pace: 'now', settled };
+  }
+  const apply = { type: facts.runtime.spec.type, configHash, managedBy: takesManagedBy(workload) };
+  // To lose an open pod of a closed agent is no harm.
+  return { ...step, apply, pace: 'now', settled, skipsDryRun: progress.reason !== undefined };
+}
+
+function causeOf({ runtime }: Facts, { reason }: Progress): string | undefined {
+  if (reason !== undefined) return `quarantine ${reason}`;
+  const condition = conditionOf(runtime.status, 'Quarantined');
+  return condition?.reason === 'Opening' ? `release ${condition.lastTransitionTime}` : undefined;
+}

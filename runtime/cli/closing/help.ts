@@ -1,0 +1,51 @@
+/** The flags and help text of `rossoctl quarantine` and `rossoctl release`. */
+
+import { configMaps, install } from '../../api/names.ts';
+import type { Flag } from '../arguments.ts';
+import { clusterFlags } from '../cluster/flags.ts';
+import type { Command } from '../command.ts';
+
+const flags: readonly Flag[] = [
+  { name: 'namespace', short: 'n', value: 'NAME', help: 'namespace of the AgentRuntime' },
+  { name: 'wait', value: 'DURATION', help: 'how long to wait for the pods (default 2m)' },
+  {
+    name: 'operator-namespace',
+    value: 'NAME',
+    help: `default: of the install that watches the namespace, or ${install.namespace} if you may not look`,
+  },
+  ...clusterFlags,
+];
+
+const rights = `You need the Role ${configMaps.quarantine.name} in the operator's namespace, and get and list on AgentRuntimes in the agent's.`;
+
+export const quarantine: Command = {
+  name: 'quarantine',
+  summary: 'close an agent in both directions, and wait until every pod has confirmed it',
+  usage: 'rossoctl quarantine NAME -n NAMESPACE --reason TEXT [flags]',
+  help: `Puts an AgentRuntime and its workload on the list of closed agents. Their sidecars refuse every call and end open connections.
+The pods keep running, and new ones start closed. If a pod has not confirmed after 5 seconds, the workload's pods are replaced.
+Standard error names the pods that are left, and the command that ends them at once.
+Not closed: ports that an annotation excludes, UDP, calls inside the pod, and tokens that others hold.
+
+${rights}
+
+Exit code: 0 every pod has confirmed, 1 not every pod, but the agent stays on the list, 2 wrong usage or the list cannot be changed.`,
+  argument: 'NAME',
+  flags: [{ name: 'reason', value: 'TEXT', help: "why; the agent's owners can read it" }, ...flags],
+  load: () => import('../quarantine.ts'),
+};
+
+export const release: Command = {
+  name: 'release',
+  summary: 'open an agent that is in quarantine, and wait until every pod has confirmed it',
+  usage: 'rossoctl release NAME -n NAMESPACE [flags]',
+  help: `Takes an AgentRuntime and its workload off the list of closed agents. Pods that are connected to the operator open without a restart.
+If a pod has not confirmed after 5 seconds, the workload's pods are replaced. NAME may be an AgentRuntime that was deleted meanwhile.
+
+${rights}
+
+Exit code: 0 every pod has confirmed, 1 not every pod, but the agent is off the list, 2 wrong usage or the list cannot be changed.`,
+  argument: 'NAME',
+  flags,
+  load: () => import('../release.ts'),
+};

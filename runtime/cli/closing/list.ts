@@ -1,0 +1,95 @@
+/** Finds the list of closed agents that counts for a namespace, and edits it. */
+
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { kinds } from '../../api/kinds.ts';
+import { configMaps, fieldManagers, install } from '../../api/names.ts';
+import { type QuarantineEntry, quarantineEntries } from '../../api/quarantine.ts';
+import { parseDuration } from '../../encoding/duration.ts';
+import { type Client, liveReader } from '../../engine/client/client.ts';
+import { ApiError } from '../../engine/errors.ts';
+import { installsFor } from '../../operator/install/installed-objects.ts';
+import { isWatchedBy } from '../../operator/install/installs.ts';
+import { type Arguments, givenNamespace, valueOf } from '../arguments.ts';
+import { CliError } from '../cli-error.ts';
+import { ifForbidden, unreadable, withApi } from '../cluster/connection.ts';
+
+/** The agent of the command line, and what the cluster has about it. */
+export interface Found {
+  readonly client: Client;
+  readonly namespace: string;
+  readonly name: string;
+  readonly waitMs: number;
+  readonly operatorNamespace: string;
+  /** All of the namespace. */
+  readonly runtimes: readonly AgentRuntime[];
+  readonly entries: readonly QuarantineEntry[];
+}
+
+/** Throws `CliError` for wrong usage and for what the API server refuses. */
+export async function withList(given: Arguments, use: (found: Found) => Promise<number>): Promise<number> {
+  const asked = askedOf(given);
+  const { namespace } = asked;
+  const named = givenNamespace(given, 'operator-namespace');
+  return await withApi(given, async ({ client }) => {
+    try {
+      const [{ items: runtimes }, operatorNamespace] = await Promise.all([
+        client.list(kinds.agentRuntime, { namespace }),
+        named ?? findOperatorNamespace(client, namespace),
+      ]);
+      const entries = await readEntries(client, operatorNamespace);
+      return await use({ ...asked, client, operatorNamespace, runtimes, entries });
+    } catch (error) {
+      throw unreadable(error, namespace);
+    }
+  });
+}
+
+/** Sets or removes keys and leaves all others, so two people can edit at once. Returns the entries as they are stored. */
+export async function patchList({ client, operatorNamespace }: Found, data: Readonly<Record<string, string | null>>) {
+  const binaryData = Object.fromEntries(Object.keys(data).map((key) => [key, null]));
+  const target = { kind: kinds.configMap, namespace: operatorNamespace, name: configMaps.quarantine.name };
+  // Pulumi and Flux remove what a field manager named kubectl has written.
+  const options = { fieldManager: fieldManagers.quarantine };
+  return quarantineEntries(
+    await client.mergePatch(target, { data, binaryData }, options).catch(refused(operatorNamespace)),
+  );
+}
+
+function askedOf(given: Arguments): Pick<Found, 'namespace' | 'name' | 'waitMs'> {
+  const [name, more] = given.positionals;
+  if (!name) throw new CliError('name the AgentRuntime; rossoctl status lists them');
+  if (more !== undefined) throw new CliError(`one agent at a time; ${JSON.stringify(more)} is one too many`);
+  const namespace = givenNamespace(given);
+  if (namespace === undefined) throw new CliError("name the agent's namespace with --namespace");
+  const wait = valueOf(given, 'wait') ?? '2m';
+  const waitMs = parseDuration(wait);
+  if (waitMs === undefined) throw new CliError(`--wait: ${JSON.stringify(wait)} is no duration, such as 90s or 5m`);
+  return { namespace, name, waitMs };
+}
+
+async function findOperatorNamespace(client: Client, namespace: string): Promise<string> {
+  const installs = await installsFor(client, {}).catch(ifForbidden([]));
+  const known = installs.filter((each) => each.namespace !== '' && isWatchedBy(namespace, each));
+  return (known.find(({ isEverywhere }) => !isEverywhere) ?? known[0])?.namespace ?? install.namespace;
+}
+
+async function readEntries(client: Client, namespace: string): Promise<readonly QuarantineEntry[]> {
+  const { name } = configMaps.quarantine;
+  const list = await liveReader(client).get(kinds.configMap, { namespace, name }).catch(refused(namespace));
+  if (list !== undefined) return quarantineEntries(list);
+  throw new CliError(
+    `ConfigMap ${namespace}/${name} does not exist: apply the manifests of this release, or name another install with --operator-namespace`,
+  );
+}
+
+function refused(namespace: string): (error: unknown) => never {
+  const { name } = configMaps.quarantine;
+  return (error) => {
+    if (!(error instanceof ApiError)) throw error;
+    const next =
+      error.status === 403
+        ? `; you need the Role ${name} in that namespace, or name another install with --operator-namespace`
+        : '';
+    throw new CliError(`ConfigMap ${namespace}/${name} cannot be changed: ${error.message}${next}`);
+  };
+}

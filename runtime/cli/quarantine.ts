@@ -1,0 +1,58 @@
+/** `rossoctl quarantine`: puts an agent on the list of closed agents, and waits until its pods have confirmed it. */
+
+import { isAbout, type QuarantineEntry, quarantineKey, quarantineText } from '../api/quarantine.ts';
+import { suggestion } from '../config/suggest.ts';
+import { plainText } from '../encoding/plain-text.ts';
+import { type Arguments, required } from './arguments.ts';
+import { CliError, exitCodes } from './cli-error.ts';
+import { type Found, patchList, withList } from './closing/list.ts';
+import { awaitPods, unanswered } from './closing/wait.ts';
+import type { Terminal } from './command.ts';
+
+/** Leaves room for the time in what the operator reads of a reason. */
+const longestReason = 250;
+
+export async function run(given: Arguments, terminal: Terminal): Promise<number> {
+  const said = plainText(required(given, 'reason', 'why the agent is closed'), longestReason);
+  if (said === '') throw new CliError('--reason is empty; say why the agent is closed');
+  return await withList(given, async (found) => {
+    const agent = `${found.namespace}/${found.name}`;
+    const { reason } = await putOnList(found, said);
+    terminal.err(`${agent} is on the list of closed agents`);
+    const { isConfirmed, line } = await awaitPods(found, terminal, (condition) => {
+      if (condition === undefined || !isAbout(condition, reason)) return unanswered(found);
+      const isFinal = condition.status === 'True' || condition.reason === 'NotCaptured';
+      return { line: condition.message, ...(isFinal && { isConfirmed: condition.status === 'True' }) };
+    });
+    if (isConfirmed !== true) {
+      terminal.err(
+        `${agent} is not known to be closed. It stays on the list; run the command again to see how far it is`,
+      );
+      return exitCodes.denied;
+    }
+    terminal.out(`${agent} is closed. ${line}\n`);
+    terminal.err('not closed: UDP, calls inside the pod, a container with NET_ADMIN, and tokens that others hold');
+    return exitCodes.ok;
+  });
+}
+
+/** The same command again changes nothing, so that no pod is told or replaced twice. */
+async function putOnList(found: Found, said: string): Promise<QuarantineEntry> {
+  const { namespace, name, runtimes, entries } = found;
+  const target = runtimes.find(({ metadata }) => metadata.name === name)?.spec.targetRef;
+  if (target === undefined) {
+    const close = suggestion(
+      name,
+      runtimes.flatMap(({ metadata }) => metadata.name ?? []),
+    );
+    throw new CliError(`namespace ${namespace} has no AgentRuntime ${name}${close ? `; did you mean ${close}?` : ''}`);
+  }
+  const key = quarantineKey(namespace, name);
+  const own = (all: readonly QuarantineEntry[]) => all.find((entry) => entry.key === key);
+  const known = own(entries);
+  if (known?.reason.startsWith(`${said} (since `) && known.workload === `${target.kind}/${target.name}`) return known;
+  const stored = own(await patchList(found, { [key]: quarantineText(said, target, new Date()) }));
+  if (stored === undefined)
+    throw new CliError(`the API server did not store the key ${key}; look for a mutating webhook`);
+  return stored;
+}

@@ -1,0 +1,50 @@
+/** `rossoctl release`: takes an agent off the list of closed agents, and waits until its pods have confirmed it. */
+
+import type { AgentRuntime } from '../api/agent-runtime.ts';
+import { entriesClosing } from '../api/quarantine.ts';
+import type { Arguments } from './arguments.ts';
+import { CliError, exitCodes } from './cli-error.ts';
+import { type Found, patchList, withList } from './closing/list.ts';
+import { awaitPods, unanswered } from './closing/wait.ts';
+import type { Terminal } from './command.ts';
+
+export function run(given: Arguments, terminal: Terminal): Promise<number> {
+  return withList(given, async (found) => {
+    const { namespace, name, entries } = found;
+    const agent = `${namespace}/${name}`;
+    const runtime = runtimeOf(found);
+    const subjects = [name, runtime?.metadata.name].map((each) => ({
+      runtime: each,
+      workload: runtime?.spec.targetRef,
+    }));
+    const keys = subjects
+      .flatMap((subject) => entriesClosing(entries, { namespace, ...subject }))
+      .map(({ key }) => key);
+    if (keys.length > 0) await patchList(found, Object.fromEntries(keys.map((key) => [key, null])));
+    else if (runtime === undefined)
+      throw new CliError(`${agent} is neither an AgentRuntime nor on the list of closed agents`);
+    terminal.err(`${agent} is ${keys.length > 0 ? 'off' : 'not on'} the list of closed agents`);
+    if (runtime === undefined) {
+      terminal.err(
+        'no AgentRuntime is left to confirm it. If its workload still exists, the pods are replaced by ones without sidecars',
+      );
+      return exitCodes.denied;
+    }
+    const { isConfirmed } = await awaitPods({ ...found, name: runtime.metadata.name ?? '' }, terminal, (condition) => {
+      if (condition === undefined) return { isConfirmed: true, line: '' };
+      return condition.reason === 'Opening' ? { line: condition.message } : unanswered(found);
+    });
+    if (isConfirmed === true) terminal.out(`${agent} is open in every pod\n`);
+    else terminal.err(`${agent} is not known to be open in every pod; run the command again to see how far it is`);
+    return isConfirmed === true ? exitCodes.ok : exitCodes.denied;
+  });
+}
+
+/** The one of that name, or the one that has taken over its closed workload. */
+function runtimeOf({ namespace, name, runtimes, entries }: Found): AgentRuntime | undefined {
+  const own = entriesClosing(entries, { namespace, runtime: name });
+  return (
+    runtimes.find(({ metadata }) => metadata.name === name) ??
+    runtimes.find(({ spec }) => entriesClosing(own, { namespace, workload: spec.targetRef }).length > 0)
+  );
+}
