@@ -132,7 +132,7 @@ export interface AgentPlatformProps extends Scheduling {
   readonly replicas?: number;
   /**
    * Requests and limits of the operator's container.
-   * @default requests 50m CPU and 128Mi, limit 256Mi
+   * @default requests 50m CPU and 128Mi, limit 512Mi
    */
   readonly resources?: ResourceQuantities;
   /**
@@ -168,8 +168,13 @@ export interface AgentPlatformProps extends Scheduling {
    */
   readonly healthPort?: number;
   /**
+   * Port of the operator's pods on which sidecars get their settings. The Service keeps 9444.
+   * @default 9444, or the next that no other prop takes
+   */
+  readonly streamPort?: number;
+  /**
    * Run the operator on its node's network, for an API server that cannot reach pods: EKS with Calico or Cilium as an
-   * overlay. Each replica needs a node of its own with the three ports free, and the namespace allows privileged pods.
+   * overlay. Each replica needs a node of its own with the four ports free, and the namespace allows privileged pods.
    * @default false
    */
   readonly hostNetwork?: boolean;

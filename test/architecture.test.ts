@@ -19,6 +19,7 @@ const features = [
   'spire-operand',
   'istio-mesh',
   'client-registration',
+  'control',
 ] as const;
 const shared = [
   'runtime/api',

@@ -4,6 +4,7 @@ import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { install, operatorPodLabels } from '../../runtime/api/names.ts';
 import { release } from '../../runtime/api/release.ts';
+import { streamPort } from '../../runtime/api/sidecar-stream.ts';
 import { type OperatorPodProps, operatorPodSpec } from './operator-pod.ts';
 import { instanceLabels, platformObject } from './platform-objects.ts';
 
@@ -50,6 +51,7 @@ export class OperatorDeployment extends Construct {
           ports: [
             { name: 'webhook', port: 443, targetPort: 'webhook', protocol: 'TCP' },
             { name: 'metrics', port: 8080, targetPort: 'metrics', protocol: 'TCP' },
+            { name: 'tls-stream', port: streamPort, targetPort: props.ports.stream, protocol: 'TCP' },
           ],
         },
       },

@@ -1,6 +1,7 @@
 /** The ports of the operator's pods, and whether they are the node's. */
 
 import { Type } from 'typebox';
+import { streamPort } from '../../runtime/api/sidecar-stream.ts';
 import type { Violation } from '../../runtime/config/violation.ts';
 import type { AgentPlatformProps } from '../agent-platform-props.ts';
 
@@ -11,17 +12,21 @@ export const networkSchemas = {
   webhookPort: Port,
   metricsPort: Port,
   healthPort: Port,
+  streamPort: Port,
   hostNetwork: Type.Optional(Type.Boolean()),
 } as const;
 
 type NetworkProps = Pick<AgentPlatformProps, keyof typeof networkSchemas | 'networkPolicies' | 'verification'>;
 
 /** Container ports by name. The prop of each is its name followed by `Port`. */
-export type Ports = Readonly<Record<'webhook' | 'metrics' | 'health', number>>;
+export type Ports = Readonly<Record<'webhook' | 'metrics' | 'health' | 'stream', number>>;
 
-/** The defaults are the operator's own. */
-export function portsOf({ webhookPort = 9443, metricsPort = 8080, healthPort = 8081 }: NetworkProps): Ports {
-  return { webhook: webhookPort, metrics: metricsPort, health: healthPort };
+/** The defaults are the operator's own. That of the stream gives way to the other ports, which could be set before it existed. */
+export function portsOf(props: NetworkProps): Ports {
+  const { webhookPort: webhook = 9443, metricsPort: metrics = 8080, healthPort: health = 8081 } = props;
+  let free = streamPort;
+  while ([webhook, metrics, health].includes(free)) free += 1;
+  return { webhook, metrics, health, stream: props.streamPort ?? free };
 }
 
 /** The ports of the kubelet and of kube-proxy. */

@@ -2,6 +2,7 @@
 
 import { install, operatorPodLabels } from '../../runtime/api/names.ts';
 import { release } from '../../runtime/api/release.ts';
+import { streamPort } from '../../runtime/api/sidecar-stream.ts';
 import type { ResourceQuantities } from '../props/resource-quantities.ts';
 import { type Scheduling, schedulingSpec } from '../props/scheduling.ts';
 import type { CertificateSource } from './certificates.ts';
@@ -24,10 +25,13 @@ export interface OperatorPodProps {
   readonly flags: Readonly<Record<string, string | number | undefined>>;
 }
 
-/** Measured: the operator idles near 100 MB, stays under 200 MB with 16,000 objects in its cache, and takes 243 MiB with 1,000 signed cards. */
+/**
+ * Measured: the operator idles near 100 MB, stays under 200 MB with 16,000 objects in its cache, and takes 243 MiB with 1,000 signed
+ * cards. The limit leaves room for the streams of 2,000 pods.
+ */
 export const defaultResources: ResourceQuantities = {
   requests: { cpu: '50m', memory: '128Mi' },
-  limits: { memory: '256Mi' },
+  limits: { memory: '512Mi' },
 };
 
 export const linuxNodes = { 'kubernetes.io/os': 'linux' } as const;
@@ -80,7 +84,7 @@ function container(props: OperatorPodProps): Json {
     imagePullPolicy: props.imagePullPolicy,
     args: flagList(props),
     env: environment(props),
-    ports: Object.entries(props.ports).map(([name, containerPort]) => ({ name, containerPort, protocol: 'TCP' })),
+    ports: containerPorts(props),
     resources: props.resources,
     securityContext: {
       allowPrivilegeEscalation: false,
@@ -94,12 +98,19 @@ function container(props: OperatorPodProps): Json {
   };
 }
 
+/** On the host's network a declared port keeps the pod off nodes where it is taken. The operator can work without the stream's. */
+function containerPorts({ ports, hostNetwork }: OperatorPodProps): readonly Json[] {
+  return Object.entries(ports)
+    .filter(([name]) => !(hostNetwork && name === 'stream'))
+    .map(([name, containerPort]) => ({ name, containerPort, protocol: 'TCP' }));
+}
+
 function flagList({ certificates, flags }: OperatorPodProps): readonly string[] {
   const all = { ...flags, ...(certificates === 'cert-manager' ? { certificates: 'files' } : {}) };
   return Object.entries(all).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
 }
 
-function environment({ watched }: OperatorPodProps): readonly Json[] {
+function environment({ watched, ports }: OperatorPodProps): readonly Json[] {
   // Includes the apiVersion that the API server would default, so that a second field manager gets no conflict.
   const field = (name: string, fieldPath: string) => ({
     name,
@@ -111,6 +122,7 @@ function environment({ watched }: OperatorPodProps): readonly Json[] {
     field('POD_NAME', 'metadata.name'),
     // An older image ignores an unknown variable, but would reject an unknown flag.
     { name: 'ROSSOCTL_MANIFESTS_RELEASE', value: release },
+    ...(ports.stream === streamPort ? [] : [{ name: 'ROSSOCTL_STREAM_PORT', value: String(ports.stream) }]),
     ...(watched.kind === 'cluster' ? [] : [{ name: 'NAMESPACES2WATCH', value: list }]),
   ];
 }

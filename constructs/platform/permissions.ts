@@ -6,6 +6,7 @@ import { permissions as agentRuntimePermissions } from '../../runtime/agent-runt
 import { install } from '../../runtime/api/names.ts';
 import { managesSpireOperands } from '../../runtime/api/spire-operands.ts';
 import { authBridgePermissions } from '../../runtime/authbridge/permissions.ts';
+import { permissions as controlPermissions } from '../../runtime/control/permissions.ts';
 import type { Permission } from '../../runtime/engine/types.ts';
 import { permissions as istioMeshPermissions } from '../../runtime/istio-mesh/permissions.ts';
 import { permissions as networkPolicyPermissions } from '../../runtime/network-policy/permissions.ts';
@@ -42,6 +43,7 @@ export function allPermissions(props: Partial<AgentPlatformProps>): readonly Per
     ...(props.istioAmbient ? istioMeshPermissions : []),
     ...validationPermissions,
     ...authBridgePermissions,
+    ...controlPermissions,
   ];
 }
 

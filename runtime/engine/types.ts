@@ -290,6 +290,67 @@ export interface Controller<T extends KubeObject = KubeObject, O = unknown, S = 
   release?(observed: O): Plan<S>;
 }
 
+/** What a task may use. */
+export interface TaskContext {
+  readonly reader: Reader;
+  /** Calls `listener` for each existing object, then for each change. Returns the unsubscribe function. */
+  readonly subscribe: <T extends KubeObject>(watch: Watch<T>, listener: (change: Change<T>) => void) => () => void;
+  /** Calls `listener` when a watch fails, recovers or is refused. Returns the unsubscribe function. */
+  readonly onWatchState: (listener: () => void) => () => void;
+  /** Ask before each effect outside of the process. */
+  readonly isLeading: () => boolean;
+}
+
+/** Work of the leader that follows the cache without a queue. It starts as a controller does, and stops after the controllers. */
+export interface LeaderTask {
+  readonly name: string;
+  readonly reads: readonly [Watch, ...Watch[]];
+  /** Those of `reads` that it runs without while the API server refuses them. */
+  readonly optional: readonly Watch[];
+  /** Returns the stop function. */
+  start(context: TaskContext): () => void;
+}
+
+/** The pod that a token was made for, by the API server's word. */
+export interface StreamPod {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+}
+
+export interface Stream {
+  /** One JSON value and a newline. */
+  send(line: Uint8Array): void;
+  end(): void;
+}
+
+export interface StreamListener {
+  /** Any JSON value. */
+  readonly message: (message: unknown) => void;
+  readonly closed: () => void;
+}
+
+/** Both are told to the client. `cause` is a label of a metric. */
+export interface StreamRefusal {
+  readonly cause: string;
+  readonly sentence: string;
+}
+
+export interface StreamHandler {
+  /** `hello` is the pod's own word. The returned function is called at once. */
+  readonly accept: (
+    pod: StreamPod,
+    hello: Readonly<Record<string, unknown>>,
+  ) => StreamRefusal | ((stream: Stream) => StreamListener);
+  /** The port is open. */
+  readonly opened: () => void;
+  /** The port cannot be opened now. */
+  readonly unavailable: () => void;
+}
+
+/** Opens a port for streams from pods. Returns the function that closes it and them. */
+export type ServeStreams = (handler: StreamHandler) => () => void;
+
 /** One admission request, already checked to be a v1 AdmissionReview of the expected kind. */
 export interface AdmissionRequest<T extends KubeObject = KubeObject> {
   readonly uid: string;

@@ -20,7 +20,7 @@ export async function connect(settings: Settings, clock: Clock): Promise<Connect
 
 export interface Clients {
   readonly work: Client;
-  /** For admission and shutdown, whose reads must not queue behind the controllers' requests. */
+  /** For admission, TokenReviews and shutdown, which must not queue behind the controllers' requests. */
   readonly prompt: Client;
   /** Renewals never wait behind other requests. */
   readonly lease: Client;

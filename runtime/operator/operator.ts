@@ -33,6 +33,7 @@ import { upgradeObstacle } from './last-good.ts';
 import { pruningClient } from './pruning-client.ts';
 import { watchServerVersion } from './server-version.ts';
 import type { Settings } from './settings.ts';
+import { addStreams } from './streams.ts';
 import { reportSkew } from './version-skew.ts';
 import { createWebhookCheck } from './webhook-check.ts';
 
@@ -120,6 +121,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
       ? status
       : await serveStatus({ port: settings.metricsPort, health, metrics });
   const keeper = keepCertificate({ settings, client, cache, health, metrics, log });
+  addStreams(manager, { ...shared, certificate: keeper.certificate, client: clients.prompt, health });
   const started = manager.start();
   const admitting = { reader: cache, live, layers, quarantine: watches.quarantine };
   const validating = { live, operatorNamespace: settings.namespace };

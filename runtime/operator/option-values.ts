@@ -19,7 +19,7 @@ export const option = <T>(row: Option<T>): Option<T> => row;
 
 export const text = (value: string) => value;
 
-function port(value: string): number {
+export function port(value: string): number {
   const number = Number(value);
   if (!Number.isInteger(number) || number < 0 || number > 65535) throw new Error('a port from 0 to 65535 is expected');
   return number;

@@ -1,6 +1,7 @@
 /** One row per option of the operator: flag, environment, default, check. `--help` and the reference docs are made from this table. */
 
 import { files, install } from '../api/names.ts';
+import { streamPort } from '../api/sidecar-stream.ts';
 import { leaseOptions } from './lease-options.ts';
 import {
   booleanOption,
@@ -12,6 +13,7 @@ import {
   type Option,
   oneOf,
   option,
+  port,
   portOption,
   positive,
   releaseText,
@@ -109,6 +111,14 @@ export const options = {
     flag: 'webhook-port',
     default: 9443,
     help: 'HTTPS port of the admission webhooks',
+  }),
+  streamPort: option<number | 'off'>({
+    flag: 'stream-port',
+    env: 'ROSSOCTL_STREAM_PORT',
+    placeholder: 'PORT',
+    default: streamPort,
+    help: 'TLS port on which the holder of the Lease tells sidecars their settings; off: none, and changes restart pods',
+    parse: (value) => (value === 'off' ? value : port(value)),
   }),
   webhookService: nameOption({
     flag: 'webhook-service',

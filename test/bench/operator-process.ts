@@ -57,6 +57,7 @@ export function startOperatorProcess(place: OperatorPlace): OperatorProcess {
     `--health-port=${ports.health}`,
     `--metrics-port=${ports.metrics}`,
     '--drain-seconds=0',
+    '--stream-port=off',
     `--api-server-host=${hostname}`,
     `--api-server-port=${port}`,
     `--kubeconfig=${hasMountNamespace ? '' : writeTokenKubeconfig({ ...place, port: Number(port) })}`,

@@ -49,6 +49,7 @@ const carried: Readonly<Record<OptionName, Carried | string>> = {
   retryPeriodSeconds: { props: { leaderElection: { retryPeriodSeconds: 5 } }, value: 5 },
   deploymentName: { props: { deploymentName: 'another' }, value: 'another' },
   webhookPort: { props: { webhookPort: 10250 }, value: 10250 },
+  streamPort: { props: { streamPort: 19444 }, value: 19444 },
   webhookService: 'fixed, as the Service',
   webhookHost: 'webhooks are registered by Service',
   drainSeconds: 'fixed, within the grace period of the pod',

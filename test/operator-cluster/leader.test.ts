@@ -127,7 +127,7 @@ test('the leader’s wall clock jumps: nobody takes the lease, nothing waits', a
   const clock: Clock = { ...systemClock, now: () => new Date(Date.now() + offsetMs) };
   const settings = parseSettings(
     ['--pod-name=jumps', '--webhook-port=0', '--health-port=0', '--metrics-port=0', '--drain-seconds=0'],
-    {},
+    { ROSSOCTL_STREAM_PORT: '0' },
   );
   const lost: string[] = [];
   const connection = await kubeconfigConnection({ path: bed.kubeconfigOf(bed.token) }, clock);

@@ -32,6 +32,7 @@ const occasions: Readonly<Record<string, string>> = {
   'delete /configmaps rossoctl-system rossoctl-webhook-failure': unreachable,
   'update /configmaps rossoctl-system rossoctl-client-removal':
     'rossoctl uninstall --oauth-clients waits for the result',
+  'create authentication.k8s.io/tokenreviews *': 'a sidecar connects, as in streams.test.ts',
   'get apps/deployments *': fight,
   'get apps/statefulsets *': fight,
   'get apps/daemonsets *': fight,

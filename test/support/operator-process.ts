@@ -70,6 +70,8 @@ export async function startOperatorProcess(options: OperatorProcessOptions): Pro
     'webhook-port': webhookPort,
     'health-port': healthPort,
     'metrics-port': healthPort,
+    // Simulated pods never connect, and each rollout would wait for them. See `followers.ts`.
+    'stream-port': 'off',
     'drain-seconds': 0,
     ...options.flags,
   };

@@ -1,5 +1,6 @@
 /** Mirrors one API collection into a sink: lists it, watches it, and restarts after any failure. */
 
+import { MalformedLine } from '../../encoding/json-lines.ts';
 import { type BackOff, delayMs, watchBackOff } from '../../process/back-off.ts';
 import { type Clock, pause } from '../../process/clock.ts';
 import { createDeadline } from '../../process/deadline.ts';
@@ -8,7 +9,6 @@ import type { Metrics } from '../../process/metrics.ts';
 import { type Client, eachPage, type ListOptions } from '../client/client.ts';
 import { ApiError, ApiUnreachable, isExpired } from '../errors.ts';
 import type { Kind, KubeObject, Log } from '../types.ts';
-import { MalformedLine } from './json-lines.ts';
 import type { Announcement, RetrySignal } from './retry-signal.ts';
 import { readWatch, type WatchEvent } from './watch-stream.ts';
 

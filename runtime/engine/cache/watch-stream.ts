@@ -1,12 +1,12 @@
 /** Reads one watch request: parses its events and detects a silent connection. */
 
 import { isObject, type JsonRecord, member } from '../../encoding/json.ts';
+import { createLineParser, MalformedLine } from '../../encoding/json-lines.ts';
 import type { Clock } from '../../process/clock.ts';
 import { watchFailure } from '../client/api-failure.ts';
 import { type Client, objectOfKind, type WatchOptions } from '../client/client.ts';
 import { collectionPath } from '../client/paths.ts';
 import type { Kind, KubeObject } from '../types.ts';
-import { createLineParser, MalformedLine } from './json-lines.ts';
 
 /** An object was added or modified, an object was deleted, or the resourceVersion advanced. */
 export type WatchEvent<T extends KubeObject> =

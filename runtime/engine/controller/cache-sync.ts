@@ -19,7 +19,10 @@ export interface CacheSync {
 }
 
 /** Starts no watch until a method is called. */
-export function createCacheSync(controller: Controller, cache: Cache): CacheSync {
+export function createCacheSync(
+  controller: Pick<Controller, 'primary' | 'reads' | 'triggers' | 'optional' | 'hints'>,
+  cache: Cache,
+): CacheSync {
   const { primary, reads = [], triggers } = controller;
   const watches = [...new Set<Watch>([primary, ...reads, ...triggers.map(({ watch }) => watch)])];
   const optional = new Set<Watch>(controller.optional);

@@ -7,12 +7,13 @@ import type { Cache } from '../cache/cache.ts';
 import type { WatchState } from '../cache/cached-watch.ts';
 import { keyOf } from '../cache/store.ts';
 import type { Client } from '../client/client.ts';
-import type { Controller, Log, ObjectKey, Watch } from '../types.ts';
+import type { Controller, LeaderTask, Log, ObjectKey, Watch } from '../types.ts';
 import { createCacheSync } from './cache-sync.ts';
 import { type ControllerRun, createControllerRun } from './controller.ts';
 import type { EventRecorder } from './events.ts';
 import { hasFinalizer } from './finalizer.ts';
 import type { LeaderElection } from './leader.ts';
+import { manageTask } from './leader-task.ts';
 
 export interface ManagerOptions {
   readonly client: Client;
@@ -62,6 +63,8 @@ export interface ManagerHealth {
 export interface Manager {
   /** Must be called before `start`. */
   addController(controller: Controller): void;
+  /** Must be called before `start`. */
+  addTask(task: LeaderTask): void;
   /** Starts the watches, waits up to 30 s for each to sync or be refused, then joins the election. */
   start(): Promise<void>;
   /**
@@ -85,6 +88,7 @@ export function createManager(options: ManagerOptions): Manager {
   const { cache, clock, log, events } = options;
   const ending = new AbortController();
   const controllers: ManagedController[] = [];
+  const tasks: ReturnType<typeof manageTask>[] = [];
   let isHeld = false;
   let sinceMs = -Infinity;
   let isStopped = false;
@@ -93,6 +97,7 @@ export function createManager(options: ManagerOptions): Manager {
   const begin = (): void => {
     isHeld = true;
     for (const managed of controllers) void managed.begin();
+    for (const task of tasks) void task.begin(sinceMs);
   };
   const onHeld = (): void => {
     sinceMs = clock.monotonicMs();
@@ -102,6 +107,7 @@ export function createManager(options: ManagerOptions): Manager {
     isHeld = false;
     ending.abort(new Error(`the lease is lost: ${reason}`));
     for (const managed of controllers) void managed.end(0);
+    for (const task of tasks) task.end();
     options.onLost(reason);
   };
   const election = options.election?.({ onHeld, onLost });
@@ -121,8 +127,9 @@ export function createManager(options: ManagerOptions): Manager {
         }),
       );
     },
+    addTask: (task) => void tasks.push(manageTask(task, { cache, log, isLeading: () => election?.isHeld ?? isHeld })),
     start: async () => {
-      for (const { watches } of controllers) watches.forEach((watch) => cache.start(watch));
+      for (const { watches } of [...controllers, ...tasks]) watches.forEach((watch) => cache.start(watch));
       await waitForWatches(options);
       if (isStopped) return;
       if (election === undefined) begin();
@@ -141,6 +148,7 @@ export function createManager(options: ManagerOptions): Manager {
     stop: async () => {
       isStopped = true;
       await Promise.all(controllers.map((managed) => managed.end(options.drainMs ?? 10_000)));
+      for (const task of tasks) task.end();
       await events.stop();
       await election?.stop();
       isHeld = false;

@@ -10,6 +10,8 @@ export interface TopicHandler<Body> {
    * is then not answered any more and does not come into force after it. An offer of the version in force ends the tries for another.
    */
   offer(body: Body, answer: (outcome: Outcome) => void): void;
+  /** Ends the tries for an offer that is not in force yet. For when the stream ends, since the operator may change its mind unseen. */
+  withdraw(): void;
 }
 
 export type TopicHandlers = { readonly [T in Topic]: TopicHandler<TopicBodies[T]> };

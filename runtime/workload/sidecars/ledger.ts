@@ -11,9 +11,9 @@ export type Versions = Readonly<Record<Topic, string | undefined>>;
 
 /** Written by the stream alone. Calls about an unknown pod or topic do nothing. */
 export interface Ledger extends LedgerReader {
-  open(): void;
+  readonly open: () => void;
   /** The port cannot be opened, or was closed. Forgets every pod. */
-  close(): void;
+  readonly close: () => void;
   connect(pod: FollowingPod, hello: Hello, runtime: FollowedRuntime, wanted: Versions): void;
   disconnect(podUid: string): void;
   forget(podUid: string): void;
@@ -22,6 +22,8 @@ export interface Ledger extends LedgerReader {
   isDue(podUid: string, topic: Topic): boolean;
   /** The wanted version has left. */
   sent(podUid: string, topic: Topic): void;
+  /** The wanted version cannot be sent. */
+  refuse(podUid: string, topic: Topic, sentence: string): void;
   answer(podUid: string, answer: Answer): void;
   /** By `NAMESPACE/NAME`; undefined: that ConfigMap is gone. */
   noteSources(versions: ReadonlyMap<string, string | undefined>): void;
@@ -89,6 +91,11 @@ export function createLedger(clock: Pick<Clock, 'now'>): Ledger {
       return row?.pod.isConnected === true && progress !== undefined && isDue(progress);
     },
     sent: (uid, topic) => change(uid, topic, afterSend),
+    refuse: (uid, topic, sentence) =>
+      change(uid, topic, (before) => {
+        const { wanted: version = '', inForce: has } = before;
+        return { ...before, last: { topic, version, has, outcome: 'refused', fault: { sentence } } };
+      }),
     answer: (uid, answer) => change(uid, answer.topic, (before) => afterAnswer(before, answer)),
     noteSources: (versions) => {
       for (const [name, version] of versions) {

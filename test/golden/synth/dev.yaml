@@ -785,6 +785,7 @@ metadata:
       namespaces (get, list, watch): The Pod Security level of a namespace decides whether proxy-init can be admitted.
       namespaces (list, watch): Nothing is created in a namespace that is being deleted.
       namespaces (list, watch): Whether a namespace enforces Pod Security, takes part in injection, or is being deleted.
+      tokenreviews.authentication.k8s.io (create): A sidecar proves with a token which pod it is, and gets the settings of that pod alone. A review stores nothing.
   labels:
     app.kubernetes.io/component: rbac
     app.kubernetes.io/name: rossoctl-operator
@@ -828,6 +829,12 @@ rules:
     verbs:
       - list
       - watch
+  - apiGroups:
+      - authentication.k8s.io
+    resources:
+      - tokenreviews
+    verbs:
+      - create
   - apiGroups:
       - storage.k8s.io
     resources:
@@ -1544,6 +1551,9 @@ spec:
             - containerPort: 8081
               name: health
               protocol: TCP
+            - containerPort: 9444
+              name: stream
+              protocol: TCP
           readinessProbe:
             failureThreshold: 2
             httpGet:
@@ -1553,7 +1563,7 @@ spec:
             timeoutSeconds: 3
           resources:
             limits:
-              memory: 256Mi
+              memory: 512Mi
             requests:
               cpu: 50m
               memory: 128Mi
@@ -1634,6 +1644,10 @@ spec:
       port: 8080
       protocol: TCP
       targetPort: metrics
+    - name: tls-stream
+      port: 9444
+      protocol: TCP
+      targetPort: 9444
   selector:
     app.kubernetes.io/component: operator
     app.kubernetes.io/name: rossoctl-operator

@@ -831,6 +831,7 @@ metadata:
       namespaces (get, list, watch): The Pod Security level of a namespace decides whether proxy-init can be admitted.
       namespaces (list, watch): Nothing is created in a namespace that is being deleted.
       namespaces (list, watch): Whether a namespace enforces Pod Security, takes part in injection, or is being deleted.
+      tokenreviews.authentication.k8s.io (create): A sidecar proves with a token which pod it is, and gets the settings of that pod alone. A review stores nothing.
       zerotrustworkloadidentitymanagers.operator.openshift.io (get): A child is not created again when it was deleted with its parent.
       zerotrustworkloadidentitymanagers.operator.openshift.io, spiffecsidrivers.operator.openshift.io, spireservers.operator.openshift.io, spireagents.operator.openshift.io, spireoidcdiscoveryproviders.operator.openshift.io (create): A missing SPIRE operand is created. Its CRD allows one object, called cluster.
       zerotrustworkloadidentitymanagers.operator.openshift.io, spiffecsidrivers.operator.openshift.io, spireservers.operator.openshift.io, spireagents.operator.openshift.io, spireoidcdiscoveryproviders.operator.openshift.io (list, patch, watch): Changes to the fields that the operator keeps are put back. No operand is ever deleted.
@@ -890,6 +891,12 @@ rules:
     verbs:
       - list
       - watch
+  - apiGroups:
+      - authentication.k8s.io
+    resources:
+      - tokenreviews
+    verbs:
+      - create
   - apiGroups:
       - operator.openshift.io
     resourceNames:
@@ -1402,6 +1409,9 @@ spec:
             - containerPort: 8081
               name: health
               protocol: TCP
+            - containerPort: 9444
+              name: stream
+              protocol: TCP
           readinessProbe:
             failureThreshold: 2
             httpGet:
@@ -1411,7 +1421,7 @@ spec:
             timeoutSeconds: 3
           resources:
             limits:
-              memory: 256Mi
+              memory: 512Mi
             requests:
               cpu: 50m
               memory: 128Mi
@@ -1492,6 +1502,10 @@ spec:
       port: 8080
       protocol: TCP
       targetPort: metrics
+    - name: tls-stream
+      port: 9444
+      protocol: TCP
+      targetPort: 9444
   selector:
     app.kubernetes.io/component: operator
     app.kubernetes.io/name: rossoctl-operator

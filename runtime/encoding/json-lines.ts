@@ -2,7 +2,7 @@
 
 const newline = 0x0a;
 /** etcd limits objects to 1.5 MiB, so no valid watch event comes near this. */
-const longestLine = 16 * 1024 * 1024;
+const longestEvent = 16 * 1024 * 1024;
 
 /** A line is invalid JSON or too long. */
 export class MalformedLine extends Error {
@@ -10,13 +10,18 @@ export class MalformedLine extends Error {
 }
 
 /** Returns a function that consumes chunks and calls `onValue` for each complete, non-empty line. */
-export function createLineParser(onValue: (value: unknown) => void): (chunk: Buffer) => void {
+export function createLineParser(
+  onValue: (value: unknown) => void,
+  longestLine = longestEvent,
+): (chunk: Buffer) => void {
   let rest: Buffer[] = [];
   let restLength = 0;
+  const tooLong = () => new MalformedLine(`a line of more than ${longestLine} bytes`);
   const emit = (end: Buffer): void => {
     const line = rest.length === 0 ? end : Buffer.concat([...rest, end]);
     rest = [];
     restLength = 0;
+    if (line.length > longestLine) throw tooLong();
     if (line.length > 0) onValue(parse(line));
   };
   return (chunk) => {
@@ -28,7 +33,7 @@ export function createLineParser(onValue: (value: unknown) => void): (chunk: Buf
     if (from === chunk.length) return;
     rest.push(chunk.subarray(from));
     restLength += chunk.length - from;
-    if (restLength > longestLine) throw new MalformedLine(`a line of more than ${longestLine} bytes`);
+    if (restLength > longestLine) throw tooLong();
   };
 }
 

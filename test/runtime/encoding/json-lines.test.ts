@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { createLineParser } from '../../../../runtime/engine/cache/json-lines.ts';
+import { createLineParser } from '../../../runtime/encoding/json-lines.ts';
 
 test('property: values arrive whole and in order however the bytes are cut', () => {
   fc.assert(

@@ -1,0 +1,82 @@
+/** Finds in the cache which AgentRuntime a pod belongs to, and the documents that it should have. */
+
+import type { AgentRuntime } from '../api/agent-runtime.ts';
+import { kinds } from '../api/kinds.ts';
+import type { Pod } from '../api/kubernetes.ts';
+import { readable } from '../api/readable.ts';
+import { sidecarLevel, type Topic, type TopicBodies, versionOf } from '../api/sidecar-stream.ts';
+import { wantedSettingsIn } from '../config/injection/wanted-settings.ts';
+import type { ConfigWatches, LayerReader } from '../config/read.ts';
+import type { Reader, StreamPod } from '../engine/types.ts';
+import { rowOf } from '../workload/kinds.ts';
+import { matches, ownerOf } from '../workload/owner.ts';
+import { firstRuntime } from '../workload/precedence.ts';
+import { quarantineOf } from '../workload/quarantine.ts';
+import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../workload/watches.ts';
+
+export interface Observing {
+  readonly layers: LayerReader;
+  readonly watches: ConfigWatches;
+}
+
+export interface WantedDocument {
+  readonly version: string;
+  readonly body: TopicBodies[Topic];
+}
+
+export interface Observed {
+  readonly runtime: AgentRuntime;
+  /** Undefined: nothing may be sent, and the pod keeps what it has. */
+  readonly documents: Readonly<Record<Topic, WantedDocument | undefined>>;
+}
+
+/** Between a CronJob and its pods. */
+export const jobs = [rowOf(kinds.job)?.watch].filter((watch) => watch !== undefined);
+
+const open: WantedDocument = { version: versionOf(null), body: null };
+
+/** Nothing that the pod has said chooses the workload. A terminating pod counts, since it must still be closed by a quarantine. */
+export function observe(
+  { namespace, name, uid, level }: StreamPod & { readonly level: number },
+  reader: Reader,
+  by: Observing,
+): Observed | { readonly why: string } {
+  const pod = known(() => reader.get(enrolledPods, { namespace, name }));
+  if (pod?.metadata.uid !== uid)
+    return { why: `pod ${namespace}/${name} is not known as a pod of an enrolled workload` };
+  const runtime = known(() => runtimeOf(pod, reader));
+  if (runtime === undefined) return { why: `no AgentRuntime targets the workload of pod ${namespace}/${name}` };
+  const of = { pod, level: Math.min(level, sidecarLevel) };
+  const settings = known(() => wantedSettingsIn(by.layers.read(reader, namespace), runtime, of));
+  return {
+    runtime,
+    documents: {
+      quarantine: quarantineDocument(reader, by.watches, runtime),
+      settings: settings !== undefined && 'body' in settings ? settings : undefined,
+    },
+  };
+}
+
+function runtimeOf(pod: Pod, reader: Reader): AgentRuntime | undefined {
+  const { namespace } = pod.metadata;
+  const owner = ownerOf(pod, (kind, name) => {
+    const [watch] = kind === 'ReplicaSet' ? [enrolledReplicaSets] : jobs;
+    return watch && known(() => reader.get(watch, { namespace, name }));
+  });
+  if ('none' in owner) return undefined;
+  const named = reader.list(agentRuntimes, { namespace, index: { name: 'targetName', value: owner.name } });
+  return firstRuntime(named.filter(({ spec }) => matches(owner, spec.targetRef)));
+}
+
+function quarantineDocument(reader: Reader, watches: ConfigWatches, runtime: AgentRuntime): WantedDocument | undefined {
+  const quarantine = quarantineOf(reader, watches.quarantine, runtime);
+  if (quarantine.kind !== 'closed') return quarantine.kind === 'open' ? open : undefined;
+  const body = { reason: quarantine.reason };
+  return { version: versionOf(body), body };
+}
+
+/** Undefined also if the namespace is not watched or may not be read. */
+function known<T>(read: () => T): T | undefined {
+  const result = readable(read);
+  return 'value' in result ? result.value : undefined;
+}

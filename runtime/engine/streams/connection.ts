@@ -1,0 +1,83 @@
+/** One client's TLS connection: lines in and out, heartbeats, and limits on how much it may say. */
+
+import type { Socket } from 'node:net';
+import { type SecureContext, TLSSocket } from 'node:tls';
+import { createLineParser } from '../../encoding/json-lines.ts';
+import { heartbeat, lineOf, lineProtocol, longestLine } from '../../encoding/line-stream.ts';
+import type { Clock } from '../../process/clock.ts';
+import type { Stream, StreamListener, StreamRefusal } from '../types.ts';
+
+export interface Connection extends Stream {
+  /** Replaces the listener. */
+  listen(listener: StreamListener): void;
+  /** Tells the client why, and closes. */
+  refuse(refusal: StreamRefusal): void;
+  /** Call it every second on an accepted connection. */
+  tick(nowMs: number): void;
+  readonly isOpen: boolean;
+}
+
+/** What a client may send in a second. Pieces are limited too, since each piece of an unfinished line costs memory. */
+const allowance = { messages: 10, pieces: 40 } as const;
+/** Each line to the client may cause two answers. */
+const answers = 2;
+const emptyLine = Buffer.from('\n');
+
+/** Begins the handshake. A client that breaks a limit, or sends anything but JSON, is cut off. */
+export function openConnection(raw: Socket, secureContext: SecureContext, clock: Clock): Connection {
+  const socket = new TLSSocket(raw, { isServer: true, secureContext, ALPNProtocols: [lineProtocol] });
+  let listener: StreamListener | undefined;
+  let heardMs = clock.monotonicMs();
+  let wroteMs = heardMs;
+  let messages: number = allowance.messages;
+  let pieces: number = allowance.pieces;
+
+  const end = (): void => void socket.destroy();
+  const write = (line: Uint8Array): void => {
+    wroteMs = clock.monotonicMs();
+    if (socket.writable) socket.write(line);
+  };
+  const read = (message: unknown): void => {
+    messages -= 1;
+    if (messages < 0) end();
+    else if (socket.writable) listener?.message(message);
+  };
+  const received: unknown[] = [];
+  const parse = createLineParser((message) => received.push(message), longestLine.fromClient);
+  socket.on('data', (piece: Buffer) => {
+    heardMs = clock.monotonicMs();
+    pieces -= 1;
+    try {
+      if (pieces < 0) end();
+      else parse(piece);
+    } catch {
+      end();
+    }
+    received.splice(0).forEach(read);
+  });
+  socket.on('error', end).on('end', end);
+  socket.once('close', () => listener?.closed());
+
+  return {
+    send: (line) => {
+      messages += answers;
+      pieces += answers;
+      write(line);
+    },
+    end,
+    listen: (next) => void (listener = next),
+    refuse: (refused) => {
+      write(lineOf({ refused }));
+      socket.destroySoon();
+    },
+    tick: (nowMs) => {
+      messages = allowance.messages;
+      pieces = allowance.pieces;
+      if (nowMs - heardMs >= heartbeat.server.silenceMs) end();
+      else if (nowMs - wroteMs >= heartbeat.server.everyMs) write(emptyLine);
+    },
+    get isOpen() {
+      return socket.writable;
+    },
+  };
+}

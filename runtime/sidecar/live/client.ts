@@ -1,0 +1,192 @@
+/** Keeps a stream to the operator open, hands its documents to their handlers, and returns their answers. */
+
+import { readFile } from 'node:fs/promises';
+import { isIP } from 'node:net';
+import { join } from 'node:path';
+import { connect, createSecureContext, type SecureContext } from 'node:tls';
+import { release } from '../../api/release.ts';
+import { readRefusal } from '../../api/sidecar-messages.ts';
+import { operatorAccess, sidecarLevel } from '../../api/sidecar-stream.ts';
+import { member } from '../../encoding/json.ts';
+import { createLineParser } from '../../encoding/json-lines.ts';
+import { heartbeat, lineOf, lineProtocol, longestLine } from '../../encoding/line-stream.ts';
+import { type Clock, pause } from '../../process/clock.ts';
+import { sentenceOf } from '../../process/errors.ts';
+import type { Health } from '../../process/health.ts';
+import type { Metrics } from '../../process/metrics.ts';
+import type { Log } from '../../process/types.ts';
+import { type FindAddresses, openFinder } from '../outbound/find.ts';
+import { createDocuments, type Documents } from './documents.ts';
+import { createRetries, type Ending } from './retries.ts';
+import type { TopicHandlers } from './topic.ts';
+
+export interface FollowOptions {
+  /** `HOST:PORT`. The operator's certificate must be for the host. */
+  readonly address: string;
+  /** Holds the token and the authorities. The kubelet replaces both, so they are read again for each connection. */
+  readonly directory: string;
+  readonly handlers: TopicHandlers;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly metrics: Metrics;
+  readonly health: Pick<Health, 'degraded'>;
+  /** Default: the pod's resolver files as they are now. */
+  readonly find?: FindAddresses;
+}
+
+export interface Following {
+  stop(): void;
+}
+
+interface Link extends Pick<FollowOptions, 'clock'> {
+  readonly documents: Documents;
+  readonly signal: AbortSignal;
+  readonly onAccepted: () => void;
+}
+
+interface Target {
+  readonly host: string;
+  readonly port: number;
+  readonly token: string;
+  readonly secureContext: SecureContext;
+}
+
+/** The Service leads to any replica, and only the holder of the Lease listens. */
+const triesInOneRound = 9;
+/** A replica on a lost node stays behind the Service for a while, and does not answer at all. */
+const connectMs = 2_000;
+
+/** Returns at once and never throws: without the operator the pod goes on with what it has, and the check `operator` is degraded. */
+export function followOperator(options: FollowOptions): Following {
+  const { address, clock, log, metrics } = options;
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  const documents = createDocuments(options.handlers, metrics);
+  let problem: string | undefined = 'not connected yet';
+  metrics.gauge({
+    name: 'rossoctl_sidecar_operator_connected',
+    help: '1 while the sidecar has a stream to the operator, else 0.',
+    collect: (gauge) => gauge.set({}, Number(problem === undefined)),
+  });
+  const unregister = options.health.degraded(
+    'operator',
+    () => problem && `no stream to ${address}, so changes do not reach this pod: ${problem}`,
+  );
+  const onAccepted = (): void => {
+    problem = undefined;
+    log.info('following the operator', { address });
+  };
+
+  async function run(): Promise<void> {
+    const find = options.find ?? (await openFinder());
+    const retries = createRetries(() => clock.monotonicMs(), Math.random);
+    while (!signal.aborted) {
+      const ending = await round(options, find, { clock, documents, signal, onAccepted }).catch(
+        (error: unknown): Ending => ({ kind: 'failed', why: sentenceOf(error) }),
+      );
+      if (signal.aborted) return;
+      if (ending.why !== problem) log.warn('no stream to the operator', { address, reason: ending.why });
+      problem = ending.why;
+      await pause(clock, retries.delayMs(ending), signal);
+    }
+  }
+
+  run().catch((error: unknown) => {
+    problem = sentenceOf(error);
+    log.error('the operator cannot be followed', { address, reason: problem });
+  });
+  return {
+    stop: () => {
+      stopping.abort();
+      problem = 'stopped';
+      unregister();
+    },
+  };
+}
+
+async function round({ address, directory }: FollowOptions, find: FindAddresses, link: Link): Promise<Ending> {
+  const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(address) ?? [];
+  const host = bracketed ?? plain;
+  if (host === undefined) throw new Error(`${operatorAccess.addressVariable} is not HOST:PORT`);
+  const token = await textOf(join(directory, operatorAccess.tokenFile));
+  const ca = await textOf(join(directory, operatorAccess.caFile));
+  // As for the API server, the bundle may hold an intermediate authority alone.
+  const secureContext = createSecureContext({ ca, allowPartialTrustChain: true, minVersion: 'TLSv1.3' });
+  const addresses = isIP(host) === 0 ? await find(host) : [host];
+  const target = { host, port: Number(port), token, secureContext };
+  for (let tries = 1; ; tries += 1) {
+    link.signal.throwIfAborted();
+    const ending = await converse(addresses[tries % addresses.length] ?? host, target, link);
+    if (ending.kind !== 'unreached' || tries === triesInOneRound) return ending;
+  }
+}
+
+/** Throws if the file is missing or empty. Without authorities of its own Node would trust the public ones. */
+async function textOf(file: string): Promise<string> {
+  const text = (await readFile(file, 'utf8')).trim();
+  if (text === '') throw new Error(`${file} is empty`);
+  return text;
+}
+
+/** One connection, from its first packet to its end. The token leaves only after the certificate has been verified. */
+function converse(address: string, { host, port, token, secureContext }: Target, link: Link): Promise<Ending> {
+  const { clock, documents, signal } = link;
+  const servername = isIP(host) === 0 ? host : undefined;
+  const socket = connect({ host: address, port, servername, secureContext, ALPNProtocols: [lineProtocol] });
+  const { promise, resolve } = Promise.withResolvers<Ending>();
+  let kind: Ending['kind'] = 'unreached';
+  let acceptedMs: number | undefined;
+  let wroteMs = 0;
+  let cancel = (): void => {};
+
+  const end = (why: string, as = kind): void => {
+    resolve({ kind: as, why, lastedMs: acceptedMs === undefined ? 0 : clock.monotonicMs() - acceptedMs });
+    socket.destroy();
+  };
+  const expect = (ms: number): void => {
+    cancel();
+    cancel = clock.after(ms, () => end(`no answer within ${ms / 1000} s`, ms === connectMs ? kind : 'failed'));
+  };
+  const write = (line: Uint8Array | string): void => {
+    wroteMs = clock.monotonicMs();
+    if (socket.writable) socket.write(line);
+  };
+  const read = (message: unknown): void => {
+    const refusal = readRefusal(message);
+    if (refusal !== undefined) end(`refused: ${refusal.sentence}`, refusal.cause === 'pod' ? 'unknown' : 'failed');
+    else if (acceptedMs !== undefined && !socket.destroyed) documents.take(message, (answer) => write(lineOf(answer)));
+    else if (member(message, 'accepted') === true && !socket.destroyed) {
+      acceptedMs = clock.monotonicMs();
+      link.onAccepted();
+    }
+  };
+  const parse = createLineParser(read, longestLine.fromServer);
+  const stop = (): void => end('stopped');
+
+  expect(connectMs);
+  signal.addEventListener('abort', stop);
+  socket.setNoDelay();
+  socket.once('connect', () => expect(heartbeat.client.silenceMs));
+  socket.once('secureConnect', () => {
+    kind = 'failed';
+    write(lineOf({ hello: { token, release, level: sidecarLevel, has: documents.versions() } }));
+  });
+  socket.on('data', (piece: Buffer) => {
+    expect(heartbeat.client.silenceMs);
+    if (clock.monotonicMs() - wroteMs >= heartbeat.client.everyMs) write('\n');
+    try {
+      parse(piece);
+    } catch (error) {
+      end(sentenceOf(error));
+    }
+  });
+  // A mesh accepts the connection in place of a replica that does not listen, and then resets it.
+  socket.on('error', (error: NodeJS.ErrnoException) => end(error.message, socket.authorizationError ? 'failed' : kind));
+  socket.once('close', () => {
+    end('the connection was closed');
+    cancel();
+    signal.removeEventListener('abort', stop);
+    if (acceptedMs !== undefined) documents.withdraw();
+  });
+  return promise;
+}
