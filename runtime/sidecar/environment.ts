@@ -22,6 +22,17 @@ export interface Reader {
   done(): void;
 }
 
+/** Each problem is a sentence that begins with the name of a variable. */
+export class SettingsInvalid extends CodedError {
+  readonly problems: readonly string[];
+
+  constructor(problems: readonly string[]) {
+    const message = `${problems.join('; ')}. They are written by the operator's webhook when the pod is made`;
+    super('SIDECAR_SETTINGS_INVALID', message);
+    this.problems = problems;
+  }
+}
+
 export function readerOf(env: Environment): Reader {
   const problems: string[] = [];
   const optional = (name: string): string | undefined => {
@@ -62,9 +73,7 @@ export function readerOf(env: Environment): Reader {
       return undefined;
     },
     done: () => {
-      if (problems.length === 0) return;
-      const message = `${problems.join('; ')}. They are written by the operator's webhook when the pod is made`;
-      throw new CodedError('SIDECAR_SETTINGS_INVALID', message);
+      if (problems.length > 0) throw new SettingsInvalid(problems);
     },
   };
 }

@@ -26,8 +26,8 @@ const roles: Readonly<Record<string, (log: Log) => Promise<Running | number>>> =
     return proxyInit(process.env, log);
   },
   'envoy-proxy': async (log) => {
-    const [{ startProxy }, { proxySettings }] = await Promise.all([import('./proxy.ts'), import('./settings.ts')]);
-    return startProxy(proxySettings(process.env), {
+    const { startProxy } = await import('./proxy.ts');
+    return startProxy(process.env, {
       log,
       ipv6: existsSync('/proc/net/if_inet6'),
       memoryBytes: process.constrainedMemory(),

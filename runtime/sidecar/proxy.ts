@@ -1,25 +1,31 @@
 /** The role `envoy-proxy`: Envoy and what serves it, started in order and ended in order. */
 
+import { liveVariables } from '../config/injection/settings-document.ts';
 import { systemClock } from '../process/clock.ts';
+import type { Health } from '../process/health.ts';
 import type { StatusServerOptions } from '../process/status-server.ts';
 import type { Log } from '../process/types.ts';
+import type { Environment } from './environment.ts';
 import { adminClient } from './envoy/admin/client.ts';
 import { serveAdmin } from './envoy/admin/server.ts';
-import { bootstrap } from './envoy/bootstrap.ts';
 import type { Intent } from './envoy/intent.ts';
 import { socketsIn } from './envoy/names.ts';
-import { checkEnvoyVersion, startEnvoy } from './envoy/process.ts';
-import type { TlsIdentity } from './envoy/secrets.ts';
-import { serveDiscovery } from './envoy/server.ts';
-import { snapshot, type XdsSnapshot } from './envoy/snapshot.ts';
+import { checkEnvoyVersion } from './envoy/process.ts';
+import { superviseEnvoy } from './envoy/supervisor.ts';
 import { serveProcessor } from './ext-proc/server.ts';
+import { settingsHandler } from './live/apply.ts';
+import { savedIn } from './live/files.ts';
+import { gatedRules, quarantineHandler } from './live/quarantine.ts';
+import { closedRules } from './live/refusals.ts';
+import { type PodState, quarantineAtStart, settingsAtStart } from './live/start.ts';
+import type { TopicHandlers } from './live/topic.ts';
 import { envoyHeapMiB } from './memory.ts';
 import { askApplication } from './probes/client.ts';
 import { readListeningPorts } from './probes/read.ts';
 import { openStatus, type Running } from './running.ts';
-import { type ProxySettings, readsNextSecret } from './settings.ts';
+import { readsNextSecret, workDirectory } from './settings.ts';
 import { createWorkloadApi } from './spiffe/client.ts';
-import { degradedLine, type IdentityState, readyLine } from './spiffe/identity.ts';
+import { degradedLine, type Identity, readyLine } from './spiffe/identity.ts';
 import { createIdentityKeeper } from './spiffe/keeper.ts';
 import { openTraffic } from './traffic.ts';
 
@@ -31,51 +37,49 @@ export interface ProxyHost {
   readonly memoryBytes: number;
 }
 
+export interface RunningProxy extends Running {
+  /** What puts the operator's documents in force. */
+  readonly handlers: TopicHandlers;
+}
+
 /**
  * Starts the processor and discovery before Envoy. The pod is ready once Envoy serves the latest configuration and, with strict
- * mutual TLS, has an identity.
+ * mutual TLS, has an identity. Throws `SIDECAR_SETTINGS_INVALID`.
  */
-export async function startProxy(settings: ProxySettings, host: ProxyHost): Promise<Running> {
+export async function startProxy(env: Environment, host: ProxyHost): Promise<RunningProxy> {
   const { log } = host;
-  const clock = systemClock;
+  const saved = savedIn(workDirectory(env), log);
+  const state: PodState = { inForce: settingsAtStart(env, saved, log), quarantine: quarantineAtStart(env, saved) };
+  // Only for what no document changes.
+  const { settings } = state.inForce;
   await checkEnvoyVersion(settings.envoy);
-  const status = await openStatus(settings.healthPort, aboutApplication(settings));
+  const status = await openStatus(settings.healthPort, aboutApplication(state));
   const { health, metrics } = status;
+  const parts = { clock: systemClock, log, metrics, health };
   const ending = new AbortController();
-  const { spiffe, pod } = settings;
+  const { spiffe, pod, folder } = settings;
   const keeper =
-    spiffe && createIdentityKeeper({ ...spiffe, api: createWorkloadApi(spiffe.socketPath), pod, clock, log, metrics });
+    spiffe && createIdentityKeeper({ ...spiffe, ...parts, api: createWorkloadApi(spiffe.socketPath), pod });
   const identity = keeper?.identity;
-  const following = keeper?.run(ending.signal);
-  const traffic = await openTraffic(settings, { clock, log, metrics, health, identity });
-  const sockets = socketsIn(settings.folder);
-  const processor = await serveProcessor({ sockets: sockets.processor, rules: traffic.rules, clock, log, metrics });
-  const intent = intentOf(settings, host);
-  const now = (): XdsSnapshot => snapshotAt(intent, identity?.state);
-  const discovery = await serveDiscovery({
-    socket: sockets.discovery,
-    snapshot: now(),
-    log,
-    metrics,
-  });
-  const unfollow = identity?.subscribe(() => discovery.publish(now()));
+  const keeping = keeper?.run(ending.signal);
+  const traffic = await openTraffic(settings, { ...parts, identity });
+  const sockets = socketsIn(folder);
+  const rules = gatedRules(state, { open: traffic.rules, closed: closedRules(settings.probes) });
+  const processor = await serveProcessor({ ...parts, sockets: sockets.processor, rules });
   const admin = adminClient(sockets.admin);
-  const pages = await serveAdmin(settings.ports.admin, admin);
-  const envoy = startEnvoy({
-    binary: settings.envoy,
-    bootstrap: bootstrap(intent, sockets),
-    folder: settings.folder,
-    admin,
-    clock,
-    log,
-  });
-  health.ready('envoy', () => envoy.failure ?? discovery.refusals[0]);
-  if (identity !== undefined) {
-    health.degraded('spiffe-identity', () => degradedLine(identity.state));
-    if (settings.mtls === 'strict') health.ready('spiffe-identity', () => readyLine(identity.state));
-  }
+  const pages = await serveAdmin(settings.ports.admin, admin, () => settingsPage(state));
+  const intent = intentOf(state, host);
+  const envoy = await superviseEnvoy({ ...parts, intent, identity, admin, folder, binary: settings.envoy });
+  const handlers = {
+    quarantine: quarantineHandler({ ...parts, state, envoy, saved }),
+    settings: settingsHandler({ ...parts, state, env, traffic, envoy, identity, saved }),
+  };
+  health.ready('envoy', () => envoy.failure);
+  health.degraded('saved-state', saved.problem);
+  if (identity !== undefined) checkIdentity(health, identity, state);
   status.begun();
   return {
+    handlers,
     failed: envoy.ended,
     podEnds: () => {
       log.info('the pod is ending: callers are told to close their connections');
@@ -83,24 +87,25 @@ export async function startProxy(settings: ProxySettings, host: ProxyHost): Prom
     },
     stop: async () => {
       health.ready('stopping', () => 'the pod is ending');
-      await envoy.drain(settings.drainMs);
-      unfollow?.();
+      await envoy.stop(settings.drainMs);
+      for (const handler of Object.values(handlers)) handler.withdraw();
       ending.abort();
       processor.close();
-      discovery.close();
-      await Promise.all([following, traffic.close(), pages.close()]);
+      await Promise.all([keeping, traffic.close(), pages.close()]);
       await status.close();
     },
   };
 }
 
-function intentOf(settings: ProxySettings, { ipv6, memoryBytes }: ProxyHost): Intent {
-  const { pod, ports, mtls, explicit, accessLog, plainTcpPorts } = settings;
+function intentOf({ inForce, quarantine }: PodState, { ipv6, memoryBytes }: ProxyHost): Intent {
+  const { pod, ports, mtls, spiffe, explicit, accessLog, plainTcpPorts } = inForce.settings;
   const node = { namespace: pod.namespace, pod: pod.name, uid: pod.uid };
   return {
     node,
     ports,
     mtls,
+    hasSpiffe: spiffe !== undefined,
+    isClosed: quarantine !== null,
     explicit,
     accessLog,
     plainTcpPorts,
@@ -109,27 +114,26 @@ function intentOf(settings: ProxySettings, { ipv6, memoryBytes }: ProxyHost): In
   };
 }
 
-function snapshotAt(intent: Intent, state: IdentityState | undefined): XdsSnapshot {
-  const servesTls = state !== undefined && state.kind !== 'none';
-  return snapshot(intent, tlsIdentity(state), servesTls);
+function checkIdentity(health: Health, identity: Identity, state: PodState): void {
+  const isNeeded = () => state.inForce.settings.mtls === 'strict';
+  health.degraded('spiffe-identity', () => degradedLine(identity.state));
+  health.ready('spiffe-identity', () => (isNeeded() ? readyLine(identity.state) : undefined));
 }
 
-/** Undefined after the identity expires; Envoy then keeps its last certificate. */
-function tlsIdentity(state: IdentityState | undefined): TlsIdentity | undefined {
-  if (state?.kind !== 'held') return undefined;
-  const { trustDomain, chainPem, keyPem, bundle, federated } = state.svid;
-  const bundles = [[trustDomain, bundle] as const, ...federated].map(([name, { pem }]) => [name, pem] as const);
-  return { chain: chainPem, key: keyPem, bundles: new Map(bundles) };
+/** No setting is a secret: the application can read this page. */
+function settingsPage({ inForce: { version, variables }, quarantine }: PodState) {
+  const settings = Object.fromEntries(liveVariables.map((name) => [name, variables[name] ?? '']));
+  return { version, settings, quarantine };
 }
 
 /** Adds the application's probes (for the kubelet) to the health port, and for the operator its ports and whether a secret can be rotated. */
-function aboutApplication(settings: ProxySettings): Pick<StatusServerOptions, 'healthOf' | 'details'> {
-  const { applicationProbes: probes, pod, ports, healthPort } = settings;
+function aboutApplication(state: PodState): Pick<StatusServerOptions, 'healthOf' | 'details'> {
+  const { applicationProbes: probes, pod, ports, healthPort } = state.inForce.settings;
   return {
     healthOf: askApplication({ probes, address: pod.addresses[0] ?? '127.0.0.1' }),
     details: async () => ({
       listening: await readListeningPorts([healthPort, ports.inbound, ports.outbound]),
-      readsNextSecret: readsNextSecret(settings),
+      readsNextSecret: readsNextSecret(state.inForce.settings),
     }),
   };
 }

@@ -3,6 +3,7 @@
 import { Type } from 'typebox';
 import { authBridgeModes, mtlsModes } from '../api/agent-runtime.ts';
 import { configMaps } from '../api/names.ts';
+import { operatorAccess } from '../api/sidecar-stream.ts';
 import type { ApplicationProbe } from '../config/injection/application-probes.ts';
 import { authoritiesProblem } from '../config/schema/authorities.ts';
 import { clientAuthMethods } from '../config/schema/platform.ts';
@@ -99,6 +100,8 @@ export interface ProxySettings extends CommonSettings {
   readonly plainTcpPorts: readonly number[] | undefined;
   /** How long a pod that ends lets requests finish, in milliseconds. */
   readonly drainMs: number;
+  /** `HOST:PORT`, and the directory of token and CA. Undefined: the pod follows no operator. */
+  readonly operator: { readonly address: string; readonly directory: string } | undefined;
 }
 
 const oauthMethods = {
@@ -133,7 +136,7 @@ export function proxySettings(env: Environment): ProxySettings {
       outbound: read.number('OUTBOUND_PORT', ports),
       admin: read.number('ADMIN_PORT', ports),
     },
-    folder: read.text('WORK_DIR', '/run/rossoctl'),
+    folder: workDirectory(env),
     envoy: read.text('ENVOY_BINARY', '/usr/bin/envoy'),
     accessLog: read.oneOf('ACCESS_LOG', ['on', 'off'], 'on') === 'on',
     issuer,
@@ -156,6 +159,7 @@ export function proxySettings(env: Environment): ProxySettings {
     credentialsSecret: read.optional('CREDENTIALS_SECRET'),
     plainTcpPorts: read.parsed('PLAIN_TCP', readPlainTcp),
     drainMs: 1_000 * read.number('DRAIN_SECONDS', { least: 1, most: 3_600, otherwise: 25 }),
+    operator: operatorOf(read),
   };
   read.done();
   return settings;
@@ -164,6 +168,16 @@ export function proxySettings(env: Environment): ProxySettings {
 /** Whether the proxy authenticates with the mounted Secret, and so follows a rotation through `client-secret-next.txt`. */
 export function readsNextSecret({ clientAuth, credentialsSecret }: ProxySettings): boolean {
   return clientAuth === 'client_secret_basic' && credentialsSecret !== undefined;
+}
+
+export function workDirectory(env: Environment): string {
+  return readerOf(env).text('WORK_DIR', '/run/rossoctl');
+}
+
+function operatorOf(read: Reader): ProxySettings['operator'] {
+  const address = read.optional(operatorAccess.addressVariable);
+  if (address === undefined) return undefined;
+  return { address, directory: read.text(operatorAccess.directoryVariable, operatorAccess.directory) };
 }
 
 function explicitOf(read: Reader): Explicit | undefined {

@@ -1,149 +1,121 @@
-/** Wires up the inbound and outbound rules with their keys, credentials and caches. */
+/** Holds the rules in force, reports their health, and replaces them while calls go on. */
 
-import { createIdpClient } from '../oauth/fetch.ts';
-import type { Clock } from '../process/clock.ts';
 import type { Health } from '../process/health.ts';
-import type { Metrics } from '../process/metrics.ts';
-import type { Log } from '../process/types.ts';
 import type { Decide, Direction } from './decision.ts';
-import { createBypass } from './inbound/bypass.ts';
-import { type ClientId, createInbound } from './inbound/decide.ts';
-import { createIssuerMismatch } from './inbound/issuer-mismatch.ts';
-import { createKeeper } from './inbound/keeper.ts';
-import { createVerified } from './inbound/verified-tokens.ts';
 import { createAddresses } from './outbound/addresses.ts';
-import { createTokenCache } from './outbound/cache.ts';
-import { type Assertion, type Credentials, createOwnAuth, makerOf, noCredentials } from './outbound/credentials.ts';
-import { createOutbound } from './outbound/decide.ts';
-import { createExplicit, ownFamilyFirst } from './outbound/explicit.ts';
-import { createTokenFetcher } from './outbound/fetch.ts';
-import { type LiveCredentials, openCredentials, serviceAccountToken } from './outbound/files.ts';
+import { type Credentials, makerOf } from './outbound/credentials.ts';
+import { ownFamilyFirst } from './outbound/explicit.ts';
+import { openCredentials } from './outbound/files.ts';
 import { openFinder } from './outbound/find.ts';
-import { watchClient } from './outbound/refused-client.ts';
-import { providerRoutes } from './outbound/routes.ts';
+import { createRules, type RuleParts, type Rules } from './rules.ts';
 import type { ProxySettings } from './settings.ts';
-import { type Identity, readyLine } from './spiffe/identity.ts';
 
-export interface TrafficParts {
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly metrics: Metrics;
+export interface TrafficParts extends Pick<RuleParts, 'clock' | 'log' | 'metrics' | 'identity'> {
   readonly health: Health;
-  /** Undefined: the pod has no SPIFFE identity. */
-  readonly identity: Identity | undefined;
 }
 
 export interface Traffic {
+  /** Always those in force. */
   readonly rules: Readonly<Record<Direction, Decide>>;
+  /** Builds rules beside those in force. End one before preparing the next. */
+  prepare(settings: ProxySettings): PreparedRules;
   close(): Promise<void>;
 }
 
+export interface PreparedRules {
+  /** Undefined: the keys in force are kept. Else call `once` before `swap`; it says why there are no keys. */
+  readonly fetchKeys:
+    | { readonly setting: 'JWKS_URL' | 'IDP_CA'; once(signal: AbortSignal): Promise<string | undefined> }
+    | undefined;
+  /** From now on they decide in both directions. */
+  swap(): void;
+  /** Lets go of whichever rules are not in force. */
+  end(): void;
+}
+
+/** Longer than any decision, which may need the clients of the rules that it began with. */
+const retireMs = 10_000;
+
 /** Waits for neither the issuer's keys nor the credentials; health reports missing ones as degraded. */
-export async function openTraffic(settings: ProxySettings, parts: TrafficParts): Promise<Traffic> {
-  const { clock, log, metrics, health, identity } = parts;
-  const resolve = await openFinder();
-  const clientOptions = { resolve, authorities: settings.idpAuthorities };
-  // Two, so that exchanges cannot crowd out the keys.
-  const [keyClient, client] = [createIdpClient(clientOptions), createIdpClient(clientOptions)];
-  const keeper = createKeeper({ url: settings.jwksUrl, client: keyClient, clock, log, metrics });
-  const { credentialsDir: directory } = settings;
-  const maker = makerOf(settings.pod.namespace, settings.credentialsSecret);
-  const credentials = directory === undefined ? undefined : await openCredentials({ directory, maker, log });
-  const clientId = () => clientIdOf(settings, credentials, identity);
-  const auth = createOwnAuth({
-    method: settings.clientAuth,
-    credentials: () => credentials?.current ?? noCredentials,
-    assertion:
-      settings.clientAuth === 'jwt-bearer' ? serviceAccountToken(settings.idpTokenFile) : assertionOf(identity),
-    issuer: settings.issuer,
-  });
-  const fetcher = createTokenFetcher({ client, clock, log, metrics, auth, tokenUrl: settings.tokenUrl });
-  const { fetchToken, problem: refusal } = watchClient(fetcher, () => credentials?.current);
-  const name = (): string => {
-    const own = clientId();
-    return own.kind === 'known' ? own.id : '';
-  };
-  const mismatch = createIssuerMismatch();
-  const removals = [
-    health.degraded('issuer', mismatch.problem),
-    health.degraded('issuer-keys', () => keeper.outage() ?? keeper.degraded()),
-    health.degraded('oauth-client', () => missing(settings, credentials?.current)),
-    health.degraded('client-authentication', refusal),
-  ];
-  const { explicit, ports } = settings;
-  const { addresses: own } = settings.pod;
-  const routes = [...settings.routes, ...providerRoutes([settings.issuer, settings.tokenUrl, settings.jwksUrl])];
-  const placeOf = createAddresses({ resolve: explicit === undefined ? resolve : ownFamilyFirst(resolve, own), clock });
-  const outbound = createOutbound({
-    issuer: settings.issuer,
-    routes,
-    fallback: settings.fallback,
-    tokenFor: createTokenCache({ fetchToken, clientId: name, clock, metrics }),
-    placeOf,
-    own,
-    mtls: { mode: settings.mtls, unavailable: () => unavailable(settings, identity) },
-    clock,
-  });
-  keeper.start();
+export async function openTraffic(settings: ProxySettings, given: TrafficParts): Promise<Traffic> {
+  const { clock, health } = given;
+  const parts = await openParts(settings, given);
+  let current = createRules(settings, parts);
+  current.keys.keeper.start();
+  const removals = report(() => current, { ...parts, health });
+  const retiring = new Set<() => Promise<unknown>>();
+
+  function retire(rules: Rules, afterMs: number): void {
+    const unused = [rules.keys, rules.tokens].filter((part) => part !== current.keys && part !== current.tokens);
+    if (unused.length === 0) return;
+    const close = (): Promise<unknown> => {
+      cancel();
+      retiring.delete(close);
+      return Promise.all(unused.map((part) => part.close()));
+    };
+    const cancel = clock.after(afterMs, () => void close());
+    retiring.add(close);
+  }
+
   return {
     rules: {
-      inbound: createInbound({
-        issuer: settings.issuer,
-        audiences: settings.audiences,
-        clientId,
-        bypass: createBypass(settings.bypassPaths, settings.probes, settings.cardPath),
-        allowsPreflights: settings.allowsPreflights,
-        keeper,
-        verified: createVerified(),
-        verify: mismatch.verify,
-        clock,
-        metrics,
-        skewSeconds: settings.skewSeconds,
-        isMtlsRequired: settings.mtls === 'strict',
-      }),
-      outbound:
-        explicit === undefined ? outbound : createExplicit({ outbound, routes, placeOf, own, port: ports.outbound }),
+      inbound: (head, signal) => current.inbound(head, signal),
+      outbound: (head, signal) => current.outbound(head, signal),
+    },
+    prepare: (wanted) => {
+      const before = current;
+      const next = createRules(wanted, parts, before);
+      const setting = wanted.jwksUrl === before.settings.jwksUrl ? 'IDP_CA' : 'JWKS_URL';
+      return {
+        fetchKeys: next.keys === before.keys ? undefined : { setting, once: (signal) => firstKeys(next, signal) },
+        swap: () => void (current = next),
+        end: () => (current === next ? retire(before, retireMs) : retire(next, 0)),
+      };
     },
     close: async () => {
       for (const remove of removals) remove();
-      keeper.stop();
-      credentials?.stop();
-      await Promise.all([keyClient.close(), client.close()]);
+      parts.credentials?.stop();
+      await Promise.all([current.keys.close(), current.tokens.close(), ...[...retiring].map((close) => close())]);
     },
   };
 }
 
-/** `CLIENT_ID`, else the id from the credentials file or, with `jwt-spiffe`, the SPIFFE ID. */
-function clientIdOf(
-  { clientAuth, clientId, pod, credentialsSecret }: ProxySettings,
-  credentials: LiveCredentials | undefined,
-  identity: Identity | undefined,
-): ClientId {
-  if (clientId !== undefined) return { kind: 'known', id: clientId };
-  if (credentials?.current.kind === 'held') return { kind: 'known', id: credentials.current.id };
-  if (clientAuth === 'jwt-spiffe') {
-    const state = identity?.state;
-    if (state?.kind === 'held') return { kind: 'known', id: state.svid.spiffeId };
-    return {
-      kind: 'pending',
-      awaited: 'it is the SPIFFE identity of the pod, whose readyz?verbose says why there is none',
-    };
-  }
-  return credentials === undefined
-    ? { kind: 'none' }
-    : { kind: 'pending', awaited: makerOf(pod.namespace, credentialsSecret) };
+async function openParts(settings: ProxySettings, given: TrafficParts): Promise<RuleParts> {
+  const { credentialsDir: directory, pod, explicit } = settings;
+  const { clock, log } = given;
+  const resolve = await openFinder();
+  const maker = makerOf(pod.namespace, settings.credentialsSecret);
+  return {
+    ...given,
+    resolve,
+    credentials: directory === undefined ? undefined : await openCredentials({ directory, maker, log }),
+    placeOf: createAddresses({
+      resolve: explicit === undefined ? resolve : ownFamilyFirst(resolve, pod.addresses),
+      clock,
+    }),
+  };
 }
 
-function unavailable({ mtls }: ProxySettings, identity: Identity | undefined): string | undefined {
-  if (mtls === 'disabled') return 'mutual TLS is off here (MTLS_MODE), or SPIFFE is';
-  return identity === undefined ? 'it has no SPIFFE identity' : readyLine(identity.state);
+async function firstKeys({ keys: { keeper } }: Rules, signal: AbortSignal): Promise<string | undefined> {
+  keeper.start();
+  await keeper.keys(signal);
+  return keeper.outage();
 }
 
-function assertionOf(identity: Identity | undefined): Assertion {
-  return (audience) =>
-    identity === undefined
-      ? Promise.resolve({ unavailable: 'this pod has no SPIFFE identity: SPIFFE_ENDPOINT_SOCKET is not set' })
-      : identity.jwt(audience);
+/** Returns the functions that remove the checks. */
+function report(rules: () => Rules, { health, metrics, credentials }: RuleParts & { readonly health: Health }) {
+  const keeper = () => rules().keys.keeper;
+  metrics.gauge({
+    name: 'rossoctl_sidecar_jwks_age_seconds',
+    help: "Seconds since the issuer's keys were last fetched; -1 before the first time.",
+    collect: (gauge) => gauge.set({}, keeper().ageSeconds() ?? -1),
+  });
+  return [
+    health.degraded('issuer', () => rules().mismatch.problem()),
+    health.degraded('issuer-keys', () => keeper().outage() ?? keeper().degraded()),
+    health.degraded('oauth-client', () => missing(rules().settings, credentials?.current)),
+    health.degraded('client-authentication', () => rules().tokens.refusal()),
+  ];
 }
 
 /** A client that proves itself with its SPIFFE identity needs no files. */

@@ -2,6 +2,7 @@
 
 import type { CallRefusal } from '../../runtime/sidecar/decision.ts';
 import { type InboundRefusal, inboundRefusal } from '../../runtime/sidecar/inbound/refusals.ts';
+import { agentClosed } from '../../runtime/sidecar/live/refusals.ts';
 import { type OutboundRefusal, outboundRefusal } from '../../runtime/sidecar/outbound/refusals.ts';
 import { code, pageText, table } from './markdown.ts';
 
@@ -50,6 +51,10 @@ const outbound: Readonly<Record<OutboundRefusal, string>> = {
   unresolved: "Check the host name and the pod's DNS.",
 };
 
+const both = {
+  closed: "See the AgentRuntime's condition `Quarantined`, and [what a closed pod does](sidecar.md#quarantine).",
+};
+
 export function refusalsPage(): string {
   return pageText({
     title: 'Refusals of the sidecar',
@@ -64,6 +69,8 @@ export function refusalsPage(): string {
       '## Outbound',
       "The agent gets these responses to its own calls. Keycloak's error is in the field `answered` of the log of `envoy-proxy`.",
       refusalTable(outbound, outboundRefusal),
+      '## Both directions',
+      refusalTable(both, () => agentClosed),
     ],
   });
 }

@@ -24,6 +24,7 @@ import { measurePure } from './scenarios/pure.ts';
 import { measureReady } from './scenarios/ready.ts';
 import { measureRestart } from './scenarios/restart.ts';
 import { measureSidecar } from './scenarios/sidecar.ts';
+import { measureSidecarChanges } from './scenarios/sidecar-changes.ts';
 import { measureSidecarMtls } from './scenarios/sidecar-mtls.ts';
 import { measureSidecarRules } from './scenarios/sidecar-rules.ts';
 import { measureStacks } from './scenarios/stacks.ts';
@@ -37,6 +38,7 @@ const scenarios: Readonly<Record<string, (world: SharedWorld) => Promise<Finding
   'sidecar-rules': measureSidecarRules,
   sidecar: measureSidecar,
   'sidecar-mtls': measureSidecarMtls,
+  'sidecar-changes': measureSidecarChanges,
   verification: measureVerification,
   admission: measureAdmission,
   pods: measurePods,

@@ -1,7 +1,7 @@
 /** Where Envoy connects to: original destinations in both directions, and our own program. */
 
 import { callLimits } from '../ext-proc/calls.ts';
-import { type Intent, limitsOf, seconds } from './intent.ts';
+import { type Intent, isReadyForMtls, limitsOf, seconds } from './intent.ts';
 import { clusters, type JsonObject, metadata, type Named, type Sockets } from './names.ts';
 import type { TlsIdentity } from './secrets.ts';
 import { outboundTls } from './tls.ts';
@@ -14,7 +14,7 @@ export function trafficClusters(intent: Intent, identity: TlsIdentity | undefine
 /** Connects to the original destination, or to the one that the processor sets. The mutual TLS cluster exists only with an identity. */
 export function outboundClusters(intent: Intent, identity: TlsIdentity | undefined): readonly Named[] {
   const outbound = originalDestination(clusters.outbound, intent, elsewhere);
-  if (intent.mtls === 'disabled' || identity === undefined) return [outbound];
+  if (!isReadyForMtls(intent) || identity === undefined) return [outbound];
   return [outbound, { ...outbound, name: clusters.outboundMtls, transportSocket: outboundTls(identity) }];
 }
 

@@ -14,6 +14,10 @@ export interface Intent {
    * because exemptions depend on the path.
    */
   readonly mtls: MtlsMode;
+  /** Mutual TLS may be turned on while Envoy runs. Default false. See `isReadyForMtls`. */
+  readonly hasSpiffe?: boolean;
+  /** The agent is in quarantine: outbound TLS and plain TCP are refused. The processor refuses HTTP. Default false. */
+  readonly isClosed?: boolean;
   /** Undefined: the pod's traffic is captured. */
   readonly explicit?: Explicit | undefined;
   /** Allowed destination ports for TCP that is neither TLS nor HTTP; undefined allows all. */
@@ -74,6 +78,14 @@ export const defaultLimits: Limits = Object.freeze({
   inspectSeconds: 5,
   processorSeconds: 10,
 });
+
+/**
+ * Whether Envoy has all that mutual TLS needs but the inbound chain. Envoy drains every chain that changes, and a whole listener
+ * whose filters change; so turning mutual TLS on or off must change nothing else.
+ */
+export function isReadyForMtls({ mtls, hasSpiffe = false }: Intent): boolean {
+  return hasSpiffe || mtls !== 'disabled';
+}
 
 /** The limits in force: what is not given has its default. */
 export function limitsOf({ limits = {} }: Pick<Intent, 'limits'>): Limits {

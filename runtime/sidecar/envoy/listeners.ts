@@ -5,7 +5,7 @@ import { connectionLog } from './access-log.ts';
 import { connectionBuffer } from './clusters.ts';
 import { http } from './http.ts';
 import { httpInspector, inboundTlsInspector, originalDestination, tlsInspector } from './inspection.ts';
-import { type Intent, limitsOf, seconds } from './intent.ts';
+import { type Intent, isReadyForMtls, limitsOf, seconds } from './intent.ts';
 import { clusters, extension, type JsonObject, type Named } from './names.ts';
 import { inboundTls } from './tls.ts';
 
@@ -31,7 +31,10 @@ export function inbound(intent: Intent, hasIdentity: boolean): Named {
     filters: [http('inbound', intent)],
   };
   return listener('inbound', intent, {
-    listenerFilters: [...(isCaptured ? [originalDestination] : []), ...(isTls ? [inboundTlsInspector] : [])],
+    listenerFilters: [
+      ...(isCaptured ? [originalDestination] : []),
+      ...(isReadyForMtls(intent) ? [inboundTlsInspector] : []),
+    ],
     filterChains: [...(isCaptured ? refusals(intent) : []), ...(isTls && hasIdentity ? [tls] : [])],
     defaultFilterChain: plain,
   });
@@ -39,11 +42,11 @@ export function inbound(intent: Intent, hasIdentity: boolean): Named {
 
 /**
  * Plain HTTP goes through the processor, which may upgrade it to mutual TLS. TLS passes untouched, and so does other TCP unless
- * `plainTcpPorts` restricts it.
+ * `plainTcpPorts` restricts it. Neither passes in quarantine.
  */
 function outbound(intent: Intent): Named {
   const passing = untouched('outbound_tcp', intent);
-  const isLimited = intent.plainTcpPorts !== undefined;
+  const isLimited = intent.plainTcpPorts !== undefined || intent.isClosed === true;
   return listener('outbound', intent, {
     listenerFilters: [originalDestination, tlsInspector, httpInspector],
     filterChains: [
@@ -56,13 +59,14 @@ function outbound(intent: Intent): Named {
     ],
     defaultFilterChain: {
       name: 'tcp',
-      filters: [isLimited ? untouched('outbound_refused', intent, clusters.refused) : passing],
+      filters: [isLimited ? refused(intent) : passing],
     },
   });
 }
 
 /** Drops duplicates and our own ports: Envoy refuses a listener with two identical matches. */
-function plainPorts({ plainTcpPorts = [], ports }: Intent): readonly number[] {
+function plainPorts({ plainTcpPorts = [], ports, isClosed = false }: Intent): readonly number[] {
+  if (isClosed) return [];
   return [...new Set(plainTcpPorts)].filter((port) => port !== ports.inbound && port !== ports.outbound);
 }
 
@@ -74,7 +78,7 @@ function known(intent: Intent, match: { readonly destinationPort?: number } = {}
     {
       name: name('tls'),
       filterChainMatch: { ...match, transportProtocol: 'tls' },
-      filters: [untouched('outbound_tls', intent)],
+      filters: [intent.isClosed === true ? refused(intent) : untouched('outbound_tls', intent)],
     },
     {
       name: name('http'),
@@ -116,6 +120,10 @@ function refusals(intent: Intent): JsonObject[] {
       extension('envoy.filters.network.direct_response', 'envoy.extensions.filters.network.direct_response.v3.Config'),
     ],
   }));
+}
+
+function refused(intent: Intent): JsonObject {
+  return untouched('outbound_refused', intent, clusters.refused);
 }
 
 /** Passes a connection on as it is. */

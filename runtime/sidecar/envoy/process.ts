@@ -42,8 +42,8 @@ export interface Envoy {
    * the budget is spent. After `discourage` it skips the first phase, because the application has already exited.
    */
   drain(budgetMs: number): Promise<void>;
-  /** Ends it at once. */
-  kill(): Promise<void>;
+  /** Ends it at once. It has `graceMs` to flush its access log; default 3,000. */
+  kill(graceMs?: number): Promise<void>;
 }
 
 /** One worker, no shared memory, and access log lines that are out within a second. */
@@ -116,9 +116,9 @@ export function startEnvoy(options: EnvoyOptions): Envoy {
     await kill();
   }
 
-  async function kill(): Promise<void> {
+  async function kill(graceMs = lateMs): Promise<void> {
     child.kill('SIGTERM');
-    const late = clock.after(lateMs, () => child.kill('SIGKILL'));
+    const late = clock.after(graceMs, () => child.kill('SIGKILL'));
     await ended;
     late();
   }
@@ -147,7 +147,7 @@ const busyMs = 200;
 const lateMs = 3_000;
 
 /** Why Envoy does not serve, or undefined. Its own `/ready` does not count listeners that came later and wait for a certificate. */
-async function readinessProblem(admin: AdminClient): Promise<string | undefined> {
+export async function readinessProblem(admin: AdminClient): Promise<string | undefined> {
   try {
     const { status, body } = await admin.get('/ready');
     if (status !== 200) return `Envoy is ${body.trim().toLowerCase().replaceAll('_', ' ')}`;

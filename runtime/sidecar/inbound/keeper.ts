@@ -39,6 +39,8 @@ export interface Keeper {
   outage(): string | undefined;
   /** What is wrong though tokens are still checked. */
   degraded(): string | undefined;
+  /** Since the keys were last fetched; undefined before the first time. */
+  ageSeconds(): number | undefined;
   stop(): void;
 }
 
@@ -58,7 +60,7 @@ export function createKeeper(options: KeeperOptions): Keeper {
   let cancel = (): void => undefined;
   let isStopped = false;
   const ageSeconds = () => (held === undefined ? undefined : (clock.monotonicMs() - held.atMs) / 1000);
-  const meter = keysMeter(options.metrics, ageSeconds);
+  const meter = keysMeter(options.metrics);
 
   function fetchShared(): Promise<void> {
     cancel();
@@ -128,6 +130,7 @@ export function createKeeper(options: KeeperOptions): Keeper {
       return { keys: known(), isDoubtful: failure !== undefined };
     },
     outage,
+    ageSeconds,
     degraded: () => {
       if (failure === undefined || outage() !== undefined) return undefined;
       const minutes = Math.round((ageSeconds() ?? 0) / 60);
@@ -153,16 +156,11 @@ async function fetchKeys({ client, url, timeoutMs = 5_000 }: KeeperOptions): Pro
   return { problem: `answers with status ${status}`, answered: redactedError(answer, []), retryAfterSeconds };
 }
 
-function keysMeter(metrics: Metrics, age: () => number | undefined) {
+function keysMeter(metrics: Metrics) {
   const total = metrics.counter<'result'>({
     name: 'rossoctl_sidecar_jwks_fetches_total',
     help: "Fetches of the issuer's keys, by result.",
     labels: ['result'],
-  });
-  metrics.gauge({
-    name: 'rossoctl_sidecar_jwks_age_seconds',
-    help: "Seconds since the issuer's keys were last fetched; -1 before the first time.",
-    collect: (gauge) => gauge.set({}, age() ?? -1),
   });
   return { fetched: (isGood: boolean) => total.inc({ result: isGood ? 'success' : 'failure' }) };
 }

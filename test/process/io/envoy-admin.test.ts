@@ -12,7 +12,7 @@ test('serves only read-only admin pages of Envoy, with only their display parame
     asked.push(path);
     return Promise.resolve({ status: 200, contentType: 'text/plain', body: 'page' });
   };
-  const server = await serveAdmin(0, { get });
+  const server = await serveAdmin(0, { get }, () => ({}));
   t.after(() => server.close());
   const at = (path: string, method = 'GET') => fetch(`http://127.0.0.1:${server.port}${path}`, { method });
   assert.equal(await (await at('/stats?filter=http&usedonly=1&hijack=1')).text(), 'page');
@@ -34,7 +34,7 @@ test('serves only read-only admin pages of Envoy, with only their display parame
 });
 
 test('says so when Envoy does not answer', async (t) => {
-  const server = await serveAdmin(0, { get: () => Promise.reject(new Error('connect ENOENT')) });
+  const server = await serveAdmin(0, { get: () => Promise.reject(new Error('connect ENOENT')) }, () => ({}));
   t.after(() => server.close());
   const answer = await fetch(`http://127.0.0.1:${server.port}/ready`);
   assert.equal(answer.status, 503);
@@ -49,7 +49,7 @@ test('renders two pages at a time: further requests get a 503, and succeed later
     await given;
     return { status: 200, contentType: 'text/plain', body: 'page' };
   };
-  const server = await serveAdmin(0, { get });
+  const server = await serveAdmin(0, { get }, () => ({}));
   t.after(() => server.close());
   const page = () => fetch(`http://127.0.0.1:${server.port}/stats`);
   const answers = [page(), page(), page(), page(), page()];

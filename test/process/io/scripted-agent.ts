@@ -1,7 +1,6 @@
 import { join } from 'node:path';
-import type { TestContext } from 'node:test';
 import { type handleServerStreamingCall, type handleUnaryCall, Server, ServerCredentials } from '@grpc/grpc-js';
-import { tempDir } from '../../runtime/process/fixtures.ts';
+import { type Owner, tempDir } from '../../runtime/process/fixtures.ts';
 
 export type Streams = handleServerStreamingCall<Buffer, Buffer>;
 export type Once = handleUnaryCall<Buffer, Buffer>;
@@ -9,7 +8,7 @@ export type Once = handleUnaryCall<Buffer, Buffer>;
 export type Methods = Readonly<Record<string, Streams | Once>>;
 
 /** Serves until the test ends. Default socket: one of its own. */
-export async function scriptedAgent(t: TestContext, methods: Methods, socketPath = join(tempDir(t), 'agent.sock')) {
+export async function scriptedAgent(t: Owner, methods: Methods, socketPath = join(tempDir(t), 'agent.sock')) {
   const server = new Server({ 'grpc.max_send_message_length': -1 });
   const same = (bytes: Buffer) => bytes;
   const definition = (name: string) => ({

@@ -12,7 +12,7 @@ import { createLog } from '../../../runtime/process/log.ts';
 import { createMetrics } from '../../../runtime/process/metrics.ts';
 
 /** A test's context, or a bed. */
-interface Owner {
+export interface Owner {
   after(cleanUp: () => void): void;
 }
 

@@ -1,4 +1,4 @@
-/** Serves a read-only subset of Envoy's admin pages on loopback. */
+/** Serves a read-only subset of Envoy's admin pages, and the settings in force, on loopback. */
 
 import fastify from 'fastify';
 import { sentenceOf } from '../../../process/errors.ts';
@@ -30,9 +30,10 @@ const parameters: readonly string[] = ['filter', 'format', 'mask', 'name_regex',
 const maxConcurrent = 2;
 
 /** Listens on 127.0.0.1 alone; port 0 is any free one. */
-export async function serveAdmin(port: number, client: Pick<AdminClient, 'get'>) {
+export async function serveAdmin(port: number, client: Pick<AdminClient, 'get'>, settings: () => object) {
   const app = fastify({ bodyLimit: 1024, requestTimeout: 5_000, forceCloseConnections: true, logger: false });
-  app.get('/', (_request, reply) => reply.type(text).send(`${pages.join('\n')}\n`));
+  app.get('/', (_request, reply) => reply.type(text).send(`${[...pages, '/settings'].sort().join('\n')}\n`));
+  app.get('/settings', (_request, reply) => reply.header('cache-control', 'no-store').send(settings()));
   let active = 0;
   for (const page of pages) {
     app.get(page, async (request, reply) => {

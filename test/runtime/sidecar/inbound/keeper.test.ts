@@ -127,5 +127,5 @@ test('a failed first fetch is retried within seconds, with back-off, and shows i
   assert.ok(client.asked.length > 20 && client.asked.length < 60, `${client.asked.length} fetches in ten minutes`);
   const text = await metrics.text();
   assert.match(text, /rossoctl_sidecar_jwks_fetches_total\{result="failure"\} \d+/);
-  assert.match(text, /rossoctl_sidecar_jwks_age_seconds -1/);
+  assert.equal(keeper.ageSeconds(), undefined);
 });

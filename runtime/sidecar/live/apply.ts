@@ -1,0 +1,94 @@
+/** Puts a document of settings in force while calls go on: read, prepare, Envoy, swap, save. */
+
+import { type Fault, type Outcome, versionOf } from '../../api/sidecar-stream.ts';
+import { type Clock, pause } from '../../process/clock.ts';
+import type { Log } from '../../process/types.ts';
+import type { Environment } from '../environment.ts';
+import type { Supervisor } from '../envoy/supervisor.ts';
+import type { ProxySettings } from '../settings.ts';
+import { type Identity, readyLine } from '../spiffe/identity.ts';
+import type { PreparedRules, Traffic } from '../traffic.ts';
+import { createAttempts, type Trial } from './attempts.ts';
+import { needingIdentity, readDocument, type Variables } from './document.ts';
+import type { Saved } from './files.ts';
+import type { PodState } from './start.ts';
+import type { TopicHandler } from './topic.ts';
+
+export interface SettingsParts {
+  readonly state: Pick<PodState, 'inForce'>;
+  readonly env: Environment;
+  readonly traffic: Pick<Traffic, 'prepare'>;
+  readonly envoy: Pick<Supervisor, 'configure' | 'settled'>;
+  /** Undefined: the pod has no SPIFFE identity. */
+  readonly identity: Identity | undefined;
+  readonly saved: Saved;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Spreads the first fetch of new keys, so that the pods of a fleet do not all ask at once. */
+const spreadMs = 500;
+
+/** A variable that a document leaves out stays as it is. Unless every step succeeds, nothing changes. */
+export function settingsHandler(parts: SettingsParts): TopicHandler<Variables> {
+  const { state, env, traffic, envoy, identity, saved, log } = parts;
+  const attempts = createAttempts(parts);
+
+  async function attempt(document: Variables, trial: Trial): Promise<Outcome> {
+    const reading = readDocument({ ...env, ...state.inForce.variables }, document);
+    if ('fault' in reading) return { outcome: 'refused', ...reading };
+    const { settings } = reading;
+    const setting = needingIdentity(state.inForce.settings, settings);
+    const sentence = identity && readyLine(identity.state);
+    if (setting !== undefined && sentence !== undefined) return { outcome: 'waiting', fault: { setting, sentence } };
+    const rules = traffic.prepare(settings);
+    try {
+      const obstacle = (await keysObstacle(parts, rules, trial)) ?? (await envoyObstacle(parts, settings, trial));
+      if (obstacle !== undefined || trial.signal.aborted) return obstacle ?? withdrawn;
+      rules.swap();
+      record(document, settings);
+      return { outcome: 'in-force' };
+    } finally {
+      rules.end();
+      // After a failure Envoy goes back, or its next stream would get what it has refused.
+      envoy.configure(state.inForce.settings);
+    }
+  }
+
+  function record(document: Variables, settings: ProxySettings): void {
+    const changed = Object.keys(document).filter((name) => document[name] !== state.inForce.variables[name]);
+    const kept = { version: versionOf(document), variables: { ...state.inForce.variables, ...document } };
+    state.inForce = { ...kept, settings };
+    saved.write('settings', kept);
+    log.info('settings are in force', { version: kept.version, changed });
+  }
+
+  return {
+    version: () => state.inForce.version,
+    offer: (document, answer) => attempts.begin((trial) => attempt(document, trial), answer),
+    withdraw: attempts.withdraw,
+  };
+}
+
+/** Nobody is told of it. */
+const withdrawn: Outcome = { outcome: 'refused', fault: { sentence: 'another change has taken its place' } };
+
+async function keysObstacle(
+  { clock }: SettingsParts,
+  { fetchKeys }: PreparedRules,
+  { signal, awaits }: Trial,
+): Promise<Outcome | undefined> {
+  if (fetchKeys === undefined) return undefined;
+  const fault = (sentence: string): Fault => ({ setting: fetchKeys.setting, sentence });
+  awaits(fault("the issuer's keys are being fetched"));
+  await pause(clock, spreadMs * Math.random(), signal);
+  const problem = signal.aborted ? undefined : await fetchKeys.once(signal);
+  if (signal.aborted) return withdrawn;
+  return problem === undefined ? undefined : { outcome: 'waiting', fault: fault(problem) };
+}
+
+function envoyObstacle({ envoy }: SettingsParts, next: ProxySettings, { signal, awaits }: Trial) {
+  awaits({ sentence: 'Envoy has not taken its new configuration yet' });
+  envoy.configure(next);
+  return envoy.settled(signal);
+}

@@ -1,0 +1,66 @@
+/** Tries one change at a time until it is in force or refused. A newer change takes the place of an older one. */
+
+import type { Fault, Outcome } from '../../api/sidecar-stream.ts';
+import { type BackOff, delayMs } from '../../process/back-off.ts';
+import { type Clock, pause } from '../../process/clock.ts';
+import { sentenceOf } from '../../process/errors.ts';
+import type { Log } from '../../process/types.ts';
+
+export interface Trial {
+  /** Aborts when the change is no longer wanted. */
+  readonly signal: AbortSignal;
+  /** Says what is being waited for: the answer, if that takes long. */
+  readonly awaits: (fault: Fault) => void;
+}
+
+type Attempt = (trial: Trial) => Promise<Outcome>;
+
+export interface Attempts {
+  /** Answers within a second, and again whenever the outcome changes. */
+  begin(attempt: Attempt, answer: (outcome: Outcome) => void): void;
+  /** Ends the tries, without an answer. */
+  readonly withdraw: () => void;
+}
+
+const answerMs = 900;
+const retries: BackOff = { baseMs: 2_000, capMs: 30_000, jitter: 0.5 };
+
+export function createAttempts({ clock, log }: { readonly clock: Clock; readonly log: Log }): Attempts {
+  let newest = new AbortController();
+  let queue = Promise.resolve();
+
+  function begin(attempt: Attempt, answer: (outcome: Outcome) => void): void {
+    newest.abort();
+    newest = new AbortController();
+    const { signal } = newest;
+    let told = '';
+    let awaited: Fault = { sentence: 'the change before is being taken back' };
+    const cancel = clock.after(answerMs, () => tell({ outcome: 'waiting', fault: awaited }));
+
+    function tell(outcome: Outcome): void {
+      cancel();
+      if (signal.aborted || JSON.stringify(outcome) === told) return;
+      told = JSON.stringify(outcome);
+      if (outcome.outcome !== 'in-force') log.warn('a change is not in force', { ...outcome });
+      answer(outcome);
+    }
+
+    async function run(): Promise<void> {
+      for (let tries = 0; !signal.aborted; tries += 1) {
+        const outcome = await attempt({ signal, awaits: (fault) => void (awaited = fault) }).catch(failed);
+        tell(outcome);
+        if (outcome.outcome !== 'waiting') return;
+        await pause(clock, delayMs(retries, tries, Math.random), signal);
+      }
+      cancel();
+    }
+    queue = queue.then(run);
+  }
+
+  function failed(error: unknown): Outcome {
+    log.error('a change failed', { error });
+    return { outcome: 'refused', fault: { sentence: `the sidecar failed, see its log: ${sentenceOf(error)}` } };
+  }
+
+  return { begin, withdraw: () => newest.abort() };
+}

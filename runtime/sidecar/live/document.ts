@@ -1,0 +1,46 @@
+/** Lays a document of the operator over the settings in force, and says what keeps a running pod from taking it. */
+
+import type { Fault, TopicBodies } from '../../api/sidecar-stream.ts';
+import { liveVariables } from '../../config/injection/settings-document.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { type Environment, SettingsInvalid } from '../environment.ts';
+import { type ProxySettings, proxySettings } from '../settings.ts';
+
+export type Variables = TopicBodies['settings'];
+
+export type Reading = { readonly settings: ProxySettings } | { readonly fault: Fault };
+
+/** `env` is the environment with the variables in force. */
+export function readDocument(env: Environment, document: Variables): Reading {
+  const foreign = Object.keys(document).find((name) => !liveVariables.includes(name));
+  if (foreign !== undefined) return needsNewPod(plainText(foreign, 64));
+  const next = { ...env, ...document };
+  // The token is a volume, and the client's id a literal that holds for one kind of proof.
+  const isFixed = [env, next].some((it) => it['CLIENT_AUTH'] === 'service-account') || Boolean(env['CLIENT_ID']);
+  if (isFixed && methodOf(env) !== methodOf(next)) return needsNewPod('CLIENT_AUTH');
+  const isWithoutTls = !env['SPIFFE_ENDPOINT_SOCKET'] && next['MTLS_MODE'] === 'permissive';
+  return readSettings(isWithoutTls ? { ...next, MTLS_MODE: 'disabled' } : next);
+}
+
+function readSettings(env: Environment): Reading {
+  try {
+    return { settings: proxySettings(env) };
+  } catch (error) {
+    if (!(error instanceof SettingsInvalid)) throw error;
+    const sentence = error.problems.join('; ');
+    return { fault: { setting: /^[A-Z_]+/.exec(sentence)?.[0], sentence } };
+  }
+}
+
+const methodOf = (env: Environment): string => env['CLIENT_AUTH'] || 'client-secret';
+
+function needsNewPod(setting: string): Reading {
+  return { fault: { setting, sentence: `${setting} cannot change while this pod runs: replace the pod` } };
+}
+
+/** The variable whose change would make calls fail in a pod that holds no SPIFFE identity. */
+export function needingIdentity(before: ProxySettings, next: ProxySettings): string | undefined {
+  const strength = ['disabled', 'permissive', 'strict'];
+  if (strength.indexOf(next.mtls) > strength.indexOf(before.mtls)) return 'MTLS_MODE';
+  return next.clientAuth === 'jwt-spiffe' && before.clientAuth !== 'jwt-spiffe' ? 'CLIENT_AUTH' : undefined;
+}

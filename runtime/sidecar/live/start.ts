@@ -1,0 +1,50 @@
+/** What is in force when the container starts: what its predecessor saved, else the environment. */
+
+import { quarantineVariable, type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
+import { authBridgeSettings } from '../../config/injection/authbridge-data.ts';
+import { documentOfEnvironment } from '../../config/injection/settings-document.ts';
+import type { Log } from '../../process/types.ts';
+import type { Environment } from '../environment.ts';
+import { type ProxySettings, proxySettings } from '../settings.ts';
+import { readDocument, type Variables } from './document.ts';
+import type { Saved } from './files.ts';
+
+/** What runs. The handler of each topic alone writes its member. */
+export interface PodState {
+  inForce: InForce;
+  quarantine: TopicBodies['quarantine'];
+}
+
+interface InForce {
+  readonly version: string;
+  /** Laid over the environment. */
+  readonly variables: Variables;
+  readonly settings: ProxySettings;
+}
+
+/**
+ * The kubelet resolves references to the ConfigMap again for each container. So a pod that follows an operator saves all of them
+ * at its first start, also those that are not live. Throws `SIDECAR_SETTINGS_INVALID`.
+ */
+export function settingsAtStart(env: Environment, saved: Saved, log: Log): InForce {
+  const kept = saved.read('settings');
+  if (typeof kept === 'object') {
+    const reading = readDocument({ ...env, ...kept.variables }, {});
+    if ('settings' in reading) return { ...kept, settings: reading.settings };
+    log.warn('the saved settings are invalid, so those of the environment apply', { why: reading.fault.sentence });
+  }
+  const settings = proxySettings(env);
+  const document = documentOfEnvironment(env);
+  const referenced = Object.fromEntries(authBridgeSettings.map(({ name }) => [name, env[name] ?? '']));
+  const state = { version: versionOf(document), variables: { ...referenced, ...document } };
+  if (settings.operator !== undefined) saved.write('settings', state);
+  return { ...state, settings };
+}
+
+/** A record that cannot be read closes the agent, until the operator says otherwise. */
+export function quarantineAtStart(env: Environment, saved: Saved): TopicBodies['quarantine'] {
+  const kept = saved.read('quarantine');
+  if (kept === 'unreadable') return { reason: 'the saved state of the quarantine cannot be read' };
+  const reason = kept === 'none' ? env[quarantineVariable] || undefined : kept.reason;
+  return reason === undefined ? null : { reason };
+}

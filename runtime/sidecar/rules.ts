@@ -1,0 +1,156 @@
+/** Wires up the inbound and outbound rules of one version of the settings, with their keys and caches. */
+
+import { createIdpClient } from '../oauth/fetch.ts';
+import type { Clock } from '../process/clock.ts';
+import type { Metrics } from '../process/metrics.ts';
+import type { Log } from '../process/types.ts';
+import type { Decide, Direction } from './decision.ts';
+import { createBypass } from './inbound/bypass.ts';
+import { type ClientId, createInbound } from './inbound/decide.ts';
+import { createIssuerMismatch, type IssuerMismatch } from './inbound/issuer-mismatch.ts';
+import { createKeeper, type Keeper } from './inbound/keeper.ts';
+import { createVerified } from './inbound/verified-tokens.ts';
+import type { PlaceOf } from './outbound/addresses.ts';
+import { createTokenCache, type TokenFor } from './outbound/cache.ts';
+import { type Assertion, createOwnAuth, makerOf, noCredentials } from './outbound/credentials.ts';
+import { createOutbound } from './outbound/decide.ts';
+import { createExplicit } from './outbound/explicit.ts';
+import { createTokenFetcher } from './outbound/fetch.ts';
+import { type LiveCredentials, serviceAccountToken } from './outbound/files.ts';
+import type { FindAddresses } from './outbound/find.ts';
+import { watchClient } from './outbound/refused-client.ts';
+import { providerRoutes } from './outbound/routes.ts';
+import type { ProxySettings } from './settings.ts';
+import { type Identity, readyLine } from './spiffe/identity.ts';
+
+/** What lasts as long as the pod. */
+export interface RuleParts {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly metrics: Metrics;
+  /** Undefined: the pod has no SPIFFE identity. */
+  readonly identity: Identity | undefined;
+  /** Undefined: none are mounted. */
+  readonly credentials: LiveCredentials | undefined;
+  readonly resolve: FindAddresses;
+  readonly placeOf: PlaceOf;
+}
+
+export interface Rules extends Readonly<Record<Direction, Decide>> {
+  readonly settings: ProxySettings;
+  readonly keys: IssuerKeys;
+  readonly tokens: Tokens;
+  readonly mismatch: IssuerMismatch;
+}
+
+/** Keys and tokens have a client each, so that exchanges cannot crowd out the keys. */
+interface IssuerKeys {
+  /** Not started yet. */
+  readonly keeper: Keeper;
+  close(): Promise<void>;
+}
+
+interface Tokens {
+  readonly tokenFor: TokenFor;
+  /** Why the identity provider refuses the pod's own credentials. */
+  readonly refusal: () => string | undefined;
+  close(): Promise<void>;
+}
+
+/** Takes over from `before` whatever depends on unchanged settings alone. The memory of verified tokens is always new. */
+export function createRules(settings: ProxySettings, parts: RuleParts, before?: Rules): Rules {
+  const keptIfSame = (...names: readonly (keyof ProxySettings)[]): Rules | undefined =>
+    names.every((name) => before?.settings[name] === settings[name]) ? before : undefined;
+  const keys = keptIfSame('jwksUrl', 'idpAuthorities')?.keys ?? openKeys(settings, parts);
+  const tokens =
+    keptIfSame('tokenUrl', 'idpAuthorities', 'clientAuth', 'issuer')?.tokens ?? openTokens(settings, parts);
+  const mismatch = keptIfSame('issuer', 'jwksUrl')?.mismatch ?? createIssuerMismatch();
+  const inbound = createInbound({
+    issuer: settings.issuer,
+    audiences: settings.audiences,
+    clientId: () => clientIdOf(settings, parts),
+    bypass: createBypass(settings.bypassPaths, settings.probes, settings.cardPath),
+    allowsPreflights: settings.allowsPreflights,
+    keeper: keys.keeper,
+    verified: createVerified(),
+    verify: mismatch.verify,
+    clock: parts.clock,
+    metrics: parts.metrics,
+    skewSeconds: settings.skewSeconds,
+    isMtlsRequired: settings.mtls === 'strict',
+  });
+  return { settings, keys, tokens, mismatch, inbound, outbound: outboundRules(settings, parts, tokens.tokenFor) };
+}
+
+function openKeys({ jwksUrl: url, idpAuthorities: authorities }: ProxySettings, parts: RuleParts): IssuerKeys {
+  const { resolve, clock, log, metrics } = parts;
+  const client = createIdpClient({ resolve, authorities });
+  const keeper = createKeeper({ url, client, clock, log, metrics });
+  return {
+    keeper,
+    close: () => {
+      keeper.stop();
+      return client.close();
+    },
+  };
+}
+
+function openTokens(settings: ProxySettings, parts: RuleParts): Tokens {
+  const { resolve, credentials, identity, clock, log, metrics } = parts;
+  const client = createIdpClient({ resolve, authorities: settings.idpAuthorities });
+  const auth = createOwnAuth({
+    method: settings.clientAuth,
+    credentials: () => credentials?.current ?? noCredentials,
+    assertion:
+      settings.clientAuth === 'jwt-bearer' ? serviceAccountToken(settings.idpTokenFile) : assertionOf(identity),
+    issuer: settings.issuer,
+  });
+  const fetcher = createTokenFetcher({ client, clock, log, metrics, auth, tokenUrl: settings.tokenUrl });
+  const { fetchToken, problem: refusal } = watchClient(fetcher, () => credentials?.current);
+  const clientId = (): string => {
+    const own = clientIdOf(settings, parts);
+    return own.kind === 'known' ? own.id : '';
+  };
+  return { tokenFor: createTokenCache({ fetchToken, clientId, clock, metrics }), refusal, close: () => client.close() };
+}
+
+function outboundRules(settings: ProxySettings, { placeOf, identity, clock }: RuleParts, tokenFor: TokenFor): Decide {
+  const { issuer, fallback, explicit, ports } = settings;
+  const { addresses: own } = settings.pod;
+  const routes = [...settings.routes, ...providerRoutes([issuer, settings.tokenUrl, settings.jwksUrl])];
+  const mtls = { mode: settings.mtls, unavailable: () => unavailable(settings, identity) };
+  const outbound = createOutbound({ issuer, routes, fallback, tokenFor, placeOf, own, mtls, clock });
+  return explicit === undefined ? outbound : createExplicit({ outbound, routes, placeOf, own, port: ports.outbound });
+}
+
+/** `CLIENT_ID`, else the id from the credentials file or, with `jwt-spiffe`, the SPIFFE ID. */
+function clientIdOf(
+  { clientAuth, clientId, pod, credentialsSecret }: ProxySettings,
+  { credentials, identity }: RuleParts,
+): ClientId {
+  if (clientId !== undefined) return { kind: 'known', id: clientId };
+  if (credentials?.current.kind === 'held') return { kind: 'known', id: credentials.current.id };
+  if (clientAuth === 'jwt-spiffe') {
+    const state = identity?.state;
+    if (state?.kind === 'held') return { kind: 'known', id: state.svid.spiffeId };
+    return {
+      kind: 'pending',
+      awaited: 'it is the SPIFFE identity of the pod, whose readyz?verbose says why there is none',
+    };
+  }
+  return credentials === undefined
+    ? { kind: 'none' }
+    : { kind: 'pending', awaited: makerOf(pod.namespace, credentialsSecret) };
+}
+
+function unavailable({ mtls }: ProxySettings, identity: Identity | undefined): string | undefined {
+  if (mtls === 'disabled') return 'mutual TLS is off here (MTLS_MODE), or SPIFFE is';
+  return identity === undefined ? 'it has no SPIFFE identity' : readyLine(identity.state);
+}
+
+function assertionOf(identity: Identity | undefined): Assertion {
+  return (audience) =>
+    identity === undefined
+      ? Promise.resolve({ unavailable: 'this pod has no SPIFFE identity: SPIFFE_ENDPOINT_SOCKET is not set' })
+      : identity.jwt(audience);
+}

@@ -1,0 +1,20 @@
+/** The whole of `envoy-proxy`, with the test in the place of the stream: documents come as messages, and outcomes go back. */
+
+import type { Topic } from '../../runtime/api/sidecar-stream.ts';
+import { createLog } from '../../runtime/process/log.ts';
+import { startProxy } from '../../runtime/sidecar/proxy.ts';
+
+const log = createLog({ name: 'envoy-proxy', level: 'info' });
+const proxy = await startProxy(process.env, { log, ipv6: true, memoryBytes: 0 });
+
+process.on('message', ({ id, topic, body }: { readonly id: number; readonly topic: Topic; readonly body: never }) => {
+  const handler = proxy.handlers[topic];
+  const begunMs = performance.now();
+  handler.offer(body, (outcome) => {
+    process.send?.({ id, outcome, version: handler.version(), ms: performance.now() - begunMs });
+  });
+});
+process.on('disconnect', () => void proxy.stop().then(() => process.exit()));
+process.send?.({ id: 0 });
+log.error('envoy-proxy cannot go on', { error: await proxy.failed });
+process.exit(1);
