@@ -14,6 +14,7 @@ import { checkEnvoyVersion } from './envoy/process.ts';
 import { superviseEnvoy } from './envoy/supervisor.ts';
 import { serveProcessor } from './ext-proc/server.ts';
 import { settingsHandler } from './live/apply.ts';
+import { followOperator } from './live/client.ts';
 import { savedIn } from './live/files.ts';
 import { gatedRules, quarantineHandler } from './live/quarantine.ts';
 import { closedRules } from './live/refusals.ts';
@@ -77,6 +78,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   health.ready('envoy', () => envoy.failure);
   health.degraded('saved-state', saved.problem);
   if (identity !== undefined) checkIdentity(health, identity, state);
+  const following = settings.operator && followOperator({ ...parts, ...settings.operator, handlers });
   status.begun();
   return {
     handlers,
@@ -88,7 +90,8 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
     stop: async () => {
       health.ready('stopping', () => 'the pod is ending');
       await envoy.stop(settings.drainMs);
-      for (const handler of Object.values(handlers)) handler.withdraw();
+      // Only now, so that a quarantine reaches a pod that drains.
+      following?.stop();
       ending.abort();
       processor.close();
       await Promise.all([keeping, traffic.close(), pages.close()]);

@@ -153,7 +153,7 @@ async function environmentIn(folder: string, pod: { namespace: Namespace; idpUrl
     ENVOY_BINARY: binary,
     ACCESS_LOG: 'off',
     DRAIN_SECONDS: '1',
-    // Nothing listens there: the operator is away.
+    // The operator is away. Without a token the sidecar does not even dial it.
     OPERATOR_ADDRESS: '127.0.0.1:9444',
     OPERATOR_DIR: folder,
     PROBES: JSON.stringify([{ port: 8080, path: '/probe' }]),
