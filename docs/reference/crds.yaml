@@ -312,7 +312,7 @@ spec:
                     type: string
                     maxLength: 256
                   maxProperties: 64
-                  description: The settings of a new pod at that time, without the release’s defaults. Pods are restarted when both this and layersHash change.
+                  description: The settings of a new pod at that time, without the release’s defaults. Pods are restarted when both this and layersHash change. Neither is updated after a change of the layers that running pods took live.
                 target:
                   type: object
                   required:

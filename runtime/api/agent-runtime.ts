@@ -201,7 +201,7 @@ export const AgentRuntimeStatus = Type.Object(
         maxProperties: 64,
         maxLength: 256,
         description:
-          'The settings of a new pod at that time, without the release’s defaults. Pods are restarted when both this and layersHash change.',
+          'The settings of a new pod at that time, without the release’s defaults. Pods are restarted when both this and layersHash change. Neither is updated after a change of the layers that running pods took live.',
       }),
     ),
     target: Type.Optional(

@@ -106,7 +106,7 @@ export const operatorPermissions: readonly Permission[] = Object.freeze([
   {
     ...registrations,
     verbs: ['list', 'watch'],
-    why: 'A wiped caBundle is noticed, and so is a registration that an older install left under another name, which can refuse pods.',
+    why: 'The caBundle is passed on to sidecars. A wiped one is noticed, and so is a registration that an older install left under another name, which can refuse pods.',
   },
 ]);
 

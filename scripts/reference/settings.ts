@@ -3,6 +3,7 @@
 import type { Checker, Type } from 'typescript/unstable/sync';
 import { schedulingSchemas } from '../../constructs/props/scheduling.ts';
 import { configMaps, files, labels } from '../../runtime/api/names.ts';
+import { effectOf } from '../../runtime/config/live.ts';
 import { FeatureGates, gateDefaults } from '../../runtime/config/schema/feature-gates.ts';
 import { compiledDefaults, PlatformConfig, platformOnly } from '../../runtime/config/schema/platform.ts';
 import { member as valueAt } from '../../runtime/encoding/json.ts';
@@ -103,6 +104,7 @@ function configurationParts(texts: ReadonlyMap<string, string>): readonly string
       allowed(node),
       valueText(valueAt(compiledDefaults, ...path.split('.'))),
       isPlatformOnly(path) ? 'platform' : 'platform, namespace',
+      takesEffect(path),
       text,
     ];
   });
@@ -113,8 +115,19 @@ function configurationParts(texts: ReadonlyMap<string, string>): readonly string
       `Key ${code(platform.key)} of ConfigMap ${code(platform.name)} in the operator's namespace, as YAML; or the file ${code(files.config)}. Set only what differs from the`,
       'default. NetworkPolicy peers are described in [network policies](../network-policies.md#allow-other-peers).',
     ].join('\n'),
-    table(['setting', 'value', 'default', 'set by', 'what it is'], rows),
+    table(['setting', 'value', 'default', 'set by', 'takes effect', 'what it is'], rows),
+    [
+      '`live`: in running sidecars, without a restart. `live¹`: the same, unless [the OAuth client of the pod rules it out](../configuration.md#what-restarts-pods).',
+      '`new pod`: workloads are restarted. `at once`: no pod is concerned. A field of an AgentRuntime takes effect as the setting that it overrides, but restarts nothing.',
+    ].join('\n'),
   ];
+}
+
+function takesEffect(path: string): string {
+  const effect = effectOf(path);
+  if (effect === undefined) throw new Error(`setting ${path} has no row in runtime/config/live.ts`);
+  if (effect.when === 'live') return effect.isOfClient ? 'live¹' : 'live';
+  return effect.when === 'no pod' ? 'at once' : effect.when;
 }
 
 /** The fields that are not objects. A list counts as one field. */
@@ -126,13 +139,18 @@ function gateParts(texts: ReadonlyMap<string, string>): readonly string[] {
   const rows = leaves(FeatureGates as SchemaNode).map(({ path }) => {
     const text = texts.get(path) ?? '';
     if (text === '') throw new Error(`feature gate ${path} has no docstring in runtime/config`);
-    return [code(path), valueText(valueAt(gateDefaults, ...path.split('.'))), text];
+    return [
+      code(path),
+      valueText(valueAt(gateDefaults, ...path.split('.'))),
+      takesEffect(`featureGates.${path}`),
+      text,
+    ];
   });
   const { gates } = configMaps;
   return [
     '## Feature gates',
     `Key ${code(gates.key)} of ConfigMap ${code(gates.name)} in the operator's namespace, or the file ${code(files.gates)}. No namespace and no AgentRuntime can override them.`,
-    table(['gate', 'default', 'what it is'], rows),
+    table(['gate', 'default', 'takes effect', 'what it is'], rows),
   ];
 }
 

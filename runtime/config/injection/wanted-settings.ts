@@ -92,7 +92,7 @@ function isBoundToClient(
   if (proof === 'service-account' && has('identity.issuer')) return true;
   if (has('identity.clientAuth') && (proof !== 'client-secret' || config.identity.clientAuth !== 'spiffe')) return true;
   if (!has('identity.url', 'identity.realm', 'identity.clientAuth')) return false;
-  // A client that the operator registers may not exist yet, and its Secret takes minutes to reach a running pod. New pods wait for both.
+  // A client that the operator registers may not exist yet, and may come with another ID or secret. The rollout waits for it.
   const before = { url: settingOf(had, 'identity.url'), realm: settingOf(had, 'identity.realm') };
   return registrarFor(registrars, config, namespace) !== undefined || isServed(registrars, before, namespace);
 }

@@ -675,7 +675,7 @@ spec:
                   additionalProperties:
                     maxLength: 256
                     type: string
-                  description: The settings of a new pod at that time, without the release’s defaults. Pods are restarted when both this and layersHash change.
+                  description: The settings of a new pod at that time, without the release’s defaults. Pods are restarted when both this and layersHash change. Neither is updated after a change of the layers that running pods took live.
                   maxProperties: 64
                   type: object
                 target:
@@ -781,7 +781,7 @@ metadata:
       csidrivers.storage.k8s.io (list, watch): Without the SPIFFE CSI driver a pod with a SPIFFE volume would wait for ever.
       customresourcedefinitions.apiextensions.k8s.io (list, watch): Fields that an outdated CustomResourceDefinition lacks are reported, because the API server drops them silently.
       mutatingwebhookconfigurations.admissionregistration.k8s.io, validatingwebhookconfigurations.admissionregistration.k8s.io (get, patch): The authority of the serving certificate is published as caBundle, and restored when it is wiped.
-      mutatingwebhookconfigurations.admissionregistration.k8s.io, validatingwebhookconfigurations.admissionregistration.k8s.io (list, watch): A wiped caBundle is noticed, and so is a registration that an older install left under another name, which can refuse pods.
+      mutatingwebhookconfigurations.admissionregistration.k8s.io, validatingwebhookconfigurations.admissionregistration.k8s.io (list, watch): The caBundle is passed on to sidecars. A wiped one is noticed, and so is a registration that an older install left under another name, which can refuse pods.
       namespaces (get, list, watch): The Pod Security level of a namespace decides whether proxy-init can be admitted.
       namespaces (list, watch): Nothing is created in a namespace that is being deleted.
       namespaces (list, watch): Whether a namespace enforces Pod Security, takes part in injection, or is being deleted.

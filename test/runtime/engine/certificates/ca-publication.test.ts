@@ -5,7 +5,10 @@ import { Buffer } from 'node:buffer';
 import test from 'node:test';
 import { kinds } from '../../../../runtime/api/kinds.ts';
 import { publication } from '../../../../runtime/engine/certificates/ca-publication.ts';
+import { serving } from '../../../../runtime/engine/certificates/serving.ts';
+import { createHealth } from '../../../../runtime/process/health.ts';
 import { createMetrics } from '../../../../runtime/process/metrics.ts';
+import { memoryLog } from '../../../support/engine-bed.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { captureLog, testAuthority } from '../admission-fixtures.ts';
 
@@ -29,7 +32,7 @@ async function trusting() {
     await published.refresh('');
     await clock.advance(1_000);
   };
-  return { look, trustedForMs: (chain: string) => published.trustedForMs(chain) };
+  return { clock, published, look, trustedForMs: (chain: string) => published.trustedForMs(chain) };
 }
 
 test('a leaf is trusted if caBundle holds its CA or, for a self-signed one, the leaf itself', async () => {
@@ -44,4 +47,21 @@ test('a leaf is trusted if caBundle holds its CA or, for a self-signed one, the 
   await look(next.certificate);
   assert.equal(trustedForMs(first.certificate), undefined);
   assert.equal(trustedForMs(next.certificate), 1_000);
+});
+
+test('a leaf of a new CA waits longer than one of the CA in use', async (t) => {
+  const [old, next] = [await testAuthority(), await testAuthority()];
+  const { clock, published, look } = await trusting();
+  clock.jump(Date.now() - clock.now().getTime());
+  const health = createHealth();
+  t.after(() => health.stop());
+  const parts = { clock, health, metrics: createMetrics({ process: false }), log: memoryLog() };
+  const served = serving({ ...parts, publication: published, settleMs: 1_000, newAuthorityMs: 60_000 });
+  await look(old.authority.certificate);
+  assert.deepEqual([served.offer(await old.leaf()), served.offer(await old.leaf())], [true, true]);
+  await look(next.authority.certificate + old.authority.certificate);
+  const leaf = await next.leaf();
+  assert.equal(served.offer(leaf), false);
+  await clock.advance(59_000);
+  assert.equal(served.offer(leaf), true);
 });

@@ -1,0 +1,58 @@
+/** Stands in for a node: every pod becomes ready, and its sidecar follows the operator with the real client until the pod is gone. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { kinds } from '../../runtime/api/kinds.ts';
+import type { Pod } from '../../runtime/api/kubernetes.ts';
+import { annotations } from '../../runtime/api/names.ts';
+import { markReady } from '../operator-cluster/objects.ts';
+import { type Cluster, type Follower, followAsPod } from './followers.ts';
+
+export interface NodeOptions {
+  readonly namespaces: readonly string[];
+  /** Where this pod reaches the operator; undefined: it does not. */
+  readonly portFor: (pod: Pod) => number | undefined;
+}
+
+export type SimulatedNode = ReturnType<typeof startSimulatedNode>;
+
+/** What fails is tried again at the next look. */
+export function startSimulatedNode(cluster: Cluster, { namespaces, portFor }: NodeOptions) {
+  const sidecars = new Map<string, Follower | undefined>();
+  const end = new AbortController();
+
+  async function start(pod: Pod): Promise<void> {
+    const port = pod.metadata.annotations?.[annotations.follows] === undefined ? undefined : portFor(pod);
+    await markReady(cluster.client, pod);
+    sidecars.set(uidOf(pod), port === undefined ? undefined : await followAsPod(cluster, pod, { port }));
+  }
+
+  async function look(): Promise<void> {
+    const { items } = await cluster.client.list(kinds.pod);
+    const pods = items.filter(({ metadata }) => namespaces.includes(metadata.namespace ?? ''));
+    for (const [uid, sidecar] of sidecars) {
+      if (pods.some((pod) => uidOf(pod) === uid)) continue;
+      sidecar?.stop();
+      sidecars.delete(uid);
+    }
+    await Promise.allSettled(pods.filter((pod) => !sidecars.has(uidOf(pod))).map(start));
+  }
+
+  const running = (async () => {
+    while (!end.signal.aborted) {
+      // The API server may be away.
+      await look().catch(() => {});
+      await sleep(300);
+    }
+    for (const sidecar of sidecars.values()) sidecar?.stop();
+  })();
+
+  return {
+    sidecarOf: (pod: Pod) => sidecars.get(uidOf(pod)),
+    stop: () => {
+      end.abort();
+      return running;
+    },
+  };
+}
+
+const uidOf = ({ metadata }: Pod): string => metadata.uid ?? '';
