@@ -25,13 +25,14 @@ export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan
   if (patch !== undefined) return { patch: [patch], afterMs: 1 };
   const gate = applyGateOf(observed, step);
   const quietMs = quietForMs(observed, step, gate, now);
-  if (quietMs > 0) return { apply: writes(observed, step, gate), events: [], ...earliest(quietMs) };
+  const deadlineMs = soonest(step.afterMs, observed.quarantineProgress?.afterMs);
+  if (quietMs > 0) return { apply: writes(observed, step, gate), events: [], ...earliest(quietMs, deadlineMs) };
   const written = gate.isApplied ? step.apply : undefined;
   const isPending = step.apply !== undefined && written === undefined;
   const report =
     step.owns === undefined
       ? emptyStatus
-      : workloadStatusOf(observed, { workload: step.owns, written, isPending, now });
+      : workloadStatusOf(observed, { workload: step.owns, written, isPending, blockedBy: step.obstacle, now });
   const status = statusOf(observed, { step, gate, report, now });
   return {
     apply: writes(observed, step, gate),
@@ -41,24 +42,20 @@ export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan
       ...conditionEvents(observed.runtime.status?.conditions ?? [], status.conditions ?? []),
       ...(gate.isApplied && step.owns !== undefined ? uncheckedEvents(observed, step.owns) : []),
     ],
-    ...earliest(
-      step.afterMs,
-      gate.afterMs,
-      report.afterMs,
-      observed.quarantineProgress?.afterMs,
-      'unreadable' in observed.target ? unreadableMs : undefined,
-    ),
+    ...earliest(deadlineMs, gate.afterMs, report.afterMs, 'unreadable' in observed.target ? unreadableMs : undefined),
   };
 }
 
-/** How long the status stays as it is, because a wait for a rollout slot or for a new AgentRuntime's client is still short. */
+/** How long the status stays as it is, because a wait is still short: for a rollout slot, for sidecars, or for a first client. */
 function quietForMs(
-  { runtime: { status, metadata } }: Observed,
-  { obstacle }: EnrolmentStep,
+  { runtime: { status, metadata }, answersAwaitedMs = quietWaitMs }: Observed,
+  { apply, obstacle }: EnrolmentStep,
   gate: ApplyGate,
   now: Date,
 ): number {
   if (gate.isQuiet === true && status?.observedGeneration === metadata.generation) return gate.afterMs ?? 0;
+  // A step that writes to the workload or is blocked has to be recorded at once.
+  if (apply === undefined && obstacle === undefined && status !== undefined) return quietWaitMs - answersAwaitedMs;
   if (obstacle?.reason !== 'ClientAwaited' || status !== undefined) return 0;
   // Long enough for `clientregistration` to report first. The API server's clock may be ahead of ours.
   const ageMs = now.getTime() - Date.parse(metadata.creationTimestamp ?? '');

@@ -41,6 +41,7 @@ const rows: readonly Row[] = [
     reason: 'SkillAnnotationParseError',
   },
   { type: 'PodsInjected', reasons: ['PodsWithoutSidecars'], action: 'SweepPods' },
+  { type: 'ConfigPropagated', reasons: ['Refused', 'Waiting', 'Disconnected'], action: 'PropagateConfig' },
   { type: 'SpiffeReady', reasons: ['SpiffeUnavailable'], action: 'ResolveIdentity', onlyLater: true },
   { type: 'Quarantined', reasons: ['Closed'], action: 'Quarantine', reason: 'Quarantined' },
   { type: 'Quarantined', reasons: ['PodsSilent', 'NotCaptured'], action: 'Quarantine' },

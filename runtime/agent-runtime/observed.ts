@@ -45,12 +45,18 @@ export interface PodFacts {
   readonly follows?: Follows | undefined;
   /** The revision of the template that it was made from, as its controller labels it. */
   readonly revision?: string | undefined;
+  /** Its containers have been started. */
+  readonly isStarted?: boolean;
   /** The epoch time since which it is ready; absent while it is not. */
   readonly readyMs?: number | undefined;
   /** Absent if it has not connected to this holder of the Lease. */
   readonly entry?: PodEntry | undefined;
   /** What it is to have in force; absent if it does not follow, or nothing can be sent. */
   readonly wanted?: WantedSettings | undefined;
+  /** What it would be sent from the last good layers, while one is broken. */
+  readonly fallback?: WantedSettings | undefined;
+  /** It was created open and is to be closed, or the reverse. */
+  readonly hasOtherQuarantine?: boolean;
   /** The health report of its sidecar. */
   readonly sidecar?: SidecarHealth | undefined;
   /** Where Services send its callers. Absent while it is not ready, or Services cannot be read. */
@@ -168,6 +174,8 @@ export interface Observed extends ClusterState {
   /** ReplicaSets from before the enrolment that can be scaled down at once. */
   readonly firstPods: readonly ReplicaSet[];
   readonly podObstacle: PodObstacle | undefined;
+  /** For how long answers of sidecars have been awaited; absent if none is. */
+  readonly answersAwaitedMs?: number | undefined;
   readonly slot: RolloutSlot;
   readonly dryRun?: DryRunOutcome | undefined;
   readonly conflict: ConflictState;

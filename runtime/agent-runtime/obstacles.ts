@@ -90,3 +90,8 @@ export function configurationObstacle({
   const messages = problems.map(({ message }) => fallbacks.find((sentence) => sentence.startsWith(message)) ?? message);
   return error(isUnavailable ? 'ConfigUnavailable' : 'ConfigInvalid', sentences(messages));
 }
+
+/** Whether the obstacle keeps a change from running pods too, not only from the template. */
+export function holdsBackSettings(obstacle: EnrolmentObstacle | undefined): boolean {
+  return ['ConfigInvalid', 'ConfigUnavailable', 'ClientAwaited'].includes(obstacle?.reason ?? '');
+}

@@ -25,6 +25,7 @@ export function podFacts(pod: Pod): PodFacts {
     hasProxy: allContainers(pod.spec).some(({ name }) => name === containers.envoyProxy),
     follows: parseFollows(metadata.annotations?.[annotations.follows]),
     revision: metadata.labels?.['pod-template-hash'] ?? metadata.labels?.['controller-revision-hash'],
+    isStarted: pod.status?.phase === 'Running',
     readyMs: readyMsOf(pod),
   };
 }

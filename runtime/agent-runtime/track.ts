@@ -1,10 +1,6 @@
 /** The stage between `observe` and `decide`: computes the next step and updates the state that outlives a reconcile. */
 
-import type { Pod } from '../api/kubernetes.ts';
-import { annotations, fieldManagers } from '../api/names.ts';
-import { sidecarLevel } from '../api/sidecar-stream.ts';
-import { parseFollows } from '../config/injection/follows.ts';
-import { wantedSettings } from '../config/injection/wanted-settings.ts';
+import { fieldManagers } from '../api/names.ts';
 import type { LiveReader, ObjectKey } from '../engine/types.ts';
 import { enrolled } from '../workload/enrolment.ts';
 import { isReady } from '../workload/pods.ts';
@@ -16,8 +12,10 @@ import type { DryRuns } from './dry-run/dry-runs.ts';
 import type { Asking } from './dry-run/read.ts';
 import { type ConflictState, type FieldConflicts, lastOtherManager } from './field-conflicts.ts';
 import { injectionOff } from './injection-off.ts';
-import type { ClusterState, Facts, Observed, PodFacts, PodObjects, RunningPods } from './observed.ts';
+import type { ClusterState, Facts, Observed, PodObjects, RunningPods } from './observed.ts';
 import { podFacts } from './pod-facts.ts';
+import { isAnswerAwaited } from './propagation/pod-states.ts';
+import { streamFacts } from './propagation/stream-facts.ts';
 import type { TrackProgress } from './quarantine/progress.ts';
 import { withReplacement } from './quarantine/replace.ts';
 import { readFirstPods } from './rollout/first-pods.ts';
@@ -59,6 +57,7 @@ export async function track(cached: ClusterState & PodObjects, asking: Asking, t
   const isDeleted = state.runtime.metadata.deletionTimestamp !== undefined;
 
   const podObstacle = workload && trackPodObstacle(workload, state, tracker);
+  const answersAwaitedMs = trackAnswers(state, tracker);
   const needsSidecars = !isDeleted && step.owns !== undefined && injectionOff(state, step.owns) === undefined;
   const uninjected = state.pods.filter(({ isInjected }) => !isInjected).length + state.unseen;
   tracker.setPodsWithoutSidecars(key, needsSidecars ? uninjected : 0);
@@ -73,7 +72,8 @@ export async function track(cached: ClusterState & PodObjects, asking: Asking, t
   if ((isHeld || conflict.kind === 'paused') && slot.kind === 'held') freeSlot(key, tracker);
 
   const firstPods = needsSidecars ? await readFirstPods(step.owns, state.unseen, live) : [];
-  return { step, observed: { ...state, firstPods, podObstacle, slot, dryRun, conflict, quarantineProgress } };
+  const tracked = { firstPods, podObstacle, answersAwaitedMs, slot, dryRun, conflict, quarantineProgress };
+  return { step, observed: { ...state, ...tracked } };
 }
 
 function withPods(
@@ -83,7 +83,7 @@ function withPods(
   const key = keyOf(state.runtime);
   const pods = runningPods.map((pod) => ({
     ...podFacts(pod),
-    ...streamFacts(pod, state, tracker),
+    ...streamFacts(pod, state, tracker.ledger),
     sidecar: tracker.sidecars.of(pod, key),
     targets: services !== undefined && isReady(pod) ? serviceTargets(pod, services) : undefined,
   }));
@@ -92,12 +92,11 @@ function withPods(
   return { ...state, pods, portOpenedMs: tracker.ledger?.openedMs(), podsGoneMs, nowMs };
 }
 
-function streamFacts(pod: Pod, { configuration }: Facts, { ledger }: Tracker): Pick<PodFacts, 'entry' | 'wanted'> {
-  const follows = parseFollows(pod.metadata.annotations?.[annotations.follows]);
-  const entry = ledger?.of(pod.metadata.uid ?? '');
-  if (follows === undefined || configuration.kind === 'broken') return { entry };
-  const wanted = wantedSettings(configuration, pod, Math.min((entry ?? follows).level, sidecarLevel));
-  return { entry, wanted: 'why' in wanted ? undefined : wanted };
+/** The timers of pod obstacles serve here too, under the uid of the AgentRuntime. */
+function trackAnswers({ runtime, pods }: Pick<Observed, 'runtime' | 'pods'>, tracker: Tracker): number | undefined {
+  const what = pods.some(isAnswerAwaited) ? 'answers' : undefined;
+  const lastedMs = tracker.podObstacles.record(runtime.metadata.uid ?? '', what, tracker.monotonicMs());
+  return what === undefined ? undefined : lastedMs;
 }
 
 /** Pod problems of a workload that is not enrolled are not the operator's doing, and are ignored. */

@@ -6,6 +6,7 @@ import type { Effective } from '../config/layers.ts';
 import { withoutUndefined } from '../encoding/json.ts';
 import { type Enrolment, enrolled } from '../workload/enrolment.ts';
 import type { Workload } from '../workload/workload.ts';
+import { configPropagated } from './conditions/config-propagated.ts';
 import { networkOpen } from './conditions/network-open.ts';
 import { type Previous, soonest, summarizeInjection } from './conditions/pods-injected.ts';
 import { readiness } from './conditions/pods-ready.ts';
@@ -14,11 +15,11 @@ import { skillsResolved } from './conditions/skills-resolved.ts';
 import { spiffeReady } from './conditions/spiffe-ready.ts';
 import { tokensReady } from './conditions/tokens-ready.ts';
 import { trafficCaptured } from './conditions/traffic-captured.ts';
-import { inForce } from './configuration.ts';
 import { injectionOff } from './injection-off.ts';
 import type { Observed } from './observed.ts';
-import type { EnrolmentObstacle } from './obstacles.ts';
-import { newPodSettings } from './rollout/outdated.ts';
+import { type EnrolmentObstacle, holdsBackSettings } from './obstacles.ts';
+import { nextChangeMs, podStates } from './propagation/pod-states.ts';
+import { currentOf } from './rollout/outdated.ts';
 
 export interface WorkloadStatus {
   readonly conditions: readonly DesiredCondition[];
@@ -42,10 +43,13 @@ export interface Reported {
   readonly written: Enrolment | undefined;
   /** A write is needed but held back. */
   readonly isPending: boolean;
+  /** What blocks the step, if anything. */
+  readonly blockedBy: EnrolmentObstacle | undefined;
   readonly now: Date;
 }
 
-export function workloadStatusOf(observed: Observed, { workload, written, isPending, now }: Reported): WorkloadStatus {
+export function workloadStatusOf(observed: Observed, reported: Reported): WorkloadStatus {
+  const { workload, written, isPending, now } = reported;
   const hash = written?.configHash ?? enrolled(workload).configHash;
   if (hash === undefined) return emptyStatus;
   const off = injectionOff(observed, workload);
@@ -56,9 +60,18 @@ export function workloadStatusOf(observed: Observed, { workload, written, isPend
     condition: conditionOf(before, 'PodsInjected'),
     isEdited: isEdited(observed.runtime, before),
   };
-  const used = inForce(observed.configuration);
-  const current = used && { settings: newPodSettings(observed, used, workload), configuration: used, hash };
-  const pods = summarizeInjection({ ...observed, workload, off, hash, current, isPending, isRolling, previous, now });
+  const current = currentOf(observed, workload, hash);
+  const used = current?.configuration;
+  const states = podStates({ ...observed, current, now }).filter(({ pod }) => pod.isInjected);
+  const compared = { workload, current, states, isRolling };
+  const pods = summarizeInjection({ ...observed, ...compared, off, hash, isPending, previous, now });
+  const propagated = configPropagated({
+    ...compared,
+    heldBy: holdsBackSettings(reported.blockedBy) ? reported.blockedBy : undefined,
+    configuredPods: pods.configuredPods,
+    previous: conditionOf(before, 'ConfigPropagated'),
+    isEdited: previous.isEdited,
+  });
   const { obstacle } = pods;
   const ready = readiness({ ...observed, workload, obstacle, previous: conditionOf(before, 'PodsReady'), now });
   const network = networkOpen(observed.card);
@@ -68,10 +81,12 @@ export function workloadStatusOf(observed: Observed, { workload, written, isPend
       ? previousPart(observed)
       : configuredPart(observed, { workload, effective: used.effective, off, before });
   return {
-    conditions: [pods.condition, ready.condition, ...(network === undefined ? [] : [network]), ...more.conditions],
+    conditions: [pods.condition, ready.condition, propagated, network, ...more.conditions].filter(
+      (each) => each !== undefined,
+    ),
     status: { ...own, ...more.status },
     obstacle,
-    afterMs: soonest(pods.afterMs, ready.afterMs),
+    afterMs: soonest(pods.afterMs, ready.afterMs, nextChangeMs(states, now)),
   };
 }
 

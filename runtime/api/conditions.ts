@@ -68,6 +68,18 @@ export const agentRuntimeReasons = {
     'OlderDefaults',
     'InjectionOff',
   ],
+  /** Present only where pods get the proxy, or still have it. */
+  ConfigPropagated: [
+    'InForce',
+    'NoPods',
+    'Refused',
+    'Waiting',
+    'HeldBack',
+    'Propagating',
+    'Disconnected',
+    'OlderSidecars',
+    'NewPodsOnly',
+  ],
   PodsReady: [
     'AllReady',
     'PodsStarting',
@@ -138,6 +150,9 @@ export const agentRuntimeReasons = {
   /** It can also take the reason of the most severe other condition. */
   Healthy: ['Serving', 'NoPods'],
 } as const;
+
+/** The reasons of `ConfigPropagated` for which a pod that follows the operator lacks a version that was sent to it. */
+export const unconfirmedReasons: readonly string[] = ['Refused', 'Waiting', 'Propagating'];
 
 /** The conditions that the controller `clientregistration` writes. */
 export const clientConditionTypes = ['ClientRegistered', 'AudiencesGranted'] as const;

@@ -10,6 +10,8 @@ export interface Flag {
   readonly short?: string;
   /** Placeholder of its value; a flag without one is a switch. */
   readonly value?: string;
+  /** Its value if it is the last word, or another flag follows. */
+  readonly implied?: string;
   readonly multiple?: boolean;
   readonly help: string;
 }
@@ -29,7 +31,8 @@ export function parseFlags(argv: readonly string[], flags: readonly Flag[]): Arg
       { type: value ? 'string' : 'boolean', ...(short && { short }) } as const,
     ]),
   );
-  const { tokens } = parseArgs({ args: [...argv], options, allowPositionals: true, strict: false, tokens: true });
+  const args = argv.map((word, at) => withImplied(word, argv[at + 1], flags));
+  const { tokens } = parseArgs({ args, options, allowPositionals: true, strict: false, tokens: true });
   const switches = new Set<string>();
   const values = new Map<string, string[]>();
   const positionals: string[] = [];
@@ -45,6 +48,11 @@ export function parseFlags(argv: readonly string[], flags: readonly Flag[]): Arg
     else throw new CliError(`--${flag.name} takes no value`);
   }
   return { switches, values, positionals };
+}
+
+function withImplied(word: string, next: string | undefined, flags: readonly Flag[]): string {
+  const implied = flags.find(({ name }) => word === `--${name}`)?.implied;
+  return implied !== undefined && (next?.startsWith('-') ?? true) ? `${word}=${implied}` : word;
 }
 
 function add(values: Map<string, string[]>, flag: Flag, value: string | undefined): void {

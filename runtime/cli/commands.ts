@@ -6,6 +6,7 @@ import { quarantine, release } from './closing/help.ts';
 import { clusterFlags } from './cluster/flags.ts';
 import type { Command } from './command.ts';
 import { prepareRealm } from './realm/help.ts';
+import { config, proxyStatus } from './sidecars/help.ts';
 
 /** The input files, and the properties of the cluster they represent. */
 const inputFlags: readonly Flag[] = [
@@ -241,6 +242,8 @@ export const commands: readonly Command[] = [
   inject,
   explain,
   status,
+  proxyStatus,
+  config,
   doctor,
   quarantine,
   release,

@@ -1,6 +1,7 @@
 /** `rossoctl explain`: the effective configuration of AgentRuntimes or of a namespace, each value with the layer it comes from. */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
+import { unconfirmedReasons } from '../api/conditions.ts';
 import { configMaps } from '../api/names.ts';
 import { configHash } from '../config/config-hash.ts';
 import { agentRuntimeOver } from '../config/cross-checks.ts';
@@ -89,15 +90,17 @@ function explain(title: string, layers: Layers, terminal: Terminal, runtime?: Ag
   const hash = configHash(layers, runtime?.spec.type ?? 'agent');
   const lines = [`${title}  hash ${hash}`, ...explainConfig(mergeLayers(layers, runtime)).map((line) => `  ${line}`)];
   terminal.out(`${lines.join('\n')}\n`);
-  const outdated = outdatedPods(runtime);
+  const outdated = messageOf(runtime, ['PodsOutdated']);
   if (outdated !== undefined) terminal.err(`${title}: warning: only new pods get these values. ${outdated}`);
+  const unconfirmed = messageOf(runtime, [...unconfirmedReasons, 'Disconnected', 'HeldBack']);
+  if (unconfirmed !== undefined) terminal.err(`${title}: warning: running pods may have other values. ${unconfirmed}`);
   return true;
 }
 
 /** The status in a file is not checked, so it may be anything. */
-function outdatedPods(runtime: AgentRuntime | undefined): string | undefined {
+function messageOf(runtime: AgentRuntime | undefined, reasons: readonly unknown[]): string | undefined {
   const conditions: unknown = runtime?.status?.conditions;
   if (!Array.isArray(conditions)) return undefined;
-  const message = conditions.filter(isObject).find(({ reason }) => reason === 'PodsOutdated')?.['message'];
+  const message = conditions.filter(isObject).find(({ reason }) => reasons.includes(reason))?.['message'];
   return typeof message === 'string' ? plainText(message, 1_000) : undefined;
 }

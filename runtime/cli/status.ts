@@ -1,15 +1,14 @@
 /** `rossoctl status`: shows a cluster's agents once, when they are healthy (`--wait`), or after each change (`--watch`). */
 
-import { parseDuration } from '../encoding/duration.ts';
-import { yamlText } from '../encoding/yaml-text.ts';
 import { liveReader } from '../engine/client/client.ts';
-import { type Arguments, givenNamespace, valueOf } from './arguments.ts';
+import type { Arguments } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
 import type { AgentState } from './cluster/agent-state.ts';
 import { agentStates, type ClusterView } from './cluster/agent-states.ts';
 import { named } from './cluster/configuration.ts';
 import { unreadable, withApi } from './cluster/connection.ts';
 import type { AbsentOperator } from './cluster/lease.ts';
+import { type Form, formOf, selectedNamespace, textIn, waitMsOf } from './cluster/report-flags.ts';
 import { listView, watchView } from './cluster/status-read.ts';
 import { screen } from './cluster/status-view.ts';
 import type { Terminal } from './command.ts';
@@ -37,7 +36,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
 interface StatusOptions {
   readonly names: readonly string[];
   readonly namespace: string | undefined;
-  readonly form: 'json' | 'yaml' | undefined;
+  readonly form: Form | undefined;
   readonly isWatching: boolean;
   readonly waitMs: number | undefined;
   /** Exit code 1 while the state of an agent is not accepted. */
@@ -48,21 +47,9 @@ interface StatusOptions {
 
 function optionsOf(given: Arguments): StatusOptions {
   const { positionals: names, switches } = given;
-  const namespace = givenNamespace(given);
-  if (namespace !== undefined && switches.has('all-namespaces')) {
-    throw new CliError('--namespace and --all-namespaces say two things; give one');
-  }
-  const form = valueOf(given, 'output');
-  if (form !== undefined && form !== 'json' && form !== 'yaml') {
-    throw new CliError(`--output: ${JSON.stringify(form)} is neither json nor yaml`);
-  }
-  const wait = valueOf(given, 'wait');
-  const waitMs = wait === undefined ? undefined : parseDuration(wait);
-  if (wait !== undefined && (waitMs === undefined || waitMs > longestWaitMs)) {
-    throw new CliError(`--wait: ${JSON.stringify(wait)} is no duration of up to 24h, such as 90s or 5m`);
-  }
+  const [namespace, form, waitMs] = [selectedNamespace(given), formOf(given), waitMsOf(given)];
   const isWatching = switches.has('watch');
-  if (isWatching && wait !== undefined) throw new CliError('--watch goes on for ever, --wait ends; give one');
+  if (isWatching && waitMs !== undefined) throw new CliError('--watch goes on for ever, --wait ends; give one');
   return { names, namespace, form, isWatching, waitMs, ...judgementOf(given) };
 }
 
@@ -70,8 +57,6 @@ function judgementOf({ switches, values }: Arguments): Pick<StatusOptions, 'isJu
   if (switches.has('strict')) return { isJudged: true, accepted: ['ok'] };
   return { isJudged: switches.has('exit-code') || values.has('wait'), accepted: ['ok', 'warning'] };
 }
-
-const longestWaitMs = 86_400_000;
 
 interface Snapshot {
   readonly agents: readonly AgentState[];
@@ -109,9 +94,7 @@ function print(snapshot: Snapshot, { form, isJudged }: StatusOptions, terminal: 
 function textOf(snapshot: Snapshot, form: StatusOptions['form']): string {
   const { agents, unread, isOperatorAway: operatorAway, webhookFailures } = snapshot;
   const all = { agents, unread, operatorAway, ...(webhookFailures.length === 0 ? {} : { webhookFailures }) };
-  if (form === 'json') return `${JSON.stringify(all, undefined, 2)}\n`;
-  if (form === 'yaml') return yamlText(all);
-  return `${screen(agents, snapshot).join('\n')}\n`;
+  return form === undefined ? `${screen(agents, snapshot).join('\n')}\n` : textIn(form, all);
 }
 
 /** Without any AgentRuntime nothing is protected, which no pipeline should take for success. */

@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { createEnrolmentWebhook } from '../agent-runtime/admission/webhook.ts';
 import { injectorWatch } from '../agent-runtime/operator-ca.ts';
 import { release } from '../api/release.ts';
+import { sidecarsPath } from '../api/sidecars-page.ts';
 import { authBridgeReads, createAuthBridgeWebhook } from '../authbridge/webhook.ts';
 import { parseConfig, parseGates } from '../config/parse-layer.ts';
 import { authBridgeConfigMaps, configWatches, createLayerReader } from '../config/read.ts';
@@ -33,6 +34,7 @@ import { upgradeObstacle } from './last-good.ts';
 import { pruningClient } from './pruning-client.ts';
 import { watchServerVersion } from './server-version.ts';
 import type { Settings } from './settings.ts';
+import { createSidecarsPage } from './sidecars-page.ts';
 import { addStreams } from './streams.ts';
 import { reportSkew } from './version-skew.ts';
 import { createWebhookCheck } from './webhook-check.ts';
@@ -115,11 +117,12 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   health.degraded('controllers', () => waitingControllers(manager));
   health.degraded('configuration-files', () => files.config.problem ?? files.gates.problem);
 
-  const status = await serveStatus({ port: settings.healthPort, health, metrics });
-  const metricsServer =
-    settings.metricsPort === settings.healthPort
-      ? status
-      : await serveStatus({ port: settings.metricsPort, health, metrics });
+  const pages = { [sidecarsPath]: createSidecarsPage({ ...shared, reader: cache, manager }) };
+  const metricsServer = await serveStatus({ port: settings.metricsPort, health, metrics, pages });
+  const status =
+    settings.healthPort === settings.metricsPort
+      ? metricsServer
+      : await serveStatus({ port: settings.healthPort, health, metrics });
   const keeper = keepCertificate({ settings, client, cache, health, metrics, log });
   addStreams(manager, { ...shared, certificate: keeper.certificate, client: clients.prompt, health });
   const started = manager.start();

@@ -142,7 +142,7 @@ export const options = {
   metricsPort: portOption({
     flag: 'metrics-port',
     default: 8080,
-    help: 'HTTP port of /metrics',
+    help: 'HTTP port of /metrics and /sidecars',
   }),
   healthPort: portOption({
     flag: 'health-port',

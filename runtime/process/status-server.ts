@@ -18,6 +18,8 @@ export interface StatusServerOptions {
   readonly healthOf?: (request: IncomingMessage) => Promise<HealthReport> | undefined;
   /** Further members of the answer to `/readyz?verbose`. */
   readonly details?: () => Promise<object>;
+  /** Further pages as JSON, by path. */
+  readonly pages?: Readonly<Record<string, (query: Readonly<Record<string, unknown>>) => object>>;
   /** How long metrics and details are cached, for a port that untrusted clients can reach. Default 0. */
   readonly metricsAgeMs?: number;
   /** Default: 128 in total and 32 per address. Probes and scrapers need only a few. */
@@ -54,6 +56,11 @@ export async function serveStatus(options: StatusServerOptions): Promise<StatusS
     send(reply, { ...health.readyz(), ...(asksVerbose(query) && (await details?.())) }, query),
   );
   app.get('/metrics', async (_request, reply) => reply.type(metrics.contentType).send(await scrape()));
+  for (const [path, page] of Object.entries(options.pages ?? {})) {
+    app.get<{ Querystring: Record<string, unknown> }>(path, async ({ query }, reply) =>
+      reply.header('cache-control', 'no-store').send(page(query)),
+    );
+  }
   await listen(app, options);
   return { port: portOf(app.server), close: () => app.close() };
 }

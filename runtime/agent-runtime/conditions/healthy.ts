@@ -17,6 +17,9 @@ const byReason: Readonly<Record<string, Severity | 'none'>> = {
   ClientAwaited: 'waiting',
   ClientPending: 'waiting',
   ProviderUnavailable: 'waiting',
+  Waiting: 'waiting',
+  Propagating: 'waiting',
+  Disconnected: 'warning',
   SpiffeUnavailable: 'warning',
   IdentityMissing: 'warning',
   OAuthClientMissing: 'warning',
@@ -42,6 +45,10 @@ const byReason: Readonly<Record<string, Severity | 'none'>> = {
   NotManaged: 'none',
   OptedOut: 'none',
   SidecarMode: 'none',
+  // `Ready` and `PodsInjected` report these when there is something to do.
+  HeldBack: 'none',
+  OlderSidecars: 'none',
+  NewPodsOnly: 'none',
 };
 
 const byStatus = { True: 'none', False: 'error', Unknown: 'waiting' } as const;
@@ -63,6 +70,7 @@ const tieBreakOrder: readonly string[] = [
   'PodsReady',
   'StrictMutualTLS',
   'PodsInjected',
+  'ConfigPropagated',
   'TrafficCaptured',
   'NetworkOpen',
   'ClientRegistered',

@@ -111,10 +111,19 @@ const settingsShown = 8;
 /** Names settings instead of pods, so that the message stays the same while pods are replaced. */
 export function outdatedPods(workload: Workload, pods: readonly OutdatedPod[]): string {
   const { kind, name } = workload.ref;
+  return `Pods of ${kind} ${name} are from before a change of ${changed(pods)}. ${replacement(workload, pods)}`;
+}
+
+/** For pods that take other changes while they run. */
+export function newPodsMessage(workload: Workload, pods: readonly OutdatedPod[], isRolling: boolean): string {
+  const step = isRolling ? 'The running ones are being replaced.' : replacement(workload, pods);
+  return `Only new pods take the change of ${changed(pods)}. ${step}`;
+}
+
+function changed(pods: readonly OutdatedPod[]): string {
   const settings = [...new Set(pods.flatMap((pod) => pod.settings))].sort();
   const shown = `${settings.slice(0, settingsShown).join(', ')}${settings.length > settingsShown ? ' and more' : ''}`;
-  const changed = settings.length === 0 ? 'the configuration' : shown;
-  return `Pods of ${kind} ${name} are from before a change of ${changed}. ${replacement(workload, pods)}`;
+  return settings.length === 0 ? 'the configuration' : shown;
 }
 
 /** How to replace the pods, ending in the command if there is one. */

@@ -4,7 +4,8 @@ import { type DesiredCondition, runtimeCondition } from '../../api/conditions.ts
 import type { Workload } from '../../workload/workload.ts';
 import type { Observed, PodFacts } from '../observed.ts';
 import { blockedBy, type EnrolmentObstacle } from '../obstacles.ts';
-import { type Current, outdatedSettings } from '../rollout/outdated.ts';
+import { outdatedAmong, type PodState } from '../propagation/pod-states.ts';
+import type { Current } from '../rollout/outdated.ts';
 import type { PodObstacle } from '../rollout/stuck-pods.ts';
 import { ofBorrowedTemplate, ofOlderPods, outdatedPods, refused, stalled } from './pod-messages.ts';
 
@@ -26,6 +27,7 @@ export interface InjectionSummaryInput
   readonly hash: string | undefined;
   /** What a new pod would get; undefined while the configuration is unreadable. */
   readonly current: Current | undefined;
+  readonly states: readonly PodState[];
   /** A configuration change is waiting for a rollout slot. */
   readonly isPending: boolean;
   readonly isRolling: boolean;
@@ -155,14 +157,11 @@ function ofInjected(input: InjectionSummaryInput, isSettled: boolean): DesiredCo
 }
 
 /** Outdated pods are expected during a rollout. They are reported then only if they already were, or the AgentRuntime was edited. */
-function ofOutdated({ workload, pods, current, isPending, previous }: InjectionSummaryInput, isSettled: boolean) {
+function ofOutdated({ workload, states, current, isPending, previous }: InjectionSummaryInput, isSettled: boolean) {
   const wasReported = previous.condition?.reason === 'PodsOutdated' ? previous.condition : undefined;
   if (current === undefined) return wasReported;
   if ((!isSettled || isPending) && wasReported === undefined && !previous.isEdited) return undefined;
-  const found = pods.flatMap((pod) => {
-    const settings = outdatedSettings(pod, current);
-    return settings === undefined ? [] : [{ name: pod.name, settings }];
-  });
+  const found = outdatedAmong(states);
   if (found.length === 0) return undefined;
   const message = outdatedPods(workload, found);
   return condition('False', 'PodsOutdated', message);

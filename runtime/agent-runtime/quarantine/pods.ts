@@ -64,7 +64,7 @@ const createdMs = ({ metadata }: Pod): number => Date.parse(metadata.creationTim
 const has = ({ spec }: Pod, name: string): boolean => allContainers(spec).some((each) => each.name === name);
 
 /** The reason that the webhook wrote. Unlike an annotation, a variable cannot be changed on a pod. */
-function createdWith({ spec }: Pod): string | undefined {
+export function createdWith({ spec }: Pod): string | undefined {
   const proxy = allContainers(spec).find(({ name }) => name === containers.envoyProxy);
   return proxy?.env?.find(({ name }) => name === quarantineVariable)?.value?.replaceAll('$$', () => '$');
 }

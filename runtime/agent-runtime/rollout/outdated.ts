@@ -10,6 +10,7 @@ import {
   settingNames,
 } from '../../config/injection/pod-settings.ts';
 import type { Workload } from '../../workload/workload.ts';
+import { inForce } from '../configuration.ts';
 import { injectionOff } from '../injection-off.ts';
 import type { Facts, PodFacts, Usable } from '../observed.ts';
 
@@ -20,6 +21,12 @@ export interface Current {
   readonly configuration: Usable;
   /** The hash on the template. */
   readonly hash: string;
+}
+
+/** Undefined while new pods are refused for a broken layer. */
+export function currentOf(facts: Facts, workload: Workload, hash: string): Current | undefined {
+  const used = inForce(facts.configuration);
+  return used && { settings: newPodSettings(facts, used, workload), configuration: used, hash };
 }
 
 /** Undefined if the pod is current. Empty if only its hash is known to be outdated. */

@@ -1,10 +1,13 @@
 /** Derives the state of each agent from the objects read from a cluster. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { conditionOf, unconfirmedReasons } from '../../api/conditions.ts';
 import type { NetworkPolicy, Pod } from '../../api/kubernetes.ts';
 import { annotations } from '../../api/names.ts';
 import type { TargetRef } from '../../api/target-ref.ts';
-import { differingSettings, parseSettingsAnnotation } from '../../config/injection/pod-settings.ts';
+import { parseFollows } from '../../config/injection/follows.ts';
+import { differingPaths, parseSettingsAnnotation } from '../../config/injection/pod-settings.ts';
+import { needsNewPod } from '../../config/live.ts';
 import type { KubeObject } from '../../engine/types.ts';
 import { rowOf } from '../../workload/kinds.ts';
 import { matches, ownerOf } from '../../workload/owner.ts';
@@ -115,19 +118,30 @@ function bySettings(runtime: AgentRuntime, pods: readonly Pod[]) {
   const marked = pods.filter(isInjected);
   const alike = marked.filter((pod) => isCurrent(pod, runtime));
   // The operator's condition takes precedence, because it can also judge pods that record fewer settings.
-  const isOutdated = runtime.status?.conditions?.some(({ reason }) => reason === 'PodsOutdated') === true;
+  const isOutdated =
+    runtime.status?.conditions?.some(({ reason }) => reason === 'PodsOutdated' || reason === 'NewPodsOnly') === true;
   const current = isOutdated && alike.length === marked.length ? 0 : alike.length;
   const bare = pods.filter((pod) => !marked.includes(pod)).map(({ metadata }) => metadata.name ?? '');
   return { current, other: marked.length - current, bare: bare.sort() };
 }
 
-/** Compares a pod's settings with the status, which must be for the current spec. Pods of earlier releases have only a hash. */
-function isCurrent({ metadata: { annotations: own } }: Pod, { metadata, status = {} }: AgentRuntime): boolean {
+/**
+ * Compares a pod's settings with the status, which must be for the current spec. Pods of earlier releases have only a hash. What a
+ * running sidecar takes from the operator is left out, and counts as missing while the operator reports that a pod has not confirmed it.
+ */
+function isCurrent({ metadata: { annotations: own } }: Pod, runtime: AgentRuntime): boolean {
+  const { metadata, status = {} } = runtime;
   const { observedGeneration, podSettings, configHash } = status;
   if (observedGeneration !== undefined && observedGeneration !== metadata.generation) return false;
   const had = parseSettingsAnnotation(own?.[annotations.settings]);
-  if (had !== undefined && podSettings !== undefined) return differingSettings(had, podSettings).length === 0;
-  return own?.[annotations.configHash] === configHash;
+  if (had === undefined || podSettings === undefined) return own?.[annotations.configHash] === configHash;
+  const paths = differingPaths(had, podSettings);
+  const follows = parseFollows(own?.[annotations.follows]);
+  const reason = conditionOf(status, 'ConfigPropagated')?.reason;
+  if (follows === undefined || reason === undefined) return paths.length === 0;
+  if (unconfirmedReasons.includes(reason)) return false;
+  if (reason === 'InForce') return true;
+  return paths.every((path) => !needsNewPod(path, follows.level));
 }
 
 interface Counted {

@@ -125,11 +125,12 @@ function moreLine(shown: readonly AgentState[]): readonly string[] {
   return reason === undefined ? [] : [`What a reason means, and what to do: rossoctl help ${reason}`];
 }
 
-/** Longer cells are truncated, so that one name cannot widen every row. */
-const widest = 40;
-
-/** Returns a function that formats a row with column widths that fit all of `rows`. */
-export function columns(rows: readonly (readonly string[])[]): (cells: readonly string[]) => string {
+/**
+ * Returns a function that formats a row with column widths that fit all of `rows`. Cells longer than `widest` are truncated, so that one
+ * name cannot widen every row.
+ */
+export function columns(rows: readonly (readonly string[])[], widest = 40): (cells: readonly string[]) => string {
+  const cut = (cell: string) => (cell.length <= widest ? cell : `${cell.slice(0, widest - 1)}…`);
   const widths: number[] = [];
   for (const cells of rows) {
     for (const [at, cell] of cells.entries()) widths[at] = Math.max(widths[at] ?? 0, cut(cell).length);
@@ -139,8 +140,4 @@ export function columns(rows: readonly (readonly string[])[]): (cells: readonly 
       .map((cell, at) => cut(cell).padEnd(widths[at] ?? 0))
       .join('  ')
       .trimEnd();
-}
-
-function cut(cell: string): string {
-  return cell.length <= widest ? cell : `${cell.slice(0, widest - 1)}…`;
 }

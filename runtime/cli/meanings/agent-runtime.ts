@@ -3,6 +3,7 @@
 import { type agentRuntimeReasons, conflictReasons } from '../../api/conditions.ts';
 import type { ConditionMeanings, Meanings } from './meanings.ts';
 import { oauthClientMeanings } from './oauth-clients.ts';
+import { propagationMeaning } from './propagation.ts';
 import { quarantineMeanings } from './quarantine.ts';
 
 const seeTarget = 'See `TargetResolved`.';
@@ -80,7 +81,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
     },
   },
   PodsInjected: {
-    about: 'Whether the running pods carry the sidecars, built from the current configuration.',
+    about: 'Whether the running pods carry the sidecars, and none has to be replaced to get the current configuration.',
     reasons: {
       AllInjected: 'Every pod carries the sidecars, or the workload wants no pods.',
       PodsAwaited:
@@ -90,13 +91,14 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       PodsWithoutSidecars:
         'Pods run without sidecars. If the message names them, they were created while the webhook was unreachable: delete them. If it names another controller, such as an Argo Rollout, that one copies the template. Otherwise they predate the enrolment and are not replaced, because the Deployment is paused, the update strategy is manual, or a new pod does not become ready.',
       PodsOutdated:
-        'Pods have the sidecars, with other settings than new ones get: an edit of the AgentRuntime restarts nothing. The message names the settings, and the command that replaces the pods.',
+        'Pods have other settings than new ones get, and cannot take them while they run: only a new pod takes the setting, or their sidecars are older or have no connection to the operator. An edit of the AgentRuntime restarts nothing. The message names the settings, and the command that replaces the pods.',
       OlderDefaults:
         'These pods were built with the compiled defaults of another release; nothing to do, their successors take the new ones.',
       InjectionOff:
         'A feature gate or a label of the pod or the namespace turns injection off; the message says which.',
     },
   },
+  ConfigPropagated: propagationMeaning,
   PodsReady: {
     about:
       'Whether the desired pods of the workload are ready. `Ready` does not wait for them. While some are ready, new ones have a minute to become ready. The message names the first pod in trouble, what the kubelet or the scheduler says of it, and the next step.',

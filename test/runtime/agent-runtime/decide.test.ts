@@ -115,7 +115,7 @@ test('pods coming and going during a rollout change no status; afterwards they a
   assert.equal(planOf(observed(given(false, '2026-01-01T11:59:50Z'))).status?.configuredPods, 3);
 });
 
-test('a new hash is one status write: pods of the old one are expected until those of the new one have settled', () => {
+test('a new hash is one status write, and one for ConfigPropagated at the end: pods of the old one are expected meanwhile', () => {
   const status = { target: recordedTarget };
   const of = runtime({ status: { ...status, configuredPods: 1 } });
   const old = pod('old', { hash: otherHash });
@@ -130,7 +130,15 @@ test('a new hash is one status write: pods of the old one are expected until tho
     pods: both.pods.slice(1),
     slot: { kind: 'none' },
   } as const;
-  for (const state of [rolling, both, done]) assert.deepEqual(planOf(state).status, first.status);
+  for (const state of [rolling, both]) assert.deepEqual(planOf(state).status, first.status);
+  const [before, end] = [first, planOf(done)].map(({ status: written }) => ({
+    ...written,
+    conditions: written?.conditions?.map((each) => (each.type === 'ConfigPropagated' ? each.status : each)),
+  }));
+  assert.deepEqual(end, {
+    ...before,
+    conditions: before?.conditions?.map((each) => (each === 'False' ? 'True' : each)),
+  });
 });
 
 test('one event per change: 100 reconciles in the same state write one', () => {

@@ -63,3 +63,15 @@ test('explain says that the configuration of the cluster was not given, and how 
     /ConfigMap rossoctl-system\/rossoctl-platform-config is not in the input.*rossoctl explain NAME -n NAMESPACE\n$/,
   );
 });
+
+test('it warns that running pods may have other values while a change is refused, but not when it is in force', async () => {
+  const reporting = (reason: string) =>
+    explain(
+      stream(platform('{}'), `${runtimeYaml}status: {conditions: [{reason: ${reason}, message: Correct it.}]}\n`),
+    );
+  assert.match(
+    (await reporting('Refused')).err,
+    /weather: warning: running pods may have other values\. Correct it\.$/m,
+  );
+  assert.doesNotMatch((await reporting('InForce')).err, /running pods/);
+});

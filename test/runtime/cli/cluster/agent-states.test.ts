@@ -118,6 +118,21 @@ const rows: readonly Row[] = [
     shows: ['waiting', '1/1', 'SpiffeReady (SidecarsSilent): It does not answer.'],
   },
   {
+    what: 'a refused change is an error',
+    reported: [['ConfigPropagated', 'False', 'Refused', 'Correct it.']],
+    shows: ['error', '1/1', 'ConfigPropagated (Refused): Correct it.'],
+  },
+  {
+    what: 'a change that does not work yet is waited for',
+    reported: [['ConfigPropagated', 'False', 'Waiting', 'Mend it.']],
+    shows: ['waiting', '1/1', 'ConfigPropagated (Waiting): Mend it.'],
+  },
+  {
+    what: 'a pod without a connection is a warning',
+    reported: [['ConfigPropagated', 'False', 'Disconnected', 'Open the port.']],
+    shows: ['warning', '1/1', 'ConfigPropagated (Disconnected): Open the port.'],
+  },
+  {
     what: 'pods with other settings',
     reported: [['PodsInjected', 'False', 'PodsOutdated', 'Restart them.']],
     shows: ['error', '1/1', 'PodsInjected (PodsOutdated): Restart them.'],
@@ -165,3 +180,26 @@ test('status: a workload that is scaled to zero is not waiting', () => {
   const [agent] = agentStates(view({ runtimes, workloads: [none] }), now);
   assert.deepEqual([agent?.state, agent?.pods.wanted], ['ok', 0]);
 });
+
+const counted: readonly (readonly [reason: string, built: object, follows: boolean, current: number])[] = [
+  ['InForce', { 'mtls.mode': 'strict' }, true, 1],
+  ['Disconnected', { 'mtls.mode': 'strict' }, true, 1],
+  ['Disconnected', { 'images.envoyProxy': 'other' }, true, 0],
+  ['OlderSidecars', { 'mtls.mode': 'strict' }, false, 0],
+  ['OlderSidecars', {}, false, 1],
+  ['Refused', {}, true, 0],
+  ['NewPodsOnly', { 'identity.realm': 'other' }, true, 0],
+];
+for (const [reason, built, follows, current] of counted) {
+  const what = `${follows ? 'a pod that follows' : 'an older pod'}, built with ${JSON.stringify(built)}`;
+  test(`CURRENT is ${current} with ${reason} for ${what}`, () => {
+    const conditions = [condition('ConfigPropagated', reason === 'InForce' ? 'True' : 'False', reason, '')];
+    const own = {
+      'rossoctl.io/settings': JSON.stringify(built),
+      ...(follows && { 'rossoctl.io/follows': `1.${'0'.repeat(16)}` }),
+    };
+    const runtimes = [runtime('weather', { podSettings: {}, conditions })];
+    const [agent] = agentStates(view({ runtimes, pods: [pod('weather', 0, { ...injected('h'), ...own })] }), now);
+    assert.equal(agent?.pods.current, current);
+  });
+}

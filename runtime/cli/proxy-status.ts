@@ -1,0 +1,105 @@
+/** `rossoctl proxy-status`: shows the version that each sidecar has, once or when all have what is wanted (`--wait`). */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { kinds } from '../api/kinds.ts';
+import { install, labels } from '../api/names.ts';
+import type { SidecarsPage } from '../api/sidecars-page.ts';
+import { plainText } from '../encoding/plain-text.ts';
+import { liveReader } from '../engine/client/client.ts';
+import type { LiveReader } from '../engine/types.ts';
+import { type Arguments, givenNamespace } from './arguments.ts';
+import { CliError, exitCodes } from './cli-error.ts';
+import { named } from './cluster/configuration.ts';
+import { type Api, unreadable, withApi } from './cluster/connection.ts';
+import { formOf, selectedNamespace, textIn, waitMsOf } from './cluster/report-flags.ts';
+import { readSidecarsPage } from './cluster/sidecars-read.ts';
+import { refuseUnknownNamespace } from './cluster/status-read.ts';
+import type { Terminal } from './command.ts';
+import { withProgress } from './progress.ts';
+import { awaitedLine, type Proof, proofLines, proofOf, type Stored } from './sidecars/proof.ts';
+
+interface Query {
+  readonly names: readonly string[];
+  readonly namespace: string | undefined;
+  readonly operatorNamespace: string;
+}
+
+type Answer = Proof | { readonly unavailable: string };
+
+export async function run(given: Arguments, terminal: Terminal): Promise<number> {
+  const namespace = selectedNamespace(given);
+  const operatorNamespace = givenNamespace(given, 'operator-namespace') ?? install.namespace;
+  const [form, waitMs] = [formOf(given), waitMsOf(given)];
+  const answer = await withApi(given, async (api) => {
+    const next = () => readProof(api, { names: given.positionals, namespace, operatorNamespace });
+    return waitFor(await withProgress(terminal, 'asking the operator', next()), next, waitMs ?? 0, terminal);
+  }).catch((error: unknown) => {
+    throw unreadable(error, namespace);
+  });
+  if ('unavailable' in answer) throw new CliError(`${answer.unavailable}. ${instead(namespace)}`);
+  const { isCurrent, unread, runtimes } = answer;
+  terminal.out(
+    form === undefined
+      ? `${proofLines(answer, new Date()).join('\n')}\n`
+      : textIn(form, { isCurrent, unread, runtimes }),
+  );
+  const isJudged = waitMs !== undefined || given.switches.has('exit-code');
+  return isJudged && !isCurrent ? exitCodes.denied : exitCodes.ok;
+}
+
+function instead(namespace = 'NAMESPACE'): string {
+  return `Read the condition ConfigPropagated instead: rossoctl status -n ${namespace}, or kubectl wait --for=condition=ConfigPropagated agentruntime --all -n ${namespace}`;
+}
+
+/** A change usually takes less than two seconds. What takes longer is asked about less often, since each round lists objects. */
+const pauseMs = { first: 100, longest: 2_000 } as const;
+
+/** Prints what it is waiting for on standard error whenever that changes. */
+async function waitFor(first: Answer, next: () => Promise<Answer>, waitMs: number, terminal: Terminal) {
+  const endMs = performance.now() + waitMs;
+  let [answer, awaited] = [first, ''];
+  for (let ms: number = pauseMs.first; ; ms = Math.min(1.5 * ms, pauseMs.longest)) {
+    const leftMs = endMs - performance.now();
+    if (leftMs <= 0 || ('isCurrent' in answer && answer.isCurrent)) return answer;
+    const now = 'unavailable' in answer ? `waiting for the operator: ${answer.unavailable}` : awaitedLine(answer);
+    if (now !== awaited) terminal.err(plainText(now));
+    awaited = now;
+    await sleep(Math.min(ms, leftMs));
+    answer = await next();
+  }
+}
+
+/** The objects are read after the page, so a page that matches them includes every change made before the command began. */
+async function readProof(api: Api, query: Query): Promise<Answer> {
+  const { namespace, operatorNamespace } = query;
+  const answer = await readSidecarsPage(api, operatorNamespace, namespace);
+  if ('forbidden' in answer) throw new CliError(`${answer.forbidden}. ${instead(namespace)}`);
+  if ('unavailable' in answer) return answer;
+  return proofOf(answer.page, await readStored(liveReader(api.client), answer.page, query));
+}
+
+async function readStored(reader: LiveReader, page: SidecarsPage, query: Query): Promise<Stored> {
+  const { names, namespace, operatorNamespace } = query;
+  const isWatched = (name = '') => page.namespaces.length === 0 || page.namespaces.includes(name);
+  if (namespace !== undefined && !isWatched(namespace)) {
+    throw new CliError(
+      `the operator in ${operatorNamespace} does not watch namespace ${namespace}; name the one that does with --operator-namespace`,
+    );
+  }
+  // An install that watches some namespaces may be run by someone who can read only those.
+  const places = namespace === undefined && page.namespaces.length > 0 ? page.namespaces : [namespace];
+  const own = page.configMaps.filter((each) => each.namespace === operatorNamespace);
+  const [runtimes, defaults, platform] = await Promise.all([
+    Promise.all(places.map((at) => reader.list(kinds.agentRuntime, { namespace: at }))),
+    Promise.all(places.map((at) => reader.list(kinds.configMap, { namespace: at, labels: `${labels.defaults}=true` }))),
+    Promise.all(own.map(({ name }) => reader.get(kinds.configMap, { namespace: operatorNamespace, name }))),
+  ]);
+  if (namespace !== undefined && runtimes.flat().length === 0) await refuseUnknownNamespace(reader, namespace);
+  return {
+    operatorNamespace,
+    runtimes: named(runtimes.flat(), names, namespace).filter(
+      ({ metadata }) => metadata.deletionTimestamp === undefined,
+    ),
+    configMaps: [...platform.filter((each) => each !== undefined), ...defaults.flat()],
+  };
+}

@@ -1,0 +1,154 @@
+/** Compares the operator's page of sidecars with the stored objects, and shows the result. */
+
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { conditionOf } from '../../api/conditions.ts';
+import type { ConfigMap } from '../../api/kubernetes.ts';
+import { topics } from '../../api/sidecar-stream.ts';
+import {
+  type RuntimeSidecars,
+  type SidecarRow,
+  type SidecarsPage,
+  sidecarStates,
+  type TopicVersions,
+} from '../../api/sidecars-page.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { columns } from '../cluster/status-view.ts';
+
+/** What the API server has. */
+export interface Stored {
+  readonly operatorNamespace: string;
+  /** Those that the user has asked about. */
+  readonly runtimes: readonly AgentRuntime[];
+  readonly configMaps: readonly ConfigMap[];
+}
+
+export interface Proof {
+  /** There are AgentRuntimes, nothing is unread, and every pod has what is wanted. */
+  readonly isCurrent: boolean;
+  /** The objects whose last change the operator has not read. */
+  readonly unread: readonly string[];
+  readonly runtimes: readonly RuntimeSidecars[];
+  /** Why AgentRuntimes are not current, by their conditions: the page has no messages. */
+  readonly notes: readonly string[];
+}
+
+export function proofOf(page: SidecarsPage, stored: Stored): Proof {
+  const reported = new Map(page.runtimes.map((each) => [each.uid, each]));
+  const pairs = stored.runtimes.map((runtime) => ({ runtime, seen: reported.get(runtime.metadata.uid ?? '') }));
+  const unread = [
+    ...unreadConfigMaps(page, stored),
+    ...pairs
+      .filter(({ runtime, seen }) => seen === undefined || seen.generation !== runtime.metadata.generation)
+      .map(({ runtime }) => `AgentRuntime ${nameOf(runtime.metadata)}`),
+  ];
+  const runtimes = pairs.flatMap(({ seen }) => seen ?? []);
+  return {
+    isCurrent: pairs.length > 0 && unread.length === 0 && runtimes.every(isCurrent),
+    unread,
+    runtimes,
+    notes: pairs.flatMap(({ runtime, seen }) => (seen === undefined ? [] : notesOn(runtime, seen))),
+  };
+}
+
+function nameOf({ namespace, name }: { readonly namespace?: string; readonly name?: string }): string {
+  return `${namespace}/${name}`;
+}
+
+function isCurrent({ obstacle, unenrolledPods, pods }: RuntimeSidecars): boolean {
+  return obstacle === undefined && unenrolledPods === 0 && pods.every((pod) => pod.isCurrent);
+}
+
+/** Those that were created, changed or deleted. Defaults count only where one of the AgentRuntimes is. */
+function unreadConfigMaps(page: SidecarsPage, { operatorNamespace, runtimes, configMaps }: Stored): readonly string[] {
+  const relevant = new Set([operatorNamespace, ...runtimes.map(({ metadata }) => metadata.namespace)]);
+  const versions = (all: readonly Partial<SidecarsPage['configMaps'][number]>[]) =>
+    new Map(all.filter(({ namespace }) => relevant.has(namespace)).map((each) => [nameOf(each), each.resourceVersion]));
+  const read = versions(page.configMaps);
+  const now = versions(configMaps.map(({ metadata }) => metadata));
+  const names = [...new Set([...read.keys(), ...now.keys()])].sort();
+  return names.filter((name) => read.get(name) !== now.get(name)).map((name) => `ConfigMap ${name}`);
+}
+
+function notesOn({ metadata, status }: AgentRuntime, seen: RuntimeSidecars): readonly string[] {
+  const about = (text: string) => `${nameOf(metadata)}: ${plainText(text, 1_000)}`;
+  if (seen.obstacle !== undefined) {
+    const ready = conditionOf(status, 'Ready');
+    return [about(`${seen.obstacle}${ready?.reason === seen.obstacle ? `: ${ready.message}` : ''}`)];
+  }
+  const propagated = conditionOf(status, 'ConfigPropagated');
+  const isExplained = propagated?.status === 'False' && seen.pods.some(({ state }) => state !== 'in-force');
+  return [
+    ...(isExplained ? [about(`${propagated.reason}: ${propagated.message}`)] : []),
+    ...(seen.unenrolledPods > 0 ? [about('pods from before the enrolment run without sidecars')] : []),
+  ];
+}
+
+export function awaitedLine({ unread, runtimes }: Proof): string {
+  const andMore = ({ length }: readonly unknown[]) => (length > 1 ? ` and ${length - 1} more` : '');
+  if (unread.length > 0) return `waiting for the operator to read ${unread[0]}${andMore(unread)}`;
+  const rows = rowsOf(runtimes);
+  const awaited = [
+    ...runtimes
+      .filter(({ obstacle, unenrolledPods }) => obstacle !== undefined || unenrolledPods > 0)
+      .map((runtime) => `${nameOf(runtime)} (${runtime.obstacle ?? 'pods without sidecars'})`),
+    ...rows
+      .filter(({ pod }) => !pod.isCurrent)
+      .map(({ runtime, pod }) => `${runtime.namespace}/${pod.name} (${pod.state})`),
+  ];
+  if (awaited.length === 0) return 'waiting for an AgentRuntime';
+  return `${summary(rows)}; waiting for ${awaited[0]}${andMore(awaited)}`;
+}
+
+interface Row {
+  readonly runtime: RuntimeSidecars;
+  readonly pod: SidecarRow;
+}
+
+/** Pods that are not current come first, the most severe state before the others. */
+function rowsOf(runtimes: readonly RuntimeSidecars[]): readonly Row[] {
+  const rank = ({ pod }: Row) => (pod.isCurrent ? sidecarStates.length : sidecarStates.indexOf(pod.state));
+  return runtimes.flatMap((runtime) => runtime.pods.map((pod) => ({ runtime, pod }))).sort((a, b) => rank(a) - rank(b));
+}
+
+function summary(rows: readonly Row[]): string {
+  return `${rows.filter(({ pod }) => pod.isCurrent).length} of ${rows.length} pods are current`;
+}
+
+const header = ['NAMESPACE', 'POD', 'AGENTRUNTIME', 'STATE', 'CURRENT', 'VERSION', 'WANTED', 'SINCE', 'SETTINGS'];
+
+export function proofLines({ runtimes, unread, notes }: Proof, now: Date): readonly string[] {
+  if (runtimes.length === 0 && unread.length === 0) return ['There are no AgentRuntimes.'];
+  const rows = rowsOf(runtimes);
+  const table = rows.length === 0 ? [] : [header, ...rows.map((row) => cellsOf(row, now))];
+  return [
+    // People copy the names of pods, so no cell is truncated.
+    ...table.map(columns(table, Infinity)),
+    ...notes.map((note) => `! ${note}`),
+    ...unread.map((name) => `! The operator has not read the last change of ${name} yet.`),
+    summary(rows),
+  ];
+}
+
+/** The versions are those of the settings, unless another topic is the one that differs. */
+function cellsOf({ runtime, pod }: Row, now: Date): readonly string[] {
+  const differs = (versions?: TopicVersions) => versions?.wanted !== undefined && versions.wanted !== versions.inForce;
+  const topic = topics.find((each) => differs(pod.topics[each])) ?? 'settings';
+  const { inForce = '-', wanted = '-' } = pod.topics[topic] ?? {};
+  const settings = pod.settings.join(',') || (topic === 'settings' ? '-' : topic);
+  const cells = [pod.state, pod.isCurrent ? 'yes' : 'no', inForce, wanted, ageOf(pod.since, now), settings];
+  return [runtime.namespace, pod.name, runtime.name, ...cells].map((cell) => plainText(cell, 300));
+}
+
+const units = [
+  ['d', 86_400],
+  ['h', 3_600],
+  ['m', 60],
+] as const;
+
+/** As kubectl writes an age. */
+function ageOf(since: string | undefined, now: Date): string {
+  if (since === undefined) return '-';
+  const seconds = Math.max(0, (now.getTime() - Date.parse(since)) / 1000);
+  const [unit, each] = units.find(([, least]) => seconds >= 2 * least) ?? ['s', 1];
+  return `${Math.floor(seconds / each)}${unit}`;
+}

@@ -1,0 +1,28 @@
+/** Finds the setting and the layer behind a variable of the sidecar. */
+
+import { authBridgeSettings } from './injection/authbridge-data.ts';
+import type { Effective, LayerName, LayerSource } from './layers.ts';
+import { compiledIn } from './merge.ts';
+import type { PlatformConfig } from './schema/platform.ts';
+
+/** The paths of the settings that the variable is made of; none for an unknown name. */
+export function variablePaths(variable: string, config: PlatformConfig): readonly string[] {
+  if (variable === 'MTLS_MODE') return ['mtls.mode'];
+  return authBridgeSettings.find(({ name }) => name === variable)?.paths(config) ?? [];
+}
+
+const precedence: readonly LayerName[] = ['default', 'file', 'platform', 'namespace', 'agent-runtime'];
+
+/** Of these settings and the leaves within them, the first that the highest layer sets. */
+export function sourceOf(
+  { origins }: Effective,
+  paths: readonly string[],
+): { readonly path: string; readonly source: LayerSource } {
+  const found = paths.flatMap((path) =>
+    [...origins]
+      .filter(([leaf]) => leaf === path || leaf.startsWith(`${path}.`))
+      .map(([, source]) => ({ path, source })),
+  );
+  const [highest] = found.sort((a, b) => precedence.indexOf(b.source.layer) - precedence.indexOf(a.source.layer));
+  return highest ?? { path: paths[0] ?? '', source: compiledIn };
+}
