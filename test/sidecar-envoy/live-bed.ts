@@ -6,6 +6,7 @@ import http from 'node:http';
 import type { Server } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
+import { status } from '@grpc/grpc-js';
 import type { Outcome, Topic, TopicBodies } from '../../runtime/api/sidecar-stream.ts';
 import { ensureEnvoy } from '../../scripts/envoy.ts';
 import { type Once, type Streams, scriptedAgent } from '../process/io/scripted-agent.ts';
@@ -77,7 +78,8 @@ export async function startLivePod({ env = {}, identity, envoyFlags = '' }: Live
   const idp = http.createServer(provider).on('request', ({ url = '' }) => asked.push(url));
   const idpUrl = `http://${namespace.gateway}:${await outside(idp)}`;
   const folder = tempDir(owner);
-  const spiffe = identity === undefined ? {} : await serveIdentity(owner, identity);
+  const withdrawn = Promise.withResolvers<void>();
+  const spiffe = identity === undefined ? {} : await serveIdentity(owner, identity, withdrawn.promise);
   const all: Variables = { ...(await environmentIn(folder, { namespace, idpUrl, envoyFlags })), ...spiffe, ...env };
   const agent = resources.adopt(await startAgent(namespace), (it) => it.end());
   let container = await startContainer(namespace, all);
@@ -101,6 +103,7 @@ export async function startLivePod({ env = {}, identity, envoyFlags = '' }: Live
     outside,
     health,
     untilReady,
+    withdrawIdentity: () => withdrawn.resolve(),
     log: () => container.log(),
     envoyPid: () => container.envoyPid(),
     settingsPage: async () => JSON.parse((await page(9_901, '/settings')).body ?? '') as Record<string, unknown>,
@@ -121,9 +124,12 @@ export async function startLivePod({ env = {}, identity, envoyFlags = '' }: Live
   };
 }
 
-async function serveIdentity(owner: Owner, given: Promise<void>): Promise<Variables> {
+async function serveIdentity(owner: Owner, given: Promise<void>, withdrawn: Promise<void>): Promise<Variables> {
   const { socketPath } = await scriptedAgent(owner, {
-    FetchX509SVID: ((call) => void given.then(() => call.write(Buffer.from(svidResponse())))) satisfies Streams,
+    FetchX509SVID: ((call) => {
+      void Promise.race([withdrawn, given.then(() => 'given')]).then((it) => it && call.write(Buffer.from(svidResponse())));
+      void withdrawn.then(() => call.emit('error', { code: status.PERMISSION_DENIED, details: 'no identity issued' }));
+    }) satisfies Streams,
     FetchJWTSVID: ((_call, answer) => {
       const claims = { sub: id, aud: [issuerOf('a')], exp: Math.floor(Date.now() / 1000) + 300 };
       answer(null, Buffer.from(jwtResponse(claims)));

@@ -10,6 +10,7 @@ import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { versionOf } from '../../runtime/api/sidecar-stream.ts';
 import { documentOfEnvironment } from '../../runtime/config/injection/settings-document.ts';
+import { until } from '../runtime/process/fixtures.ts';
 import { intermediate, keyPem, leaf, root } from '../runtime/sidecar/spiffe/answers.ts';
 import { extension, sequence, tlv } from '../runtime/signature/der-writer.ts';
 import { issue } from '../runtime/signature/pki.ts';
@@ -236,8 +237,20 @@ test('keys that do not come: calls go on by the old settings, and the tries go o
   assert.deepEqual([await ask(bearing(good)), (await pod.settingsPage())['version']], ['200', versionOf(first)]);
   assert.doesNotMatch((await pod.health('/readyz?verbose')).body ?? '', /issuer-keys/);
   isUp = true;
+  const upAtMs = performance.now();
   await offer.first(({ outcome }) => outcome === 'in-force');
   assert.deepEqual([await ask(bearing(good)), await ask(bearing(ofOther))], ['401', '200']);
+  const age = Number(/^rossoctl_sidecar_jwks_age_seconds (\S+)$/m.exec((await pod.health('/metrics')).body ?? '')?.[1]);
+  assert.ok(age >= 0 && age * 1000 <= performance.now() - upAtMs, `${age} s is not the age of the new keys`);
+});
+
+test('a CA that does not fit waits, and going back to the version in force ends that', async () => {
+  const trusting = { JWKS_URL: `${tlsIdp}/a/certs`, IDP_CA: root.pem };
+  const { version } = await put(trusting);
+  const offer = pod.offer('settings', { ...first, ...trusting, IDP_CA: '', BYPASS_PATHS: '[]' });
+  assert.equal((await waitingFault(offer, /no trusted authority/)).setting, 'IDP_CA');
+  assert.equal((await put(trusting)).version, version);
+  assert.deepEqual([await ask({ path: '/open' }), await ask(bearing(good))], ['200', '200']);
 });
 
 test('a restart of the container keeps the last settings, whatever the environment says by then', async () => {
@@ -249,4 +262,13 @@ test('a restart of the container keeps the last settings, whatever the environme
   assert.deepEqual(await pod.settingsPage(), { ...before, version: versionOf(partial) });
   const outcomes = [await ask({ path: '/new' }), await ask(bearing(good)), await ask(preflight), await plainTcp()];
   assert.deepEqual(outcomes, ['200', '200', '401', 'cut']);
+});
+
+test('readiness needs an identity exactly while mutual TLS is strict', async () => {
+  await put({ MTLS_MODE: 'strict' });
+  pod.withdrawIdentity();
+  await until(async () => /^spiffe-identity: .* was withdrawn/.test((await pod.health('/readyz')).body ?? ''));
+  await put({ MTLS_MODE: 'permissive' });
+  await pod.untilReady();
+  assert.equal(await ask(bearing(good)), '200');
 });

@@ -60,6 +60,8 @@ export async function superviseEnvoy(options: SupervisorOptions): Promise<Superv
   const sockets = socketsIn(folder);
   let { intent } = options;
   let servesTls = false;
+  /** The last intent that Envoy was seen to serve. Most changes leave it as it is, and then Envoy is not asked. */
+  let served: Intent | undefined;
 
   /** An Envoy that has a certificate keeps it when it expires. Any other would wait for one, and not serve meanwhile. */
   function now(): XdsSnapshot {
@@ -96,7 +98,10 @@ export async function superviseEnvoy(options: SupervisorOptions): Promise<Superv
     },
     settled: async (signal, withinMs = 10_000) => {
       await envoy.replaced();
-      return settled({ ...options, discovery }, signal, withinMs);
+      const asked = intent;
+      const obstacle = asked === served ? undefined : await settled({ ...options, discovery }, signal, withinMs);
+      if (obstacle === undefined) served = asked;
+      return obstacle;
     },
     stop: async (budgetMs) => {
       await envoy.drain(budgetMs);
