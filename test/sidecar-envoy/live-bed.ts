@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { chmodSync, chownSync, readFileSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
+import https from 'node:https';
 import type { Server } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -12,7 +13,9 @@ import { ensureEnvoy } from '../../scripts/envoy.ts';
 import { type Once, type Streams, scriptedAgent } from '../process/io/scripted-agent.ts';
 import { listening, type Owner, tempDir, until } from '../runtime/process/fixtures.ts';
 import { jwksOf, signed, testKey } from '../runtime/sidecar/inbound/fixtures.ts';
-import { id, jwtResponse, svidResponse } from '../runtime/sidecar/spiffe/answers.ts';
+import { id, jwtResponse, keyPem, root, svidResponse } from '../runtime/sidecar/spiffe/answers.ts';
+import { extension, sequence, tlv } from '../runtime/signature/der-writer.ts';
+import { issue } from '../runtime/signature/pki.ts';
 import { startAgent } from './agent.ts';
 import { capture, ports, proxyUid } from './bed.ts';
 import { createNamespace, type Namespace } from './namespace.ts';
@@ -124,10 +127,19 @@ export async function startLivePod({ env = {}, identity, envoyFlags = '' }: Live
   };
 }
 
+/** The URL of `provider` with a certificate from the authority `root`. */
+export async function serveTlsProvider({ namespace: { gateway }, outside }: LivePod): Promise<string> {
+  const address = extension('2.5.29.17', sequence(tlv(0x87, Buffer.from(gateway.split('.').map(Number)))));
+  const leaf = issue({ subject: 'CN=idp', issuer: root, extensions: [address] });
+  return `https://${gateway}:${await outside(https.createServer({ key: keyPem(leaf), cert: leaf.pem }, provider))}`;
+}
+
 async function serveIdentity(owner: Owner, given: Promise<void>, withdrawn: Promise<void>): Promise<Variables> {
   const { socketPath } = await scriptedAgent(owner, {
     FetchX509SVID: ((call) => {
-      void Promise.race([withdrawn, given.then(() => 'given')]).then((it) => it && call.write(Buffer.from(svidResponse())));
+      void Promise.race([withdrawn, given.then(() => 'given')]).then(
+        (it) => it && call.write(Buffer.from(svidResponse())),
+      );
       void withdrawn.then(() => call.emit('error', { code: status.PERMISSION_DENIED, details: 'no identity issued' }));
     }) satisfies Streams,
     FetchJWTSVID: ((_call, answer) => {

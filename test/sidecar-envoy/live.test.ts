@@ -12,10 +12,8 @@ import { versionOf } from '../../runtime/api/sidecar-stream.ts';
 import { documentOfEnvironment } from '../../runtime/config/injection/settings-document.ts';
 import { until } from '../runtime/process/fixtures.ts';
 import { intermediate, keyPem, leaf, root } from '../runtime/sidecar/spiffe/answers.ts';
-import { extension, sequence, tlv } from '../runtime/signature/der-writer.ts';
-import { issue } from '../runtime/signature/pki.ts';
 import { open } from './client.ts';
-import { issuerOf, provider, startLivePod, tokenOf } from './live-bed.ts';
+import { issuerOf, provider, serveTlsProvider, startLivePod, tokenOf } from './live-bed.ts';
 
 const identityGiven = Promise.withResolvers<void>();
 const pod = await startLivePod({ identity: identityGiven.promise });
@@ -53,9 +51,7 @@ const echo =
 const toolPort = await pod.outside(http.createServer(echo('plain')));
 const tlsToolPort = await pod.outside(https.createServer({ ...svid, requestCert: true }, echo('mtls')));
 const tcpPort = await pod.outside(net.createServer((socket) => socket.once('data', () => socket.end('pong'))));
-const ownAddress = extension('2.5.29.17', sequence(tlv(0x87, Buffer.from(gateway.split('.').map(Number)))));
-const idpLeaf = issue({ subject: 'CN=idp', issuer: root, extensions: [ownAddress] });
-const tlsIdp = `https://${gateway}:${await pod.outside(https.createServer({ key: keyPem(idpLeaf), cert: idpLeaf.pem }, provider))}`;
+const tlsIdp = await serveTlsProvider(pod);
 
 /** What the tool saw of the agent's call, or the error of the refusal. */
 async function callTool(port = toolPort, headers = {}): Promise<string> {
@@ -211,7 +207,11 @@ test('streams in both directions outlast changes of rules, plain TCP and mutual 
   const outgoing = pod.agent.call({ url: `http://${gateway}:${await pod.outside(server)}/` });
   const [, response] = (await once(server, 'request')) as Parameters<http.RequestListener>;
   response.write('before ');
+  const tcp = net.createServer();
+  const forbidden = pod.agent.connect({ host: gateway, port: await pod.outside(tcp), send: '\0ping' });
+  await once(tcp, 'connection');
   await put({ PLAIN_TCP: `[${tcpPort}]`, ALLOWED_AUDIENCES: '' });
+  assert.equal((await forbidden).error, 'closed', 'plain TCP that is no longer allowed ends with the drain');
   // By then Envoy has closed whatever the change drained, and no longer asks for its certificate.
   const stats = () => pod.agent.call({ url: 'http://127.0.0.1:9901/stats?filter=total_.*_draining' });
   while (/: [1-9]/.test((await stats()).body ?? '')) await sleep(250);
