@@ -62,7 +62,7 @@ const recipes: Readonly<Record<ImageName, Recipe>> = {
     program: 'operator.mjs',
     more: () => Promise.resolve([]),
     moreKey: '',
-    // The heap gets 160 MiB of the default 256Mi limit and scales with it. A small young generation saves 30 MB under
+    // The heap gets 320 MiB of the default 512Mi limit and scales with it. A small young generation saves 30 MB under
     // load.
     nodeFlags: ['--max-semi-space-size=2', '--max-old-space-size-percentage=62.5'],
     user: 65_532,

@@ -27,7 +27,9 @@ export interface BenchBed {
   /** PEM of the administrator, for load through the API server. */
   readonly admin: { readonly ca: string; readonly cert: string; readonly key: string };
   /** Stops the operator that runs, if any, and starts another. */
-  restartOperator(flags?: OperatorPlace['flags']): Promise<OperatorProcess>;
+  restartOperator(flags?: OperatorPlace['flags'], limitMib?: number): Promise<OperatorProcess>;
+  /** One more, on ports of its own. The API server does not call its webhooks. */
+  startReplica(how: Pick<OperatorPlace, 'flags' | 'limitMib'>): Promise<OperatorProcess>;
   /** The one that runs; started and ready when there was none. */
   operator(): Promise<OperatorProcess>;
   /** The policy and the webhooks: what is created before is not asked about. */
@@ -53,7 +55,7 @@ export async function startBenchBed(options: BenchBedOptions): Promise<BenchBed>
     userAgent: 'bench',
   });
   const { client } = users;
-  const ports = { webhook: await findFreePort(), health: await findFreePort(), metrics: await findFreePort() };
+  const ports = await freePorts();
   const file = (name: string): string => path.join(plane.certificatesDir, name);
   const read = (name: string): string => readFileSync(file(name), 'utf8');
   await installPlatform(client, ports.webhook, cards);
@@ -61,9 +63,9 @@ export async function startBenchBed(options: BenchBedOptions): Promise<BenchBed>
   const { dir, server, certificatesDir } = plane;
   const place = { dir, bundle, server, certificatesDir, token, ports, flags: verificationFlags(cards) };
   let current: OperatorProcess | undefined;
-  const restartOperator: BenchBed['restartOperator'] = async (flags) => {
+  const restartOperator: BenchBed['restartOperator'] = async (flags, limitMib) => {
     await current?.stop();
-    current = startOperatorProcess({ ...place, flags: { ...place.flags, ...flags } });
+    current = startOperatorProcess({ ...place, limitMib, flags: { ...place.flags, ...flags } });
     return current;
   };
   return {
@@ -74,6 +76,8 @@ export async function startBenchBed(options: BenchBedOptions): Promise<BenchBed>
     webhookPort: ports.webhook,
     admin: { ca: read('ca.crt'), cert: read('admin.crt'), key: read('admin.key') },
     restartOperator,
+    startReplica: async ({ flags, limitMib }) =>
+      startOperatorProcess({ ...place, limitMib, ports: await freePorts(), flags: { ...place.flags, ...flags } }),
     operator: async () => {
       if (current !== undefined) return current;
       const started = await restartOperator();
@@ -88,6 +92,10 @@ export async function startBenchBed(options: BenchBedOptions): Promise<BenchBed>
       await stop();
     },
   };
+}
+
+async function freePorts(): Promise<OperatorPlace['ports']> {
+  return { webhook: await findFreePort(), health: await findFreePort(), metrics: await findFreePort() };
 }
 
 async function webhookAuthority(client: Client): Promise<string> {

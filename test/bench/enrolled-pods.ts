@@ -45,7 +45,7 @@ function ownedBy({ apiVersion, kind, metadata: { name = '', uid = '' } }: KubeOb
   return { apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true };
 }
 
-function replicaSetFor(owner: Deployment): KubeObject {
+export function replicaSetFor(owner: Deployment): KubeObject {
   const { namespace, name = '' } = owner.metadata;
   const hash = '7d9f8c6b5';
   const own = { ...owner.spec.template.metadata?.labels, 'pod-template-hash': hash };

@@ -19,6 +19,7 @@ import { reportEnrolment } from './scenarios/enrol.ts';
 import { measureGrowth } from './scenarios/growth.ts';
 import { measureIdle } from './scenarios/idle.ts';
 import { measureLarge } from './scenarios/large.ts';
+import { measureLive, measureLiveLarge } from './scenarios/live.ts';
 import { measurePods } from './scenarios/pods.ts';
 import { measurePure } from './scenarios/pure.ts';
 import { measureReady } from './scenarios/ready.ts';
@@ -48,12 +49,17 @@ const scenarios: Readonly<Record<string, (world: SharedWorld) => Promise<Finding
   idle: measureIdle,
   large: measureLarge,
   growth: measureGrowth,
+  live: measureLive,
+  'live-10000': measureLiveLarge,
   cards: measureCards,
   clients: measureClients,
   'clients-outage': measureClientsOutage,
   stacks: measureStacks,
   ready: measureReady,
 };
+
+/** These take too long for a whole run: they run only when `--only` names them. */
+const onRequest: readonly string[] = ['live-10000'];
 
 async function main(argv: readonly string[]): Promise<number> {
   const names = Object.keys(scenarios);
@@ -75,7 +81,7 @@ async function main(argv: readonly string[]): Promise<number> {
   const world = createWorld({ isQuick, bundle: made.file, say });
   const findings: Finding[] = [];
   for (const [name, measure] of Object.entries(scenarios)) {
-    if (only.length > 0 && !only.includes(name)) continue;
+    if (only.length > 0 ? !only.includes(name) : onRequest.includes(name)) continue;
     const finding = await measure(world);
     findings.push(finding);
     process.stdout.write(terminalText(finding));

@@ -20,10 +20,13 @@ export interface OperatorPlace {
   readonly ports: { readonly webhook: number; readonly health: number; readonly metrics: number };
   /** Further flags of the operator, without their dashes. */
   readonly flags?: Readonly<Record<string, string | number>>;
+  /** The container's memory limit, from which the image sizes the heap. Default: as `imageFlags`. */
+  readonly limitMib?: number | undefined;
 }
 
 export interface OperatorProcess {
   readonly pid: number;
+  readonly webhookPort: number;
   /** Wall clock, milliseconds. */
   readonly startedAt: number;
   /** Seconds from start until `/readyz` says yes. */
@@ -37,7 +40,7 @@ export interface OperatorProcess {
   stop(): Promise<number>;
 }
 
-/** As the image starts it in a container of the default limit, 256Mi. */
+/** As the image starts it in a container of 256Mi, which is enough where no pod has a stream. */
 export const imageFlags = ['--max-semi-space-size=2', '--max-old-space-size=160'] as const;
 
 /** Whether this user may have a mount namespace: then the operator finds its account where a pod has it. */
@@ -63,7 +66,8 @@ export function startOperatorProcess(place: OperatorPlace): OperatorProcess {
     `--kubeconfig=${hasMountNamespace ? '' : writeTokenKubeconfig({ ...place, port: Number(port) })}`,
     ...Object.entries(place.flags ?? {}).map(([flag, value]) => `--${flag}=${value}`),
   ];
-  const node = [process.execPath, ...imageFlags, place.bundle, ...flags];
+  const heap = place.limitMib === undefined ? [] : [`--max-old-space-size=${(place.limitMib * 5) / 8}`];
+  const node = [process.execPath, ...imageFlags, ...heap, place.bundle, ...flags];
   const command = hasMountNamespace ? inPodLikeMounts(writeAccount(place), node) : node;
   const [program = '', ...parameters] = command;
   const begun = performance.now();
@@ -84,6 +88,7 @@ export function startOperatorProcess(place: OperatorPlace): OperatorProcess {
   };
   return {
     pid: component.pid,
+    webhookPort: ports.webhook,
     startedAt,
     untilReady: () => until(async () => (await httpGet(ports.health, '/readyz')).status === 200),
     untilLogged: (message) =>

@@ -94,6 +94,14 @@ test('the Service follows the webhook port by its name', () => {
   assert.deepEqual(container(objects).ports[0], { name: targetPort, containerPort: 10250, protocol: 'TCP' });
 });
 
+test('the Service keeps 9444 for the stream, whose port gives way to the others and binds no pod to a node', () => {
+  const objects = platform({ webhookPort: 9444, healthPort: 9445 });
+  assert.partialDeepStrictEqual(one(objects, 'Service')['spec'].ports, [{ port: 9444, targetPort: 9446 }]);
+  assert.partialDeepStrictEqual(container(objects).env, [{ name: 'ROSSOCTL_STREAM_PORT', value: '9446' }]);
+  assert.throws(() => platform({ streamPort: 9443 }), /streamPort.*9443 is taken by webhookPort/);
+  assert.doesNotMatch(JSON.stringify(container(platform({ hostNetwork: true })).ports), /9444/);
+});
+
 test('on the host’s network an update needs no spare node', () => {
   const { strategy, template } = one(platform({ hostNetwork: true }), 'Deployment')['spec'];
   assert.deepEqual(strategy.rollingUpdate, { maxUnavailable: 1, maxSurge: 0 });

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { beforeEach, describe, test } from 'node:test';
 import type { Cache } from '../../runtime/engine/cache/cache.ts';
 import type { Manager } from '../../runtime/engine/controller/manager.ts';
-import type { Controller, Watch } from '../../runtime/engine/types.ts';
+import type { Controller, LeaderTask, Watch } from '../../runtime/engine/types.ts';
 import { type ConfigMap, configMap, configMaps, eventually, makeNamespace } from '../support/engine-bed.ts';
 import { widgetController } from '../support/widget.ts';
 import {
@@ -62,7 +62,11 @@ async function laggingReplica() {
   next.addController(controller);
   await cache.synced(controller.primary);
   network.silence();
-  return { next, cachedColor: () => cache.list(controller.primary)[0]?.spec.color };
+  return {
+    next,
+    widgets: controller.primary as Watch,
+    cachedColor: () => cache.list(controller.primary)[0]?.spec.color,
+  };
 }
 
 /** The colors the target takes from now on. */
@@ -97,6 +101,23 @@ describe('a new leader whose cache is old', () => {
     await setColor('green');
     await eventually(() => assert.equal(colors.at(-1), 'green'));
     assert.deepEqual(colors, ['red', 'blue', 'green']);
+  });
+
+  test('a task starts only with the Lease, on lists made since, and stops before the Lease is given back', async () => {
+    const former = await startLeader();
+    const { next, cachedColor, widgets } = await laggingReplica();
+    const seen: unknown[] = [];
+    const start: LeaderTask['start'] = ({ isLeading }) => {
+      seen.push(cachedColor());
+      return () => seen.push(isLeading());
+    };
+    next.addTask({ name: 'look', reads: [widgets], optional: [], start });
+    await next.start();
+    await setColor('blue');
+    await stopLeader(former, 'former');
+    await eventually(() => seen.length > 0);
+    await next.stop();
+    assert.deepEqual(seen, ['blue', true]);
   });
 
   test('the connection of all its watches has fallen silent: it takes another at once', async () => {

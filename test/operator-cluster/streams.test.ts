@@ -118,6 +118,7 @@ describe('the stream between sidecars and the operator', () => {
       assert.equal(await holder.metric('rossoctl_propagation_seconds_count{topic="settings"}'), 6),
     );
     assert.equal(await holder.metric('rossoctl_streams'), 3);
+    await eventually(async () => assert.equal(await holder.metric('rossoctl_sidecars{state="in-force"}'), 3));
   });
 
   test('a token of another audience or install, of no pod, or of a pod that is not enrolled gets no stream', async () => {

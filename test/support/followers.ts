@@ -45,6 +45,8 @@ export interface SidecarOptions {
   /** Of an operator's `--stream-port`, or of `startStreamService`. */
   readonly port: number;
   readonly operatorNamespace?: string;
+  /** What the operator's certificate is for. Default: its Service. */
+  readonly host?: string;
   /** Default: everything comes into force at once. */
   readonly answer?: Answering;
   readonly clock?: Clock;
@@ -110,7 +112,7 @@ export function startSidecar(directory: string, env: Readonly<Record<string, str
   const log = memoryLog();
   let check: Check | undefined;
   const following = followOperator({
-    address: `${hostOf(options.operatorNamespace)}:${port}`,
+    address: `${options.host ?? hostOf(options.operatorNamespace)}:${port}`,
     directory,
     handlers: { settings, quarantine },
     find: () => Promise.resolve(['127.0.0.1']),

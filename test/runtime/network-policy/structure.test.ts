@@ -42,6 +42,11 @@ function assertSound(policy: NetworkPolicy, configured: readonly NetworkPolicyPe
   for (const { from = [] } of ingress) assert.ok(from.length > 0, 'lets everybody in');
   assert.ok(ingress.length > 0 && egress.length > 0, 'the API server would drop a side');
   assert.ok(peersOf(policy, 'ingress').some((peer) => finds(peer, 'rossoctl-system', operatorPodLabels)));
+  const isOperator = (peer: NetworkPolicyPeer) => finds(peer, 'rossoctl-system', operatorPodLabels);
+  assert.ok(
+    egress.some(({ to, ports }) => ports === undefined && (to?.some(isOperator) ?? true)),
+    'the sidecar would lose its stream',
+  );
   assert.deepEqual(droppedParts(policy.spec), []);
   const ports = [...ingress, ...egress].flatMap((rule) => rule.ports ?? []);
   assert.ok(

@@ -86,6 +86,19 @@ test('a revert is sent to a pod that still tries the change', () => {
   assert.equal(ledger.isDue('one', 'settings'), true);
 });
 
+test('a change that came into force late is taken back, though its successor was refused', () => {
+  const { ledger, send, answer, entry } = following('one');
+  send('b');
+  answer('one', 'b', 'waiting');
+  send('c');
+  ledger.answer('one', { topic: 'settings', version: 'c', has: 'b', outcome: 'refused', fault });
+  ledger.want('one', runtime, versions('a'));
+  assert.deepEqual(
+    [entry('one')?.inForce, entry('one')?.state, ledger.isDue('one', 'settings')],
+    ['b', 'behind', true],
+  );
+});
+
 test('a pod without a stream falls behind with the next change, since that moment', async () => {
   const { clock, ledger, send, entry } = following('one');
   ledger.disconnect('one');
