@@ -1,6 +1,6 @@
-/** What is done to the operator and to its API server: one fault at a time for each victim, chosen at random. */
+/** What is done to the operator, to its API server and to the pods' network: one fault at a time for each victim, chosen at random. */
 
-import type { Fault } from '../support/fault-proxy.ts';
+import type { Fault, FaultProxy } from '../support/fault-proxy.ts';
 import type { OutageBed } from '../support/operator-bed.ts';
 import { pause } from './pause.ts';
 import type { Random } from './random.ts';
@@ -59,6 +59,24 @@ async function stopped(replica: Replica, ms: number, signal: AbortSignal): Promi
   process.signal('SIGSTOP');
   await pause(ms, signal);
   process.signal('SIGCONT');
+}
+
+/** Cuts all pods off from the operator now and then. */
+export async function harmNetwork(
+  proxy: FaultProxy,
+  { random, signal, longestMs, count }: FaultOptions,
+): Promise<void> {
+  while (!signal.aborted) {
+    await pause(random.between(5_000, 20_000), signal);
+    if (signal.aborted) return;
+    const mode = random.pick(['refuse', 'black-hole'] as const);
+    count(`pods' network: ${mode}`);
+    proxy.set({ mode });
+    await pause(random.between(500, longestMs), signal);
+    proxy.set({ mode: 'pass' });
+    // The proxy has thrown bytes away, which TCP would have sent again.
+    proxy.reset();
+  }
 }
 
 /** Restarts the API server now and then. */

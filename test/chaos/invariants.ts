@@ -1,33 +1,39 @@
 /** What must hold when the harm is over: each complaint is one sentence, and no complaint means converged. */
 
 import type { AgentRuntime } from '../../runtime/api/agent-runtime.ts';
+import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
+import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { annotations, finalizer, install, labels, managedBy } from '../../runtime/api/names.ts';
+import { sidecarLevel } from '../../runtime/api/sidecar-stream.ts';
 import { configHash } from '../../runtime/config/config-hash.ts';
+import { followsAnnotation, shapeOf } from '../../runtime/config/injection/follows.ts';
+import { wantedSettingsIn } from '../../runtime/config/injection/wanted-settings.ts';
+import type { Layers } from '../../runtime/config/layers.ts';
 import { configWatches, createLayerReader, type FileText } from '../../runtime/config/read.ts';
 import { type Client, liveReader } from '../../runtime/engine/client/client.ts';
 import type { KubeObject, Live, LiveReader, Reader } from '../../runtime/engine/types.ts';
 import { carriedBy, nothingCarried, standingOf } from '../support/enrolments.ts';
+import type { SimulatedNode } from '../support/simulated-node.ts';
 import { workloadKinds } from '../support/workload-objects.ts';
-import type { Subject } from './users.ts';
+import type { Subject, Users } from './users.ts';
 
 const noFile: Live<FileText> = { current: { text: undefined, path: '-' }, subscribe: () => () => {} };
 
 interface World {
   readonly runtimes: readonly AgentRuntime[];
   readonly workloads: ReadonlyMap<string, KubeObject>;
-  /** The hash that the layers of a namespace make for a type. */
-  readonly hashOf: (namespace: string, type: 'agent' | 'tool') => string;
+  readonly pods: readonly Pod[];
+  readonly layersOf: (namespace: string) => Layers;
 }
 
 /** Everything that is wrong now, in the namespaces of the run. */
 export async function complaints(
   client: Client,
-  namespaces: readonly string[],
-  subjects: readonly Subject[],
+  { namespaces, subjects }: Pick<Users, 'namespaces' | 'subjects'>,
+  node: SimulatedNode,
 ): Promise<readonly string[]> {
-  const live = liveReader(client);
-  const world = await read(live, namespaces);
+  const world = await read(liveReader(client), namespaces);
   const byTarget = new Map(
     world.runtimes.map((runtime) => [keyOf(runtime.metadata.namespace, runtime.spec.targetRef), runtime]),
   );
@@ -37,7 +43,7 @@ export async function complaints(
     ...subjects
       .filter(({ object, hasRuntime }) => hasRuntime !== byTarget.has(keyOf(object.metadata.namespace, nameOf(object))))
       .map(({ object }) => `${textOf(object)}: its AgentRuntime is not as its user left it`),
-    ...(await ofPods(live, namespaces)),
+    ...world.pods.flatMap((pod) => ofPod(pod, world, node)),
   ];
 }
 
@@ -71,12 +77,15 @@ async function read(live: LiveReader, namespaces: readonly string[]): Promise<Wo
     configFile: noFile,
     gatesFile: noFile,
   });
-  return { runtimes, workloads, hashOf: (namespace, type) => configHash(layers.read(reader, namespace), type) };
+  const pods = (await live.list(kinds.pod)).filter(
+    (pod) => isOurs(pod) && pod.metadata.labels?.[labels.type] === 'agent',
+  );
+  return { runtimes, workloads, pods, layersOf: (namespace) => layers.read(reader, namespace) };
 }
 
 function ofWorkload(
   { object, causes }: Subject,
-  { workloads, hashOf }: World,
+  { workloads, pods, layersOf }: World,
   byTarget: ReadonlyMap<string, AgentRuntime>,
 ): readonly string[] {
   const { namespace = '' } = object.metadata;
@@ -84,13 +93,16 @@ function ofWorkload(
   if (live === undefined) return [`${textOf(object)} is gone`];
   const runtime = byTarget.get(keyOf(namespace, nameOf(object)));
   const carried = carriedBy(live);
+  // With pods any hash will do: `ofPod` looks at what they have.
   const wanted =
     runtime === undefined
       ? nothingCarried
       : {
           label: runtime.spec.type,
           templateLabel: runtime.spec.type,
-          hash: hashFor(runtime, hashOf(namespace, runtime.spec.type)),
+          hash: pods.some((pod) => isPodOf(pod, runtime))
+            ? runtime.status?.configHash
+            : hashFor(runtime, configHash(layersOf(namespace), runtime.spec.type)),
           managedBy,
         };
   const generation = live.metadata.generation ?? 0;
@@ -148,13 +160,32 @@ function ofRuntime(runtime: AgentRuntime): readonly string[] {
   ];
 }
 
-/** Whatever got in while webhooks came and went is injected, from the configuration of its template. */
-async function ofPods(live: LiveReader, namespaces: readonly string[]): Promise<readonly string[]> {
-  const pods = await live.list(kinds.pod);
-  return pods
-    .filter(
-      ({ metadata }) => namespaces.includes(metadata.namespace ?? '') && metadata.labels?.[labels.type] === 'agent',
-    )
-    .filter(({ metadata }) => metadata.annotations?.[annotations.injected] === undefined)
-    .map((pod) => `${textOf(pod)} has the label and was not injected`);
+const isPodOf = ({ metadata }: Pod, runtime: AgentRuntime): boolean =>
+  metadata.namespace === runtime.metadata.namespace && metadata.labels?.['app'] === runtime.spec.targetRef.name;
+
+/** Whatever got in while webhooks came and went is injected, has the shape of now, and has the settings of now in force. */
+function ofPod(pod: Pod, { runtimes, layersOf }: World, node: SimulatedNode): readonly string[] {
+  const { namespace = '', annotations: own = {} } = pod.metadata;
+  if (own[annotations.injected] === undefined) return [`${textOf(pod)} has the label and was not injected`];
+  const runtime = runtimes.find((each) => isPodOf(pod, each));
+  const sidecar = node.sidecarOf(pod);
+  if (runtime === undefined || sidecar === undefined) return [`${textOf(pod)} has no AgentRuntime, or has not started`];
+  const [layers, level] = [layersOf(namespace), sidecarLevel];
+  const wanted = wantedSettingsIn(layers, runtime, { pod, level });
+  const version = sidecar.settings.version();
+  const { reason, message = '' } = conditionOf(runtime.status, 'ConfigPropagated') ?? {};
+  const has = {
+    shape: own[annotations.follows],
+    stream: sidecar.problem() ?? 'open',
+    version,
+    said: message.includes(version) ? reason : message,
+  };
+  const should = {
+    shape: followsAnnotation({ level, shape: shapeOf(layers, 'agent', level) }),
+    stream: 'open',
+    version: 'why' in wanted ? wanted.why : wanted.version,
+    said: 'InForce',
+  };
+  const [is, ought] = [has, should].map((each) => JSON.stringify(each));
+  return is === ought ? [] : [`${textOf(pod)} has ${is}, wanted is ${ought}`];
 }

@@ -1,17 +1,22 @@
 /** Two operator processes, each behind a fault proxy of its own, started again whenever they end, as a kubelet would. */
 
 import { type FaultProxy } from '../support/fault-proxy.ts';
+import type { startStreamService } from '../support/followers.ts';
 import type { OperatorBed } from '../support/operator-bed.ts';
 import type { OperatorProcess } from '../support/operator-process.ts';
 import type { Supervised } from '../support/supervised-operator.ts';
 import { supervise } from '../support/supervised-operator.ts';
 
+export type StreamService = Awaited<ReturnType<typeof startStreamService>>;
 export type Replica = Supervised & { readonly name: string; readonly proxy: FaultProxy };
 
-export function startReplicas(bed: OperatorBed): Promise<readonly Replica[]> {
+export function startReplicas(bed: OperatorBed, streams: StreamService): Promise<readonly Replica[]> {
   const starting = ['replica-0', 'replica-1'].map(async (name) => {
     const proxy = await bed.faultProxy();
-    const supervised = await supervise(bed, name, { port: proxy.port, flags: { 'drain-seconds': 1 } });
+    const supervised = await supervise(bed, name, {
+      port: proxy.port,
+      flags: { 'drain-seconds': 1, ...(await streams.newReplica()) },
+    });
     return Object.assign(supervised, { name, proxy });
   });
   return Promise.all(starting);

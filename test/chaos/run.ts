@@ -1,14 +1,17 @@
 /** One chaos run: everything changes and everything is harmed for a while; then the harm ends, and all must come right. */
 
+import { kinds } from '../../runtime/api/kinds.ts';
 import { untilAborted } from '../../runtime/process/until-aborted.ts';
 import { type AuditRequest, isWrite, textOf } from '../support/audit-log.ts';
+import { type FaultProxy, startFaultProxy } from '../support/fault-proxy.ts';
+import { startStreamService } from '../support/followers.ts';
 import { type OutageBed, startOutageBed, untilIdle } from '../support/operator-bed.ts';
-import { harmReplica, harmServer } from './faults.ts';
+import { type SimulatedNode, startSimulatedNode } from '../support/simulated-node.ts';
+import { harmNetwork, harmReplica, harmServer } from './faults.ts';
 import { complaints } from './invariants.ts';
-import { playKubelet } from './kubelet.ts';
 import { pause } from './pause.ts';
 import { randomFrom } from './random.ts';
-import type { Replica } from './replicas.ts';
+import type { Replica, StreamService } from './replicas.ts';
 import { crashesOf, startReplicas } from './replicas.ts';
 import { usersOf } from './users.ts';
 
@@ -29,33 +32,46 @@ export interface ChaosResult {
   readonly faults: ReadonlyMap<string, number>;
   readonly acts: ReadonlyMap<string, number>;
   readonly starts: number;
-  /** Writes of the operator's account, Leases left out. */
+  /** Writes of the operator's account, Leases and TokenReviews left out. */
   readonly writes: number;
 }
 
 /** Runs to its end, and leaves nothing. */
 export async function runChaos(options: ChaosOptions): Promise<ChaosResult> {
   const bed = await startOutageBed('chaos', { webhookTimeoutSeconds: 5 });
+  const users = usersOf(bed.client, { runtimes: options.runtimes, random: randomFrom(options.seed).fork('users') });
+  const streams = await startStreamService();
+  const network = await startFaultProxy(streams.port);
+  const node = startSimulatedNode(bed, { namespaces: users.namespaces, portFor: () => network.port });
   try {
-    return await chaosOn(bed, options);
+    return await chaosOn({ bed, users, streams, network, node }, options);
   } finally {
+    await node.stop();
+    await network.close();
+    streams.close();
     await bed.stop();
   }
 }
 
-async function chaosOn(bed: OutageBed, options: ChaosOptions): Promise<ChaosResult> {
+interface Scene {
+  readonly bed: OutageBed;
+  readonly users: ReturnType<typeof usersOf>;
+  readonly streams: StreamService;
+  /** Between the pods and `streams`. */
+  readonly network: FaultProxy;
+  readonly node: SimulatedNode;
+}
+
+async function chaosOn(scene: Scene, options: ChaosOptions): Promise<ChaosResult> {
+  const { bed, users } = scene;
   const { say, harmMs, longestMs } = options;
   const random = randomFrom(options.seed);
   const faults = new Map<string, number>();
   const harm = new AbortController();
-  const end = new AbortController();
-  const replicas = await startReplicas(bed);
+  const replicas = await startReplicas(bed, scene.streams);
   const starts = () => replicas.flatMap(({ started }) => started).length;
-  const kubelet: Promise<void>[] = [];
   try {
-    const users = usersOf(bed.client, { runtimes: options.runtimes, random: random.fork('users') });
     await users.begin();
-    kubelet.push(playKubelet(bed.client, users.namespaces, end.signal));
     say(`${users.subjects.length} workloads, harm for ${Math.round(harmMs / 1000)} s`);
     const timer = setTimeout(() => harm.abort(), harmMs);
     const count = (what: string): void => void faults.set(what, (faults.get(what) ?? 0) + 1);
@@ -66,6 +82,7 @@ async function chaosOn(bed: OutageBed, options: ChaosOptions): Promise<ChaosResu
       Promise.all([
         ...replicas.map((replica) => harmReplica(replica, victim(replica.name))),
         harmServer(bed, victim('server')),
+        harmNetwork(scene.network, victim('network')),
         actUntil(() => users.act(), harm.signal, random.fork('pace')),
         reportProgress(say, { harm: harm.signal, faults, done: users.done, starts }),
       ]),
@@ -79,7 +96,7 @@ async function chaosOn(bed: OutageBed, options: ChaosOptions): Promise<ChaosResu
     );
     say('all is as it was asked for');
     const begun = performance.now();
-    const wrong = await converge(bed, users, options);
+    const wrong = await converge(scene, options);
     const convergedMs = wrong.length === 0 ? performance.now() - begun : undefined;
     say(
       convergedMs === undefined ? `${wrong.length} complaints` : `converged after ${(convergedMs / 1000).toFixed(1)} s`,
@@ -89,22 +106,22 @@ async function chaosOn(bed: OutageBed, options: ChaosOptions): Promise<ChaosResu
       if (wrong.some((line) => line.includes(` ${namespace}/${name} `)))
         say(`${namespace}/${name}: ${writesOf(bed, namespace, name)}`);
     }
-    const late =
-      wrong.length === 0 ? await within('the end of both and a fresh start', 180_000, afterwards(bed, replicas)) : [];
+    const late = wrong.length === 0 ? await afterwards(scene, replicas, options) : [];
     return {
       complaints: [...wrong, ...late, ...(await crashesOf(replicas))],
       faults,
       acts: users.done,
       starts: starts(),
-      writes: bed.audit.requests().filter((request) => isWrite(request) && request.objectRef?.resource !== 'leases')
-        .length,
+      writes: bed.audit.requests().filter(isChange).length,
     };
   } finally {
     harm.abort();
-    end.abort();
-    await Promise.all(kubelet);
     await Promise.all(replicas.map((replica) => replica.end()));
   }
+}
+
+function isChange(request: AuditRequest): boolean {
+  return isWrite(request) && !['leases', 'tokenreviews'].includes(request.objectRef?.resource ?? '');
 }
 
 /** What the operator wrote to the workload of that name, by whom and when: for a complaint about it. */
@@ -152,30 +169,55 @@ async function actUntil(
   }
 }
 
-type Users = ReturnType<typeof usersOf>;
-
 /** Looks until nothing is wrong, or the time is over; returns what is wrong then. */
-async function converge(
-  bed: OutageBed,
-  { namespaces, subjects }: Users,
-  { convergeMs }: ChaosOptions,
-): Promise<readonly string[]> {
+async function converge({ bed, users, node }: Scene, { convergeMs }: ChaosOptions): Promise<readonly string[]> {
   const end = performance.now() + convergeMs;
   for (;;) {
-    const wrong = await complaints(bed.client, namespaces, subjects).catch((error: unknown) => [String(error)]);
+    const wrong = await complaints(bed.client, users, node).catch((error: unknown) => [String(error)]);
     if (wrong.length === 0 || performance.now() > end) return wrong;
     await pause(500);
   }
 }
 
+async function afterwards(
+  scene: Scene,
+  replicas: readonly Replica[],
+  options: ChaosOptions,
+): Promise<readonly string[]> {
+  const live = await changeLive(scene, options);
+  if (live.length > 0) return live;
+  return within(
+    'the end of both and a fresh start',
+    180_000 + options.convergeMs,
+    startAfresh(scene, replicas, options),
+  );
+}
+
+/** One more change reaches every pod, and replaces none. */
+async function changeLive(scene: Scene, options: ChaosOptions): Promise<readonly string[]> {
+  const pods = async () => (await scene.bed.client.list(kinds.pod)).items.map(({ metadata }) => metadata.name).join();
+  const before = await pods();
+  await scene.users.changeLive();
+  const wrong = await converge(scene, options);
+  const now = await pods();
+  return now === before ? wrong : [...wrong, `a live change replaced the pods ${before} by ${now}`];
+}
+
 /** The processes end in order; and one that knows nothing of what was finds nothing to write: every status is what it would say. */
-async function afterwards(bed: OutageBed, replicas: readonly Replica[]): Promise<readonly string[]> {
+async function startAfresh(
+  scene: Scene,
+  replicas: readonly Replica[],
+  options: ChaosOptions,
+): Promise<readonly string[]> {
+  const { bed, streams } = scene;
   const exits = await Promise.all(replicas.map((replica) => replica.end('stop')));
-  const fresh = await bed.startWorking('fresh');
+  const fresh = await bed.startWorking('fresh', { flags: await streams.newReplica() });
+  const wrong = await converge(scene, options);
   await untilIdle(fresh);
   const { code } = await fresh.stop();
-  const written = bed.requestsOf(fresh).filter(isWrite);
+  const written = bed.requestsOf(fresh).filter(isChange);
   return [
+    ...wrong,
     ...(exits.some(({ signal }) => signal === 'SIGKILL') ? ['a replica did not end on SIGTERM'] : []),
     ...(code === 0 ? [] : ['the fresh process did not end in order']),
     ...written.map((request) => `a fresh process found something to write: ${textOf(request)}`),

@@ -40,6 +40,8 @@ export interface Users {
   act(): Promise<void>;
   /** Every configuration is valid again, and every workload has its AgentRuntime or not, as it is. */
   settle(): Promise<void>;
+  /** A change that every running sidecar can take. */
+  changeLive(): Promise<void>;
 }
 
 const shapes: readonly WorkloadKind[] = [
@@ -87,8 +89,8 @@ export function usersOf(
   const subjects = Array.from({ length: Math.ceil(runtimes * 1.2) }, (_, at): Subject => {
     const namespace = namespaces[at % namespaces.length] ?? '';
     const kind = shapes[at % shapes.length] ?? 'Deployment';
-    // A few have pods, which the stand-in for a kubelet makes ready: their rollouts take places and time.
-    const replicas = kind === 'Deployment' && at % 10 === 0 ? 1 : 0;
+    // A few have pods, which the simulated node runs: their rollouts take places and time.
+    const replicas = at % shapes.length === 0 ? 1 : 0;
     return { object: workload(kind, namespace, `w${at}`, { replicas }), namespace, causes: 0, hasRuntime: false };
   });
   const done = new Map<string, number>();
@@ -123,8 +125,11 @@ export function usersOf(
   const recount = (namespace?: string): void => {
     for (const subject of subjects) if (namespace === undefined || subject.namespace === namespace) subject.causes += 1;
   };
-  const layer = (isBad: boolean): string =>
-    isBad ? 'trace:\n  endpiont: x:1\n' : random.chance(0.2) ? '' : `trace:\n  endpoint: ${random.pick(endpoints)}\n`;
+  const layer = (isBad: boolean): string => {
+    if (isBad) return 'trace:\n  endpiont: x:1\n';
+    const forNewPods = random.chance(0.2) ? 'resources: { proxyInit: { requests: { cpu: 20m } } }\n' : '';
+    return random.chance(0.2) ? '' : `trace:\n  endpoint: ${random.pick(endpoints)}\n${forNewPods}`;
+  };
 
   const doing: Readonly<Record<keyof typeof acts, (subject: Subject) => Promise<unknown>>> = {
     enrol: (subject) => enrol(subject),
@@ -191,9 +196,12 @@ export function usersOf(
       }
       await doing[what](random.pick(enrolled.length > 0 ? enrolled : subjects));
     },
+    changeLive: () => putConfigMap(client, platformConfig('trace:\n  endpoint: live:4317\n')),
     settle: async () => {
       recount();
       recount();
+      // At least one pod has a sidecar in the end.
+      for (const subject of subjects.slice(0, 1)) await enrol(subject, { type: 'agent' });
       // Whatever was given up is done now.
       for (const subject of subjects) {
         const body = runtimeFor(subject.object);
