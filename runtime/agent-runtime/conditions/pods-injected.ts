@@ -98,8 +98,10 @@ export function soonest(...times: readonly (number | undefined)[]): number | und
 }
 
 /** Milliseconds until a rollout counts as settled; 0: the first pod of the new template is awaited; undefined: settled. */
-function unsettledFor({ pods, hash, now }: InjectionSummaryInput): number | undefined {
-  const fresh = pods.filter((pod) => pod.hash === hash);
+function unsettledFor({ pods, hash, current, now }: InjectionSummaryInput): number | undefined {
+  // After a live change the template keeps its hash, and its new pods have a later one.
+  const isKept = current !== undefined && current.configuration.hash !== hash;
+  const fresh = pods.filter((pod) => pod.hash === hash || (isKept && pod.follows !== undefined));
   if (fresh.length === 0) return 0;
   const newest = Math.max(...fresh.map(({ createdAt }) => Date.parse(createdAt) || 0));
   const leftMs = newest + settleMs - now.getTime();

@@ -250,6 +250,11 @@ test('a change that pods took live is not settled: it restarts them when they ca
   assert.equal(hashAfter({ ...next, portOpenedMs: undefined }), configHash(layers({}, live), 'agent'));
 });
 
+test('pods from after a live change are counted while their workload is not available', () => {
+  const state = stateOf({ config: live, pods: [{ born: { config: live } }], workload: { rolling: true } });
+  assert.equal(planOf(state).status?.configuredPods, 1);
+});
+
 test('a misspelt realm restarts nothing, and says why', () => {
   const state = stateOf({ config: { ...registered, identity: { realm: 'mien' } } });
   assert.equal(hashAfter(state), first);
