@@ -123,8 +123,10 @@ describe('restarts for a changed configuration', () => {
     await client.replace(kindOf(agentIn('changed')), agentIn('changed'));
     await client.remove({ kind: kinds.pod, ...keyOf(await podIn('changed')) });
     await untilStartedWith('changed', /second/);
+    await untilFollows('changed', 'TARGET_AUDIENCE', 'second');
     await setAudience('changed', 'third');
     await untilFollows('changed', 'TARGET_AUDIENCE', 'third');
+    assert.equal(carriedBy(await stored(client, agentIn('changed'))).hash, hash);
     await replace('next', await service.newReplica());
     await untilFollows('changed', 'TARGET_AUDIENCE', 'third');
     await untilIdle(operator);

@@ -22,7 +22,9 @@ export function startSimulatedNode(cluster: Cluster, { namespaces, portFor }: No
 
   async function start(pod: Pod): Promise<void> {
     const port = pod.metadata.annotations?.[annotations.follows] === undefined ? undefined : portFor(pod);
-    await markReady(cluster.client, pod);
+    // A pod that will never connect has been ready for long, so that the operator does not wait for it.
+    const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: new Date().toISOString() }];
+    await markReady(cluster.client, pod, port === undefined ? {} : { conditions });
     sidecars.set(uidOf(pod), port === undefined ? undefined : await followAsPod(cluster, pod, { port }));
   }
 
