@@ -54,7 +54,7 @@ interface Recipe {
 
 const report = (line: string): void => void process.stderr.write(`${line}\n`);
 
-const recipes: Readonly<Record<ImageName, Recipe>> = {
+export const recipes: Readonly<Record<ImageName, Recipe>> = {
   operator: {
     tag: 'lab.local/rossoctl:dev',
     out: 'dist/rossoctl-image.tar',

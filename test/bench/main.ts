@@ -26,6 +26,7 @@ import { measureReady } from './scenarios/ready.ts';
 import { measureRestart } from './scenarios/restart.ts';
 import { measureSidecar } from './scenarios/sidecar.ts';
 import { measureSidecarChanges } from './scenarios/sidecar-changes.ts';
+import { measureSidecarCpu } from './scenarios/sidecar-cpu.ts';
 import { measureSidecarMtls } from './scenarios/sidecar-mtls.ts';
 import { measureSidecarRules } from './scenarios/sidecar-rules.ts';
 import { measureStacks } from './scenarios/stacks.ts';
@@ -38,6 +39,7 @@ const scenarios: Readonly<Record<string, (world: SharedWorld) => Promise<Finding
   cli: measureCli,
   'sidecar-rules': measureSidecarRules,
   sidecar: measureSidecar,
+  'sidecar-cpu': measureSidecarCpu,
   'sidecar-mtls': measureSidecarMtls,
   'sidecar-changes': measureSidecarChanges,
   verification: measureVerification,

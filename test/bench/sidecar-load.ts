@@ -16,7 +16,7 @@ import type { Calls, Timing } from './sidecar-calls.ts';
 export const concurrencies = [1, 16, 64] as const;
 
 /** Where the calls are made: on this machine, or inside a pod as a user whose connections are captured or not. */
-export type From = 'outside' | { readonly namespace: Namespace; readonly uid: number };
+export type From = 'outside' | { readonly namespace: Pick<Namespace, 'start'>; readonly uid: number };
 
 export interface Measured extends Timing {
   /** Microseconds of CPU of each call: of the Envoys, and of this process, which has discovery and rules. */
@@ -44,13 +44,19 @@ export async function answering(from: From, text: string, ports: readonly number
   return end;
 }
 
-/** Makes the calls in a process of its own. `beds`: whose Envoys they pass. */
-export async function measure(from: From, calls: Calls, beds: readonly Bed[]): Promise<Measured> {
+/** Makes the calls in a process of its own. */
+export async function called(from: From, calls: Calls): Promise<Timing> {
   const child = started(from, 'sidecar-calls.ts', []);
-  const envoys = (): number => beds.reduce((sum, { envoy }) => sum + usageOf(envoy.pid).cpuMs, 0);
-  const before = { envoys: envoys(), own: usageOf(process.pid).cpuMs };
   child.send(calls);
   const [timing] = (await once(child, 'message')) as [Timing];
+  return timing;
+}
+
+/** `beds`: whose Envoys the calls pass. */
+export async function measure(from: From, calls: Calls, beds: readonly Bed[]): Promise<Measured> {
+  const envoys = (): number => beds.reduce((sum, { envoy }) => sum + usageOf(envoy.pid).cpuMs, 0);
+  const before = { envoys: envoys(), own: usageOf(process.pid).cpuMs };
+  const timing = await called(from, calls);
   const each = (ms: number): number => (ms * 1000) / timing.requests;
   return {
     ...timing,
