@@ -33,7 +33,7 @@ const inbound: Readonly<Record<InboundRefusal, string>> = {
 
 const outbound: Readonly<Record<OutboundRefusal, string>> = {
   authority: "Correct the agent's `Host` header.",
-  'several-authorizations': 'Send one header.',
+  'several-authorizations': "Send one header, and no second credential beside the caller's token.",
   denied: 'Check the routes with `action: deny`.',
   'no-token': "Forward the caller's token, or set `noToken` on the route.",
   'no-route': 'Add a [route](../sidecar.md#routes), or do not send the token.',

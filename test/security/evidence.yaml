@@ -133,6 +133,7 @@ promises:
   No downgrade:
     sidecar-envoy/outbound-mtls.test.ts:
       - "what is not decided so leaves in plain HTTP, and no header of the application chooses"
+      - "a connection from before mutual TLS was turned on never sends in plain HTTP what needs it"
     runtime/sidecar/outbound/mtls.test.ts:
       - "in strict mode, and no plain fallback without an identity"
   Credential isolation:
