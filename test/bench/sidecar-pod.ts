@@ -19,10 +19,10 @@ const { startBed } = (await import(path.join(tree, 'test/sidecar-envoy/bed.ts'))
 const parts = (await import(path.join(tree, 'test/bench/sidecar-parts.ts'))) as typeof Parts;
 
 const bed = await startBed({ intent: { accessLog: false }, isRecorded: false });
-const { ip, gateway, command } = bed.namespace;
+const { ip, gateway } = bed.namespace;
 const issuer = await parts.createIssuer();
 bed.rule('inbound', parts.inboundRules(issuer, 10));
 bed.rule('outbound', parts.outboundRules(parts.givenToken, gateway));
 process.on('disconnect', () => void bed.stop().finally(() => process.exit()));
-const enter = command(1000, 'env', []);
+const enter = bed.namespace.command(1000, 'env', []);
 process.send?.({ envoyPid: bed.envoy.pid, ip, gateway, token: issuer.token, enter } satisfies Pod);

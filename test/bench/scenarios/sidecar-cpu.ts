@@ -48,7 +48,8 @@ export async function measureSidecarCpu(world: World): Promise<Finding> {
     const sides = [now, former].map(({ call }) => ({ call, rounds: [] as Round[] }));
     for (const { call } of sides) await call(direction, world.size(4));
     for (let round = 0; round < count; round += 1) {
-      for (const { call, rounds } of round % 2 === 0 ? sides : sides.toReversed()) rounds.push(await call(direction, 0.5));
+      for (const { call, rounds } of round % 2 === 0 ? sides : sides.toReversed())
+        rounds.push(await call(direction, 0.5));
     }
     figures.push(...compared(direction, sides[0]?.rounds ?? [], sides[1]?.rounds ?? []));
   }
@@ -69,7 +70,10 @@ function checkedOut(revision: string): string {
   return tree;
 }
 
-async function startPod(tree: string, tool: number): Promise<{ readonly call: Call; readonly end: () => Promise<void> }> {
+async function startPod(
+  tree: string,
+  tool: number,
+): Promise<{ readonly call: Call; readonly end: () => Promise<void> }> {
   const program = path.join(import.meta.dirname, '../sidecar-pod.ts');
   const child = fork(program, [tree], { execArgv: [...recipes.sidecar.nodeFlags] });
   const exited = once(child, 'exit');
