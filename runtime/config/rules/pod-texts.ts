@@ -8,7 +8,22 @@ import type { Violation } from '../violation.ts';
 
 /** Expects a configuration that the schema accepts. */
 export function podViolations(config: PartialConfig): readonly Violation[] {
-  return [...controlCharacters(config), ...unknownResources(config)];
+  return [...controlCharacters(config), ...oversized(config), ...unknownResources(config)];
+}
+
+/** Linux starts no program with a variable above 128 KiB, its name included. */
+const mostBytes = 128 * 1024 - 32;
+
+/** Running pods would take such a value, and the next pod would not start. */
+function oversized({ identity, tokenExchange }: PartialConfig): readonly Violation[] {
+  const texts = {
+    'identity.allowedAudiences': JSON.stringify(identity?.allowedAudiences ?? []),
+    'tokenExchange.scopes': tokenExchange?.scopes?.join(' ') ?? '',
+    'tokenExchange.routes': JSON.stringify(tokenExchange?.routes ?? []),
+  };
+  return Object.entries(texts)
+    .filter(([, text]) => Buffer.byteLength(text) > mostBytes)
+    .map(([path]) => ({ path, message: 'does not fit the 128 KiB of an environment variable; shorten it' }));
 }
 
 /** No container starts with one in its environment. Only `identity.ca` may contain line breaks, since it is PEM. */

@@ -6,6 +6,7 @@ import * as fc from 'fast-check';
 import { agentRuntimeLayer } from '../../../../runtime/config/agent-runtime-layer.ts';
 import type { LayerSource } from '../../../../runtime/config/layers.ts';
 import { isProblem, parseConfig } from '../../../../runtime/config/parse-layer.ts';
+import { podViolations } from '../../../../runtime/config/rules/pod-texts.ts';
 import { namespaceSource, platformSource, runtime } from '../layer-values.ts';
 
 const fileSource: LayerSource = { layer: 'file', where: 'file /etc/rossoctl/config.yaml' };
@@ -166,4 +167,15 @@ test('an AgentRuntime’s strings are checked the same way, and reported with it
 
 test('a dollar sign is escaped in the pod, and refused only where it would be part of a path', () => {
   assert.equal(refusal({ tokenExchange: { audience: '$(HOME)' } }), undefined);
+});
+
+test('a list that no environment variable can hold is refused, counted in bytes', () => {
+  const routes = (count: number, letter: string) =>
+    Array.from({ length: count }, (_, at) => ({ host: `h${at}`, audience: letter.repeat(1000) }));
+  const paths = (count: number, letter: string) =>
+    podViolations({ tokenExchange: { routes: routes(count, letter) } }).map(({ path }) => path);
+  assert.deepEqual(
+    [paths(127, 'a'), paths(128, 'a'), paths(65, 'é')],
+    [[], ['tokenExchange.routes'], ['tokenExchange.routes']],
+  );
 });
