@@ -120,8 +120,9 @@ function disconnected(input: PropagationInput): DesiredCondition | undefined {
   return steady(condition('False', 'Disconnected', message), input);
 }
 
+/** Those that lack nothing are reported only once pods are counted, so that an enrolment costs no write for them. */
 function older(input: PropagationInput): DesiredCondition | undefined {
-  if (having(input, 'older').length === 0) return undefined;
+  if (!having(input, 'older').some(({ isCurrent }) => !isCurrent || input.configuredPods > 0)) return undefined;
   const { kind, name } = input.workload.ref;
   const message = `Pods of ${kind} ${name} were injected by an earlier release, and take changes only when they are replaced. PodsInjected says whether they lack one.`;
   return condition('False', 'OlderSidecars', message);

@@ -251,8 +251,10 @@ test('during the first rollout the condition changes only together with configur
   fleet.pass();
   const before = conditionOf(fleet.status(), 'ConfigPropagated');
   fleet.add('a').connect();
+  fleet.add('b', { isOlder: true });
   fleet.pass();
   assert.deepEqual([fleet.says(), conditionOf(fleet.status(), 'ConfigPropagated')], ['True NoPods', before]);
+  fleet.remove('b');
   fleet.setRolling(false);
   fleet.pass();
   assert.deepEqual([fleet.says(), fleet.status()?.configuredPods], ['True InForce', 1]);
