@@ -71,6 +71,7 @@ export function workloadStatusOf(observed: Observed, reported: Reported): Worklo
     configuredPods: pods.configuredPods,
     previous: conditionOf(before, 'ConfigPropagated'),
     isEdited: previous.isEdited,
+    isListening: observed.portOpenedMs !== undefined,
   });
   const { obstacle } = pods;
   const ready = readiness({ ...observed, workload, obstacle, previous: conditionOf(before, 'PodsReady'), now });

@@ -5,7 +5,7 @@ import { runtimeSidecars } from '../agent-runtime/propagation/page.ts';
 import { readable } from '../api/readable.ts';
 import { type ConfigMapVersion, type SidecarsPage, sidecarStates } from '../api/sidecars-page.ts';
 import type { Manager } from '../engine/controller/manager.ts';
-import type { Reader } from '../engine/types.ts';
+import type { Reader, Watch } from '../engine/types.ts';
 import type { LedgerReader } from '../workload/sidecars/ledger-types.ts';
 import { agentRuntimes } from '../workload/watches.ts';
 import type { Shared } from './controllers.ts';
@@ -73,15 +73,26 @@ function pageOf(options: SidecarsPageOptions): SidecarsPage {
   };
 }
 
-/** The versions are those that the stream has made its documents from, which the cache is never behind. */
-function configMapsOf({ ledger, watches, settings }: SidecarsPageOptions): readonly ConfigMapVersion[] {
-  const own = [watches.platform, watches.gates, watches.quarantine].map(
-    ({ name }) => [`${settings.namespace}/${name}`, undefined] as const,
+/** The stream reads a change a moment after the cache, so its versions count while it runs. */
+function configMapsOf({ reader, ledger, watches, settings }: SidecarsPageOptions): readonly ConfigMapVersion[] {
+  const own = [watches.platform, watches.gates, watches.quarantine];
+  const versions = new Map<string, string | undefined>(
+    own.map(({ name }) => [`${settings.namespace}/${name}`, undefined]),
   );
-  return [...new Map<string, string | undefined>([...own, ...Object.entries(ledger.madeFrom())])].map(
-    ([key, resourceVersion]) => {
-      const [namespace = '', name = ''] = key.split('/');
-      return { namespace, name, resourceVersion };
-    },
-  );
+  const read =
+    ledger.openedMs() === undefined
+      ? cachedVersions(reader, [...own, watches.defaults])
+      : Object.entries(ledger.madeFrom());
+  for (const [key, resourceVersion] of read) versions.set(key, resourceVersion);
+  return [...versions].map(([key, resourceVersion]) => {
+    const [namespace = '', name = ''] = key.split('/');
+    return { namespace, name, resourceVersion };
+  });
+}
+
+function cachedVersions(reader: Reader, watches: readonly Watch[]) {
+  return watches
+    .map((watch) => readable(() => reader.list(watch)))
+    .flatMap((read) => ('value' in read ? read.value : []))
+    .map(({ metadata: { namespace, name, resourceVersion } }) => [`${namespace}/${name}`, resourceVersion] as const);
 }

@@ -186,6 +186,14 @@ describe('the proof that a change is in force', () => {
     ]);
     await eventually(async () => assert.equal((await ask()).code, 0));
   });
+
+  test('with the port for sidecars turned off, --wait still learns that a change is read', async () => {
+    await operator.stop();
+    operator = await bed.startWorking('holder', { flags: { 'health-port': operator.healthPort } });
+    await client.mergePatch({ kind: kinds.statefulSet, ...key }, { spec: { replicas: 0 } });
+    await configure('tokenExchange: { audience: restarted }\n');
+    assert.equal((await rossoctl('proxy-status', '--wait')).code, 0);
+  });
 });
 
 function grant(place: string, rules: readonly object[]): Promise<unknown> {

@@ -22,6 +22,8 @@ export interface PropagationInput {
   /** As the status reports it. It stands still during a rollout. */
   readonly configuredPods: number;
   readonly isRolling: boolean;
+  /** The operator's port for sidecars is open. */
+  readonly isListening: boolean;
   /** What the status last reported for this same workload. */
   readonly previous: DesiredCondition | undefined;
   /** The AgentRuntime was edited since. */
@@ -116,7 +118,10 @@ function disconnected(input: PropagationInput): DesiredCondition | undefined {
   const who = isReached
     ? `The operator has no connection from ${named(pods)}`
     : 'No pod has a connection to the operator';
-  const message = `${who}. Without one a pod takes no change while it runs. Let pods reach the operator's streamPort, by default TCP ${streamPort}; the log of envoy-proxy says what fails.`;
+  const step = input.isListening
+    ? `Let pods reach the operator's streamPort, by default TCP ${streamPort}; the log of envoy-proxy says what fails.`
+    : "The operator's port for sidecars is turned off, or cannot be opened: rossoctl doctor reports the latter.";
+  const message = `${who}. Without one a pod takes no change while it runs. ${step}`;
   return steady(condition('False', 'Disconnected', message), input);
 }
 

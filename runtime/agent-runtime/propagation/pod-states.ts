@@ -108,7 +108,9 @@ function stateOf(pod: PodFacts, context: Context): State {
     const outdated = pod.fallback === undefined ? outdatedSettings(pod, current) : fixed(pod.fallback);
     return { state: 'held-back', isCurrent: false, outdated };
   }
-  return entry === undefined ? ofSilent(pod, fixed(wanted), context) : ofHeard(pod, entry, fixed(wanted), context);
+  return entry?.topics.settings === undefined
+    ? ofSilent(pod, fixed(wanted), context)
+    : ofHeard(pod, entry, fixed(wanted), context);
 }
 
 function ofHeard(pod: PodFacts, entry: PodEntry, outdated: State['outdated'], { nowMs }: Context): State {
@@ -130,15 +132,16 @@ function ofHeard(pod: PodFacts, entry: PodEntry, outdated: State['outdated'], { 
 
 /** A pod that has not connected has what it was built with, unless it ran under an earlier holder of the Lease. */
 function ofSilent(pod: PodFacts, fixed: State['outdated'], context: Context): State {
-  const { current, portOpenedMs = Infinity, nowMs, isReached } = context;
+  const { current, portOpenedMs = -Infinity, nowMs, isReached } = context;
   const built = outdatedSettings(pod, current);
+  const createdMs = Date.parse(pod.createdAt);
   // The time of creation is rounded down to a second.
-  if (pod.isStarted && Date.parse(pod.createdAt) + 1_000 <= portOpenedMs) {
-    const untilMs = (context.portOpenedMs ?? -Infinity) + failoverMs;
+  if (pod.isStarted && createdMs + 1_000 <= portOpenedMs) {
+    const untilMs = portOpenedMs + failoverMs;
     if (nowMs < untilMs) return { state: 'unheard', isCurrent: false, outdated: fixed, untilMs };
     return { state: 'disconnected', isCurrent: false, outdated: built };
   }
-  const untilMs = pod.readyMs === undefined ? undefined : pod.readyMs + graceMs;
+  const untilMs = pod.readyMs === undefined ? undefined : Math.max(createdMs, pod.readyMs) + graceMs;
   if (nowMs >= (untilMs ?? Infinity)) return { state: 'disconnected', isCurrent: built === undefined, outdated: built };
   if (built === undefined) return { state: 'starting', isCurrent: true, outdated: undefined, untilMs };
   // It will most likely connect if others do.

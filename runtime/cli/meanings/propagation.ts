@@ -18,7 +18,7 @@ export const propagationMeaning: ConditionMeaning<(typeof agentRuntimeReasons.Co
     Propagating:
       'A pod has not confirmed the wanted version: its answer is late, or it is still starting with earlier settings. If that lasts, read the log of its `envoy-proxy`.',
     Disconnected:
-      'A pod has had no connection to the operator for 30 seconds, or has lost it and lacks a change. It keeps its settings. [Let it reach port 9444](../live-configuration.md#when-a-change-does-not-arrive) of the operator’s pods.',
+      'A pod has had no connection to the operator for 30 seconds, or has lost it and lacks a change. It keeps its settings. [Let it reach port 9444](../live-configuration.md#when-a-change-does-not-arrive) of the operator’s pods. A sidecar whose image is of an earlier release never connects.',
     OlderSidecars:
       'Pods were injected by an earlier release, and take changes only when they are replaced. Nothing has to be done unless `PodsInjected` says `PodsOutdated`.',
     NewPodsOnly:

@@ -118,6 +118,7 @@ export function createFleet(first: Layers = noLayers) {
     },
     setRolling: (rolling: boolean) =>
       void (state = { ...state, target: { found: enrolledWorkload({ hash, rolling }) } }),
+    closePort: () => ledger.close(),
     failOver: () => {
       nowMs += 60_000;
       ledger.close();

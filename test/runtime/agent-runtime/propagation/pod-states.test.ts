@@ -1,10 +1,10 @@
-/** Neither the condition nor the page of sidecars ever says that a pod has a version which it lacks. */
+/** What a pod is taken to have: never a version that it lacks, neither in the condition nor on the page of sidecars. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import * as fc from 'fast-check';
 import { conditionOf } from '../../../../runtime/api/conditions.ts';
-import { following } from '../fleet.ts';
+import { createFleet, following } from '../fleet.ts';
 
 const refusal = { sentence: 'no' };
 
@@ -30,4 +30,15 @@ test('whatever the order of changes, answers and lost streams, True is never wri
     }),
     { numRuns: 40 },
   );
+});
+
+test('while the operator does not listen, a pod has what it was built with, and the network is not blamed', () => {
+  const fleet = createFleet();
+  fleet.closePort();
+  fleet.add('a');
+  fleet.pass();
+  assert.equal(fleet.says(), 'True InForce');
+  fleet.pass(30_000);
+  assert.match(fleet.message(), /port for sidecars is turned off, or cannot be opened/);
+  assert.deepEqual(fleet.rows(), ['a disconnected current']);
 });
