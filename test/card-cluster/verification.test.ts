@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
+import { configMaps, install } from '../../runtime/api/names.ts';
 import { status as answers, json, send } from '../runtime/agent-card/agents.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { signedCard } from '../support/svid.ts';
@@ -63,6 +64,18 @@ test('a card that is changed to an unsigned one, or after it was signed, loses t
   ns.serve('weather', send(good.replace('The agent weather', 'The agent Weather')));
   await ns.until('weather', 'Verified', 'False/PayloadMismatch');
   await ns.untilLabelled('weather', false);
+});
+
+test('a closed agent loses the label at once, and has it again when it is released', async () => {
+  const ns = await inNamespace(bed, 'closed');
+  await ns.addVerifiedAgent('weather', { spec: { syncPeriod: '1h' } });
+  const list = { namespace: install.namespace, name: configMaps.quarantine.name };
+  const data = { 'closed.any': 'leaks data\nworkload: Deployment/weather' };
+  await bed.client.create(kinds.configMap, { apiVersion: 'v1', kind: 'ConfigMap', metadata: list, data });
+  await ns.until('weather', 'Verified', 'False/Quarantined');
+  await ns.untilLabelled('weather', false);
+  await bed.client.remove({ kind: kinds.configMap, ...list });
+  await ns.untilLabelled('weather', true);
 });
 
 test('what was served and not signed is named, and stored nowhere', async () => {

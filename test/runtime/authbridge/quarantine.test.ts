@@ -14,9 +14,19 @@ test('the proxy gets the reason as a literal, whatever the application sets; tha
   assert.equal(variableOf({ pod }), undefined);
 });
 
-test('a second call in the same request lets the closed pod pass', () => {
-  const { decision } = judged({ pod: injectedPod({ quarantine }), isAddedAtAdmission: true, quarantine });
-  assert.deepEqual([decision.kind, decision.reason], ['allow', 'AlreadyInjected']);
+for (const isAddedAtAdmission of [true, false]) {
+  test(`a second call lets the closed pod pass, ${isAddedAtAdmission ? 'unchecked' : 'checked'}`, () => {
+    const { decision } = judged({ pod: injectedPod({ quarantine }), isAddedAtAdmission, quarantine });
+    assert.deepEqual([decision.kind, decision.reason], ['allow', 'AlreadyInjected']);
+  });
+}
+
+test('a template that has the variable is no proof with another tag of the image, nor does an open agent keep it', () => {
+  const older = { images: { envoyProxy: 'example.test/proxy:1' } };
+  const pod = injectedPod({ quarantine, config: older });
+  const config = { images: { envoyProxy: 'example.test/proxy:2' } };
+  assert.equal(judged({ pod, config, quarantine }).decision.reason, 'Quarantined');
+  assert.equal(judged({ pod, config }).decision.reason, 'MarkerForged');
 });
 
 const refused: readonly (readonly [string, SnapshotParts])[] = [
