@@ -1,7 +1,7 @@
 /** Plans the writes to the workload and its prerequisites, the status and the events. */
 
 import type { AgentRuntimeStatus } from '../api/agent-runtime.ts';
-import { quietClientWaitMs, stampConditions } from '../api/conditions.ts';
+import { conditionOf, quietClientWaitMs, stampConditions } from '../api/conditions.ts';
 import { withoutUndefined } from '../encoding/json.ts';
 import type { MergePatch, Plan } from '../engine/types.ts';
 import { enrolled, enrolment, releaseEnrolment } from '../workload/enrolment.ts';
@@ -26,7 +26,8 @@ export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan
   const gate = applyGateOf(observed, step);
   const quietMs = quietForMs(observed, step, gate, now);
   const deadlineMs = soonest(step.afterMs, observed.quarantineProgress?.afterMs);
-  if (quietMs > 0) return { apply: writes(observed, step, gate), events: [], ...earliest(quietMs, deadlineMs) };
+  if (isQuiet(quietMs, observed))
+    return { apply: writes(observed, step, gate), events: [], ...earliest(quietMs, deadlineMs) };
   const written = gate.isApplied ? step.apply : undefined;
   const isPending = step.apply !== undefined && written === undefined;
   const report =
@@ -44,6 +45,11 @@ export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan
     ],
     ...earliest(deadlineMs, gate.afterMs, report.afterMs, 'unreadable' in observed.target ? unreadableMs : undefined),
   };
+}
+
+/** A new quarantine is recorded at once, because only the condition tells a later release that pods may be closed. */
+function isQuiet(quietMs: number, { quarantineProgress, runtime }: Observed): boolean {
+  return quietMs > 0 && (quarantineProgress === undefined || conditionOf(runtime.status, 'Quarantined') !== undefined);
 }
 
 /** How long the status stays as it is, because a wait is still short: for a rollout slot, for sidecars, or for a first client. */

@@ -31,7 +31,9 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
       return exitCodes.denied;
     }
     terminal.out(`${agent} is closed. ${line}\n`);
-    terminal.err('not closed: UDP, calls inside the pod, a container with NET_ADMIN, and tokens that others hold');
+    terminal.err(
+      'not closed: probes, UDP, calls inside the pod, a container with NET_ADMIN, and tokens that others hold',
+    );
     return exitCodes.ok;
   });
 }

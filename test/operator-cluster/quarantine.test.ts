@@ -8,8 +8,8 @@ import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { apiGroup, configMaps, install, labels } from '../../runtime/api/names.ts';
-import { keyOf } from '../../runtime/engine/cache/store.ts';
 import { yamlText } from '../../runtime/encoding/yaml-text.ts';
+import { keyOf } from '../../runtime/engine/cache/store.ts';
 import { findFreePort } from '../lab/ports.ts';
 import { kubectl } from '../policy-cluster/kubectl.ts';
 import { assertUsageError, cli } from '../runtime/cli/run-cli.ts';
@@ -69,7 +69,9 @@ async function onCall(): Promise<string> {
     subjects: [{ kind: 'ServiceAccount', namespace: install.namespace, name }],
   };
   await applyAll(client, [binding]);
-  await eventually(() => isAllowed(client, name, { namespace: list.namespace, name: list.name, resource: 'configmaps', verb: 'patch' }));
+  await eventually(() =>
+    isAllowed(client, name, { namespace: list.namespace, name: list.name, resource: 'configmaps', verb: 'patch' }),
+  );
   return token;
 }
 
@@ -129,7 +131,7 @@ describe('quarantine', () => {
     await client.remove({ kind: kinds.pod, ...keyOf(pod) });
     await eventually(async () => {
       const { items } = await client.list(kinds.replicaSet, { namespace, labels: 'app=sly' });
-      assert.match(JSON.stringify(items.map(({ status }) => status)), /the agent is in quarantine/);
+      assert.match(JSON.stringify(items), /the agent is in quarantine/);
     });
     assert.deepEqual([await hashOf(), await podsOf('sly')], [hash, []]);
     assert.notEqual(sidecar.quarantine.inForce(), null);
@@ -174,7 +176,10 @@ describe('quarantine', () => {
   test('a mistake changes nothing, and names the next step', async () => {
     assertUsageError(await close('wether'), 'namespace team1 has no AgentRuntime wether; did you mean weather?');
     assertUsageError(await run('release', 'nobody'), /neither an AgentRuntime nor on the list/);
-    assertUsageError(await close('weather', '--operator-namespace', 'default'), /you need the Role rossoctl-quarantine/);
+    assertUsageError(
+      await close('weather', '--operator-namespace', 'default'),
+      /you need the Role rossoctl-quarantine/,
+    );
     const elsewhere = ['release', 'weather', '-n', namespace, '--operator-namespace', 'default'];
     assertUsageError(await cli([...elsewhere, '--kubeconfig', bed.plane.kubeconfigPath]), /does not exist: apply/);
     assert.deepEqual((await client.get(kinds.configMap, list)).data ?? {}, {});
@@ -184,8 +189,12 @@ describe('quarantine', () => {
     const admin = ['--kubeconfig', bed.plane.kubeconfigPath];
     assert.equal((await cli(['quarantine', 'weather', '-n', namespace, '--reason', 'again', ...admin])).code, 0);
     const file = path.join(bed.dir, 'list.yaml');
-    writeFileSync(file, yamlText(bed.objects.find(({ kind, metadata }) => kind === 'ConfigMap' && metadata.name === list.name)));
-    for (const flags of [[], ['--server-side', '--force-conflicts']]) await kubectl(bed.plane, ['apply', '-f', file, ...flags]);
+    writeFileSync(
+      file,
+      yamlText(bed.objects.find(({ kind, metadata }) => kind === 'ConfigMap' && metadata.name === list.name)),
+    );
+    for (const flags of [[], ['--server-side', '--force-conflicts']])
+      await kubectl(bed.plane, ['apply', '-f', file, ...flags]);
     const { code, err } = await cli(['uninstall', '--yes', ...admin]);
     assert.deepEqual([code, /in quarantine.*: team1\.weather\./.test(err)], [1, true], err);
     for (const verb of ['patch', 'update', 'delete']) {

@@ -27,7 +27,8 @@ export function quarantineTriggers(list: Watch<ConfigMap>): readonly Trigger[] {
   return [trigger(list, runtimesConcerned), trigger(enrolledPods, ofPod), trigger(agentRuntimes, ofCondition)];
 }
 
-const isReported = (runtime: AgentRuntime | undefined) => conditionOf(runtime?.status, 'Quarantined') !== undefined;
+const reportedReason = (runtime: AgentRuntime | undefined) => conditionOf(runtime?.status, 'Quarantined')?.reason;
+const isReported = (runtime: AgentRuntime | undefined) => reportedReason(runtime) !== undefined;
 
 /** No other condition minds when a terminating pod is gone, or a pending one starts. */
 function ofPod(change: Change<Pod>, reader: Reader): readonly ObjectKey[] {
@@ -36,7 +37,7 @@ function ofPod(change: Change<Pod>, reader: Reader): readonly ObjectKey[] {
   return keys.filter((key) => isReported(reader.get(agentRuntimes, key)));
 }
 
-/** A release may have come before the cache had the condition, which then has to go. */
+/** The stored condition decides the next step: a release may have overtaken it, and `Opening` dates the pods' replacement. */
 function ofCondition({ old, now }: Change<AgentRuntime>): readonly ObjectKey[] {
-  return now !== undefined && isReported(now) && !isReported(old) ? [keyOf(now)] : [];
+  return now === undefined || reportedReason(now) === reportedReason(old) ? [] : [keyOf(now)];
 }

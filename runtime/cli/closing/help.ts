@@ -25,7 +25,7 @@ export const quarantine: Command = {
   help: `Puts an AgentRuntime and its workload on the list of closed agents. Their sidecars refuse every call and end open connections.
 The pods keep running, and new ones start closed. If a pod has not confirmed after 5 seconds, the workload's pods are replaced.
 Standard error names the pods that are left, and the command that ends them at once.
-Not closed: ports that an annotation excludes, UDP, calls inside the pod, and tokens that others hold.
+Not closed: probes, excluded ports, UDP, calls inside the pod, and tokens that others hold. See docs/live-configuration.md.
 
 ${rights}
 

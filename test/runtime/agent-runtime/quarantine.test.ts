@@ -154,6 +154,12 @@ test('a new holder gives pods fifteen seconds to find it, and takes no earlier q
   assert.notEqual(agent.pass(closed, 1).hash, hash);
 });
 
+test('a quarantine is recorded before any pod has answered, so that a release waits for them', () => {
+  const agent = story([pod('a')], {}, { answersAwaitedMs: 0 });
+  agent.pass(open);
+  assert.equal(agent.pass(closed).said, 'False Closing');
+});
+
 test('while the list cannot be read the condition stands, and nothing is replaced', () => {
   const agent = story([pod('a')]);
   const unreadable = { kind: 'unreadable', why: 'forbidden' } as const;
