@@ -161,6 +161,7 @@ describe('quarantine', () => {
     assert.deepEqual([sidecar.quarantine.inForce() === null, sidecar.quarantine.offered], [false, []]);
     await markReady(client, successor);
     await eventually(async () => (await stored(client, pod)).metadata.deletionTimestamp !== undefined);
+    await untilIdle(operator);
     await eventually(async () => assert.match((await conditionOfRuntime('silent'))?.message ?? '', /^1 of 2 pods/));
 
     await client.mergePatch(ref, { metadata: { finalizers: null } });
