@@ -37,7 +37,7 @@ function ofPod(change: Change<Pod>, reader: Reader): readonly ObjectKey[] {
   return keys.filter((key) => isReported(reader.get(agentRuntimes, key)));
 }
 
-/** The stored condition decides the next step: a release may have overtaken it, and `Opening` dates the pods' replacement. */
+/** The stored condition decides the next step: a release may have overtaken it, and it dates the pods' replacement. */
 function ofCondition({ old, now }: Change<AgentRuntime>): readonly ObjectKey[] {
   return now === undefined || reportedReason(now) === reportedReason(old) ? [] : [keyOf(now)];
 }

@@ -28,8 +28,9 @@ export function withReplacement(step: EnrolmentStep, facts: Facts, progress: Pro
   return { ...step, apply, pace: 'now', settled, skipsDryRun: progress.reason !== undefined };
 }
 
+/** The stored condition dates it, since two quarantines may have the same reason. Undefined until that is stored. */
 function causeOf({ runtime }: Facts, { reason }: Progress): string | undefined {
-  if (reason !== undefined) return `quarantine ${reason}`;
   const condition = conditionOf(runtime.status, 'Quarantined');
-  return condition?.reason === 'Opening' ? `release ${condition.lastTransitionTime}` : undefined;
+  if (condition?.status !== (reason === undefined ? 'Unknown' : 'False')) return undefined;
+  return `${reason === undefined ? 'release' : `quarantine ${reason}`} ${condition.lastTransitionTime}`;
 }

@@ -154,6 +154,17 @@ test('a new holder gives pods fifteen seconds to find it, and takes no earlier q
   assert.notEqual(agent.pass(closed, 1).hash, hash);
 });
 
+test('a second quarantine with the same words replaces silent pods again', () => {
+  const agent = story([pod('a')]);
+  agent.pass(closed);
+  const first = agent.pass(closed, 5_000).hash;
+  agent.pods = [pod('b', createdClosed)];
+  agent.says('b', null);
+  assert.deepEqual([agent.pass(open).said, agent.pass(closed).hash], [undefined, first]);
+  const second = agent.pass(closed, 5_000).hash;
+  assert.deepEqual([second === first, agent.pass(closed, 5_000).hash], [false, second]);
+});
+
 test('a quarantine is recorded before any pod has answered, so that a release waits for them', () => {
   const agent = story([pod('a')], {}, { answersAwaitedMs: 0 });
   agent.pass(open);
