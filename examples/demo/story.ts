@@ -3,7 +3,7 @@
 import type { App, Chart } from 'cdk8s';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Deployment, Pod } from '../../runtime/api/kubernetes.ts';
-import { annotations, labels } from '../../runtime/api/names.ts';
+import { labels } from '../../runtime/api/names.ts';
 import { agentsApp } from '../agents.ts';
 import { type CallScene, showCalls } from './calls.ts';
 import { billing, type CardScene, showCards, sign, weather } from './cards.ts';

@@ -36,6 +36,9 @@ const registersItself = {
   clientRegistration: { mode: 'sidecar' },
 } as const;
 
+/** Only a new pod takes them. */
+const resources = { envoyProxy: { requests: { cpu: '51m' } } };
+
 const hasRegistrar = ({ spec }: Pod) => allContainers(spec).some(({ name }) => name === containers.clientRegistration);
 
 /** Returns the declaration of its last test, which ends Keycloak for good. */
@@ -47,9 +50,9 @@ export function registrationSuite(started: () => Started): () => void {
   const configure = (namespace: string, config: PartialConfig) =>
     putConfigMap(bed.client, namespaceDefaults(namespace, JSON.stringify(config)));
 
-  const svidConfig = (more: PartialConfig['identity'] = {}): PartialConfig => ({
+  const svidConfig = (): PartialConfig => ({
     ...toTool,
-    identity: { ...printed.identity, ...more },
+    identity: { ...printed.identity },
     spiffe: { volume: 'hostPath' },
   });
 
@@ -195,7 +198,7 @@ export function registrationSuite(started: () => Started): () => void {
       const scaled = { kind: kinds.deployment, namespace: bySecret, name: 'agent' };
       await Promise.all([
         assertNewPodIsClosed(bySecret, token, () => bed.client.mergePatch(scaled, { spec: { replicas: 2 } })),
-        assertNewPodIsClosed(bySvid, token, () => configure(bySvid, svidConfig({ clockSkewSeconds: 31 }))),
+        assertNewPodIsClosed(bySvid, token, () => configure(bySvid, { ...svidConfig(), resources })),
       ]);
     });
   };

@@ -11,16 +11,15 @@ import { eventually } from '../support/engine-bed.ts';
 import { applyAll } from '../support/operator-platform.ts';
 import { untilSucceeds } from '../support/until.ts';
 import { runtimeFor, type Written } from '../support/workload-objects.ts';
-import { type Answer, bedIn, type SidecarBed, type SidecarNode, startIssuerAndTool } from './bed.ts';
+import { bedIn, type SidecarBed, type SidecarNode, startIssuerAndTool } from './bed.ts';
 import { deployment, service, sidecarImage } from './objects.ts';
 import { slowAgent, steadyCaller, tool } from './programs.ts';
+import { callsTo, untilAnswered } from './steady-calls.ts';
 
 const namespace = 'rolling';
 const urlOf = (name: string, path: string) => `http://${name}.${namespace}.svc.cluster.local.:8080/${path}`;
 const urls = { token: urlOf('slow', 'token'), none: urlOf('slow', 'none'), earlier: urlOf('earlier', 'none') };
 const earlier = deployment({ namespace, name: 'earlier', program: ['-e', tool] });
-
-type Call = Answer & { readonly url: string; readonly atMs: number };
 
 export function rolloutSuite(node: () => SidecarNode): void {
   let bed: SidecarBed;
@@ -34,7 +33,7 @@ export function rolloutSuite(node: () => SidecarNode): void {
       earlier,
       deployment({ namespace, name: 'caller', program: ['-e', steadyCaller], env: { CALLS: JSON.stringify(tokens) } }),
     ]);
-    await untilAnswered(urls.earlier, 200);
+    await untilAnswered(bed, urls.earlier, 200);
   });
   // Its calls would go on for as long as the other suites do.
   after(() => bed?.client.remove({ kind: kinds.deployment, namespace, name: 'caller' }));
@@ -50,23 +49,6 @@ export function rolloutSuite(node: () => SidecarNode): void {
       ...more,
     });
     await applyAll(bed.client, manifestsOf(App.of(agent)) as unknown as readonly Written[]);
-  }
-
-  async function calls(url: string, sinceMs = 0, lastLines?: number): Promise<readonly Call[]> {
-    const all = (await bed.logOf('caller', 'app', lastLines))
-      .split('\n')
-      .slice(0, -1)
-      .map((line) => JSON.parse(line) as Call);
-    return all.filter((call) => call.url === url && call.atMs >= sinceMs);
-  }
-
-  /** Until ten calls in a row, from now on, have this status. */
-  async function untilAnswered(url: string, wanted: number): Promise<void> {
-    const sinceMs = Date.now();
-    await untilSucceeds(async () => {
-      const last = (await calls(url, sinceMs, 100)).slice(-10).map((call) => call.status ?? call.error);
-      assert.deepEqual(last, Array(10).fill(wanted));
-    });
   }
 
   const rossoctl = (...argv: readonly string[]) => cli([...argv, '-n', namespace, '--kubeconfig', bed.kubeconfig]);
@@ -88,8 +70,10 @@ export function rolloutSuite(node: () => SidecarNode): void {
     await deploy('1', 'slow');
     assert.equal((await rossoctl('status', 'slow', '--exit-code')).code, 1);
     await untilWell();
-    await untilAnswered(urls.token, 200);
-    const statuses = async (url: string) => [...new Set((await calls(url)).flatMap(({ status }) => status ?? []))];
+    await untilAnswered(bed, urls.token, 200);
+    const statuses = async (url: string) => [
+      ...new Set((await callsTo(bed, url)).flatMap(({ status }) => status ?? [])),
+    ];
     assert.deepEqual([await statuses(urls.none), await statuses(urls.token)], [[401], [200]]);
     await untilHealthy('True OAuthClientMissing');
     await untilSucceeds(async () => assert.match((await rossoctl('doctor')).out, /^ok +issuer-keys/m));
@@ -103,8 +87,8 @@ export function rolloutSuite(node: () => SidecarNode): void {
       const { items } = await bed.client.list(kinds.pod, { namespace, labels: 'app.kubernetes.io/name=slow' });
       assert.equal(items.length, 1);
     });
-    await untilAnswered(urls.token, 200);
-    const made = await calls(urls.token, sinceMs);
+    await untilAnswered(bed, urls.token, 200);
+    const made = await callsTo(bed, urls.token, sinceMs);
     assert.deepEqual(
       made.filter(({ status }) => status !== 200),
       [],
@@ -119,7 +103,7 @@ export function rolloutSuite(node: () => SidecarNode): void {
     const { code, out } = await rossoctl('status', 'slow', '--exit-code');
     assert.equal(code, 1);
     assert.match(out, /error\n {2}! PodsReady \(ImagePullFailed\).*lab\.local\/absent:1/);
-    await untilAnswered(urls.token, 200);
+    await untilAnswered(bed, urls.token, 200);
     await deploy('2', 'slow');
     await untilWell();
   });
@@ -146,27 +130,23 @@ export function rolloutSuite(node: () => SidecarNode): void {
     await untilWell();
   });
 
-  test('a withdrawn audience is an error until the command that status names has ended it', async () => {
+  test('a withdrawn audience is refused once status says that all is well', async () => {
     await deploy('2', 'another');
-    await untilHealthy('False PodsOutdated');
-    const explained = await rossoctl('explain', 'slow');
-    assert.match(explained.out, /identity\.realm = "agents" .*rolling/);
-    assert.match(explained.err, /only new pods get these values.*identity\.allowedAudiences/);
-    const { code, out } = await rossoctl('status', 'slow', '--exit-code');
-    assert.equal(code, 1);
-    await bed.kubectl(...(/Restart them: kubectl (.*)/.exec(out)?.[1]?.split(' ') ?? assert.fail(out)));
     await untilWell();
-    await untilAnswered(urls.token, 401);
+    const sinceMs = Date.now();
+    assert.match((await rossoctl('explain', 'slow')).out, /identity\.realm = "agents" .*rolling/);
+    await untilAnswered(bed, urls.token, 401);
+    assert.ok((await callsTo(bed, urls.token, sinceMs)).every(({ status }) => status === 401));
   });
 
   test('a workload that was there before its AgentRuntime asks for a token after one rollout', async (t) => {
     const sinceMs = Date.now();
     await applyAll(bed.client, [runtimeFor(earlier, { identity: { allowedAudiences: ['earlier'] } })]);
     await bed.untilInjected('earlier');
-    await untilAnswered(urls.earlier, 401);
+    await untilAnswered(bed, urls.earlier, 401);
     const { items } = await bed.client.list(kinds.replicaSet, { namespace, labels: 'app=earlier' });
     assert.equal(items.length, 2);
-    const last = (await calls(urls.earlier)).findLast(({ status }) => status === 200);
+    const last = (await callsTo(bed, urls.earlier)).findLast(({ status }) => status === 200);
     t.diagnostic(`answered without a token for ${(last?.atMs ?? 0) - sinceMs} ms more`);
   });
 }

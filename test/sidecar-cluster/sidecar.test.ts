@@ -6,6 +6,7 @@ import { canRunNode } from '../lab/up.ts';
 import { type Provider, startProvider } from '../support/identity-provider.ts';
 import { type SidecarNode, startSidecarNode } from './bed.ts';
 import { exchangeSuite, members } from './exchange.suite.ts';
+import { liveSuite } from './live.suite.ts';
 import { podSuite } from './pod.suite.ts';
 import { registrationSuite } from './registration.suite.ts';
 import { rolloutSuite } from './rollout.suite.ts';
@@ -46,5 +47,6 @@ describe('the sidecar on a node', { skip, concurrency: true }, () => {
     for (const declare of disturbing) declare();
   });
   describe('pods beside SPIRE', inOrder, () => spireSuite(() => ({ node, spire })));
+  describe('an agent that follows the operator', inOrder, () => liveSuite(() => node));
   describe('an injected pod', inOrder, () => podSuite(() => node));
 });
