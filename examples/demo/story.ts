@@ -1,6 +1,7 @@
 /** The demo's steps, with real output: enrolment, refusals, a platform change, deletion. */
 
 import type { App, Chart } from 'cdk8s';
+import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Deployment, Pod } from '../../runtime/api/kubernetes.ts';
 import { labels } from '../../runtime/api/names.ts';
@@ -128,15 +129,18 @@ async function refusals({ cluster, tell }: Scene): Promise<void> {
   });
 }
 
-async function hashOf(cluster: Cluster, workload: Workload): Promise<string> {
-  const { spec } = await cluster.client.get(kinds.deployment, workload);
-  return spec.template.metadata?.annotations?.[annotations.configHash] ?? '';
+/** The message of `ConfigPropagated`, once that is True and says something else than `before`. */
+function inForce(cluster: Cluster, workload: Workload, before = ''): Promise<string> {
+  return until(`the settings of ${workload.name} to be in force`, async () => {
+    const found = conditionOf((await cluster.client.get(kinds.agentRuntime, workload)).status, 'ConfigPropagated');
+    return found?.reason === 'InForce' && found.message !== before ? found.message : undefined;
+  });
 }
 
 async function platformChange({ cluster, tell }: Scene): Promise<void> {
-  tell.step('The platform team changes the trace endpoint; the other teams have their own, so only team1 rolls');
-  const hashes = async () => ({ weather: await hashOf(cluster, weather), billing: await hashOf(cluster, billing) });
-  const before = await hashes();
+  tell.step('The platform team changes the trace endpoint; running pods take it, except of teams that have their own');
+  const before = { weather: await inForce(cluster, weather), billing: await inForce(cluster, billing) };
+  const pod = await untilPod(cluster, weather, 'injected');
   const config = await cluster.client.get(kinds.configMap, {
     namespace: 'rossoctl-system',
     name: 'rossoctl-platform-config',
@@ -153,13 +157,14 @@ async function platformChange({ cluster, tell }: Scene): Promise<void> {
     data: { 'config.yaml': text },
   };
   await cluster.kubectl(['apply', '--server-side', '-f', '-'], JSON.stringify(changed));
-  await until('the new hash', async () => ((await hashOf(cluster, weather)) === before.weather ? undefined : true));
-  await cluster.kubectl(rolloutStatus);
-  const after = await hashes();
+  const after = { weather: await inForce(cluster, weather, before.weather), billing: await inForce(cluster, billing) };
   const line = (name: keyof typeof before) =>
-    `${name.padEnd(10)}${before[name].slice(0, 12)} → ${after[name].slice(0, 12)}  ${before[name] === after[name] ? 'untouched' : 'rolled'}`;
+    `${name.padEnd(10)}${(before[name] === after[name] ? 'untouched' : 'changed').padEnd(11)}${after[name]}`;
   tell.show([line('weather'), line('billing')].join('\n'));
-  if (before.billing !== after.billing) throw new Error('billing was rolled without need');
+  if (before.billing !== after.billing) throw new Error('billing was changed without need');
+  const { metadata } = await untilPod(cluster, weather, 'injected');
+  if (metadata.uid !== pod.metadata.uid) throw new Error('weather was restarted without need');
+  tell.say(`The pod is still ${metadata.name}.`);
 }
 
 async function deletion({ cluster, tell }: Scene, before: Deployment): Promise<void> {

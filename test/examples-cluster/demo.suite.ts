@@ -45,7 +45,7 @@ const expected: readonly (readonly [what: string, text: RegExp])[] = [
     'both pods carry the verified label',
     /verified until .*\n\n +NAMESPACE .*\n +team1 +weather-\S+ +2\/2 .*\n +team2 +billing-/,
   ],
-  ['another team is untouched', /weather .* rolled\n +billing .* untouched/],
+  ['another team is untouched', /weather +changed .* in force.*\n +billing +untouched/],
   ['the identity was replaced', /Meanwhile the identity has been replaced/],
   ['the Deployment is as it was', /byte for byte/],
   [
