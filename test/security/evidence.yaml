@@ -213,6 +213,38 @@ promises:
       - "namespaces take turns"
     identity-cluster/outage.suite.ts:
       - "a realm that does not answer holds up no other"
+  Own settings only:
+    operator-cluster/streams.test.ts:
+      - "a pod gets the changes of its own layers and AgentRuntime, and no document that is meant for another"
+      - "a token of another audience or install, of no pod, or of a pod that is not enrolled gets no stream"
+      - "its token does not pass for its successor"
+  Single-purpose token:
+    process/io/streams.test.ts:
+      - "the token goes only to a server that the pod’s own authority vouches for"
+    operator-cluster/streams.test.ts:
+      - "the API server does not take the token that is meant for the operator"
+  Bounded streams:
+    process/io/streams.test.ts:
+      - "is cut off"
+      - "beyond what the memory holds streams are refused"
+    runtime/control/followers.test.ts:
+      - "a pod that does not answer holds its place for a second"
+      - "a pod’s words are cleaned and cut before anybody sees them"
+  No going back:
+    operator-cluster/streams.test.ts:
+      - "it finishes it and nothing goes back"
+      - "a broken layer sends no settings"
+    sidecar-envoy/live.test.ts:
+      - "a restart of the container keeps the last settings"
+  Quarantine:
+    sidecar-envoy/quarantine.test.ts:
+      - "quarantine ends streams, WebSockets, TLS and plain TCP"
+      - "neither a change of settings nor a restart of the container opens it"
+    operator-cluster/quarantine.test.ts:
+      - "its owner does not open it by a label, or by deleting or renaming the AgentRuntime"
+    sidecar-cluster/live.suite.ts:
+      - "a quarantine closes the agent in both directions"
+      - "a quarantine then replaces the pod by a closed one"
   Operator privileges:
     constructs/platform/oauth-clients.test.ts:
       - "no registrar lets the operator read or patch"
@@ -240,7 +272,9 @@ promises:
   No issuing credentials:
     constructs/agent-platform.test.ts:
       - "the operator has no SPIRE or Keycloak credentials: its only volume is its certificate, and no variable refers to a Secret"
-  No live reconfiguration:
+  Live settings only:
+    runtime/sidecar/live/document.test.ts:
+      - "a document that names a variable which is not live is refused"
     runtime/authbridge/containers/env.test.ts:
       - "no injected volume holds settings: of a ConfigMap, only the operator’s CA is mounted"
   Sidecar privileges:
