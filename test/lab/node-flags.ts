@@ -5,5 +5,8 @@ import path from 'node:path';
 export const nodeFlags = [
   '--no-turbofan',
   '--single-threaded-gc',
+  // Loading modules fills the heap at once, and growing it step by step costs a collection each time.
+  '--min-semi-space-size=16',
+  '--initial-old-space-size=128',
   `--require=${path.join(import.meta.dirname, 'bundled-libraries.ts')}`,
 ];

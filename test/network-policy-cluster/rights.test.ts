@@ -19,7 +19,7 @@ import { inNamespace, type PolicyBed, startPolicyBed } from './bed.ts';
 
 let bed: PolicyBed;
 before(async () => {
-  bed = await startPolicyBed('network-policy-rights');
+  bed = await startPolicyBed('network-policy-rights', { withControllerManager: false });
 });
 after(() => bed.stop());
 

@@ -143,6 +143,8 @@ describe('the operator and an API server that is away', () => {
   ): Promise<string> {
     let hash = '';
     await eventually(async () => {
+      // Each look lists everything, so none is taken while the operator has work.
+      await untilIdle(operator, withinMs);
       const { items } = await client.list(kinds.agentRuntime, { namespace });
       assert.deepEqual([...new Set(items.map(standingOf))], ['Active/Configured']);
       const found = new Set(items.map(({ status }) => status?.configHash));

@@ -76,9 +76,11 @@ for (const environment of platformEnvironments()) {
         return dropsFields ? stdout.replaceAll(/^(CustomResourceDefinition .*) \d+$/gm, '$1') : stdout;
       };
       const firstVersions = await versions();
-      await run('apply', '--server-side', '-R', '-f', dir);
-      await run('apply', '--server-side', '--dry-run=server', '-R', '-f', dir);
-      await run('apply', '--server-side', '-k', dir);
+      // The first apply has validated them, and kubectl needs two thirds of its time for that.
+      const again = ['apply', '--server-side', '--validate=false'];
+      await run(...again, '-R', '-f', dir);
+      await run(...again, '--dry-run=server', '-R', '-f', dir);
+      await run(...again, '-k', dir);
       assert.deepEqual(await versions(), firstVersions);
     });
 

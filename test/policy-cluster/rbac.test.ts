@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';
 import type { AgentPlatformProps } from '../../constructs/index.ts';
 import { allPermissions } from '../../constructs/platform/permissions.ts';
-import type { Permission } from '../../runtime/engine/types.ts';
+import type { KubeObject, Permission } from '../../runtime/engine/types.ts';
 import { platform } from '../constructs/synthesized.ts';
 import { lacks } from '../lab/older-releases.ts';
 import { eventually } from '../support/engine-bed.ts';
@@ -78,6 +78,20 @@ function covers(
   return namespace !== undefined && watched.includes(namespace);
 }
 
+interface Rule {
+  readonly verbs: readonly string[];
+  readonly apiGroups: readonly string[];
+  readonly resources: readonly string[];
+  readonly resourceNames?: readonly string[];
+}
+
+/** As RBAC matches a rule. A wildcard for any subresource counts as one for everything. */
+function grants(rule: Rule, { verb, group, resource, name = '' }: Ask): boolean {
+  const has = (values: readonly string[], value: string) => values.some((one) => one === value || one.startsWith('*'));
+  const isNamed = rule.resourceNames?.includes(name) ?? true;
+  return has(rule.verbs, verb) && has(rule.apiGroups, group) && has(rule.resources, resource) && isNamed;
+}
+
 /** Questions about everything that is declared by any install, so that what one variant lacks is asked for there too. */
 function questions(): readonly Ask[] {
   const everything = modes.flatMap((props) => allPermissions(props));
@@ -110,7 +124,10 @@ for (const props of modes) {
     const account = `system:serviceaccount:rossoctl-system:${props.serviceAccountName}`;
     const watched = props.watch?.kind === 'namespaced' ? props.watch.namespaces : undefined;
     before(async () => {
-      for (const object of platform(props)) if (object.kind.includes('Role')) await kube.create(object);
+      const roles = platform(props).filter(({ kind }) => kind.includes('Role'));
+      // The role for people who quarantine is the same in every mode.
+      const isCreated = ({ metadata }: KubeObject) => props === modes[0] || metadata.name !== 'rossoctl-quarantine';
+      for (const role of roles.filter(isCreated)) await kube.create(role);
     });
 
     const isAllowed = async ({ verb, group, resource, namespace, name }: Ask): Promise<boolean> => {
@@ -128,19 +145,32 @@ for (const props of modes) {
       return allowed;
     };
 
+    /** The rules that hold cluster-wide are those of a namespace without bindings. */
+    const rulesIn = async (namespace: string | undefined) => {
+      const path = '/apis/authorization.k8s.io/v1/selfsubjectrulesreviews';
+      const review = { spec: { namespace: namespace ?? 'without-bindings' } };
+      const { body } = await kube.request('POST', path, review, { who: { user: account, groups } });
+      const status = body['status'] as { readonly incomplete: boolean; readonly resourceRules: readonly Rule[] };
+      assert.equal(status.incomplete, false);
+      return [namespace, status.resourceRules] as const;
+    };
+
     test('every question is answered as declared: nothing is missing, nothing is too much', async () => {
       const asked = questions();
       const permissions = allPermissions(props);
       assert.ok(asked.length > 500, `${asked.length} questions`);
-      const expectAnswers = async (expected: boolean) => {
-        const some = asked.filter((ask) => isDeclared(permissions, ask, watched) === expected);
-        const answers = await Promise.all(some.map(isAllowed));
-        const wrong = some.filter((_, index) => answers[index] !== expected);
-        assert.deepEqual(wrong, []);
-      };
-      // A denial proves something only once the authorizer has seen every role.
-      await eventually(() => expectAnswers(true));
-      await expectAnswers(false);
+      const declared = asked.filter((ask) => isDeclared(permissions, ask, watched));
+      // Asking the authorizer each of the others too would take ten times as long. Its rules answer them, once it has seen every role.
+      await eventually(async () => {
+        const rules = new Map(await Promise.all([undefined, ...namespaces].map(rulesIn)));
+        const granted = asked.filter((ask) => rules.get(ask.namespace)?.some((rule) => grants(rule, ask)));
+        assert.deepEqual(granted, declared);
+      });
+      const answers = await Promise.all(declared.map(isAllowed));
+      assert.deepEqual(
+        declared.filter((_, index) => !answers[index]),
+        [],
+      );
     });
 
     test('the account reads what it watches and nothing beside it', async () => {
