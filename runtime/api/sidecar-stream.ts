@@ -29,6 +29,9 @@ export const operatorAccess = {
 /** On `envoy-proxy` of a pod that is created in quarantine: the reason. */
 export const quarantineVariable = 'QUARANTINE';
 
+/** An argument beside that variable. Sidecars of earlier releases would ignore the variable and serve, but exit on a second argument. */
+export const quarantineFlag = '--require-quarantine-support';
+
 /** Says which settings a sidecar of this release takes while it runs. */
 export const sidecarLevel = 1;
 

@@ -1,6 +1,7 @@
 /** The sidecar's process: the role in, signals handled, one exit code out. */
 
 import { existsSync } from 'node:fs';
+import { quarantineFlag } from '../api/sidecar-stream.ts';
 import { createLog } from '../process/log.ts';
 import { handleSignals } from '../process/signals.ts';
 import type { Log } from '../process/types.ts';
@@ -15,6 +16,7 @@ Roles, by the name of the injected container that has each:
   spiffe-helper  keeps the pod's SPIFFE identity in files
   client-registration  registers the agent at Keycloak, and keeps its client in files
 
+${quarantineFlag} after envoy-proxy changes nothing here; an image without quarantine exits on it.
 All other settings are environment variables, which the operator's webhook sets.
 Exit codes: 0 ended as asked, 1 failed, 2 usage.
 `;
@@ -46,7 +48,8 @@ const roles: Readonly<Record<string, (log: Log) => Promise<Running | number>>> =
   },
 };
 
-async function main([role = '', ...more]: readonly string[]): Promise<void> {
+async function main([role = '', ...words]: readonly string[]): Promise<void> {
+  const more = role === 'envoy-proxy' ? words.filter((word) => word !== quarantineFlag) : words;
   if (role === '--help' || role === '-h') {
     process.stdout.write(usage);
     return;

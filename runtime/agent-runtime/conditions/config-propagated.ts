@@ -119,7 +119,7 @@ function disconnected(input: PropagationInput): DesiredCondition | undefined {
     ? `The operator has no connection from ${named(pods)}`
     : 'No pod has a connection to the operator';
   const step = input.isListening
-    ? `Let pods reach the operator's streamPort, by default TCP ${streamPort}; the log of envoy-proxy says what fails.`
+    ? `Let pods reach the operator's streamPort, by default TCP ${streamPort}; the log of envoy-proxy says what fails. If it says nothing, set images.envoyProxy to the operator's release.`
     : "The operator's port for sidecars is turned off, or cannot be opened: rossoctl doctor reports the latter.";
   const message = `${who}. Without one a pod takes no change while it runs. ${step}`;
   return steady(condition('False', 'Disconnected', message), input);

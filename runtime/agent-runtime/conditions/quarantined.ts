@@ -51,7 +51,7 @@ function opening(observed: Observed, pods: readonly PodProgress[]): readonly Des
   return [condition('Unknown', 'Opening', `${count} May still be closed: ${listed(left)}.${deletion(observed, late)}`)];
 }
 
-const reach = `Let them reach port ${streamPort} of the operator.`;
+const reach = `Let them reach port ${streamPort} of the operator, and check that images.envoyProxy is of its release.`;
 
 /** Why pods, also future ones, are out of sight. */
 function gapOf(observed: Observed): string | undefined {

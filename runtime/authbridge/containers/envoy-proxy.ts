@@ -2,7 +2,7 @@
 
 import type { ContainerPort, Hook, Probe } from '../../api/kubernetes.ts';
 import { containers, healthPort, proxyPortName } from '../../api/names.ts';
-import { operatorAccess, quarantineVariable, streamPort } from '../../api/sidecar-stream.ts';
+import { operatorAccess, quarantineFlag, quarantineVariable, streamPort } from '../../api/sidecar-stream.ts';
 import type { BuilderInput } from './builder-input.ts';
 import { literals, sidecarEnv } from './env.ts';
 import { type Ports, portRoles } from './ports.ts';
@@ -28,7 +28,7 @@ export function envoyProxy(build: BuilderInput): Sidecar {
       name: containers.envoyProxy,
       image: config.images.envoyProxy,
       imagePullPolicy: config.images.pullPolicy,
-      args: [containers.envoyProxy],
+      args: [containers.envoyProxy, ...(build.quarantine ? [quarantineFlag] : [])],
       env: [
         ...sidecarEnv(build, build.federatedClientId === undefined ? [] : clientSettings),
         ...literals({

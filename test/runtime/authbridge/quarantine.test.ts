@@ -14,6 +14,12 @@ test('the proxy gets the reason as a literal, whatever the application sets; tha
   assert.equal(variableOf({ pod }), undefined);
 });
 
+test('only a closed proxy gets a second argument, with which the image of an earlier release does not start', () => {
+  const argsOf = (parts: SnapshotParts) => containerOf(injectedPod(parts), 'envoy-proxy').args;
+  assert.deepEqual(argsOf({ quarantine }), ['envoy-proxy', '--require-quarantine-support']);
+  assert.deepEqual(argsOf({}), ['envoy-proxy']);
+});
+
 for (const isAddedAtAdmission of [true, false]) {
   test(`a second call lets the closed pod pass, ${isAddedAtAdmission ? 'unchecked' : 'checked'}`, () => {
     const { decision } = judged({ pod: injectedPod({ quarantine }), isAddedAtAdmission, quarantine });
