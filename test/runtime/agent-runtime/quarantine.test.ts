@@ -122,7 +122,10 @@ test('a pod that was created closed and is silent is no proof, and is replaced o
   agent.pass(closed);
   const late = agent.pass(closed, 5_000);
   assert.deepEqual([late.said, late.hash], ['False PodsSilent', hash]);
-  assert.match(late.message, /Created closed, but silent: a\. Let them reach port 9444 of the operator, and check that images\.envoyProxy /);
+  assert.match(
+    late.message,
+    /Created closed, but silent: a\. Let them reach port 9444 of the operator, and check that images\.envoyProxy /,
+  );
   assert.equal(agent.pass(open).hash, hash);
   const replaced = agent.pass(open, 5_000);
   assert.notEqual(replaced.hash, hash);
