@@ -170,11 +170,16 @@ async function actUntil(
 }
 
 /** Looks until nothing is wrong, or the time is over; returns what is wrong then. */
-async function converge({ bed, users, node }: Scene, { convergeMs }: ChaosOptions): Promise<readonly string[]> {
+async function converge({ bed, users, node }: Scene, { convergeMs, say }: ChaosOptions): Promise<readonly string[]> {
   const end = performance.now() + convergeMs;
+  let said = performance.now();
   for (;;) {
     const wrong = await complaints(bed.client, users, node).catch((error: unknown) => [String(error)]);
     if (wrong.length === 0 || performance.now() > end) return wrong;
+    if (performance.now() - said > 15_000) {
+      said = performance.now();
+      say(`still ${wrong.length} complaints, such as: ${[...new Set([wrong[0], wrong.at(-1)])].join('; ')}`);
+    }
     await pause(500);
   }
 }

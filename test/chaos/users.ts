@@ -196,7 +196,11 @@ export function usersOf(
       }
       await doing[what](random.pick(enrolled.length > 0 ? enrolled : subjects));
     },
-    changeLive: () => putConfigMap(client, platformConfig('trace:\n  endpoint: live:4317\n')),
+    changeLive: () => {
+      // The template of a workload without pods gets the new hash.
+      recount();
+      return putConfigMap(client, platformConfig('trace:\n  endpoint: live:4317\n'));
+    },
     settle: async () => {
       recount();
       recount();
