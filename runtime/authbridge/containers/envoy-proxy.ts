@@ -28,7 +28,7 @@ export function envoyProxy(build: BuilderInput): Sidecar {
       name: containers.envoyProxy,
       image: config.images.envoyProxy,
       imagePullPolicy: config.images.pullPolicy,
-      args: [containers.envoyProxy, ...(build.quarantine ? [quarantineFlag] : [])],
+      args: argumentsOf(build),
       env: [
         ...sidecarEnv(build, build.federatedClientId === undefined ? [] : clientSettings),
         ...literals({
@@ -64,6 +64,9 @@ export function envoyProxy(build: BuilderInput): Sidecar {
     ],
   );
 }
+
+const argumentsOf = ({ quarantine }: BuilderInput): string[] =>
+  quarantine ? [containers.envoyProxy, quarantineFlag] : [containers.envoyProxy];
 
 /** Where the proxy finds the proof of its OAuth client. A Secret that is left from `client-secret` is not mounted beside a token. */
 function oauthClient(build: BuilderInput): { variables: Record<string, string>; mounted: readonly Mounted[] } {
