@@ -21,7 +21,7 @@ import {
   targetNotFound,
   targetUnreadable,
 } from './obstacles.ts';
-import { awaitedClient } from './rollout/awaited-client.ts';
+import { awaitedClient, unservedRealm } from './rollout/awaited-client.ts';
 import { keepsPodsForMs } from './rollout/following.ts';
 import { newPodSettings } from './rollout/outdated.ts';
 import { templateRefusal } from './rollout/template-refusal.ts';
@@ -80,7 +80,14 @@ function stepOn(workload: Workload, facts: Facts): EnrolmentStep {
   const restarts = configHash !== now.configHash || type !== now.type;
   const awaited = restarts ? awaitedClient(facts, workload, settled?.podSettings) : undefined;
   if (awaited !== undefined) return untouched(awaited, workload);
-  return { ...difference(workload, type, configHash), owns: workload, obstacle: broken, settled, afterMs };
+  const obstacle = broken ?? (restarts ? undefined : mistakenEdit(facts, workload));
+  return { ...difference(workload, type, configHash), owns: workload, obstacle, settled, afterMs };
+}
+
+/** An edit of the AgentRuntime restarts nothing, but its owner must not be told to restart pods into a misspelt realm. */
+function mistakenEdit(facts: Facts, workload: Workload): EnrolmentObstacle | undefined {
+  const built = workload.rollout === 'running' ? [] : (facts.pods ?? []).map(({ settings }) => settings);
+  return unservedRealm(facts, workload, built);
 }
 
 /** What the workload lacks, and whether adding it needs a rollout slot. */

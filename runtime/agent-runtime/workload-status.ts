@@ -64,7 +64,8 @@ export function workloadStatusOf(observed: Observed, reported: Reported): Worklo
   const used = current?.configuration;
   const states = podStates({ ...observed, current, now }).filter(({ pod }) => pod.isInjected);
   const compared = { workload, current, states, isRolling };
-  const pods = summarizeInjection({ ...observed, ...compared, off, hash, isPending, previous, now });
+  const isClientAwaited = reported.blockedBy?.reason === 'ClientAwaited';
+  const pods = summarizeInjection({ ...observed, ...compared, off, hash, isPending, isClientAwaited, previous, now });
   const propagated = configPropagated({
     ...compared,
     heldBy: holdsBackSettings(reported.blockedBy) ? reported.blockedBy : undefined,

@@ -109,9 +109,10 @@ export interface OutdatedPod {
 const settingsShown = 8;
 
 /** Names settings instead of pods, so that the message stays the same while pods are replaced. */
-export function outdatedPods(workload: Workload, pods: readonly OutdatedPod[]): string {
+export function outdatedPods(workload: Workload, pods: readonly OutdatedPod[], isClientAwaited = false): string {
   const { kind, name } = workload.ref;
-  return `Pods of ${kind} ${name} are from before a change of ${changed(pods)}. ${replacement(workload, pods)}`;
+  const step = isClientAwaited ? 'Do not restart them yet: condition Ready says why.' : replacement(workload, pods);
+  return `Pods of ${kind} ${name} are from before a change of ${changed(pods)}. ${step}`;
 }
 
 /** For pods that take other changes while they run. */

@@ -30,6 +30,8 @@ export interface InjectionSummaryInput
   readonly states: readonly PodState[];
   /** A configuration change is waiting for a rollout slot. */
   readonly isPending: boolean;
+  /** New pods would lack their OAuth client. */
+  readonly isClientAwaited?: boolean;
   readonly isRolling: boolean;
   /** What the status last reported for this same workload. */
   readonly previous: Previous;
@@ -159,13 +161,14 @@ function ofInjected(input: InjectionSummaryInput, isSettled: boolean): DesiredCo
 }
 
 /** Outdated pods are expected during a rollout. They are reported then only if they already were, or the AgentRuntime was edited. */
-function ofOutdated({ workload, states, current, isPending, previous }: InjectionSummaryInput, isSettled: boolean) {
+function ofOutdated(input: InjectionSummaryInput, isSettled: boolean) {
+  const { workload, states, current, isPending, previous } = input;
   const wasReported = previous.condition?.reason === 'PodsOutdated' ? previous.condition : undefined;
   if (current === undefined) return wasReported;
   if ((!isSettled || isPending) && wasReported === undefined && !previous.isEdited) return undefined;
   const found = outdatedAmong(states);
   if (found.length === 0) return undefined;
-  const message = outdatedPods(workload, found);
+  const message = outdatedPods(workload, found, input.isClientAwaited);
   return condition('False', 'PodsOutdated', message);
 }
 

@@ -28,10 +28,8 @@ export function awaitedClient(
 ): EnrolmentObstacle | undefined {
   const used = inForce(facts.configuration);
   if (used === undefined) return undefined;
-  if (leavesRegistrar(facts, workload, used)) {
-    const message = `${workload.ref.kind} ${workload.name} keeps its pods, because no registrar serves its new identity provider, ${realmKey(used.effective.config.identity)}. Correct identity.url and identity.realm, or add a registrar. To move with a client of your own, set oauthClients.await: false.`;
-    return { reason: 'ClientAwaited', phase: 'Error', message };
-  }
+  const unserved = unservedRealm(facts, workload, [facts.runtime.status?.podSettings]);
+  if (unserved !== undefined) return unserved;
   if (!lacksClient(facts, workload, used)) return undefined;
   const isFirst = enrolled(workload).configHash === undefined;
   if (!isFirst && !changesClient(facts, workload, used, settings)) return undefined;
@@ -68,26 +66,40 @@ function lacksClient(facts: Facts, workload: Workload, used: Usable): boolean {
   if (registrar === undefined) return false;
   if (registrar.isImplied && conditionOf(facts.runtime.status, 'ClientRegistered')?.reason === 'RealmNotServed')
     return false;
-  return needsClient(facts, workload, used) && registeredClientId(facts.runtime, config, workload) === undefined;
+  // Pods that accept calls by `allowedAudiences` can start without a client.
+  if (config.identity.allowedAudiences.length > 0) return false;
+  return awaitsOperator(facts, workload, used) && registeredClientId(facts.runtime, config, workload) === undefined;
 }
 
-/** A listed registrar serves the running pods, and none would serve new ones: most likely a misspelt realm or URL. */
-function leavesRegistrar(facts: Facts, workload: Workload, used: Usable): boolean {
-  const { effective, registrars } = used;
-  const { config } = effective;
-  const before = facts.runtime.status?.podSettings;
-  if (before === undefined || before['sidecars'] === 'none') return false;
-  if (registrarFor(registrars, config, workload.namespace) !== undefined) return false;
-  const [url, realm] = [settingOf(before, 'identity.url'), settingOf(before, 'identity.realm')];
-  if (url === config.identity.url && realm === config.identity.realm) return false;
-  const listed = registrars.filter(({ isImplied }) => !isImplied);
-  return isServed(listed, { url, realm }, workload.namespace) && needsClient(facts, workload, used);
+/**
+ * A listed registrar serves pods that were built with one of `built`, and none would serve new ones: most likely a misspelt realm or URL.
+ * `allowedAudiences` do not help then, because new pods would have no keys.
+ */
+export function unservedRealm(
+  facts: Facts,
+  workload: Workload,
+  built: readonly (PodSettings | undefined)[],
+): EnrolmentObstacle | undefined {
+  const used = inForce(facts.configuration);
+  if (used === undefined) return undefined;
+  const { config } = used.effective;
+  const listed = used.registrars.filter(({ isImplied }) => !isImplied);
+  const leaves = (had: PodSettings | undefined): boolean => {
+    if (had === undefined || had['sidecars'] === 'none') return false;
+    const [url, realm] = [settingOf(had, 'identity.url'), settingOf(had, 'identity.realm')];
+    const isMoved = url !== config.identity.url || realm !== config.identity.realm;
+    return isMoved && isServed(listed, { url, realm }, workload.namespace);
+  };
+  if (registrarFor(used.registrars, config, workload.namespace) !== undefined) return undefined;
+  if (!built.some(leaves) || !awaitsOperator(facts, workload, used)) return undefined;
+  const message = `${workload.ref.kind} ${workload.name} keeps its pods, because no registrar serves its new identity provider, ${realmKey(config.identity)}. Correct identity.url and identity.realm, or add a registrar. To move with a client of your own, set oauthClients.await: false.`;
+  return { reason: 'ClientAwaited', phase: 'Error', message };
 }
 
-/** Pods that register themselves, or accept calls by `allowedAudiences`, can start without a client. */
-function needsClient(facts: Facts, workload: Workload, { effective }: Usable): boolean {
+/** False for pods that register themselves, or have no use for a client. */
+function awaitsOperator(facts: Facts, workload: Workload, { effective }: Usable): boolean {
   const { config } = effective;
-  if (!config.oauthClients.await || config.identity.allowedAudiences.length > 0) return false;
+  if (!config.oauthClients.await) return false;
   const components = componentsOf({ metadata: { labels: workload.templateLabels } }, effective, true);
   return (
     components.credentials.inject &&
