@@ -99,7 +99,7 @@ async function openParts(settings: ProxySettings, given: TrafficParts): Promise<
 async function firstKeys({ keys: { keeper } }: Rules, signal: AbortSignal): Promise<string | undefined> {
   keeper.start();
   await keeper.keys(signal);
-  return keeper.outage();
+  return keeper.outage() && `the issuer's keys cannot be fetched: ${keeper.lastFailure()}`;
 }
 
 /** Returns the functions that remove the checks. */

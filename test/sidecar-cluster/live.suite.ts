@@ -47,7 +47,7 @@ export function liveSuite(node: () => SidecarNode): void {
   let token: string;
 
   const rossoctl = (...argv: readonly string[]) => cli([...argv, '-n', namespace, '--kubeconfig', bed.kubeconfig]);
-  const allow = (...allowedAudiences: readonly string[]) =>
+  const allow = (...allowedAudiences: string[]) =>
     applyAll(bed.client, [runtimeFor(own, { identity: { allowedAudiences } })]);
   const configure = (more: object) => {
     const identity = { url: `http://idp.${namespace}.svc:8080`, realm: 'agents', ...more };
@@ -118,7 +118,7 @@ export function liveSuite(node: () => SidecarNode): void {
   test('keys that cannot be fetched are waited for: the pod keeps its settings, and says which one is at fault', async () => {
     const sinceMs = Date.now();
     await configure({ jwksUrl: `http://typo.${namespace}.svc.cluster.local.:8080/keys` });
-    await untilSays('ConfigPropagated', 'Waiting', /identity\.jwksUrl.*live\/defaults/);
+    await untilSays('ConfigPropagated', 'Waiting', /identity\.jwksUrl.*live\/defaults.*keys cannot be fetched/);
     const { code, out } = await rossoctl('config', 'diff', pod.metadata.name ?? '');
     assert.equal(code, 1);
     assert.match(out, /identity\.jwksUrl/);

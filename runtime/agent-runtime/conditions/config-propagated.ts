@@ -80,10 +80,10 @@ function blocked(input: PropagationInput, state: 'refused' | 'waiting'): Desired
   const why = `${pods.length > 1 ? `${pod?.name} says: ` : ''}${blame}${fault.sentence.replace(/\.$/, '')}.`;
   const version = `Version ${wanted} of the ${topic}`;
   if (state === 'refused') {
-    const message = `${version} was refused by ${named(pods)}, where the last good one stays in force: ${why} Correct or revert the change.`;
+    const message = `${version} was refused by ${named(pods)}, where the last good one stays in force: ${why} Correct or revert the change: later ones wait for it.`;
     return condition('False', 'Refused', message);
   }
-  const message = `${version} does not work yet in ${named(pods)}, where the last good one stays in force: ${why} Mend that, or revert the change.`;
+  const message = `${version} does not work yet in ${named(pods)}, where the last good one stays in force: ${why} Mend that, or revert the change: later ones wait for it.`;
   return condition('False', 'Waiting', message);
 }
 

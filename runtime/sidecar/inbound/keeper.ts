@@ -37,6 +37,8 @@ export interface Keeper {
   refetched(signal: AbortSignal): Promise<{ readonly keys: Keys; readonly isDoubtful: boolean }>;
   /** Why no token can be checked now, in a sentence; undefined: they can. */
   outage(): string | undefined;
+  /** The URL, and why its last fetch failed. */
+  lastFailure(): string;
   /** What is wrong though tokens are still checked. */
   degraded(): string | undefined;
   /** Since the keys were last fetched; undefined before the first time. */
@@ -108,10 +110,11 @@ export function createKeeper(options: KeeperOptions): Keeper {
     return { kind: 'none', retryAfterSeconds: Math.max(1, Math.ceil((nextAtMs - clock.monotonicMs()) / 1000)) };
   }
 
+  const lastFailure = (): string => `${url} ${failure ?? 'has not answered yet'}`;
   const outage = (): string | undefined => {
     if (known().kind === 'held') return undefined;
     const state = held === undefined ? 'were never fetched' : `are older than ${maxAgeMs / 60_000} min`;
-    return `no token can be checked: the issuer's keys ${state}: ${url} ${failure ?? 'has not answered yet'}`;
+    return `no token can be checked: the issuer's keys ${state}: ${lastFailure()}`;
   };
 
   return {
@@ -130,6 +133,7 @@ export function createKeeper(options: KeeperOptions): Keeper {
       return { keys: known(), isDoubtful: failure !== undefined };
     },
     outage,
+    lastFailure,
     ageSeconds,
     degraded: () => {
       if (failure === undefined || outage() !== undefined) return undefined;

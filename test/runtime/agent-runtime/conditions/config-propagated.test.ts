@@ -51,7 +51,7 @@ test('Refused names the field, its layer and the pod, once as an event, and ends
   );
   assert.equal(
     fleet.message(),
-    `Version ${fleet.pod('a').has()} of the settings was refused by pod b, where the last good one stays in force: identity.clockSkewSeconds (platform): it is no number. Correct or revert the change.`,
+    `Version ${fleet.pod('a').has()} of the settings was refused by pod b, where the last good one stays in force: identity.clockSkewSeconds (platform): it is no number. Correct or revert the change: later ones wait for it.`,
   );
   assert.equal(fleet.says('Healthy'), 'False Refused');
   assert.deepEqual(fleet.pass().events, []);
@@ -138,6 +138,32 @@ test('a move to a realm whose client is awaited is held back, and the pods stay 
   assert.deepEqual([fleet.says(), fleet.says('Ready')], ['False HeldBack', 'False ClientAwaited']);
   assert.equal(fleet.says('PodsInjected'), 'False PodsOutdated');
 });
+
+const registered = { identity: { url: 'https://idp.test', realm: 'agents' } };
+const misspelt = { identity: { ...registered.identity, realm: 'agnets' } };
+const oauthClients = { registrars: [registered.identity] };
+
+for (const where of ['a ConfigMap', 'the AgentRuntime']) {
+  test(`a realm that is misspelt in ${where} replaces no pod, nor is that advised, also with allowedAudiences`, () => {
+    const fleet = createFleet(layers({ ...registered, oauthClients }));
+    fleet.edit(audience);
+    fleet.add('a').connect();
+    fleet.pass();
+    const keycloak = { realm: 'agnets' };
+    if (where === 'a ConfigMap') fleet.configure(layers({ ...misspelt, oauthClients }));
+    else fleet.edit({ identity: { ...audience.identity, clientRegistration: { provider: 'keycloak', keycloak } } });
+    fleet.pod('a').answer();
+    fleet.pass();
+    assert.deepEqual([fleet.says(), fleet.says('Ready')], ['False HeldBack', 'False ClientAwaited']);
+    assert.match(fleet.message('Ready'), /no registrar serves .*\/agnets\./);
+    assert.match(fleet.message('PodsInjected'), /Do not restart them yet: condition Ready says why\.$/);
+    fleet.configure(layers({ ...registered, oauthClients }));
+    fleet.edit(audience);
+    fleet.pod('a').answer();
+    fleet.pass();
+    assert.notEqual(fleet.says(), 'False HeldBack');
+  });
+}
 
 test('NewPodsOnly and PodsOutdated name only what the running pods could not take', () => {
   const fleet = following();
