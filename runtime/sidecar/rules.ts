@@ -41,6 +41,8 @@ export interface Rules extends Readonly<Record<Direction, Decide>> {
   readonly keys: IssuerKeys;
   readonly tokens: Tokens;
   readonly mismatch: IssuerMismatch;
+  /** Every issuer that was in force before in this process. */
+  readonly formerIssuers: readonly string[];
 }
 
 /** Keys and tokens have a client each, so that exchanges cannot crowd out the keys. */
@@ -79,7 +81,9 @@ export function createRules(settings: ProxySettings, parts: RuleParts, before?: 
     skewSeconds: settings.skewSeconds,
     isMtlsRequired: settings.mtls === 'strict',
   });
-  return { settings, keys, tokens, mismatch, inbound, outbound: outboundRules(settings, parts, tokens.tokenFor) };
+  const formerIssuers = before === undefined ? [] : [...new Set([...before.formerIssuers, before.settings.issuer])];
+  const outbound = outboundRules(settings, parts, { tokenFor: tokens.tokenFor, formerIssuers });
+  return { settings, keys, tokens, mismatch, formerIssuers, inbound, outbound };
 }
 
 function openKeys({ jwksUrl: url, idpAuthorities: authorities }: ProxySettings, parts: RuleParts): IssuerKeys {
@@ -114,12 +118,16 @@ function openTokens(settings: ProxySettings, parts: RuleParts): Tokens {
   return { tokenFor: createTokenCache({ fetchToken, clientId, clock, metrics }), refusal, close: () => client.close() };
 }
 
-function outboundRules(settings: ProxySettings, { placeOf, identity, clock }: RuleParts, tokenFor: TokenFor): Decide {
+function outboundRules(
+  settings: ProxySettings,
+  { placeOf, identity, clock }: RuleParts,
+  given: Pick<Tokens, 'tokenFor'> & Pick<Rules, 'formerIssuers'>,
+): Decide {
   const { issuer, fallback, explicit, ports } = settings;
   const { addresses: own } = settings.pod;
   const routes = [...settings.routes, ...providerRoutes([issuer, settings.tokenUrl, settings.jwksUrl])];
   const mtls = { mode: settings.mtls, unavailable: () => unavailable(settings, identity) };
-  const outbound = createOutbound({ issuer, routes, fallback, tokenFor, placeOf, own, mtls, clock });
+  const outbound = createOutbound({ ...given, issuer, routes, fallback, placeOf, own, mtls, clock });
   return explicit === undefined ? outbound : createExplicit({ outbound, routes, placeOf, own, port: ports.outbound });
 }
 

@@ -117,6 +117,8 @@ promises:
     runtime/authbridge/forged.test.ts:
       - "a container of the application as the proxy’s user bypasses it, with a marker as without"
   Token confinement:
+    sidecar-envoy/live.test.ts:
+      - "a caller's token of the one before is still exchanged"
     runtime/sidecar/outbound/decide.test.ts:
       - "no route, the caller's token to the internet"
       - "no route, the caller's token to an address"

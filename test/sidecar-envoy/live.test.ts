@@ -189,6 +189,11 @@ test('keys and exchanged tokens are kept through a change that does not concern 
   assert.deepEqual([await callTool(), await ask(bearing(good)), pod.asked.length], [exchanged, '200', count]);
 });
 
+test("after a change of the issuer, a caller's token of the one before is still exchanged and never passed on", async () => {
+  await put({ ...exchange, ISSUER: issuerOf('b'), JWKS_URL: `${pod.idpUrl}/b/certs` });
+  assert.equal(await callTool(), exchanged);
+});
+
 test('an exchange that is under way ends with the client that it began with', async () => {
   const asked = Promise.withResolvers<Parameters<http.RequestListener>>();
   const slowPort = await pod.outside(http.createServer((...call) => asked.resolve(call)));

@@ -17,6 +17,8 @@ import { createSubjectOf, hasSeveralCredentials } from './subject.ts';
 export interface OutboundOptions {
   /** Tokens of this issuer count as callers' tokens. */
   readonly issuer: string;
+  /** And of these, which the pod trusted before: the agent may still hold such tokens. */
+  readonly formerIssuers?: readonly string[];
   readonly routes: readonly Route[];
   /**
    * The exchange target if no route matches; undefined refuses such requests. Applies to cluster Services only, because the
@@ -50,7 +52,7 @@ interface Call {
  * route matches.
  */
 export function createOutbound(options: OutboundOptions): Decide {
-  const subjectOf = createSubjectOf(options.issuer);
+  const subjectOf = createSubjectOf([options.issuer, ...(options.formerIssuers ?? [])]);
   return (head, signal) => {
     const values = head.values('authorization');
     const subject = subjectOf(values[0]);

@@ -15,14 +15,14 @@ interface Found {
 /** Each costs about 200 bytes. */
 const maxHeaders = 10_000;
 
-/** The first JWT of that issuer, under any scheme. A header seen before is not parsed again; only its digest is kept. */
-export function createSubjectOf(issuer: string): (value: string | undefined) => TokenSpec['subject'] {
+/** The first JWT of one of these issuers, under any scheme. A header seen before is not parsed again; only its digest is kept. */
+export function createSubjectOf(issuers: readonly unknown[]): (value: string | undefined) => TokenSpec['subject'] {
   const known = createLru<Found>(maxHeaders);
 
   function find(value: string, key: string): Found | undefined {
     for (const { 0: token, index: start } of value.matchAll(/[^\s,="]+/g)) {
       const claims = unverifiedClaims(token);
-      if (claims?.['iss'] !== issuer) continue;
+      if (claims === undefined || !issuers.includes(claims['iss'])) continue;
       const { exp } = claims;
       const found = { start, end: start + token.length, expiresAtMs: typeof exp === 'number' ? exp * 1000 : 0 };
       known.set(key, found);
