@@ -80,13 +80,13 @@ function stepOn(workload: Workload, facts: Facts): EnrolmentStep {
   const restarts = configHash !== now.configHash || type !== now.type;
   const awaited = restarts ? awaitedClient(facts, workload, settled?.podSettings) : undefined;
   if (awaited !== undefined) return untouched(awaited, workload);
-  const obstacle = broken ?? (restarts ? undefined : mistakenEdit(facts, workload));
+  const obstacle = broken ?? mistakenEdit(facts, workload, restarts);
   return { ...difference(workload, type, configHash), owns: workload, obstacle, settled, afterMs };
 }
 
 /** An edit of the AgentRuntime restarts nothing, but its owner must not be told to restart pods into a misspelt realm. */
-function mistakenEdit(facts: Facts, workload: Workload): EnrolmentObstacle | undefined {
-  const built = workload.rollout === 'running' ? [] : (facts.pods ?? []).map(({ settings }) => settings);
+function mistakenEdit(facts: Facts, workload: Workload, restarts: boolean): EnrolmentObstacle | undefined {
+  const built = restarts || workload.rollout === 'running' ? [] : (facts.pods ?? []).map(({ settings }) => settings);
   return unservedRealm(facts, workload, built);
 }
 

@@ -118,7 +118,7 @@ promises:
       - "a container of the application as the proxy’s user bypasses it, with a marker as without"
   Token confinement:
     sidecar-envoy/live.test.ts:
-      - "a caller's token of the one before is still exchanged"
+      - "a caller's token of the issuer before is still exchanged"
     runtime/sidecar/outbound/decide.test.ts:
       - "no route, the caller's token to the internet"
       - "no route, the caller's token to an address"

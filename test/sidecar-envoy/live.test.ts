@@ -187,11 +187,8 @@ test('keys and exchanged tokens are kept through a change that does not concern 
   const count = pod.asked.length;
   await put({ ...exchange, BYPASS_PATHS: '[]' });
   assert.deepEqual([await callTool(), await ask(bearing(good)), pod.asked.length], [exchanged, '200', count]);
-});
-
-test("after a change of the issuer, a caller's token of the one before is still exchanged and never passed on", async () => {
   await put({ ...exchange, ISSUER: issuerOf('b'), JWKS_URL: `${pod.idpUrl}/b/certs` });
-  assert.equal(await callTool(), exchanged);
+  assert.equal(await callTool(), exchanged, "a caller's token of the issuer before is still exchanged");
 });
 
 test('an exchange that is under way ends with the client that it began with', async () => {

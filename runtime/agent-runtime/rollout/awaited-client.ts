@@ -27,10 +27,9 @@ export function awaitedClient(
   settings: PodSettings | undefined,
 ): EnrolmentObstacle | undefined {
   const used = inForce(facts.configuration);
-  if (used === undefined) return undefined;
-  const unserved = unservedRealm(facts, workload, [facts.runtime.status?.podSettings]);
-  if (unserved !== undefined) return unserved;
-  if (!lacksClient(facts, workload, used)) return undefined;
+  if (used === undefined || !lacksClient(facts, workload, used)) {
+    return unservedRealm(facts, workload, [facts.runtime.status?.podSettings]);
+  }
   const isFirst = enrolled(workload).configHash === undefined;
   if (!isFirst && !changesClient(facts, workload, used, settings)) return undefined;
   const condition = conditionOf(facts.runtime.status, 'ClientRegistered');
