@@ -1,5 +1,5 @@
 // Runs a built Keycloak.
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { answersOk, type Component, endProcesses, untilReady } from '../component.ts';
 import type { Owner } from '../owner.ts';
@@ -76,13 +76,22 @@ function javaOptions(home: string, dir: string, { archivesClasses = false }: Ser
     '-Djava.util.logging.manager=org.jboss.logmanager.LogManager',
     '-Dpicocli.disable.closures=true',
     '-Dquarkus-log-max-startup-records=10000',
-    `-Dkc.home.dir=${home}`,
+    `-Dkc.home.dir=${ownHome(home, dir)}`,
     `-Djboss.server.config.dir=${join(home, 'conf')}`,
     ...opened.map((what) => `--add-opens=${what}=ALL-UNNAMED`),
     '-cp',
     join(home, 'lib', 'quarkus-run.jar'),
     'io.quarkus.bootstrap.runner.QuarkusEntryPoint',
   ];
+}
+
+/** Keycloak writes its trust store below its home and reads it later. In a shared home it could get that of another lab. */
+function ownHome(home: string, dir: string): string {
+  const own = join(dir, 'home');
+  rmSync(own, { recursive: true, force: true });
+  mkdirSync(own);
+  for (const name of ['conf', 'lib', 'providers', 'themes']) symlinkSync(join(home, name), join(own, name));
+  return own;
 }
 
 function serverOptions(dir: string, { host, hostname, port, secure, management, trusted }: Served): readonly string[] {
