@@ -83,9 +83,13 @@ export function liveSuite(node: () => SidecarNode): void {
       assert.match(condition?.message ?? '', message);
     });
 
-  const answersSince = async (url: string, sinceMs: number) => [
-    ...new Set((await callsTo(bed, url, sinceMs)).map(({ status, error }) => status ?? error)),
-  ];
+  /** Waits until there is one. */
+  const answersSince = (url: string, sinceMs: number) =>
+    untilSucceeds(async () => {
+      const calls = await callsTo(bed, url, sinceMs);
+      assert.notEqual(calls.length, 0, `no call to ${url} has been answered`);
+      return [...new Set(calls.map(({ status, error }) => status ?? error))];
+    });
 
   async function assertSamePod(restarts = 0): Promise<void> {
     const same = await bed.untilInjected('agent');
@@ -108,7 +112,11 @@ export function liveSuite(node: () => SidecarNode): void {
   }
 
   test('an edited ConfigMap and an edited AgentRuntime are in force in the same pod, and no call fails', async (t) => {
-    assert.deepEqual([await answersSince(urls.opened, 0), (await answersSince(urls.added, 0)).at(-1)], [[401], 401]);
+    const sinceMs = Date.now();
+    assert.deepEqual(
+      [await answersSince(urls.opened, sinceMs), await answersSince(urls.added, sinceMs)],
+      [[401], [401]],
+    );
     await assertInForce(t, () => configure({ bypassPaths: ['/opened'] }), urls.opened, 200);
     await assertInForce(t, () => allow('agent', 'added'), urls.added, 200);
     await untilSays('ConfigPropagated', 'InForce');
@@ -122,6 +130,7 @@ export function liveSuite(node: () => SidecarNode): void {
     const { code, out } = await rossoctl('config', 'diff', pod.metadata.name ?? '');
     assert.equal(code, 1);
     assert.match(out, /identity\.jwksUrl/);
+    await untilAnswered(bed, urls.opened, 200);
     assert.deepEqual(
       [await answersSince(urls.kept, sinceMs), await answersSince(urls.opened, sinceMs)],
       [[200], [200]],
