@@ -3,7 +3,8 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, renameSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { build } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
+import { pageFiles } from '../runtime/operator/page-files.ts';
 import { parseCommandLine } from './command-line.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
@@ -15,6 +16,20 @@ export interface Bundle {
   /** Names of the npm packages whose code is in it, sorted. */
   readonly packages: readonly string[];
 }
+
+/** Puts the finished files of the fleet page in place of the module that builds them. */
+const builtPage: Plugin = {
+  name: 'built-page',
+  setup(bundler) {
+    bundler.onLoad({ filter: /runtime[\\/]operator[\\/]page-files\.ts$/ }, async () => {
+      const members = Object.entries(await pageFiles()).map(([name, { gzip, ...rest }]) => {
+        const bytes = `Buffer.from('${Buffer.from(gzip).toString('base64')}', 'base64')`;
+        return `'${name}': { ...${JSON.stringify(rest)}, gzip: ${bytes} }`;
+      });
+      return { contents: `export const pageFiles = async () => ({ ${members.join(', ')} });` };
+    });
+  },
+};
 
 /** Bundles `entry` (relative to the repository) into `outFile`; deterministic for the same sources. */
 export async function bundle(entry: string, outFile: string): Promise<Bundle> {
@@ -33,6 +48,7 @@ export async function bundle(entry: string, outFile: string): Promise<Bundle> {
     minifyWhitespace: true,
     legalComments: 'none',
     metafile: true,
+    plugins: [builtPage],
     logLevel: 'warning',
     banner: { js: "import{createRequire as __cr}from'node:module';const require=__cr(import.meta.url);" },
   });

@@ -6,7 +6,7 @@ import path from 'node:path';
 import test from 'node:test';
 
 const root = path.resolve(import.meta.dirname, '..');
-const sources = globSync('{runtime,constructs,stacks,scripts,bin,examples}/**/*.ts', { cwd: root }).sort();
+const sources = globSync('{runtime,constructs,stacks,scripts,bin,examples}/**/*.{ts,tsx}', { cwd: root }).sort();
 
 /** Features never import each other: they meet in the Kubernetes API. */
 const features = [
@@ -53,6 +53,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'runtime/oauth',
     'runtime/process',
   ],
+  'runtime/fleet/page': ['runtime/api'],
   'runtime/cli': ['runtime'],
   'runtime/operator': ['runtime'],
   constructs: [
@@ -71,7 +72,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
 
 /** Only these names may do I/O, read the clock or the environment; everything else is values in, value out. */
 const impure =
-  /^runtime\/(process|engine|cli|operator)\/|\/(main|settings|controller|observe|gather|fetch|read|find|webhook)\.ts$|^runtime\/sidecar\/(.*\/)?(client|server|process|keeper|files|apply)\.ts$/;
+  /^runtime\/(process|engine|cli|operator)\/|\/(main|settings|controller|observe|gather|fetch|read|find|webhook)\.tsx?$|^runtime\/sidecar\/(.*\/)?(client|server|process|keeper|files|apply)\.ts$/;
 const effects: readonly (readonly [string, RegExp])[] = [
   ['reads the clock', /\bDate\.now\(|new Date\(\)|performance\.now\(/],
   ['reads the environment', /\bprocess\.(env|argv)\b|'node:process'/],

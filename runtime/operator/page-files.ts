@@ -1,0 +1,28 @@
+/** Builds the fleet page from its sources. In the operator's bundle `scripts/bundle.ts` replaces this module by its result. */
+
+import { createHash } from 'node:crypto';
+import path from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { type PageFileName, type PageFiles, pageFileTypes } from '../api/fleet-page.ts';
+
+/** The same sources give the same bytes. */
+export async function pageFiles(): Promise<PageFiles> {
+  const { build } = await import('esbuild');
+  const { outputFiles } = await build({
+    absWorkingDir: path.join(import.meta.dirname, '../fleet/page'),
+    entryPoints: [{ in: 'main.tsx', out: 'page' }, 'page.css', 'index.html', 'icon.svg'],
+    loader: { '.html': 'copy', '.svg': 'copy' },
+    outdir: 'out',
+    write: false,
+    bundle: true,
+    minify: true,
+    target: 'es2023',
+    logLevel: 'silent',
+  });
+  const files = outputFiles.map(({ path: file, contents }) => {
+    const name = path.basename(file) as PageFileName;
+    const etag = `"${createHash('sha256').update(contents).digest('hex').slice(0, 16)}"`;
+    return [name, { type: pageFileTypes[name], gzip: gzipSync(contents, { level: 9 }), etag }];
+  });
+  return Object.fromEntries(files) as PageFiles;
+}
