@@ -23,8 +23,46 @@ export interface RequestHead {
   readonly destination: Endpoint | undefined;
   /** Inbound: the request came over mutual TLS. */
   readonly isTls: boolean;
+  /** Inbound, over mutual TLS: the SPIFFE ID of the caller's certificate. */
+  readonly peer?: string | undefined;
   /** The request did not end with its headers. HTTP/2 need not announce a body in any header. */
   readonly hasBody: boolean;
+}
+
+/** Whom a token stands for. The texts are fit for a log. */
+export interface Bearer {
+  /** Undefined for a client's own token. */
+  readonly user: User | undefined;
+  /** Whom the token was issued to: `azp`, else `client_id`. */
+  readonly client: string | undefined;
+}
+
+export interface User {
+  /** `preferred_username`, else `sub`. */
+  readonly name: string;
+  /** `sub`. */
+  readonly id: string;
+  /** 16 hex digits of SHA-256 over issuer and `sub`. */
+  readonly hash: string;
+}
+
+/** What the rules learnt on their way to a decision, for its audit line and its span. */
+export interface Facts {
+  /** Only of a token whose signature was checked: by this pod, or by the identity provider in an exchange. */
+  readonly bearer?: Bearer | undefined;
+  /** SHA-256 of the caller's token, the same in and out; inbound only if it let the call in. It never leaves the process. */
+  readonly tokenDigest?: string | undefined;
+  /** Outbound: the host pattern of the route that decided. */
+  readonly route?: string | undefined;
+  /** Outbound: the call waited for the identity provider. */
+  readonly exchange?: Exchange | undefined;
+}
+
+export interface Exchange {
+  /** Monotonic. */
+  readonly begunMs: number;
+  readonly tookMs: number;
+  readonly outcome: 'token' | 'refused' | 'misconfigured' | 'unavailable';
 }
 
 /** Forwards the request with these changes. */
@@ -39,6 +77,7 @@ export interface Pass {
   readonly destination?: Endpoint;
   /** Outbound: Envoy sends it by mutual TLS, or answers 503. Default false. */
   readonly isMtls?: boolean;
+  readonly facts?: Facts;
 }
 
 /** Answers the request locally, without forwarding it. */
@@ -53,9 +92,20 @@ export interface CallRefusal {
   readonly description: string;
   /** More response headers, such as `www-authenticate` and `retry-after`; names in lower case. */
   readonly headers?: Readonly<Record<string, string>>;
+  readonly facts?: Facts;
 }
 
 export type Decision = Pass | CallRefusal;
+
+/** Open paths, probes and calls to the platform's collector are counted, but have no audit line and no span. */
+export function isQuiet({ reason }: Decision): boolean {
+  return reason === 'bypass' || reason === 'collector';
+}
+
+/** Who made an inbound call, by the best proof: its certificate, else its token. */
+export function callerOf({ peer }: RequestHead, { facts }: Decision): string | undefined {
+  return peer ?? facts?.bearer?.client;
+}
 
 /**
  * The rules of one direction. `signal` aborts with the request or its deadline. If it is already aborted, no work may start and

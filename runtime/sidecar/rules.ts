@@ -13,7 +13,7 @@ import { createVerified } from './inbound/verified-tokens.ts';
 import type { PlaceOf } from './outbound/addresses.ts';
 import { createTokenCache, type TokenFor } from './outbound/cache.ts';
 import { type Assertion, createOwnAuth, makerOf, noCredentials } from './outbound/credentials.ts';
-import { createOutbound } from './outbound/decide.ts';
+import { createOutbound, type OutboundOptions } from './outbound/decide.ts';
 import { createExplicit } from './outbound/explicit.ts';
 import { createTokenFetcher } from './outbound/fetch.ts';
 import { type LiveCredentials, serviceAccountToken } from './outbound/files.ts';
@@ -67,6 +67,7 @@ export function createRules(settings: ProxySettings, parts: RuleParts, before?: 
   const tokens =
     keptIfSame('tokenUrl', 'idpAuthorities', 'clientAuth', 'issuer')?.tokens ?? openTokens(settings, parts);
   const mismatch = keptIfSame('issuer', 'jwksUrl')?.mismatch ?? createIssuerMismatch();
+  const verified = createVerified();
   const inbound = createInbound({
     issuer: settings.issuer,
     audiences: settings.audiences,
@@ -74,7 +75,7 @@ export function createRules(settings: ProxySettings, parts: RuleParts, before?: 
     bypass: createBypass(settings.bypassPaths, settings.probes, settings.cardPath),
     allowsPreflights: settings.allowsPreflights,
     keeper: keys.keeper,
-    verified: createVerified(),
+    verified,
     verify: mismatch.verify,
     clock: parts.clock,
     metrics: parts.metrics,
@@ -82,7 +83,11 @@ export function createRules(settings: ProxySettings, parts: RuleParts, before?: 
     isMtlsRequired: settings.mtls === 'strict',
   });
   const formerIssuers = before === undefined ? [] : [...new Set([...before.formerIssuers, before.settings.issuer])];
-  const outbound = outboundRules(settings, parts, { tokenFor: tokens.tokenFor, formerIssuers });
+  const outbound = outboundRules(settings, parts, {
+    tokenFor: tokens.tokenFor,
+    bearerOf: verified.bearerOf,
+    formerIssuers,
+  });
   return { settings, keys, tokens, mismatch, formerIssuers, inbound, outbound };
 }
 
@@ -121,7 +126,7 @@ function openTokens(settings: ProxySettings, parts: RuleParts): Tokens {
 function outboundRules(
   settings: ProxySettings,
   { placeOf, identity, clock }: RuleParts,
-  given: Pick<Tokens, 'tokenFor'> & Pick<Rules, 'formerIssuers'>,
+  given: Pick<OutboundOptions, 'tokenFor' | 'bearerOf' | 'formerIssuers'>,
 ): Decide {
   const { issuer, fallback, explicit, ports } = settings;
   const { addresses: own } = settings.pod;

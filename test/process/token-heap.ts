@@ -19,15 +19,16 @@ const tokenFor = createTokenCache({
   metrics: createMetrics({ process: false }),
 });
 const verified = createVerified();
+const isVerified = () => verified.get(text(subject), 'generation', Date.now()) !== undefined;
 
 async function seeSubject(): Promise<boolean> {
   const token = text(subject);
   const untilMs = Date.now() + lifeMs;
-  verified.has(token, 'generation', Date.now());
-  verified.add(token, 'generation', untilMs);
+  verified.get(token, 'generation', Date.now());
+  verified.add(token, 'generation', { untilMs, bearer: { user: undefined, client: undefined } });
   const spec = { audience: 'tool', scopes: [], tokenUrl: '', subject: { token, expiresAtMs: untilMs } };
   const outcome = await tokenFor(spec, new AbortController().signal);
-  return outcome?.kind === 'token' && verified.has(text(subject), 'generation', Date.now());
+  return outcome?.kind === 'token' && isVerified();
 }
 
 const isSeen = await seeSubject();
@@ -37,5 +38,5 @@ for await (const chunk of getHeapSnapshot()) chunks.push(Buffer.from(chunk));
 const heap = Buffer.concat(chunks);
 const has = (bytes: Buffer) => heap.includes(text(bytes));
 // Used after the snapshot, so that both caches were alive in it.
-const isKept = isSeen && verified.has(text(subject), 'generation', Date.now()) && typeof tokenFor === 'function';
+const isKept = isSeen && isVerified() && typeof tokenFor === 'function';
 process.stdout.write(JSON.stringify({ isKept, subject: has(subject), exchanged: has(exchanged) }));

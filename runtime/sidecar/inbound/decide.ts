@@ -3,7 +3,7 @@
 import { authorizationOf } from '../../oauth/bearer.ts';
 import type { Clock } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
-import type { Decide, Decision } from '../decision.ts';
+import type { Decide, Decision, Facts, Pass } from '../decision.ts';
 import type { Asked, PathAccess } from './bypass.ts';
 import type { KeySet } from './jwks.ts';
 import type { Keeper, Keys } from './keeper.ts';
@@ -43,7 +43,14 @@ const realm = 'rossoctl';
 
 export const maxSkewSeconds = 300;
 
-type Outcome = 'verified' | InboundRefusal | ({ readonly reason: InboundRefusal } & Omit<RefusalDetail, 'realm'>);
+type Outcome = Pass | InboundRefusal | Refused;
+
+interface Refused extends Omit<RefusalDetail, 'realm'> {
+  readonly reason: InboundRefusal;
+  readonly facts?: Facts;
+}
+
+const isPass = (outcome: Outcome): outcome is Pass => typeof outcome !== 'string' && 'kind' in outcome;
 
 /**
  * A request passes unchanged: the application needs the caller's token for its own calls. We add no headers, so any header with
@@ -68,9 +75,10 @@ export function createInbound(options: InboundOptions): Decide {
 }
 
 function decisionFor(outcome: Outcome): Decision {
-  if (outcome === 'verified') return { kind: 'pass', reason: 'token' };
+  if (isPass(outcome)) return outcome;
   if (typeof outcome === 'string') return inboundRefusal(outcome, { realm });
-  return inboundRefusal(outcome.reason, { ...outcome, realm });
+  const { reason, facts } = outcome;
+  return { ...inboundRefusal(reason, { ...outcome, realm }), ...(facts && { facts }) };
 }
 
 type Check = (token: string) => Outcome | Promise<Outcome>;
@@ -102,18 +110,17 @@ function tokenCheck(options: InboundOptions): (token: string, signal: AbortSigna
 
   function withKeys(keys: Keys, token: string, signal: AbortSignal): Outcome | Promise<Outcome> {
     if (keys.kind === 'none') return { reason: 'keys-unavailable', retryAfterSeconds: keys.retryAfterSeconds };
-    if (verified.has(token, generation(options, keys), clock.now().getTime())) {
-      verifications.inc({ result: 'remembered' });
-      return 'verified';
-    }
-    return verify(keys, token, signal);
+    const facts = verified.get(token, generation(options, keys), clock.now().getTime());
+    if (facts === undefined) return verify(keys, token, signal);
+    verifications.inc({ result: 'remembered' });
+    return { kind: 'pass', reason: 'token', facts };
   }
 
   async function verify(keys: KeySet, token: string, signal: AbortSignal): Promise<Outcome> {
     signal.throwIfAborted();
     const outcome = await judge(options, keys, token);
     const settled = outcome === 'key-unknown' ? await withNewerKeys(keys, token, signal) : outcome;
-    verifications.inc({ result: settled === 'verified' ? 'verified' : 'refused' });
+    verifications.inc({ result: isPass(settled) ? 'verified' : 'refused' });
     return settled;
   }
 
@@ -148,17 +155,18 @@ async function judge(options: InboundOptions, keys: KeySet, token: string): Prom
   };
   const result = await verify(token, keys.keyFor, expectations, clock.now());
   if (result.kind === 'valid') {
-    verified.add(token, generation(options, keys), result.untilMs);
-    return 'verified';
+    return { kind: 'pass', reason: 'token', facts: verified.add(token, generation(options, keys), result) };
   }
+  const { violation: reason, bearer } = result;
+  if (bearer === undefined) return reason;
   // Refuses even while the client id is pending: audiences are configured, and the id may never arrive.
-  return result.violation === 'audience' ? notForUs(expectations.audiences) : result.violation;
+  return { ...(reason === 'audience' ? notForUs(expectations.audiences) : { reason }), facts: { bearer } };
 }
 
 const maxNamed = 3;
 
 /** Only holders of a genuine token learn the expected audiences. */
-function notForUs(audiences: readonly string[]): Outcome {
+function notForUs(audiences: readonly string[]): Refused {
   const named = audiences.slice(0, maxNamed).join(', ');
   return { reason: 'audience', description: `the token is not for this agent: get one for the audience ${named}` };
 }

@@ -9,6 +9,8 @@ import {
 } from 'jose';
 import { bytesOfBase64Url } from '../../encoding/base64.ts';
 import { unverifiedClaims } from '../../oauth/bearer.ts';
+import { bearerOf } from '../audit/bearer.ts';
+import type { Bearer } from '../decision.ts';
 import { type ClaimViolation, type Expectations, earlyViolation, lateViolation } from './claims.ts';
 
 /** Why a token is refused, as a metric's label. `key-unknown`: none of the issuer's keys made it, as far as they are known. */
@@ -16,8 +18,9 @@ export type TokenViolation = 'malformed' | 'algorithm' | 'type' | 'key-unknown' 
 
 export type TokenResult =
   /** `untilMs` is by the wall clock, skew included. */
-  | { readonly kind: 'valid'; readonly untilMs: number }
-  | { readonly kind: 'invalid'; readonly violation: TokenViolation };
+  | { readonly kind: 'valid'; readonly untilMs: number; readonly bearer: Bearer }
+  /** With `bearer` if the signature is good. */
+  | { readonly kind: 'invalid'; readonly violation: TokenViolation; readonly bearer?: Bearer };
 
 /** The key a token names, out of those that are known now. Throws jose's `JWKSNoMatchingKey` and `JWKSMultipleMatchingKeys`. */
 export type KeyFor = CompactVerifyGetKey;
@@ -59,9 +62,12 @@ export async function verifyToken(
   const violation = headerViolation(header);
   if (violation !== undefined) return invalid(violation);
   const held = { ...expectations, claims, nowSeconds: now.getTime() / 1000 };
-  const refused = earlyViolation(held) ?? (await signatureViolation(token, keyFor)) ?? lateViolation(held);
+  const refused = earlyViolation(held) ?? (await signatureViolation(token, keyFor));
   if (refused !== undefined) return invalid(refused);
-  return { kind: 'valid', untilMs: (Number(claims['exp']) + expectations.skewSeconds) * 1000 };
+  const bearer = bearerOf(claims);
+  const late = lateViolation(held);
+  if (late !== undefined) return { kind: 'invalid', violation: late, bearer };
+  return { kind: 'valid', untilMs: (Number(claims['exp']) + expectations.skewSeconds) * 1000, bearer };
 }
 
 function headerOf(token: string): ProtectedHeaderParameters | undefined {

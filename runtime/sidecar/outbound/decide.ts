@@ -4,7 +4,7 @@ import { type Authority, authorityOf, isAddress, sameAddress } from '../../encod
 import type { TokenSpec, TokenTarget } from '../../oauth/token-request.ts';
 import type { TokenOutcome } from '../../oauth/token-response.ts';
 import type { Clock } from '../../process/clock.ts';
-import type { Decide, Decision, Pass, RequestHead } from '../decision.ts';
+import type { Bearer, Decide, Decision, Facts, Pass, RequestHead } from '../decision.ts';
 import type { MtlsMode } from '../envoy/intent.ts';
 import type { Place, PlaceOf } from './addresses.ts';
 import { andThen } from './and-then.ts';
@@ -26,6 +26,8 @@ export interface OutboundOptions {
    */
   readonly fallback: TokenTarget | undefined;
   readonly tokenFor: TokenFor;
+  /** Whom a token stands for that the inbound rules have verified. Default: they have verified none. */
+  readonly bearerOf?: (tokenDigest: string) => Bearer | undefined;
   readonly placeOf: PlaceOf;
   /** The pod's own addresses: no token is made for itself. */
   readonly own?: readonly string[];
@@ -44,6 +46,10 @@ interface Call {
   readonly authority: Authority;
   /** The caller's token, if the request holds one. */
   readonly subject: TokenSpec['subject'];
+  /** Whom that token claims to stand for. */
+  readonly claimed: Bearer | undefined;
+  /** Filled in on the way to the decision. */
+  readonly facts: { -readonly [Name in keyof Facts]: Facts[Name] };
   readonly signal: AbortSignal;
 }
 
@@ -55,13 +61,16 @@ export function createOutbound(options: OutboundOptions): Decide {
   const subjectOf = createSubjectOf([options.issuer, ...(options.formerIssuers ?? [])]);
   return (head, signal) => {
     const values = head.values('authorization');
-    const subject = subjectOf(values[0]);
+    const { token: subject, digest: tokenDigest, claimed } = subjectOf(values[0]) ?? {};
+    const bearer = tokenDigest === undefined ? undefined : options.bearerOf?.(tokenDigest);
+    const facts = { bearer, tokenDigest, route: undefined, exchange: undefined };
     // The agent's own credentials may have any form, so only a header with a caller's token is held to one.
     const isSeveral = values.length > 1 || (subject !== undefined && hasSeveralCredentials(values[0] ?? ''));
-    if (isSeveral) return outboundRefusal('several-authorizations');
+    if (isSeveral) return { ...outboundRefusal('several-authorizations'), facts };
     const authority = authorityOf(head.authority);
-    if (authority === undefined) return outboundRefusal('authority');
-    return decide(options, { head, authority, subject, signal });
+    if (authority === undefined) return { ...outboundRefusal('authority'), facts };
+    const decision = decide(options, { head, authority, subject, claimed, facts, signal });
+    return andThen(decision, (it) => ({ ...it, facts }));
   };
 }
 
@@ -69,6 +78,7 @@ function decide(options: OutboundOptions, call: Call): Decision | Promise<Decisi
   const { head, authority, subject } = call;
   const route = routeOf(options.routes, authority.host, { port: authority.port ?? defaultPort, path: head.path });
   if (route === undefined && subject !== undefined && isShortName(call)) return asService(options, call);
+  call.facts.route = route?.host;
   const decision = route === undefined ? unrouted(options, call) : routed(options, call, route);
   if (!isMtlsRequired(options.mtls.mode, route, authority.host)) return decision;
   return andThen(decision, (it) => byMtls(options, it));
@@ -136,10 +146,21 @@ function exchanged(
 ): Decision | Promise<Decision> {
   const { subject, signal } = call;
   if (signal.aborted) return Promise.reject(signal.reason);
-  return andThen(options.tokenFor({ ...target, subject }, signal), (outcome) => {
+  const token = options.tokenFor({ ...target, subject }, signal);
+  return andThen(token instanceof Promise ? timed(options, call, token) : token, (outcome) => {
     const decision = withToken(outcome, reason);
-    return decision.kind === 'pass' ? bound(options, call, decision) : decision;
+    if (decision.kind !== 'pass') return decision;
+    // The identity provider has checked the signature.
+    call.facts.bearer = call.claimed;
+    return bound(options, call, decision);
   });
+}
+
+async function timed({ clock }: OutboundOptions, { facts }: Call, token: Promise<TokenOutcome | undefined>) {
+  const begunMs = clock.monotonicMs();
+  const outcome = await token;
+  facts.exchange = { begunMs, tookMs: clock.monotonicMs() - begunMs, outcome: outcome?.kind ?? 'unavailable' };
+  return outcome;
 }
 
 /** Sends the request to the host that it names. Otherwise a forged Host header could carry a token to another address. */

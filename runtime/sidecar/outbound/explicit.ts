@@ -44,7 +44,8 @@ function proxied(options: ExplicitOptions, head: RequestHead, signal: AbortSigna
     const remove = [...(decision.remove ?? []), ...forTheProxy];
     return andThen(
       decision.destination ?? placed(options, wanted, signal),
-      (destination): Decision => ('kind' in destination ? destination : { ...decision, destination, remove }),
+      (destination): Decision =>
+        'kind' in destination ? { ...destination, facts: decision.facts ?? {} } : { ...decision, destination, remove },
     );
   });
 }
@@ -56,7 +57,8 @@ const forTheProxy = ['proxy-authorization'];
 async function tunnelled(options: ExplicitOptions, head: RequestHead, signal: AbortSignal): Promise<Decision> {
   const authority = authorityOf(head.authority);
   if (authority?.port === undefined) return outboundRefusal('authority', { description: needsPort });
-  if (routeOf(options.routes, authority.host)?.action === 'deny') return outboundRefusal('denied');
+  const route = routeOf(options.routes, authority.host);
+  if (route?.action === 'deny') return { ...outboundRefusal('denied'), facts: { route: route.host } };
   const destination = await placed(options, { host: authority.host, port: authority.port }, signal);
   return 'kind' in destination ? destination : { kind: 'pass', reason: 'tunnel', destination };
 }

@@ -4,19 +4,28 @@ import { sha256Hex } from '../../encoding/digest.ts';
 import { createLru } from '../../encoding/lru.ts';
 import { unverifiedClaims } from '../../oauth/bearer.ts';
 import type { TokenSpec } from '../../oauth/token-request.ts';
+import { bearerOf } from '../audit/bearer.ts';
+import type { Bearer } from '../decision.ts';
+
+export interface Subject {
+  readonly token: NonNullable<TokenSpec['subject']>;
+  readonly digest: string;
+  /** What the token says of itself. Nobody has checked its signature yet. */
+  readonly claimed: Bearer;
+}
 
 /** Where a token is in its header. */
-interface Found {
+interface Found extends Omit<Subject, 'token'> {
   readonly start: number;
   readonly end: number;
   readonly expiresAtMs: number;
 }
 
-/** Each costs about 200 bytes. */
+/** Each costs about 600 bytes. */
 const maxHeaders = 10_000;
 
 /** The first JWT of one of these issuers, under any scheme. A header seen before is not parsed again; only its digest is kept. */
-export function createSubjectOf(issuers: readonly unknown[]): (value: string | undefined) => TokenSpec['subject'] {
+export function createSubjectOf(issuers: readonly unknown[]): (value: string | undefined) => Subject | undefined {
   const known = createLru<Found>(maxHeaders);
 
   function find(value: string, key: string): Found | undefined {
@@ -24,7 +33,9 @@ export function createSubjectOf(issuers: readonly unknown[]): (value: string | u
       const claims = unverifiedClaims(token);
       if (claims === undefined || !issuers.includes(claims['iss'])) continue;
       const { exp } = claims;
-      const found = { start, end: start + token.length, expiresAtMs: typeof exp === 'number' ? exp * 1000 : 0 };
+      const expiresAtMs = typeof exp === 'number' ? exp * 1000 : 0;
+      const end = start + token.length;
+      const found = { start, end, expiresAtMs, digest: sha256Hex(token), claimed: bearerOf(claims) };
       known.set(key, found);
       return found;
     }
@@ -36,7 +47,9 @@ export function createSubjectOf(issuers: readonly unknown[]): (value: string | u
     if (value?.includes('.') !== true) return undefined;
     const key = sha256Hex(value);
     const found = known.get(key) ?? find(value, key);
-    return found && { token: value.slice(found.start, found.end), expiresAtMs: found.expiresAtMs };
+    if (found === undefined) return undefined;
+    const { start, end, expiresAtMs, digest, claimed } = found;
+    return { token: { token: value.slice(start, end), expiresAtMs }, digest, claimed };
   };
 }
 

@@ -7,8 +7,8 @@ import type { TokenOutcome } from '../../../../runtime/oauth/token-response.ts';
 import { createOutbound, type OutboundOptions } from '../../../../runtime/sidecar/outbound/decide.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { noSignal } from '../../process/fixtures.ts';
-import type { HeadSpec } from '../inbound/fixtures.ts';
-import { call, callersToken, issuer, now, nowSeconds, placesIn, routesOf, tokenWith } from './fixtures.ts';
+import { type HeadSpec, issuer, now, nowSeconds } from '../inbound/fixtures.ts';
+import { call, callersToken, placesIn, routesOf, tokenWith, withoutFacts } from './fixtures.ts';
 
 const routes = routesOf(
   { host: 'tool-x', audience: 'tool-x' },
@@ -44,7 +44,7 @@ function bed(options: Partial<OutboundOptions> = {}, outcome?: TokenOutcome) {
     clock,
     ...options,
   });
-  const ask = async (spec: HeadSpec = {}) => decide(call(spec), noSignal);
+  const ask = async (spec: HeadSpec = {}) => withoutFacts(await decide(call(spec), noSignal));
   return { ask, decide, specs, looked, clock };
 }
 

@@ -2,7 +2,7 @@
 
 import type { TokenSpec } from '../../../../runtime/oauth/token-request.ts';
 import type { TokenOutcome } from '../../../../runtime/oauth/token-response.ts';
-import type { RequestHead } from '../../../../runtime/sidecar/decision.ts';
+import type { Decision, RequestHead } from '../../../../runtime/sidecar/decision.ts';
 import { createAddresses } from '../../../../runtime/sidecar/outbound/addresses.ts';
 import { type Route, readRoutes } from '../../../../runtime/sidecar/outbound/routes.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
@@ -31,6 +31,13 @@ export function call(spec: HeadSpec = {}): RequestHead {
     destination: { address: '10.1.0.5', port: 8080 },
     ...spec,
   });
+}
+
+/** What Envoy acts on. The facts are tested through the audit line. */
+export function withoutFacts(decision: Decision): Decision {
+  const copy = { ...decision };
+  delete copy.facts;
+  return copy;
 }
 
 export const specFor = (audience: string, token: string | undefined = callersToken): TokenSpec => ({

@@ -8,7 +8,7 @@ import { providerRoutes } from '../../../../runtime/sidecar/outbound/routes.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { noSignal } from '../../process/fixtures.ts';
 import type { HeadSpec } from '../inbound/fixtures.ts';
-import { call, callersToken, issuer, now, routesOf } from './fixtures.ts';
+import { call, callersToken, issuer, now, routesOf, withoutFacts } from './fixtures.ts';
 
 const routes = routesOf(
   { host: 'tool-x', audience: 'tool-x' },
@@ -18,7 +18,7 @@ const routes = routesOf(
   { host: '**.evil', action: 'deny' },
 );
 
-function decision(mtls: OutboundMtls, spec: HeadSpec) {
+async function decision(mtls: OutboundMtls, spec: HeadSpec) {
   const decide = createOutbound({
     issuer,
     routes: [...routes, ...providerRoutes(['http://keycloak.idp.svc:8080/'])],
@@ -28,7 +28,7 @@ function decision(mtls: OutboundMtls, spec: HeadSpec) {
     mtls,
     clock: fakeClock(now),
   });
-  return decide(call(spec), noSignal);
+  return withoutFacts(await decide(call(spec), noSignal));
 }
 
 async function way(mode: OutboundMtls['mode'], host: string, why?: string): Promise<string> {

@@ -1,0 +1,31 @@
+/** Reads from a token's claims whom it stands for. No other claim is ever recorded. */
+
+import { sha256Hex } from '../../encoding/digest.ts';
+import type { Json, JsonObject } from '../../encoding/strict-json.ts';
+import type { Bearer } from '../decision.ts';
+import { cleanText } from './text.ts';
+
+/** Called once a token; the caches keep the result. */
+export function bearerOf(claims: JsonObject): Bearer {
+  const client = textOf(claims['azp']) ?? textOf(claims['client_id']);
+  const id = textOf(claims['sub']);
+  const name = textOf(claims['preferred_username']) ?? id;
+  if (name === undefined || isClientsOwn(claims)) return { user: undefined, client };
+  const hash = sha256Hex(JSON.stringify([claims['iss'], claims['sub'] ?? name])).slice(0, 16);
+  return { user: { name, id: id ?? '', hash }, client };
+}
+
+/**
+ * RFC 9068, section 2.2: `sub` is then the client. Keycloak has a user for each client instead. Its name alone proves nothing,
+ * since a person may choose it, but only its tokens have `client_id`.
+ */
+function isClientsOwn({ sub, azp, client_id: clientId, preferred_username: name }: JsonObject): boolean {
+  if (sub !== undefined && sub === (azp ?? clientId)) return true;
+  return typeof clientId === 'string' && name === `service-account-${clientId.toLowerCase()}`;
+}
+
+/** A copy, since a part of a string keeps all of the claims in memory. */
+function textOf(claim: Json | undefined): string | undefined {
+  const text = typeof claim === 'string' ? cleanText(claim) : '';
+  return text === '' ? undefined : Buffer.from(text).toString();
+}
