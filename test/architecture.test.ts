@@ -54,6 +54,8 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'runtime/process',
   ],
   'runtime/fleet/page': ['runtime/api'],
+  'runtime/diagnosis': [...shared, ...features.map((feature) => `runtime/${feature}`), 'runtime/sidecar'],
+  'runtime/fleet': [...shared, 'runtime/diagnosis', 'runtime/engine'],
   'runtime/cli': ['runtime'],
   'runtime/operator': ['runtime'],
   constructs: [

@@ -8,12 +8,12 @@ import {
   refusedPodMeanings,
   refusedResourceMeanings,
   workloadMeanings,
-} from './meanings/admission.ts';
-import { agentCardMeanings } from './meanings/agent-card.ts';
-import { agentRuntimeMeanings } from './meanings/agent-runtime.ts';
-import { errorMeanings, synthesisMeanings } from './meanings/errors.ts';
-import type { ConditionMeaning, Meanings } from './meanings/meanings.ts';
-import { signatureMeanings } from './meanings/signatures.ts';
+} from '../diagnosis/meanings/admission.ts';
+import { agentCardMeanings } from '../diagnosis/meanings/agent-card.ts';
+import { agentRuntimeMeanings } from '../diagnosis/meanings/agent-runtime.ts';
+import { errorMeanings, synthesisMeanings } from '../diagnosis/meanings/errors.ts';
+import { type ConditionMeaning, type Meanings, withoutMarkdown } from '../diagnosis/meanings/meanings.ts';
+import { signatureMeanings } from '../diagnosis/meanings/signatures.ts';
 
 interface Meaning {
   readonly word: string;
@@ -52,20 +52,15 @@ export const reasonWords: readonly string[] = [...new Set(meanings.map(({ word }
 
 function ofConditions(kind: string, types: Readonly<Record<string, ConditionMeaning>>): readonly Meaning[] {
   return Object.entries(types).flatMap(([type, { about, reasons }]) => [
-    { word: type, of: `condition of an ${kind}`, text: `${plain(about)} Reasons: ${Object.keys(reasons).join(', ')}.` },
+    {
+      word: type,
+      of: `condition of an ${kind}`,
+      text: `${withoutMarkdown(about)} Reasons: ${Object.keys(reasons).join(', ')}.`,
+    },
     ...listed(`condition ${type} of an ${kind}`, reasons),
   ]);
 }
 
 function listed(of: string, texts: Meanings<string>, nameOf = (word: string) => word): readonly Meaning[] {
-  return Object.entries(texts).map(([word, text]) => ({ word: nameOf(word), of, text: plain(text) }));
-}
-
-/** Markdown as a terminal shows it: a link to another page becomes the page's name. */
-function plain(text: string): string {
-  return text
-    .replaceAll(/\[([^\]]*)\]\((?:\.\.\/)?([^)]*)\)/g, (_, words: string, to: string) =>
-      to.startsWith('#') ? words : `${words} (docs/${to})`,
-    )
-    .replaceAll('`', '');
+  return Object.entries(texts).map(([word, text]) => ({ word: nameOf(word), of, text: withoutMarkdown(text) }));
 }

@@ -1,13 +1,12 @@
 /** `rossoctl status`: shows a cluster's agents once, when they are healthy (`--wait`), or after each change (`--watch`). */
 
+import type { AgentState } from '../diagnosis/agent-state.ts';
+import { type AbsentOperator, agentStates, type ClusterView } from '../diagnosis/agent-states.ts';
 import { liveReader } from '../engine/client/client.ts';
 import type { Arguments } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
-import type { AgentState } from './cluster/agent-state.ts';
-import { agentStates, type ClusterView } from './cluster/agent-states.ts';
 import { named } from './cluster/configuration.ts';
 import { unreadable, withApi } from './cluster/connection.ts';
-import type { AbsentOperator } from './cluster/lease.ts';
 import { type Form, formOf, selectedNamespace, textIn, waitMsOf } from './cluster/report-flags.ts';
 import { listView, watchView } from './cluster/status-read.ts';
 import { screen } from './cluster/status-view.ts';

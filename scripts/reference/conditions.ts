@@ -9,12 +9,12 @@ import {
   refusedPodMeanings,
   refusedResourceMeanings,
   workloadMeanings,
-} from '../../runtime/cli/meanings/admission.ts';
-import { agentCardMeanings } from '../../runtime/cli/meanings/agent-card.ts';
-import { agentRuntimeMeanings } from '../../runtime/cli/meanings/agent-runtime.ts';
-import { errorMeanings, synthesisMeanings } from '../../runtime/cli/meanings/errors.ts';
-import type { ConditionMeaning, Meanings } from '../../runtime/cli/meanings/meanings.ts';
-import { signatureMeanings } from '../../runtime/cli/meanings/signatures.ts';
+} from '../../runtime/diagnosis/meanings/admission.ts';
+import { agentCardMeanings } from '../../runtime/diagnosis/meanings/agent-card.ts';
+import { agentRuntimeMeanings } from '../../runtime/diagnosis/meanings/agent-runtime.ts';
+import { errorMeanings, synthesisMeanings } from '../../runtime/diagnosis/meanings/errors.ts';
+import type { ConditionMeaning, Meanings } from '../../runtime/diagnosis/meanings/meanings.ts';
+import { signatureMeanings } from '../../runtime/diagnosis/meanings/signatures.ts';
 import { events } from './events.ts';
 import { code, codes, pageText, table } from './markdown.ts';
 

@@ -9,8 +9,8 @@ import {
   conditionReason,
   signatureReasons,
 } from '../../runtime/api/conditions.ts';
-import { spireOperandMeanings } from '../../runtime/cli/meanings/spire-operand.ts';
 import { conditionEvents as clientEvents } from '../../runtime/client-registration/decide.ts';
+import { spireOperandMeanings } from '../../runtime/diagnosis/meanings/spire-operand.ts';
 import type { KubeEvent } from '../../runtime/engine/types.ts';
 import { conditionEvents as networkEvents } from '../../runtime/network-policy/events.ts';
 import { eventTypes, type OperandReason } from '../../runtime/spire-operand/events.ts';

@@ -1,7 +1,7 @@
 /** The checks that rely on running agents, through the conditions of their AgentRuntimes. */
 
-import { states } from '../cluster/agent-state.ts';
-import { agentStates } from '../cluster/agent-states.ts';
+import { states } from '../../diagnosis/agent-state.ts';
+import { agentStates } from '../../diagnosis/agent-states.ts';
 import { listView } from '../cluster/status-read.ts';
 import { summary } from '../cluster/status-view.ts';
 import { type Cluster, failed, type Outcome, ok, unknown, warning } from './check.ts';

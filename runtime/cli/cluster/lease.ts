@@ -3,6 +3,7 @@
 import { kinds } from '../../api/kinds.ts';
 import type { Deployment, Lease } from '../../api/kubernetes.ts';
 import { configMaps, install, operatorPodLabels } from '../../api/names.ts';
+import type { AbsentOperator, UnreachableOperator } from '../../diagnosis/agent-states.ts';
 import type { LiveReader } from '../../engine/types.ts';
 import { watchedBy } from '../../operator/install/installs.ts';
 import { selectorText } from '../../workload/selector.ts';
@@ -14,16 +15,6 @@ const staleMs = 120_000;
 export function isHeld({ spec = {} }: Lease, now: Date): boolean {
   const { holderIdentity = '', renewTime = '' } = spec;
   return holderIdentity !== '' && now.getTime() - Date.parse(renewTime) < staleMs;
-}
-
-export interface AbsentOperator {
-  /** The namespaces that it should watch; none: all. */
-  readonly namespaces: readonly string[];
-}
-
-export interface UnreachableOperator extends AbsentOperator {
-  /** The operator's own report. */
-  readonly message: string;
 }
 
 /** Both lists are empty for a user who may not read Leases. */

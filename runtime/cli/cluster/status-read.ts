@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds } from '../../api/kinds.ts';
 import type { NetworkPolicy } from '../../api/kubernetes.ts';
+import type { ClusterView } from '../../diagnosis/agent-states.ts';
 import { type Cache, createCache } from '../../engine/cache/cache.ts';
 import { type Client, liveReader } from '../../engine/client/client.ts';
 import type { KubeObject, LiveReader, Log, Watch } from '../../engine/types.ts';
@@ -11,7 +12,6 @@ import { createMetrics } from '../../process/metrics.ts';
 import { rowOf, workloadRows } from '../../workload/kinds.ts';
 import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../../workload/watches.ts';
 import { CliError } from '../cli-error.ts';
-import type { ClusterView } from './agent-states.ts';
 import { ifForbidden } from './connection.ts';
 import { readOperators } from './lease.ts';
 

@@ -1,7 +1,7 @@
 /** The states of agents → the lines of one screen: errors first, then what waits, then warnings. */
 
+import { type AgentState, type PodNumbers, states, type Trouble } from '../../diagnosis/agent-state.ts';
 import { plainText } from '../../encoding/plain-text.ts';
-import { type AgentState, type PodNumbers, states, type Trouble } from './agent-state.ts';
 
 /** Append new columns, because scripts rely on their positions. */
 const header = [

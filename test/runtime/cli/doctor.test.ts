@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
+import { condition, runtime } from '../diagnosis/objects.ts';
 import { fakeCluster, listOf } from './api-server.ts';
-import { condition, runtime } from './cluster/objects.ts';
 
 const replica = {
   metadata: { name: 'newer', namespace: 'rossoctl-system' },

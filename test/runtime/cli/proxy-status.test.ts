@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import type { RuntimeSidecars, SidecarRow, SidecarsPage } from '../../../runtime/api/sidecars-page.ts';
+import { condition, runtime } from '../diagnosis/objects.ts';
 import { fakeCluster, listOf } from './api-server.ts';
-import { condition, runtime } from './cluster/objects.ts';
 import { assertUsageError, cli } from './run-cli.ts';
 
 const own = { namespace: 'rossoctl-system', name: 'rossoctl-platform-config' };

@@ -11,8 +11,8 @@ import {
   passedResourceMeanings,
   refusedPodMeanings,
   refusedResourceMeanings,
-} from '../../../runtime/cli/meanings/admission.ts';
-import { errorMeanings, synthesisMeanings } from '../../../runtime/cli/meanings/errors.ts';
+} from '../../../runtime/diagnosis/meanings/admission.ts';
+import { errorMeanings, synthesisMeanings } from '../../../runtime/diagnosis/meanings/errors.ts';
 import { conditionsPage } from '../../../scripts/reference/conditions.ts';
 import { events } from '../../../scripts/reference/events.ts';
 

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { AgentRuntime } from '../../../../runtime/api/agent-runtime.ts';
-import { agentStates, type ClusterView } from '../../../../runtime/cli/cluster/agent-states.ts';
 import { screen } from '../../../../runtime/cli/cluster/status-view.ts';
-import { condition, injected, pod, runtime, view } from './objects.ts';
+import { agentStates, type ClusterView } from '../../../../runtime/diagnosis/agent-states.ts';
+import { condition, injected, pod, runtime, view } from '../../diagnosis/objects.ts';
 
 const hash = 'a'.repeat(64);
 const now = new Date('2026-01-01T00:00:30Z');

@@ -8,7 +8,7 @@ import type { Layers } from '../../../../runtime/config/layers.ts';
 import { noLayers, runtime } from '../../agent-runtime/fixtures.ts';
 import { layers } from '../../agent-runtime/settled.ts';
 import { broken } from '../../agent-runtime/situations.ts';
-import { pod as podOf } from '../cluster/objects.ts';
+import { pod as podOf } from '../../diagnosis/objects.ts';
 import { assertUsageError, cli } from '../run-cli.ts';
 
 const pod = podOf('weather', 0, { 'rossoctl.io/settings': '{}' });

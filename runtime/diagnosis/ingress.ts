@@ -1,9 +1,9 @@
 /** Reports a team's own NetworkPolicies that block an agent's callers. No condition does, as the operator may lack access to them. */
 
-import type { NetworkPolicy, Pod } from '../../api/kubernetes.ts';
-import { healthPort, labels, operatorPodLabels } from '../../api/names.ts';
-import { compiledDefaults } from '../../config/schema/platform.ts';
-import { selects } from '../../workload/selector.ts';
+import type { NetworkPolicy, Pod } from '../api/kubernetes.ts';
+import { healthPort, labels, operatorPodLabels } from '../api/names.ts';
+import { compiledDefaults } from '../config/schema/platform.ts';
+import { selects } from '../workload/selector.ts';
 import type { Trouble } from './agent-state.ts';
 
 type Rule = NonNullable<NonNullable<NetworkPolicy['spec']>['ingress']>[number];

@@ -13,3 +13,12 @@ export interface ConditionMeaning<Reasons extends string = string> {
 export type ConditionMeanings<Listed extends Readonly<Record<string, readonly string[]>>> = {
   readonly [Type in keyof Listed]: ConditionMeaning<Listed[Type][number]>;
 };
+
+/** Markdown as a terminal shows it: a link to another page becomes the page's name. */
+export function withoutMarkdown(text: string): string {
+  return text
+    .replaceAll(/\[([^\]]*)\]\((?:\.\.\/)?([^)]*)\)/g, (_, words: string, to: string) =>
+      to.startsWith('#') ? words : `${words} (docs/${to})`,
+    )
+    .replaceAll('`', '');
+}

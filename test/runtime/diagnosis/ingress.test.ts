@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { NetworkPolicy, Pod } from '../../../../runtime/api/kubernetes.ts';
-import { labels, operatorPodLabels } from '../../../../runtime/api/names.ts';
-import { ingressTroubles } from '../../../../runtime/cli/cluster/ingress.ts';
+import type { NetworkPolicy, Pod } from '../../../runtime/api/kubernetes.ts';
+import { labels, operatorPodLabels } from '../../../runtime/api/names.ts';
+import { ingressTroubles } from '../../../runtime/diagnosis/ingress.ts';
 
 const pod: Pod = { apiVersion: 'v1', kind: 'Pod', metadata: { labels: { app: 'a' } }, spec: { containers: [] } };
 const policy = (spec: object = {}, own: Readonly<Record<string, string>> = {}): NetworkPolicy => ({

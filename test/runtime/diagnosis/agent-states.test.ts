@@ -2,13 +2,13 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { AgentRuntime } from '../../../../runtime/api/agent-runtime.ts';
-import type { Condition } from '../../../../runtime/api/conditions.ts';
-import type { Pod } from '../../../../runtime/api/kubernetes.ts';
-import { agentStates } from '../../../../runtime/cli/cluster/agent-states.ts';
-import { screen } from '../../../../runtime/cli/cluster/status-view.ts';
-import { mergePatched } from '../../../../runtime/encoding/merge-patch.ts';
-import type { KubeObject } from '../../../../runtime/engine/types.ts';
+import type { AgentRuntime } from '../../../runtime/api/agent-runtime.ts';
+import type { Condition } from '../../../runtime/api/conditions.ts';
+import type { Pod } from '../../../runtime/api/kubernetes.ts';
+import { screen } from '../../../runtime/cli/cluster/status-view.ts';
+import { agentStates } from '../../../runtime/diagnosis/agent-states.ts';
+import { mergePatched } from '../../../runtime/encoding/merge-patch.ts';
+import type { KubeObject } from '../../../runtime/engine/types.ts';
 import { condition, injected, pod, runtime, view } from './objects.ts';
 
 const now = new Date('2026-01-01T12:00:00Z');

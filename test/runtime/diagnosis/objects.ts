@@ -1,9 +1,9 @@
 /** The objects that `rossoctl status` reads. */
 
-import type { AgentRuntime } from '../../../../runtime/api/agent-runtime.ts';
-import type { Condition } from '../../../../runtime/api/conditions.ts';
-import type { Pod } from '../../../../runtime/api/kubernetes.ts';
-import type { ClusterView } from '../../../../runtime/cli/cluster/agent-states.ts';
+import type { AgentRuntime } from '../../../runtime/api/agent-runtime.ts';
+import type { Condition } from '../../../runtime/api/conditions.ts';
+import type { Pod } from '../../../runtime/api/kubernetes.ts';
+import type { ClusterView } from '../../../runtime/diagnosis/agent-states.ts';
 
 export function condition(type: string, status: Condition['status'], reason: string, message: string): Condition {
   return { type, status, reason, message, lastTransitionTime: '2026-01-01T00:00:00Z' };

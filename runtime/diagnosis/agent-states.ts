@@ -1,22 +1,31 @@
 /** Derives the state of each agent from the objects read from a cluster. */
 
-import type { AgentRuntime } from '../../api/agent-runtime.ts';
-import { conditionOf, unconfirmedReasons } from '../../api/conditions.ts';
-import type { NetworkPolicy, Pod } from '../../api/kubernetes.ts';
-import { annotations } from '../../api/names.ts';
-import type { TargetRef } from '../../api/target-ref.ts';
-import { parseFollows } from '../../config/injection/follows.ts';
-import { differingPaths, parseSettingsAnnotation } from '../../config/injection/pod-settings.ts';
-import { needsNewPod } from '../../config/live.ts';
-import type { KubeObject } from '../../engine/types.ts';
-import { rowOf } from '../../workload/kinds.ts';
-import { matches, ownerOf } from '../../workload/owner.ts';
-import type { PodCounts } from '../../workload/pod-counts.ts';
-import { cronJobPods, isInjected, isRunning } from '../../workload/pods.ts';
-import { targetIndex } from '../../workload/watches.ts';
+import type { AgentRuntime } from '../api/agent-runtime.ts';
+import { conditionOf, unconfirmedReasons } from '../api/conditions.ts';
+import type { NetworkPolicy, Pod } from '../api/kubernetes.ts';
+import { annotations } from '../api/names.ts';
+import type { TargetRef } from '../api/target-ref.ts';
+import { parseFollows } from '../config/injection/follows.ts';
+import { differingPaths, parseSettingsAnnotation } from '../config/injection/pod-settings.ts';
+import { needsNewPod } from '../config/live.ts';
+import type { KubeObject } from '../engine/types.ts';
+import { rowOf } from '../workload/kinds.ts';
+import { matches, ownerOf } from '../workload/owner.ts';
+import type { PodCounts } from '../workload/pod-counts.ts';
+import { cronJobPods, isInjected, isRunning } from '../workload/pods.ts';
+import { targetIndex } from '../workload/watches.ts';
 import type { AgentState } from './agent-state.ts';
 import { agentTroubles, type Seen, stateOf } from './agent-troubles.ts';
-import type { AbsentOperator, UnreachableOperator } from './lease.ts';
+
+export interface AbsentOperator {
+  /** The namespaces that it should watch; none: all. */
+  readonly namespaces: readonly string[];
+}
+
+export interface UnreachableOperator extends AbsentOperator {
+  /** The operator's own report. */
+  readonly message: string;
+}
 
 /** What was read of a cluster. */
 export interface ClusterView {
