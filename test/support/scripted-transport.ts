@@ -16,6 +16,7 @@ export function scriptedTransport(
       return await answer(spec);
     },
     stream: () => Promise.reject(new Error('no watches here')),
+    proxied: () => Promise.reject(new Error('no proxy here')),
     dropConnections: () => {},
     close: () => Promise.resolve(),
   };

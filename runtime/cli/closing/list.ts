@@ -2,16 +2,15 @@
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { kinds } from '../../api/kinds.ts';
-import { configMaps, fieldManagers, install } from '../../api/names.ts';
+import { configMaps, fieldManagers } from '../../api/names.ts';
 import { type QuarantineEntry, quarantineEntries } from '../../api/quarantine.ts';
 import { parseDuration } from '../../encoding/duration.ts';
 import { type Client, liveReader } from '../../engine/client/client.ts';
 import { ApiError } from '../../engine/errors.ts';
-import { installsFor } from '../../operator/install/installed-objects.ts';
-import { isWatchedBy } from '../../operator/install/installs.ts';
 import { type Arguments, givenNamespace, valueOf } from '../arguments.ts';
 import { CliError } from '../cli-error.ts';
-import { ifForbidden, unreadable, withApi } from '../cluster/connection.ts';
+import { unreadable, withApi } from '../cluster/connection.ts';
+import { findOperatorNamespace } from '../cluster/operator-namespace.ts';
 
 /** The agent of the command line, and what the cluster has about it. */
 export interface Found {
@@ -65,12 +64,6 @@ function askedOf(given: Arguments): Pick<Found, 'namespace' | 'name' | 'waitMs'>
   const waitMs = parseDuration(wait);
   if (waitMs === undefined) throw new CliError(`--wait: ${JSON.stringify(wait)} is no duration, such as 90s or 5m`);
   return { namespace, name, waitMs };
-}
-
-async function findOperatorNamespace(client: Client, namespace: string): Promise<string> {
-  const installs = await installsFor(client, {}).catch(ifForbidden([]));
-  const known = installs.filter((each) => each.namespace !== '' && isWatchedBy(namespace, each));
-  return (known.find(({ isEverywhere }) => !isEverywhere) ?? known[0])?.namespace ?? install.namespace;
 }
 
 async function readEntries(client: Client, namespace: string): Promise<readonly QuarantineEntry[]> {

@@ -26,6 +26,7 @@ export interface RequestSpec {
   readonly body?: unknown;
   readonly contentType?: string;
   readonly accept?: string;
+  readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
   /** For the whole request with its retries but without a login, in milliseconds. Default: the transport's. */
   readonly deadlineMs?: number | undefined;
@@ -35,11 +36,19 @@ export interface RequestSpec {
   readonly guard?: (() => void) | undefined;
 }
 
+export interface ProxiedAnswer {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string | string[] | undefined>>;
+  readonly body: Buffer;
+}
+
 export interface Transport {
   /** The answer's JSON. Throws `ApiError`, `ApiUnreachable`, or the signal's reason. */
   request(spec: RequestSpec): Promise<unknown>;
   /** Streams the response body until the signal aborts. The deadline applies only until the response begins. */
   stream(spec: RequestSpec): Promise<AsyncIterable<Buffer>>;
+  /** Through the API server's proxy. An answer with the header `mark` is the far end's, whatever its status; other failures throw. */
+  proxied(spec: RequestSpec, mark: string): Promise<ProxiedAnswer>;
   /** New requests take new connections; the old ones close when their requests have ended. */
   dropConnections(): void;
   /** Ends every connection and every request. */
@@ -127,7 +136,7 @@ export function createTransport(options: TransportOptions): Transport {
     for (let retry = 0; ; retry += 1) {
       try {
         const response = await attempt(spec, signal);
-        if (response.statusCode < 300) return await abandonable(read(response), signal);
+        if (isAnswer(spec, response)) return await abandonable(read(response), signal);
         throw await failureOf(spec, response);
       } catch (error) {
         const failure = asFailure(spec, error, signal);
@@ -175,6 +184,12 @@ export function createTransport(options: TransportOptions): Transport {
         deadline.disarm();
         return body;
       }),
+    proxied: (given, mark) =>
+      within(given, async (spec, deadline) => {
+        const answer = await repeated({ ...spec, mark }, deadline.signal, readWhole);
+        deadline.end();
+        return answer;
+      }),
     dropConnections,
     close: async () => {
       await Promise.all([agent, ...retired].map((one) => one.destroy()));
@@ -185,11 +200,22 @@ export function createTransport(options: TransportOptions): Transport {
 
 interface Authorized extends RequestSpec {
   readonly authorization: string | undefined;
+  readonly mark?: string;
 }
 
 type Run<T> = (spec: Authorized, deadline: Deadline) => Promise<T>;
 
 type Read<T> = (response: Dispatcher.ResponseData) => Promise<T>;
+
+function isAnswer({ mark }: Authorized, { statusCode, headers }: Dispatcher.ResponseData): boolean {
+  return mark === undefined ? statusCode < 300 : mark in headers;
+}
+
+const readWhole: Read<ProxiedAnswer> = async ({ statusCode, headers, body }) => ({
+  status: statusCode,
+  headers,
+  body: Buffer.from(await body.arrayBuffer()),
+});
 
 /** What precedes every path, and the headers of every request. */
 function addressing(origin: URL, { connection: { proxy, impersonation = {} }, userAgent }: TransportOptions) {
@@ -213,6 +239,7 @@ function createAgent({ connection, connectMs = 5_000, pingMs = 15_000, ...option
 function headersOf({ authorization, ...spec }: Authorized): Record<string, string> {
   return {
     accept: spec.accept ?? 'application/json',
+    ...spec.headers,
     ...(spec.body === undefined ? {} : { 'content-type': spec.contentType ?? 'application/json' }),
     ...(authorization === undefined ? {} : { authorization }),
   };

@@ -54,6 +54,7 @@ function contender(server: Server, clock: FakeClock, identity: string, times = {
       return self.line === 'lossy' ? answer.then(lost, lost) : answer;
     },
     stream: () => Promise.reject(new Error('no watches here')),
+    proxied: () => Promise.reject(new Error('no proxy here')),
     dropConnections: () => {},
     close: () => Promise.resolve(),
   };

@@ -1,0 +1,60 @@
+/** Gets a token of a viewer account for the fleet's routes. */
+
+import { fleet, fleetAudience } from '../../api/fleet-access.ts';
+import type { Client } from '../../engine/client/client.ts';
+import { ApiError, ApiUnreachable } from '../../engine/errors.ts';
+import { CliError } from '../cli-error.ts';
+
+export interface ViewerToken {
+  readonly text: string;
+  /** Of the account. */
+  readonly namespace: string;
+  /** By the wall clock, which goes on while a laptop sleeps. */
+  readonly renewAtMs: number;
+}
+
+/** Tokens last ten minutes, so a user who loses the right to them soon loses the page. */
+const renewMs = 5 * 60_000;
+
+/** The team's account if one is named and can be used, else the platform's. Throws `CliError` that says why neither can. */
+export async function firstViewerToken(client: Client, operatorNamespace: string, team?: string): Promise<ViewerToken> {
+  const problems: string[] = [];
+  for (const namespace of new Set([team ?? operatorNamespace, operatorNamespace])) {
+    try {
+      return await createViewerToken(client, operatorNamespace, namespace);
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error;
+      problems.push(error.message);
+    }
+  }
+  const hint = team === undefined ? ['For the agents of one team, name its namespace with -n'] : [];
+  throw new CliError([...new Set(problems), ...hint].join('\n'));
+}
+
+/** Throws `CliError` that names the missing right or account. */
+export async function createViewerToken(
+  client: Client,
+  operatorNamespace: string,
+  namespace: string,
+): Promise<ViewerToken> {
+  try {
+    const text = await client.createToken({ namespace, name: fleet.viewer }, fleetAudience(operatorNamespace));
+    return { text, namespace, renewAtMs: Date.now() + renewMs };
+  } catch (error) {
+    if (!(error instanceof ApiError || error instanceof ApiUnreachable)) throw error;
+    throw new CliError(problemOf(error, namespace, namespace === operatorNamespace));
+  }
+}
+
+function problemOf(error: ApiError | ApiUnreachable, namespace: string, isPlatform: boolean): string {
+  const account = `ServiceAccount ${namespace}/${fleet.viewer}`;
+  const status = error instanceof ApiError ? error.status : undefined;
+  if (status === 403) {
+    const role = isPlatform ? fleet.roles.all : fleet.roles.team;
+    return `you may not get a token of ${account}: that takes create on serviceaccounts/token. An administrator grants it with: kubectl create rolebinding NAME -n ${namespace} --role ${role} --user YOU`;
+  }
+  if (status !== 404) return `no token of ${account} can be had: ${error.message}`;
+  return isPlatform
+    ? `${account} does not exist: apply the manifests of this release without fleet: false, or name another install with --operator-namespace`
+    : `${account} does not exist: give the namespace an AgentNamespace with fleetViewer: true`;
+}
