@@ -1,6 +1,6 @@
 /** Adds the decided containers, volumes and annotations to a pod. */
 
-import type { Container, Pod, PodSpec, ResourceRequirements, Volume } from '../api/kubernetes.ts';
+import type { Container, EnvVar, Pod, PodSpec, ResourceRequirements, Volume } from '../api/kubernetes.ts';
 import { annotations, containers } from '../api/names.ts';
 import { defaultsHash } from '../config/config-hash.ts';
 import type { ContainerName } from '../config/injection/components.ts';
@@ -15,6 +15,7 @@ import { proxyInit } from './containers/proxy-init.ts';
 import { throughProxy } from './containers/proxy-variables.ts';
 import type { Sidecar } from './containers/sidecar.ts';
 import { spiffeHelper } from './containers/spiffe-helper.ts';
+import { traceVariables, whyUntraced } from './containers/trace-variables.ts';
 
 /** In the order in which they start. */
 const builders: readonly (readonly [ContainerName, (build: BuilderInput) => Sidecar])[] = Object.freeze([
@@ -35,6 +36,8 @@ export interface Additions {
   readonly proxyPort: number | undefined;
   /** The application probes that the sidecar forwards. */
   readonly probing: Probing;
+  /** For application containers that configure no OpenTelemetry themselves. */
+  readonly traceVariables: readonly EnvVar[];
   readonly pullSecrets: readonly string[];
   readonly podUser: number | undefined;
 }
@@ -50,6 +53,7 @@ export function additions(build: BuilderInput): Additions {
     volumes: [...volumes.values()],
     proxyPort: build.explicit?.isOutbound === true ? build.ports.outbound : undefined,
     probing: { healthPort: build.ports.health, queries: build.applicationProbes },
+    traceVariables: traceVariables(build),
     pullSecrets: build.effective.config.images.pullSecrets,
     podUser: build.podUser,
     annotations: {
@@ -74,10 +78,15 @@ export function inject(pod: Pod, added: Additions): Pod {
   // An ordinary proxy container is not there yet while init containers run.
   const before = added.plain.length === 0 ? withProxyVariables(initContainers ?? [], added) : (initContainers ?? []);
   const probed = (all: readonly Container[]) => all.map((container) => probedBySidecar(container, added.probing));
+  const traced = own.map((container) =>
+    whyUntraced(pod, container, added.traceVariables) === undefined
+      ? { ...container, env: [...(container.env ?? []), ...added.traceVariables] }
+      : container,
+  );
   const spec: PodSpec = {
     ...pod.spec,
     ...(added.init.length === 0 ? {} : { initContainers: [...added.init, ...probed(before)] }),
-    containers: [...probed(withProxyVariables(own, added)), ...added.plain],
+    containers: [...probed(withProxyVariables(traced, added)), ...added.plain],
     ...(missing.length === 0 ? {} : { volumes: [...(volumes ?? []), ...missing] }),
     ...withPullSecrets(pod.spec, added),
     ...(added.podUser === undefined

@@ -14,6 +14,7 @@ import { type Marker, markerOf } from '../config/injection/marker.ts';
 import { cachedConfigHash, runtimeConfig } from '../config/merge-cache.ts';
 import { verifyInjected } from './already-injected/verify-injected.ts';
 import { explicitWarnings } from './containers/explicit-proxy.ts';
+import { whyUntraced } from './containers/trace-variables.ts';
 import { eligibility } from './eligibility.ts';
 import { inject } from './inject.ts';
 import { type Eligible, type EligibleFacts, plannedAdditions, probeWarnings } from './planned-additions.ts';
@@ -106,6 +107,9 @@ function judgeComponents(facts: EligibleFacts, steps: readonly DecisionStep[]): 
     decision: { kind: 'mutate', reason: 'Injected', note, object: inject(facts.pod, added), warnings },
     steps: [...reached, passed('conflicts', 'none: names, ports, users, volumes and the namespace allow it')],
     identity: identityOf(facts),
+    untraced: new Map(
+      facts.pod.spec.containers.map((own) => [own.name, whyUntraced(facts.pod, own, added.traceVariables)]),
+    ),
   };
 }
 

@@ -36,9 +36,11 @@ export function plannedAdditions(facts: EligibleFacts): Additions | PodRefusal {
   const { outbound, inbound } = exclusions.ok ? exclusions : { outbound: [], inbound: [] };
   const card = cardPathOf(pod.metadata.annotations);
   const ranges = rangesFor(pod.spec, snapshot.idRanges);
+  const { kind, name } = snapshot.runtime.spec.targetRef;
   const build: BuilderInput = {
     effective,
     components,
+    workload: { namespace: snapshot.namespace, kind, name, type: typeOf(pod) },
     ids: sidecarIds(effective.config.proxy.uid, ranges),
     podUser: podUser(facts, ranges),
     ports,
@@ -48,8 +50,8 @@ export function plannedAdditions(facts: EligibleFacts): Additions | PodRefusal {
     // An invalid path opens nothing, and the AgentCard reports it.
     cardPath: 'path' in card ? card.path : undefined,
     explicit: explicitProxyOf(facts),
-    credentialsSecret: credentialsSecretName(snapshot.namespace, snapshot.runtime.spec.targetRef.name),
-    clientId: `${snapshot.namespace}/${snapshot.runtime.spec.targetRef.name}`,
+    credentialsSecret: credentialsSecretName(snapshot.namespace, name),
+    clientId: `${snapshot.namespace}/${name}`,
     federatedClientId: federatedClientId(facts),
     nativeSidecars: snapshot.nativeSidecars,
     configHash: cachedConfigHash(snapshot.layers, typeOf(pod)),
@@ -57,7 +59,7 @@ export function plannedAdditions(facts: EligibleFacts): Additions | PodRefusal {
     quarantine: snapshot.quarantine,
   };
   const added = additions(build);
-  const volumes = added.volumes.map(({ name }) => name);
+  const volumes = added.volumes.map((volume) => volume.name);
   return volumeTaken(pod.spec, volumes) ?? added;
 }
 

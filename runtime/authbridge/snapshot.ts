@@ -89,6 +89,8 @@ export interface Judgement {
   readonly effective?: Effective | undefined;
   /** The SPIFFE ID that the pod will have, derived as in the controller. Absent without SPIFFE. */
   readonly identity?: string | undefined;
+  /** For each application container, why it got no `OTEL_*` variables; undefined if it did. */
+  readonly untraced?: ReadonlyMap<string, string | undefined>;
 }
 
 export interface InjectionFacts {

@@ -16,6 +16,7 @@ import { readJsonSetting, type Setting } from './json-setting.ts';
 import { type Route, readRoutes } from './outbound/routes.ts';
 import { readApplicationProbes } from './probes/queries.ts';
 import { workloadApiSocket } from './spiffe/socket-path.ts';
+import { type TelemetrySettings, telemetrySettings } from './telemetry-settings.ts';
 
 /** The Workload API and the trust domain its identities must be of. */
 export interface SpiffeSettings {
@@ -56,7 +57,7 @@ export interface RegistrationSettings {
   readonly adminCredentialsDir: string;
 }
 
-export interface ProxySettings extends CommonSettings {
+export interface ProxySettings extends CommonSettings, TelemetrySettings {
   /** Undefined: the pod has no SPIFFE identity. */
   readonly spiffe: SpiffeSettings | undefined;
   readonly mtls: MtlsMode;
@@ -81,6 +82,8 @@ export interface ProxySettings extends CommonSettings {
   /** Where the pod serves its card, with the query; undefined: at the well-known paths. */
   readonly cardPath: string | undefined;
   readonly allowsPreflights: boolean;
+  /** Who answers the well-known path of RFC 9728. */
+  readonly resourceMetadata: 'sidecar' | 'application';
   readonly probes: readonly Probe[];
   /** Probes that the sidecar runs for the kubelet. */
   readonly applicationProbes: readonly ApplicationProbe[];
@@ -128,6 +131,7 @@ export function proxySettings(env: Environment): ProxySettings {
   }
   const settings: ProxySettings = {
     ...common(read),
+    ...telemetrySettings(read),
     spiffe,
     mtls,
     explicit: explicitOf(read),
@@ -148,6 +152,7 @@ export function proxySettings(env: Environment): ProxySettings {
     bypassPaths: read.parsed('BYPASS_PATHS', readBypassPaths) ?? [],
     cardPath: read.optional('INBOUND_CARD_PATH'),
     allowsPreflights: read.oneOf('INBOUND_PREFLIGHTS', ['refuse', 'allow'], 'refuse') === 'allow',
+    resourceMetadata: read.oneOf('INBOUND_RESOURCE_METADATA', ['sidecar', 'application'], 'sidecar'),
     probes: read.parsed('PROBES', readProbes) ?? [],
     applicationProbes: read.parsed('APPLICATION_PROBES', readApplicationProbes) ?? [],
     routes: read.parsed('ROUTES', readRoutes) ?? [],

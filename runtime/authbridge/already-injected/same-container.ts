@@ -55,24 +55,20 @@ function environment({ env = [] }: Container, { container, variant }: ExpectedCo
     // Telemetry settings protect nothing and may come from an older configuration.
     if (name.startsWith('OTEL_')) return false;
     return found.length === 0
-      ? !wanted.includes(undefined) && !laterVariables.includes(name)
+      ? !wanted.includes(undefined) && !laterVariables.test(name)
       : !found.every((each) => wanted.some((one) => one !== undefined && holds(each, one)));
   });
   return unlike && `variable ${unlike}`;
 }
 
-/** Templates printed by an older release may lack these. A message is then less detailed, TCP probes reach the proxy, and preflights and the card's path need a token. */
-const laterVariables: readonly string[] = [
-  'CREDENTIALS_SECRET',
-  'APPLICATION_PROBES',
-  'INBOUND_PREFLIGHTS',
-  'INBOUND_CARD_PATH',
-];
+/** Templates printed by an older release may lack these. A message is then less detailed, TCP probes reach the proxy, preflights and the card's path need a token, and telemetry has its defaults. */
+const laterVariables =
+  /^(CREDENTIALS_SECRET|APPLICATION_PROBES|INBOUND_(PREFLIGHTS|CARD_PATH|RESOURCE_METADATA)|(TRACE|AUDIT|WORKLOAD)_.*)$/;
 
-/** Variables that our containers read. Telemetry, proxy and cloud identity variables are not restricted. */
+/** Variables that our containers read. OpenTelemetry's, proxy and cloud identity variables are not restricted. */
 const sidecarVariables = new RegExp(
   `^(${[
-    '(AUTHBRIDGE|MTLS|SPIFFE|KEYCLOAK|TARGET|POD|PROXY|IDP|JWKS|JWT|CLIENT|IPTABLES|PLAIN)_.*',
+    '(AUTHBRIDGE|MTLS|SPIFFE|KEYCLOAK|TARGET|POD|PROXY|IDP|JWKS|JWT|CLIENT|IPTABLES|PLAIN|TRACE|AUDIT|WORKLOAD)_.*',
     '(IN|OUT)BOUND_.*',
     '(ADMIN_|HEALTH_|APPLICATION_)?PORT',
     'ISSUER|TOKEN_URL|ALLOWED_AUDIENCES|CLOCK_SKEW_SECONDS|SERVICE_ACCOUNT',

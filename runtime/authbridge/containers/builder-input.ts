@@ -10,6 +10,12 @@ import type { ProbedPath } from './probes.ts';
 export interface BuilderInput {
   readonly effective: Effective;
   readonly components: Components;
+  readonly workload: {
+    readonly namespace: string;
+    readonly kind: string;
+    readonly name: string;
+    readonly type: 'agent' | 'tool';
+  };
   readonly ids: SidecarIds;
   /** The user for the pod's own containers, if they need one. */
   readonly podUser: number | undefined;

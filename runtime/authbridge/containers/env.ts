@@ -2,7 +2,7 @@
 
 import type { EnvVar } from '../../api/kubernetes.ts';
 import { configMaps } from '../../api/names.ts';
-import { type AuthBridgeSetting, settingsOfPod } from '../../config/injection/authbridge-data.ts';
+import { type AuthBridgeSetting, platformCollector, settingsOfPod } from '../../config/injection/authbridge-data.ts';
 import type { Effective } from '../../config/layers.ts';
 import type { BuilderInput } from './builder-input.ts';
 
@@ -29,7 +29,7 @@ export function sidecarEnv({ effective, components }: BuilderInput, pinned: read
     literal('MTLS_MODE', spiffe ? config.mtls.mode : 'disabled'),
     ...(spiffe ? [literal('SPIFFE_ENDPOINT_SOCKET', config.spiffe.socketPath)] : []),
   ];
-  const settings = settingsOfPod(spiffe).map((setting) =>
+  const settings = [...settingsOfPod(spiffe), platformCollector(effective)].map((setting) =>
     variableOf(setting, effective, pinned.includes(setting.name)),
   );
   return [...identityEnv, ...shape, ...settings].filter((variable) => variable !== undefined);

@@ -32,6 +32,9 @@ export function envoyProxy(build: BuilderInput): Sidecar {
       env: [
         ...sidecarEnv(build, build.federatedClientId === undefined ? [] : clientSettings),
         ...literals({
+          WORKLOAD_KIND: build.workload.kind,
+          WORKLOAD_NAME: build.workload.name,
+          WORKLOAD_TYPE: build.workload.type,
           OUTBOUND_PORT: ports.outbound,
           INBOUND_PORT: ports.inbound,
           ADMIN_PORT: ports.admin,

@@ -44,7 +44,10 @@ const words: Readonly<Record<Judgement['decision']['kind'], string>> = {
   deny: 'denied',
 };
 
-function explanation({ steps, components, effective, identity }: Judgement, layers: Layers): readonly string[] {
+function explanation(
+  { steps, components, effective, identity, untraced }: Judgement,
+  layers: Layers,
+): readonly string[] {
   const choices = components === undefined ? [] : Object.entries(components.containers);
   const features =
     components === undefined ? [] : Object.entries({ spiffe: components.spiffe, credentials: components.credentials });
@@ -52,6 +55,9 @@ function explanation({ steps, components, effective, identity }: Judgement, laye
     ...steps.map(({ step, passed, reason }) => `step ${step}: ${passed ? 'passed' : 'stopped'}: ${reason}`),
     ...choices.map(([name, { inject, reason }]) => `container ${name}: ${inject ? 'yes' : 'no'}: ${reason}`),
     ...features.map(([name, { inject, reason }]) => `feature ${name}: ${inject ? 'yes' : 'no'}: ${reason}`),
+    ...[...(untraced ?? [])].map(
+      ([name, why]) => `OTEL_* variables for ${name}: ${why === undefined ? 'yes' : `no: ${why}`}`,
+    ),
     ...(identity === undefined ? [] : [`identity ${identity}`]),
     ...explainConfig(effective ?? mergeLayers(layers)).map((line) => `value ${line}`),
   ];

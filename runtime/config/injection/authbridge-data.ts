@@ -42,6 +42,7 @@ export const authBridgeSettings: readonly AuthBridgeSetting[] = Object.freeze([
   setting('INBOUND_PREFLIGHTS', ['identity.corsPreflights'], ({ identity }) =>
     identity.corsPreflights === 'allow' ? 'allow' : '',
   ),
+  setting('INBOUND_RESOURCE_METADATA', ['identity.resourceMetadata'], ({ identity }) => identity.resourceMetadata),
   setting('CLIENT_AUTH', ['identity.clientAuth'], ({ identity }) => identity.clientAuth),
   setting('ALLOWED_AUDIENCES', ['identity.allowedAudiences'], ({ identity }) => jsonList(identity.allowedAudiences)),
   setting('TARGET_AUDIENCE', ['tokenExchange.audience'], ({ tokenExchange }) => tokenExchange.audience),
@@ -65,7 +66,28 @@ export const authBridgeSettings: readonly AuthBridgeSetting[] = Object.freeze([
     ({ trace }) => String(trace.sampling.rate),
     ({ trace }) => trace.sampling.type === 'probabilistic',
   ),
+  setting('TRACE_MAX_SPANS_PER_SECOND', ['trace.maxSpansPerSecond'], ({ trace }) => String(trace.maxSpansPerSecond)),
+  setting('TRACE_JOIN_BY_TOKEN', ['trace.joinByToken'], ({ trace }) => String(trace.joinByToken)),
+  setting('AUDIT_LINES', ['audit.lines'], ({ audit }) => audit.lines),
+  setting('AUDIT_LINES_PER_SECOND', ['audit.linesPerSecond'], ({ audit }) => String(audit.linesPerSecond)),
+  setting('AUDIT_USER', ['audit.user'], ({ audit }) => audit.user),
 ]);
+
+export const platformCollectorVariable = 'TRACE_PLATFORM_ENDPOINT';
+
+/**
+ * The collector that an agent may always reach. It is not in the table because it depends on who has set the value: whoever may edit
+ * a namespace's defaults or an AgentRuntime must not be able to open a host.
+ */
+export function platformCollector({ config, origins }: Pick<Effective, 'config' | 'origins'>): AuthBridgeSetting {
+  const layer = origins.get('trace.endpoint')?.layer;
+  const isOpen = hasTraces(config) && layer !== 'namespace' && layer !== 'agent-runtime';
+  return setting(
+    platformCollectorVariable,
+    ['trace.endpoint', 'trace.sampling.type'],
+    isOpen ? traceEndpoint : () => '',
+  );
+}
 
 const withoutSpiffe = authBridgeSettings.filter(({ name }) => !name.startsWith('SPIFFE_'));
 
@@ -78,8 +100,11 @@ export function settingsOfPod(hasIdentity: boolean): readonly AuthBridgeSetting[
  * The data of the ConfigMap that injected environment refers to. Give it the effective values *without* an AgentRuntime's: the ConfigMap serves
  * a whole namespace, and overrides are literals in the pods they concern. Settings without a value are left out.
  */
-export function authBridgeData({ config }: Pick<Effective, 'config'>): Readonly<Record<string, string>> {
-  const entries = authBridgeSettings.map(({ name, value }) => [name, value(config)] as const);
+export function authBridgeData(effective: Pick<Effective, 'config' | 'origins'>): Readonly<Record<string, string>> {
+  const { config } = effective;
+  const entries = [...authBridgeSettings, platformCollector(effective)].map(
+    ({ name, value }) => [name, value(config)] as const,
+  );
   // Pods with a ServiceAccount token have that as a literal. A container that restarts in an older pod has no token, and keeps its secret.
   const isShared = (name: string) => name !== 'CLIENT_AUTH' || config.identity.clientAuth !== 'service-account';
   return Object.fromEntries(entries.filter(([name, value]) => value !== '' && isShared(name)));

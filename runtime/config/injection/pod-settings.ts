@@ -65,6 +65,7 @@ const rows: readonly Row[] = Object.freeze([
   setting('proxy', 'adminPort', ifHas(envoyProxy)),
   setting('proxy', 'healthPort', ifHas(envoyProxy, spiffeHelper)),
   setting('proxy', 'uid', always),
+  setting('trace', 'application', ifHas(envoyProxy)),
   resources('envoyProxy', envoyProxy),
   resources('proxyInit', proxyInit),
   resources('spiffeHelper', spiffeHelper),

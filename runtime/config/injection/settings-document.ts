@@ -18,6 +18,7 @@ export const liveVariables: readonly string[] = [
   'CLOCK_SKEW_SECONDS',
   'BYPASS_PATHS',
   'INBOUND_PREFLIGHTS',
+  'INBOUND_RESOURCE_METADATA',
   'ALLOWED_AUDIENCES',
   'TARGET_AUDIENCE',
   'TARGET_SCOPES',
@@ -27,6 +28,12 @@ export const liveVariables: readonly string[] = [
   'OTEL_EXPORTER_OTLP_PROTOCOL',
   'OTEL_TRACES_SAMPLER',
   'OTEL_TRACES_SAMPLER_ARG',
+  'TRACE_MAX_SPANS_PER_SECOND',
+  'TRACE_JOIN_BY_TOKEN',
+  'TRACE_PLATFORM_ENDPOINT',
+  'AUDIT_LINES',
+  'AUDIT_LINES_PER_SECOND',
+  'AUDIT_USER',
 ];
 
 /** The settings that a pod started with, as the operator would send them. An empty text is "not set". */

@@ -8,7 +8,7 @@ import type { Effective, Layers } from '../layers.ts';
 import { needsNewPod } from '../live.ts';
 import { memoized, runtimeConfig } from '../merge-cache.ts';
 import { isServed, type Registrar, registrarFor, registrarsOf } from '../registrars.ts';
-import { authBridgeSettings } from './authbridge-data.ts';
+import { authBridgeSettings, platformCollector } from './authbridge-data.ts';
 import {
   differingPaths,
   differingVariables,
@@ -118,10 +118,11 @@ function documentOf(effective: Effective, fit: Fit): Document {
 }
 
 function bodyOf(
-  { config }: Effective,
+  effective: Effective,
   { level, hasIdentity, hasClient, keepsClient, keepsMtls }: Fit,
 ): Document['body'] {
-  const taken = authBridgeSettings.filter(
+  const { config } = effective;
+  const taken = [...authBridgeSettings, platformCollector(effective)].filter(
     ({ name, path }) => !needsNewPod(path, level) && !(keepsClient && clientVariables.includes(name)),
   );
   const body = Object.fromEntries(taken.map(({ name, value }) => [name, value(config)]));

@@ -3,7 +3,6 @@
 import { Type } from 'typebox';
 import {
   authBridgeModes,
-  Endpoint,
   HttpUrl,
   httpUrlPattern,
   identityProviders,
@@ -17,6 +16,7 @@ import { BypassPaths, defaultBypassPaths } from './bypass-paths.ts';
 import { NetworkPolicySection, networkPolicyDefaults } from './network-policy.ts';
 import { OAuthClientsSection, oauthClientsDefaults } from './oauth-clients.ts';
 import { RouteTexts } from './routes.ts';
+import { AuditSection, auditDefaults, TraceSection, traceDefaults } from './telemetry.ts';
 
 const pathPart = '[a-z0-9]+((\\.|_{1,2}|-+)[a-z0-9]+)*';
 /** An invalid image reference would keep every pod from starting. */
@@ -155,6 +155,8 @@ export const PlatformConfig = Type.Object({
     bypassPaths: BypassPaths,
     /** Whether a browser's CORS preflight, which never carries a token, reaches the agent. Allow it for agents that web pages call. */
     corsPreflights: oneOf(['refuse', 'allow']),
+    /** Who answers `/.well-known/oauth-protected-resource` (RFC 9728), where MCP clients ask how to log in. */
+    resourceMetadata: oneOf(['sidecar', 'application']),
     /** OAuth client authentication of an agent: with its client secret, its SPIFFE identity, or its ServiceAccount token. It decides the client ID, and so the audience of tokens for the agent. */
     clientAuth: oneOf(clientAuthMethods),
     /** Token audiences accepted on inbound calls; any one suffices. */
@@ -189,19 +191,9 @@ export const PlatformConfig = Type.Object({
     routes: RouteTexts,
   }),
   /** Where proxies send traces, and how they sample them. */
-  trace: Type.Object({
-    /** Address of the OpenTelemetry collector. */
-    endpoint: Endpoint,
-    /** Protocol of the collector (OTLP). */
-    protocol: oneOf(['grpc', 'http']),
-    /** Trace sampling. */
-    sampling: Type.Object({
-      /** How traces are sampled: `always`, `never`, or `probabilistic`, at the given rate. */
-      type: oneOf(['probabilistic', 'always', 'never']),
-      /** Share of traces that `probabilistic` keeps. */
-      rate: Type.Number({ minimum: 0, maximum: 1 }),
-    }),
-  }),
+  trace: TraceSection,
+  /** The line that a proxy writes for each decision. */
+  audit: AuditSection,
   /** Ingress and egress of verified agents, if NetworkPolicies follow the verdicts on cards. */
   networkPolicy: NetworkPolicySection,
   /** How fast workloads are restarted for a platform change. */
@@ -220,13 +212,13 @@ export const PlatformConfig = Type.Object({
 });
 type Settings = Type.Static<typeof PlatformConfig>;
 /** Refers to sections from other files by name, since declaration files drop the documentation of inlined types. */
-export type PlatformConfig = {
-  [Key in keyof Settings]: Key extends 'networkPolicy'
-    ? NetworkPolicySection
-    : Key extends 'oauthClients'
-      ? OAuthClientsSection
-      : Settings[Key];
-};
+export type PlatformConfig = { [Key in keyof Settings]: Key extends keyof Sections ? Sections[Key] : Settings[Key] };
+interface Sections {
+  networkPolicy: NetworkPolicySection;
+  oauthClients: OAuthClientsSection;
+  trace: TraceSection;
+  audit: AuditSection;
+}
 
 export type DeepPartial<T> = T extends readonly unknown[]
   ? T
@@ -277,6 +269,7 @@ export const compiledDefaults: PlatformConfig = deepFreeze<PlatformConfig>({
     clockSkewSeconds: 30,
     bypassPaths: [...defaultBypassPaths],
     corsPreflights: 'refuse',
+    resourceMetadata: 'sidecar',
     clientAuth: 'client-secret',
     allowedAudiences: [],
     adminCredentialsSecret: '',
@@ -284,16 +277,13 @@ export const compiledDefaults: PlatformConfig = deepFreeze<PlatformConfig>({
   clientRegistration: { mode: 'operator' },
   oauthClients: oauthClientsDefaults,
   tokenExchange: { tokenUrl: '', audience: 'downstream-service', scopes: [], routes: [] },
-  trace: {
-    endpoint: 'otel-collector.observability:4317',
-    protocol: 'grpc',
-    sampling: { type: 'probabilistic', rate: 0.1 },
-  },
+  trace: traceDefaults,
+  audit: auditDefaults,
   networkPolicy: networkPolicyDefaults,
   rollout: { maxConcurrentWorkloads: 10, paused: false, deadlineSeconds: 600 },
 });
 
-/** Settings that a namespace may not set: images, the proxy's uid and ports, the mounted node folder, DNS, registrars and the rollout pace. */
+/** Settings that a namespace may not set: images, the proxy's uid and ports, the mounted node folder, DNS, registrars, the bound on spans, audit lines and the rollout pace. */
 export const platformOnly = [
   'images',
   'proxy.uid',
@@ -305,6 +295,8 @@ export const platformOnly = [
   'networkPolicy.dns',
   'oauthClients.registrars',
   'oauthClients.await',
+  'trace.maxSpansPerSecond',
+  'audit',
   'rollout',
 ] as const;
 

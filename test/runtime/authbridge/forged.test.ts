@@ -172,7 +172,8 @@ function variablesRead(): readonly string[] {
 const unlike = (name: string) => judged({ pod: changed('envoy-proxy', envWith(name, '/x')) }).decision;
 
 test('forged: any variable that our programs read, with another value', () => {
-  const names = variablesRead();
+  // Other webhooks set OpenTelemetry's variables in every container. They open no host.
+  const names = variablesRead().filter((name) => !name.startsWith('OTEL_'));
   assert.ok(names.length > 30, names.join(' '));
   const missed = names.filter((name) => !unlike(name).note.includes(`variable ${name}`));
   assert.deepEqual(missed, []);

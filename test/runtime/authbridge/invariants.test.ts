@@ -90,12 +90,12 @@ const parts: fc.Arbitrary<SnapshotParts & { readonly pod: Pod }> = fc.record({
   nativeSidecars: fc.boolean(),
 });
 
-/** Where nothing redirects, the user's containers get proxy variables. */
-const proxyVariable = /^(?:https?_proxy|no_proxy|NODE_USE_ENV_PROXY)$/i;
+/** The user's containers get the collector's variables and, where nothing redirects, the proxy's. */
+const addedVariable = /^(?:https?_proxy|no_proxy|NODE_USE_ENV_PROXY|OTEL_.*)$/i;
 
-function withoutProxyVariables({ env = [], ...container }: Container, original: Pod): Container {
+function withoutAddedVariables({ env = [], ...container }: Container, original: Pod): Container {
   const before = allContainers(original).find(({ name }) => name === container.name)?.env;
-  const own = env.filter(({ name }) => !proxyVariable.test(name));
+  const own = env.filter(({ name }) => !addedVariable.test(name));
   return before === undefined && own.length === 0 ? container : { ...container, env: own };
 }
 
@@ -104,7 +104,7 @@ function stripped(injected: Pod, original: Pod): unknown {
   const { initContainers, containers, volumes, ...spec } = injected.spec;
   const { annotations, ...metadata } = injected.metadata;
   const foreign = (list: readonly Container[]) =>
-    list.filter(({ name }) => !ourNames.includes(name)).map((each) => withoutProxyVariables(each, original));
+    list.filter(({ name }) => !ourNames.includes(name)).map((each) => withoutAddedVariables(each, original));
   const kept = Object.fromEntries(Object.entries(annotations ?? {}).filter(([key]) => !ourAnnotations.includes(key)));
   return {
     ...injected,
@@ -118,8 +118,8 @@ function stripped(injected: Pod, original: Pod): unknown {
   };
 }
 
-const hasProxyVariables = ({ spec }: Pod) =>
-  spec.containers.some(({ env = [] }) => env.some(({ name }) => proxyVariable.test(name)));
+const hasAddedVariables = ({ spec }: Pod) =>
+  spec.containers.some(({ env = [] }) => env.some(({ name }) => addedVariable.test(name)));
 
 test('for any pod: injecting twice equals once, foreign content stays, the result is valid, and the patch gives it', () => {
   let mutated = 0;
@@ -138,7 +138,7 @@ test('for any pod: injecting twice equals once, foreign content stays, the resul
       );
       assert.deepEqual(sidecars.flatMap(restrictedViolations), []);
       for (const [at, own] of given.pod.spec.containers.entries())
-        assert.ok(decision.object.spec.containers[at] === own || hasProxyVariables(decision.object));
+        assert.ok(decision.object.spec.containers[at] === own || hasAddedVariables(decision.object));
       // fast-json-patch refuses `__proto__` as a path; the tests of `jsonPatch` cover it.
       if (Object.hasOwn(given.pod.metadata.annotations ?? {}, '__proto__')) return;
       const [before, operations] = structuredClone([given.pod, jsonPatch(given.pod, decision.object)] as const);

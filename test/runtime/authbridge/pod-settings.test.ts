@@ -51,6 +51,8 @@ function resolved({ metadata, spec }: Pod, shared: Readonly<Record<string, strin
 
 /** Per the OpenTelemetry specification, `always_off` records no trace, and only a ratio sampler has an argument. */
 function isWithoutEffect(name: string, env: readonly EnvVar[]): boolean {
+  // It depends on who has set the endpoint, and no pod is restarted for that.
+  if (name === 'TRACE_PLATFORM_ENDPOINT') return true;
   const sampler = env.find((each) => each.name === 'OTEL_TRACES_SAMPLER')?.value;
   if (name === 'OTEL_TRACES_SAMPLER_ARG') return sampler !== 'parentbased_traceidratio';
   return name.startsWith('OTEL_EXPORTER') && sampler === 'always_off';

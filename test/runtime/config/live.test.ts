@@ -40,7 +40,10 @@ test('the settings that concern no pod are those that are in no hash', () => {
 
 test('the sidecar’s lists of variables are those of the table', () => {
   const live = authBridgeSettings.filter(({ path }) => !needsNewPod(path, sidecarLevel));
-  assert.deepEqual(liveVariables.toSorted(), ['MTLS_MODE', ...live.map(({ name }) => name)].sort());
+  assert.deepEqual(
+    liveVariables.toSorted(),
+    ['MTLS_MODE', 'TRACE_PLATFORM_ENDPOINT', ...live.map(({ name }) => name)].sort(),
+  );
   const ofClient = live.filter(({ path }) => {
     const effect = effectOf(path);
     return effect?.when === 'live' && effect.isOfClient;

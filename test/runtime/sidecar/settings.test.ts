@@ -133,18 +133,27 @@ test('what the webhook writes is what is read: literals, and references with the
       clientAuth: 'spiffe',
       clockSkewSeconds: 5,
     },
+    trace: {
+      endpoint: 'otel:4318',
+      protocol: 'http',
+      sampling: { rate: 0.5 },
+      maxSpansPerSecond: 7,
+      joinByToken: false,
+    },
+    audit: { lines: 'refused', linesPerSecond: 9, user: 'hash' },
     tokenExchange: {
       scopes: ['a', 'b'],
       routes: [{ host: '*.tools.svc', audience: 'tools', noToken: 'client-credentials' }],
     },
   };
   for (const perWorkloadConfigResolution of [true, false]) {
-    const effective = mergeLayers(layers([config], { perWorkloadConfigResolution }));
+    const effective = mergeLayers(layers([config, {}], { perWorkloadConfigResolution }));
     assert.ok('config' in effective);
     const pod = { metadata: { name: 'weather', labels: {} } };
     const build: BuilderInput = {
       effective,
       components: componentsOf(pod, effective, true),
+      workload: { namespace: 'team1', kind: 'StatefulSet', name: 'weather', type: 'tool' },
       ports: { outbound: 15123, inbound: 15124, admin: 9901, health: 15125 },
       ids: { user: 1337, group: 1337 },
       podUser: undefined,
@@ -171,6 +180,17 @@ test('what the webhook writes is what is read: literals, and references with the
     ]);
     assert.equal(settings.clientAuth, 'jwt-spiffe');
     assert.equal(settings.skewSeconds, 5);
+    assert.deepEqual(settings.agent, { kind: 'StatefulSet', name: 'weather', type: 'tool' });
+    assert.deepEqual(settings.audit, config.audit);
+    assert.deepEqual(settings.trace, {
+      endpoint: 'http://otel:4318',
+      platformEndpoint: 'http://otel:4318',
+      protocol: 'http',
+      sampling: 'probabilistic',
+      rate: 0.5,
+      maxSpansPerSecond: 7,
+      joinsByToken: false,
+    });
     assert.deepEqual([settings.allowsPreflights, settings.cardPath], [true, '/a/card.json']);
     assert.equal(settings.mtls, 'permissive');
     assert.equal(settings.routes[0]?.host, '*.tools.svc');

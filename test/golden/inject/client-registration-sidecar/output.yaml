@@ -15,7 +15,7 @@ metadata:
       controller: true
   annotations:
     rossoctl.io/injected: proxy-init,envoy-proxy,client-registration
-    rossoctl.io/defaults-hash: 918641061508b87e
+    rossoctl.io/defaults-hash: 6d5eb31fbe580330
     rossoctl.io/settings: '{"clientRegistration.mode":"sidecar","identity.adminCredentialsSecret":"keycloak-admin"}'
     rossoctl.io/follows: 1.a4ee57eeba52cd15
     rossoctl.io/config-hash: 0986940ab06027b0aebe3c6e3d12ab4a72e25022c072a91b283885ab9b3b93e2
@@ -25,6 +25,23 @@ spec:
       image: example.test/weather:1
       ports:
         - containerPort: 8080
+      env:
+        - name: OTEL_EXPORTER_OTLP_ENDPOINT
+          value: http://otel-collector.observability:4317
+        - name: OTEL_EXPORTER_OTLP_PROTOCOL
+          value: grpc
+        - name: OTEL_TRACES_SAMPLER
+          value: parentbased_traceidratio
+        - name: OTEL_TRACES_SAMPLER_ARG
+          value: "0.1"
+        - name: OTEL_SERVICE_NAME
+          value: weather-agent
+        - name: OTEL_RESOURCE_ATTRIBUTES
+          value: service.namespace=team1,k8s.namespace.name=team1,k8s.deployment.name=weather-agent
+        - name: OTEL_METRICS_EXPORTER
+          value: none
+        - name: OTEL_LOGS_EXPORTER
+          value: none
   initContainers:
     - name: proxy-init
       image: ghcr.io/rossoctl/rossoctl-sidecar:0.1.0
@@ -153,6 +170,12 @@ spec:
               name: rossoctl-authbridge-config
               key: INBOUND_PREFLIGHTS
               optional: true
+        - name: INBOUND_RESOURCE_METADATA
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: INBOUND_RESOURCE_METADATA
+              optional: true
         - name: CLIENT_AUTH
           valueFrom:
             configMapKeyRef:
@@ -219,6 +242,48 @@ spec:
               name: rossoctl-authbridge-config
               key: OTEL_TRACES_SAMPLER_ARG
               optional: true
+        - name: TRACE_MAX_SPANS_PER_SECOND
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_MAX_SPANS_PER_SECOND
+              optional: true
+        - name: TRACE_JOIN_BY_TOKEN
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_JOIN_BY_TOKEN
+              optional: true
+        - name: AUDIT_LINES
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_LINES
+              optional: true
+        - name: AUDIT_LINES_PER_SECOND
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_LINES_PER_SECOND
+              optional: true
+        - name: AUDIT_USER
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_USER
+              optional: true
+        - name: TRACE_PLATFORM_ENDPOINT
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_PLATFORM_ENDPOINT
+              optional: true
+        - name: WORKLOAD_KIND
+          value: Deployment
+        - name: WORKLOAD_NAME
+          value: weather-agent
+        - name: WORKLOAD_TYPE
+          value: agent
         - name: OUTBOUND_PORT
           value: "15123"
         - name: INBOUND_PORT
@@ -390,6 +455,12 @@ spec:
               name: rossoctl-authbridge-config
               key: INBOUND_PREFLIGHTS
               optional: true
+        - name: INBOUND_RESOURCE_METADATA
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: INBOUND_RESOURCE_METADATA
+              optional: true
         - name: CLIENT_AUTH
           valueFrom:
             configMapKeyRef:
@@ -455,6 +526,42 @@ spec:
             configMapKeyRef:
               name: rossoctl-authbridge-config
               key: OTEL_TRACES_SAMPLER_ARG
+              optional: true
+        - name: TRACE_MAX_SPANS_PER_SECOND
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_MAX_SPANS_PER_SECOND
+              optional: true
+        - name: TRACE_JOIN_BY_TOKEN
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_JOIN_BY_TOKEN
+              optional: true
+        - name: AUDIT_LINES
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_LINES
+              optional: true
+        - name: AUDIT_LINES_PER_SECOND
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_LINES_PER_SECOND
+              optional: true
+        - name: AUDIT_USER
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_USER
+              optional: true
+        - name: TRACE_PLATFORM_ENDPOINT
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_PLATFORM_ENDPOINT
               optional: true
         - name: CLIENT_ID
           value: team1/weather-agent

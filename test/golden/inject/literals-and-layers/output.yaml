@@ -15,7 +15,7 @@ metadata:
       controller: true
   annotations:
     rossoctl.io/injected: proxy-init,envoy-proxy
-    rossoctl.io/defaults-hash: 918641061508b87e
+    rossoctl.io/defaults-hash: 6d5eb31fbe580330
     rossoctl.io/settings: '{"featureGates.perWorkloadConfigResolution":"true","identity.allowedAudiences":"[\"weather\",\"urn:x,y\"]","identity.issuer":"https://sso.example/realms/team1-realm","identity.jwksUrl":"https://sso.example/realms/team1-realm/protocol/openid-connect/certs","identity.realm":"team1-realm","identity.url":"https://sso.example/","spiffe.trustDomain":"prod.example","tokenExchange.scopes":"openid weather","tokenExchange.tokenUrl":"https://sso.example/realms/team1-realm/protocol/openid-connect/token","trace.endpoint":"https://otel.team1:4318","trace.protocol":"http/protobuf","trace.sampling.type":"always_on"}'
     rossoctl.io/follows: 1.44136fa355b3678a
     rossoctl.io/config-hash: 11985225c32b2175736def16504b9bd87b06925c415ab3d49c4aeed43faf4b6b
@@ -26,6 +26,21 @@ spec:
       image: example.test/weather:1
       ports:
         - containerPort: 8080
+      env:
+        - name: OTEL_EXPORTER_OTLP_ENDPOINT
+          value: https://otel.team1:4318
+        - name: OTEL_EXPORTER_OTLP_PROTOCOL
+          value: http/protobuf
+        - name: OTEL_TRACES_SAMPLER
+          value: always_on
+        - name: OTEL_SERVICE_NAME
+          value: weather-agent
+        - name: OTEL_RESOURCE_ATTRIBUTES
+          value: service.namespace=team1,k8s.namespace.name=team1,k8s.deployment.name=weather-agent
+        - name: OTEL_METRICS_EXPORTER
+          value: none
+        - name: OTEL_LOGS_EXPORTER
+          value: none
   initContainers:
     - name: proxy-init
       image: ghcr.io/rossoctl/rossoctl-sidecar:0.1.0
@@ -114,6 +129,8 @@ spec:
           value: "30"
         - name: BYPASS_PATHS
           value: '["/.well-known/*","/healthz","/readyz","/livez","/metrics"]'
+        - name: INBOUND_RESOURCE_METADATA
+          value: sidecar
         - name: CLIENT_AUTH
           value: client-secret
         - name: ALLOWED_AUDIENCES
@@ -136,6 +153,22 @@ spec:
           value: always_on
         - name: OTEL_TRACES_SAMPLER_ARG
           value: "0.1"
+        - name: TRACE_MAX_SPANS_PER_SECOND
+          value: "200"
+        - name: TRACE_JOIN_BY_TOKEN
+          value: "true"
+        - name: AUDIT_LINES
+          value: all
+        - name: AUDIT_LINES_PER_SECOND
+          value: "50"
+        - name: AUDIT_USER
+          value: name
+        - name: WORKLOAD_KIND
+          value: Deployment
+        - name: WORKLOAD_NAME
+          value: weather-agent
+        - name: WORKLOAD_TYPE
+          value: agent
         - name: OUTBOUND_PORT
           value: "15123"
         - name: INBOUND_PORT

@@ -15,7 +15,7 @@ metadata:
       controller: true
   annotations:
     rossoctl.io/injected: envoy-proxy
-    rossoctl.io/defaults-hash: 918641061508b87e
+    rossoctl.io/defaults-hash: 6d5eb31fbe580330
     rossoctl.io/settings: '{"authBridge.mode":"proxy-sidecar"}'
     rossoctl.io/follows: 1.44136fa355b3678a
     rossoctl.io/config-hash: a49021e4fe397787b6f2454a021ba2038a9d6aa34139d1abb4dde2a2686b4b19
@@ -27,6 +27,22 @@ spec:
       ports:
         - containerPort: 8080
       env:
+        - name: OTEL_EXPORTER_OTLP_ENDPOINT
+          value: http://otel-collector.observability:4317
+        - name: OTEL_EXPORTER_OTLP_PROTOCOL
+          value: grpc
+        - name: OTEL_TRACES_SAMPLER
+          value: parentbased_traceidratio
+        - name: OTEL_TRACES_SAMPLER_ARG
+          value: "0.1"
+        - name: OTEL_SERVICE_NAME
+          value: weather-agent
+        - name: OTEL_RESOURCE_ATTRIBUTES
+          value: service.namespace=team1,k8s.namespace.name=team1,k8s.deployment.name=weather-agent
+        - name: OTEL_METRICS_EXPORTER
+          value: none
+        - name: OTEL_LOGS_EXPORTER
+          value: none
         - name: HTTP_PROXY
           value: http://127.0.0.1:15123
         - name: http_proxy
@@ -128,6 +144,12 @@ spec:
               name: rossoctl-authbridge-config
               key: INBOUND_PREFLIGHTS
               optional: true
+        - name: INBOUND_RESOURCE_METADATA
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: INBOUND_RESOURCE_METADATA
+              optional: true
         - name: CLIENT_AUTH
           valueFrom:
             configMapKeyRef:
@@ -194,6 +216,48 @@ spec:
               name: rossoctl-authbridge-config
               key: OTEL_TRACES_SAMPLER_ARG
               optional: true
+        - name: TRACE_MAX_SPANS_PER_SECOND
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_MAX_SPANS_PER_SECOND
+              optional: true
+        - name: TRACE_JOIN_BY_TOKEN
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_JOIN_BY_TOKEN
+              optional: true
+        - name: AUDIT_LINES
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_LINES
+              optional: true
+        - name: AUDIT_LINES_PER_SECOND
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_LINES_PER_SECOND
+              optional: true
+        - name: AUDIT_USER
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_USER
+              optional: true
+        - name: TRACE_PLATFORM_ENDPOINT
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_PLATFORM_ENDPOINT
+              optional: true
+        - name: WORKLOAD_KIND
+          value: Deployment
+        - name: WORKLOAD_NAME
+          value: weather-agent
+        - name: WORKLOAD_TYPE
+          value: agent
         - name: OUTBOUND_PORT
           value: "15123"
         - name: INBOUND_PORT

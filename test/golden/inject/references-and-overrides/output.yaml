@@ -15,7 +15,7 @@ metadata:
       controller: true
   annotations:
     rossoctl.io/injected: proxy-init,envoy-proxy
-    rossoctl.io/defaults-hash: 918641061508b87e
+    rossoctl.io/defaults-hash: 6d5eb31fbe580330
     rossoctl.io/settings: '{"identity.allowedAudiences":"[\"weather\",\"urn:x,y\"]","identity.issuer":"https://sso.example/realms/team1-realm","identity.jwksUrl":"https://sso.example/realms/team1-realm/protocol/openid-connect/certs","identity.realm":"team1-realm","identity.url":"https://sso.example/","spiffe.trustDomain":"prod.example","tokenExchange.tokenUrl":"https://sso.example/realms/team1-realm/protocol/openid-connect/token","trace.endpoint":"https://otel.team1:4318","trace.protocol":"http/protobuf","trace.sampling.type":"always_on"}'
     rossoctl.io/follows: 1.44136fa355b3678a
     rossoctl.io/config-hash: c5b82498227a9439cf5dd0f44cc7df45dd886f9ca67a36fbba298c91ec361f9a
@@ -26,6 +26,21 @@ spec:
       image: example.test/weather:1
       ports:
         - containerPort: 8080
+      env:
+        - name: OTEL_EXPORTER_OTLP_ENDPOINT
+          value: https://otel.team1:4318
+        - name: OTEL_EXPORTER_OTLP_PROTOCOL
+          value: http/protobuf
+        - name: OTEL_TRACES_SAMPLER
+          value: always_on
+        - name: OTEL_SERVICE_NAME
+          value: weather-agent
+        - name: OTEL_RESOURCE_ATTRIBUTES
+          value: service.namespace=team1,k8s.namespace.name=team1,k8s.deployment.name=weather-agent
+        - name: OTEL_METRICS_EXPORTER
+          value: none
+        - name: OTEL_LOGS_EXPORTER
+          value: none
   initContainers:
     - name: proxy-init
       image: ghcr.io/rossoctl/rossoctl-sidecar:0.1.0
@@ -138,6 +153,12 @@ spec:
               name: rossoctl-authbridge-config
               key: INBOUND_PREFLIGHTS
               optional: true
+        - name: INBOUND_RESOURCE_METADATA
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: INBOUND_RESOURCE_METADATA
+              optional: true
         - name: CLIENT_AUTH
           valueFrom:
             configMapKeyRef:
@@ -184,6 +205,42 @@ spec:
               name: rossoctl-authbridge-config
               key: OTEL_TRACES_SAMPLER_ARG
               optional: true
+        - name: TRACE_MAX_SPANS_PER_SECOND
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_MAX_SPANS_PER_SECOND
+              optional: true
+        - name: TRACE_JOIN_BY_TOKEN
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_JOIN_BY_TOKEN
+              optional: true
+        - name: AUDIT_LINES
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_LINES
+              optional: true
+        - name: AUDIT_LINES_PER_SECOND
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_LINES_PER_SECOND
+              optional: true
+        - name: AUDIT_USER
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_USER
+              optional: true
+        - name: WORKLOAD_KIND
+          value: Deployment
+        - name: WORKLOAD_NAME
+          value: weather-agent
+        - name: WORKLOAD_TYPE
+          value: agent
         - name: OUTBOUND_PORT
           value: "15123"
         - name: INBOUND_PORT

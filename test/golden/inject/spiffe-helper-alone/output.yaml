@@ -15,7 +15,7 @@ metadata:
       controller: true
   annotations:
     rossoctl.io/injected: spiffe-helper
-    rossoctl.io/defaults-hash: 918641061508b87e
+    rossoctl.io/defaults-hash: 6d5eb31fbe580330
     rossoctl.io/settings: '{"envoy-proxy":"false"}'
     rossoctl.io/config-hash: 8798d9637d472312f6e5e69065ad770c604ea7a05f77d890d05e61dc275b6207
 spec:
@@ -111,6 +111,12 @@ spec:
               name: rossoctl-authbridge-config
               key: INBOUND_PREFLIGHTS
               optional: true
+        - name: INBOUND_RESOURCE_METADATA
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: INBOUND_RESOURCE_METADATA
+              optional: true
         - name: CLIENT_AUTH
           valueFrom:
             configMapKeyRef:
@@ -176,6 +182,42 @@ spec:
             configMapKeyRef:
               name: rossoctl-authbridge-config
               key: OTEL_TRACES_SAMPLER_ARG
+              optional: true
+        - name: TRACE_MAX_SPANS_PER_SECOND
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_MAX_SPANS_PER_SECOND
+              optional: true
+        - name: TRACE_JOIN_BY_TOKEN
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_JOIN_BY_TOKEN
+              optional: true
+        - name: AUDIT_LINES
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_LINES
+              optional: true
+        - name: AUDIT_LINES_PER_SECOND
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_LINES_PER_SECOND
+              optional: true
+        - name: AUDIT_USER
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: AUDIT_USER
+              optional: true
+        - name: TRACE_PLATFORM_ENDPOINT
+          valueFrom:
+            configMapKeyRef:
+              name: rossoctl-authbridge-config
+              key: TRACE_PLATFORM_ENDPOINT
               optional: true
         - name: HEALTH_PORT
           value: "15125"

@@ -15,8 +15,9 @@ import {
 } from '../fixtures.ts';
 
 const runtime = proxySidecar;
+const config = { trace: { application: false } };
 const injected = (parts: PodParts = {}, more: SnapshotParts = {}) =>
-  injectedPod({ runtime, pod: agentPod(parts), ...more });
+  injectedPod({ runtime, config, pod: agentPod(parts), ...more });
 const applicationOf = (parts: PodParts = {}) => envOf(containerOf(injected(parts), 'agent'));
 const proxyOf = (parts: PodParts = {}) => envOf(containerOf(injected(parts), 'envoy-proxy'));
 const proxy = 'http://127.0.0.1:15123';
@@ -39,7 +40,7 @@ test('the application gets the proxy variables in each spelling, with the except
 });
 
 test('where traffic is redirected, or nothing is injected, or a mesh has its container, no proxy variables are set', () => {
-  assert.deepEqual(envOf(containerOf(injectedPod(), 'agent')), {});
+  assert.deepEqual(envOf(containerOf(injectedPod({ config }), 'agent')), {});
   assert.deepEqual(envOf(containerOf(injected({}, { gates: { envoyProxy: false } }), 'agent')), {});
   const mesh = { name: 'istio-proxy', image: 'x' };
   const pod = agentPod();
@@ -141,7 +142,7 @@ test('without a declared port the owner is warned; a mesh’s port is not the ap
 });
 
 test('on the host network there is no outbound proxy, and a warning says so', () => {
-  const { decision } = judged({ runtime, pod: agentPod({ spec: { hostNetwork: true } }) });
+  const { decision } = judged({ runtime, config, pod: agentPod({ spec: { hostNetwork: true } }) });
   assert.ok(decision.kind === 'mutate');
   assert.deepEqual(envOf(containerOf(decision.object, 'agent')), {});
   const { OUTBOUND_PROXY, APPLICATION_PORT } = envOf(containerOf(decision.object, 'envoy-proxy'));

@@ -49,7 +49,11 @@ test('each difference has the layer of the wanted value, and says if it needs a 
 
 test('credentials in a URL are compared but not shown, and what a pod says cannot steer the terminal', () => {
   const wanted = layers({ trace: { endpoint: 'https://me:new@otel' } });
-  assert.deepEqual(changes(wanted, runtime(), { OTEL_EXPORTER_OTLP_ENDPOINT: 'https://me:old@otel\u001b[2J' }), [
+  const running = {
+    OTEL_EXPORTER_OTLP_ENDPOINT: 'https://me:old@otel\u001b[2J',
+    TRACE_PLATFORM_ENDPOINT: 'https://me:new@otel',
+  };
+  assert.deepEqual(changes(wanted, runtime(), running), [
     '- trace.endpoint [OTEL_EXPORTER_OTLP_ENDPOINT] = https://***@otel',
     '+ trace.endpoint [OTEL_EXPORTER_OTLP_ENDPOINT] = https://***@otel  (platform: platform)',
     '1 setting differs.',
