@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { goModulesDir } from './locations.ts';
 
-export type GoModuleName = 'kubernetes' | 'addons' | 'pause' | 'spire' | 'pulumi' | 'pulumi-kubernetes';
+export type GoModuleName = 'kubernetes' | 'addons' | 'pause' | 'spire' | 'pulumi' | 'pulumi-kubernetes' | 'jaeger';
 
 export type BinaryName =
   | 'kube-apiserver'
@@ -20,7 +20,8 @@ export type BinaryName =
   | 'spire-server'
   | 'spire-agent'
   | 'pulumi'
-  | 'pulumi-resource-kubernetes';
+  | 'pulumi-resource-kubernetes'
+  | 'jaeger';
 
 export interface Binary {
   readonly name: BinaryName;
@@ -51,6 +52,7 @@ export const binaries: readonly Binary[] = [
   { name: 'spire-agent', module: 'spire', package: 'github.com/spiffe/spire/cmd/spire-agent' },
   { name: 'pulumi', module: 'pulumi', package: 'github.com/pulumi/pulumi/pkg/v3/cmd/pulumi' },
   { name: 'pulumi-resource-kubernetes', module: 'pulumi-kubernetes', package: '.' },
+  { name: 'jaeger', module: 'jaeger', package: '.' },
 ];
 
 /** What a SPIRE of one's own needs; built only for what uses it. */
@@ -62,7 +64,7 @@ export const pulumiBinaries: readonly BinaryName[] = ['pulumi', 'pulumi-resource
 /** What a cluster of one node needs. */
 export const clusterBinaries: readonly BinaryName[] = binaries
   .map(({ name }) => name)
-  .filter((name) => !spireBinaries.includes(name) && !pulumiBinaries.includes(name));
+  .filter((name) => !spireBinaries.includes(name) && !pulumiBinaries.includes(name) && name !== 'jaeger');
 
 /** What a cluster without a node needs. */
 export const controlPlaneBinaries: readonly BinaryName[] = [

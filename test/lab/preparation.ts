@@ -14,7 +14,7 @@ import { canFetchKubernetes } from './prebuilt-kubernetes.ts';
 import type { Report } from './progress.ts';
 
 /** What is asked for as a whole. */
-export type Need = 'node' | 'control-plane' | 'keycloak' | 'spire' | 'pulumi';
+export type Need = 'node' | 'control-plane' | 'keycloak' | 'spire' | 'pulumi' | 'jaeger';
 
 /** One thing that is fetched or built. */
 export interface Part {
@@ -103,6 +103,7 @@ const buildSeconds = {
   spire: 360,
   pulumi: 240,
   'pulumi-kubernetes': 120,
+  jaeger: 25,
 } as const;
 
 const partsOf: Readonly<Record<Need, readonly Part[]>> = {
@@ -111,4 +112,5 @@ const partsOf: Readonly<Record<Need, readonly Part[]>> = {
   keycloak: [keycloak],
   spire: built(spireBinaries),
   pulumi: built(pulumiBinaries),
+  jaeger: built(['jaeger']),
 };
