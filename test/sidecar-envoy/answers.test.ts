@@ -16,8 +16,10 @@ const bed = await startWith({});
 after(() => bed.stop());
 
 async function called(from: Bed, port: number): Promise<unknown> {
-  const { status, body = '' } = await from.agent.call({ url: from.outsideUrl(port) });
-  return [status, JSON.parse(body)];
+  const answer = await from.agent.call({ url: from.outsideUrl(port), headers: { 'x-request-id': 'r-1' } });
+  const { request_id: id, ...rest } = JSON.parse(answer.body ?? '') as Readonly<Record<string, unknown>>;
+  assert.deepEqual([id, answer.headers?.['x-request-id']], ['r-1', 'r-1']);
+  return [answer.status, rest];
 }
 
 const closedNetwork =
@@ -70,6 +72,7 @@ test('431 is sent by the sidecar in JSON, and by an application that takes less 
         error: 'headers_too_large',
         error_description:
           "The agent's sidecar takes 60 KiB of headers and 200 of them: send fewer, or smaller tokens and cookies.",
+        request_id: null,
       },
     ],
   );
@@ -91,8 +94,9 @@ test('a refusal of the processor keeps its own words', async (t) => {
   for (const status of [400, 401, 403, 500, 503]) {
     const refusal: Decision = { kind: 'refuse', reason: 'x', status, error: 'ours', description: 'as decided' };
     bed.rule('inbound', () => refusal);
-    const { body } = await request(bed.url());
-    assert.deepEqual(JSON.parse(body), { error: 'ours', error_description: 'as decided' });
+    const { body, headers } = await request(bed.url(), { headers: { 'x-request-id': 'r-1' } });
+    assert.deepEqual(JSON.parse(body), { error: 'ours', error_description: 'as decided', request_id: 'r-1' });
+    assert.equal(headers['x-request-id'], 'r-1');
   }
 });
 

@@ -38,7 +38,8 @@ test('a refusal is answered here, with its headers and JSON, and never reaches t
   assert.equal(answer.status, 401);
   assert.equal(answer.headers['www-authenticate'], 'Bearer realm="rossoctl"');
   assert.equal(answer.headers['content-type'], 'application/json');
-  assert.deepEqual(JSON.parse(answer.body), { error: 'invalid_token', error_description: 'No.' });
+  const id = bed.heads.at(-1)?.values('x-request-id')[0];
+  assert.deepEqual(JSON.parse(answer.body), { error: 'invalid_token', error_description: 'No.', request_id: id });
 });
 
 test("a client's own headers of ours, and of Envoy's, change nothing and go nowhere", async () => {

@@ -42,6 +42,7 @@ test('a peer with an identity is let in, and its SPIFFE ID is logged', async () 
   assert.deepEqual(await call(await home.issue(peer)), { status: 200, server: `URI:${own}` });
   const head = bed.heads.at(-1);
   assert.equal(head?.isTls, true);
+  assert.equal(head?.peer, peer);
   assert.equal(await bed.peerOf('/'), peer);
 });
 

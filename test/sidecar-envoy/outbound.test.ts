@@ -62,7 +62,9 @@ test('a refusal never reaches the tool', async () => {
   const count = requests.length;
   const result = await bed.agent.call({ url: bed.outsideUrl(toolPort) });
   assert.equal(result.status, 401);
-  assert.deepEqual(JSON.parse(result.body ?? ''), { error: 'invalid_token', error_description: 'No.' });
+  const id = result.headers?.['x-request-id'];
+  assert.match(String(id), /^[\da-f-]{36}$/);
+  assert.deepEqual(JSON.parse(result.body ?? ''), { error: 'invalid_token', error_description: 'No.', request_id: id });
   assert.equal(requests.length, count);
 });
 

@@ -1,6 +1,7 @@
 /** Envoy's local replies, formatted as JSON like our refusals so that callers do not mistake them for the application's. */
 
 import type { Direction } from '../decision.ts';
+import { requestIdHeader, requestIdLength } from '../trace/stamp.ts';
 import { type Intent, limitsOf } from './intent.ts';
 import { extension, type JsonObject, metadata } from './names.ts';
 
@@ -21,9 +22,18 @@ const compared = (op: 'EQ' | 'GE', defaultValue: number): JsonObject => ({
 });
 const withStatus = (status: number): JsonObject => ({ statusCodeFilter: compared('EQ', status) });
 
-const answer = (filter: JsonObject, error: string, description: string): JsonObject => ({
+/** A request whose headers Envoy could not read has none: the member is then null, and the header is left out. */
+const requestId = `%REQ(X-REQUEST-ID):${requestIdLength}%`;
+
+const answer = (filter: JsonObject, error: string, description: string, headers: JsonObject = {}): JsonObject => ({
   filter,
-  bodyFormatOverride: { contentType: 'application/json', jsonFormat: { error, error_description: description } },
+  bodyFormatOverride: {
+    contentType: 'application/json',
+    jsonFormat: { error, error_description: description, request_id: requestId },
+  },
+  headersToAdd: Object.entries({ ...headers, [requestIdHeader]: requestId }).map(([key, value]) => ({
+    header: { key, value },
+  })),
 });
 
 /**
@@ -40,10 +50,8 @@ const closed =
 /** Marks upstream failures for the Lua filter, which removes the header. */
 const mark = 'x-rossoctl-unreachable';
 
-const failed = (filter: JsonObject, error: string, description: string): JsonObject => ({
-  ...answer(filter, error, description),
-  headersToAdd: [{ header: { key: mark, value: '1' } }],
-});
+const failed = (filter: JsonObject, error: string, description: string): JsonObject =>
+  answer(filter, error, description, { [mark]: '1' });
 
 const upstreamFailure = (filter: JsonObject, why: string): JsonObject =>
   failed(filter, 'destination_unavailable', `The request was let through, and ${why}.`);
@@ -135,9 +143,9 @@ function unfit(direction: Direction, intent: Intent): readonly JsonObject[] {
         withStatus(504),
         'temporarily_unavailable',
         `The request was not let through: the agent's sidecar made no decision within ${processorSeconds} s. Try again, and see the log of the pod's container envoy-proxy.`,
+        { 'retry-after': '1' },
       ),
       statusCode: 503,
-      headersToAdd: [{ header: { key: 'retry-after', value: '1' } }],
     },
   ];
 }

@@ -60,7 +60,7 @@ export const metadata = { namespace: 'rossoctl', destination: 'destination', mtl
 
 /** The connection attributes sent to the processor. Only callers can come by mutual TLS. */
 export const requestAttributes: Readonly<Record<Direction, readonly string[]>> = {
-  inbound: ['destination.address', 'connection.mtls'],
+  inbound: ['destination.address', 'connection.mtls', 'connection.uri_san_peer_certificate'],
   outbound: ['destination.address'],
 };
 

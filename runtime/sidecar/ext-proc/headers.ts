@@ -17,6 +17,7 @@ interface Found {
   hasBody: boolean;
   destination: string | undefined;
   isTls: boolean;
+  peer: string | undefined;
 }
 
 /** By message. A map is a list of entries. */
@@ -41,6 +42,7 @@ export function questionOf(direction: Direction, message: Buffer): Question | un
     hasBody: true,
     destination: undefined,
     isTls: false,
+    peer: undefined,
   };
   for (const fields = new Fields(message); fields.next(); ) {
     if (fields.tag === tags.request.requestHeaders) readHttpHeaders(fields.message(), found);
@@ -48,7 +50,7 @@ export function questionOf(direction: Direction, message: Buffer): Question | un
     each(fields.message(), tags.entry.value, (struct) => each(struct, tags.struct.fields, readAttribute, found), found);
   }
   if (!found.isAboutHeaders) return undefined;
-  const { headers, isTls, hasBody } = found;
+  const { headers, isTls, peer, hasBody } = found;
   const values = (name: string): readonly string[] => headers.get(name) ?? [];
   const head = {
     direction,
@@ -58,6 +60,7 @@ export function questionOf(direction: Direction, message: Buffer): Question | un
     values,
     destination: endpointOf(found.destination),
     isTls,
+    peer,
     hasBody,
   };
   return { head, headers };
@@ -97,8 +100,10 @@ function readAttribute(entry: Fields, found: Found): void {
     if (entry.tag === tags.entry.value) value = entry.message();
   }
   while (value?.next() === true) {
-    if (name === 'destination.address' && value.tag === tags.value.text) found.destination = value.text('latin1');
     if (name === 'connection.mtls' && value.tag === tags.value.bool) found.isTls = value.isTrue();
+    if (value.tag !== tags.value.text) continue;
+    if (name === 'destination.address') found.destination = value.text('latin1');
+    if (name === 'connection.uri_san_peer_certificate') found.peer = value.text('latin1') || undefined;
   }
 }
 

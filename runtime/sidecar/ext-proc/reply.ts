@@ -3,6 +3,7 @@
 import type { CallRefusal, Decision, Pass } from '../decision.ts';
 import { defaultLimits } from '../envoy/intent.ts';
 import { metadata } from '../envoy/names.ts';
+import { requestIdHeader, type Stamp, stampSize } from '../trace/stamp.ts';
 import { endpointText, type Headers } from './headers.ts';
 import { nested, scalar } from './protobuf.ts';
 
@@ -22,8 +23,8 @@ const fields = {
 } as const;
 
 /** The answer to a request's headers, in Latin 1. */
-export function reply(decision: Decision, headers: Headers): string {
-  return decision.kind === 'pass' ? passed(decision, headers) + way(decision) : refused(decision);
+export function reply(decision: Decision, headers: Headers, stamp: Stamp): string {
+  return decision.kind === 'pass' ? passed(decision, headers, stamp) + way(decision) : refused(decision, stamp);
 }
 
 /** Stripped from every request: a client could use them to set Envoy's retries and timeouts, or to impersonate us. */
@@ -38,9 +39,12 @@ function removed({ set = {}, remove = [] }: Pass, headers: Headers): ReadonlySet
   return names;
 }
 
-/** Refuses a request whose headers pass a limit only with Envoy's additions or ours. Envoy would answer a bare 503. */
-export function withinLimits(decision: Decision, headers: Headers): Decision {
-  if (decision.kind !== 'pass') return decision;
+/**
+ * How the headers of a request fit Envoy's limits, with its additions and those of the decision. Beyond them Envoy would answer a
+ * bare 503. `tight`: there is no room for a stamp.
+ */
+export function fitOf(decision: Decision, headers: Headers): 'fits' | 'tight' | 'too-large' {
+  if (decision.kind !== 'pass') return 'fits';
   const gone = removed(decision, headers);
   const total = { count: 0, bytes: 0 };
   const add = (name: string, value: string): void => {
@@ -51,11 +55,13 @@ export function withinLimits(decision: Decision, headers: Headers): Decision {
   headers.forEach((values, name) => {
     if (!gone.has(name)) for (const value of values) add(name, value);
   });
-  const { headersCount, headersKb } = defaultLimits;
-  return total.count <= headersCount && total.bytes <= headersKb * 1024 ? decision : tooLarge;
+  const count = defaultLimits.headersCount - total.count;
+  const bytes = defaultLimits.headersKb * 1024 - total.bytes;
+  if (count < 0 || bytes < 0) return 'too-large';
+  return count < stampSize.count || bytes < stampSize.bytes ? 'tight' : 'fits';
 }
 
-const tooLarge: CallRefusal = {
+export const tooLarge: CallRefusal = {
   kind: 'refuse',
   reason: 'headers_too_large',
   status: 431,
@@ -63,8 +69,9 @@ const tooLarge: CallRefusal = {
   description: 'Send fewer headers, or smaller tokens and cookies.',
 };
 
-function passed(decision: Pass, headers: Headers): string {
-  let mutation = setHeaders(decision.set ?? {});
+function passed(decision: Pass, headers: Headers, { set = {}, remove = [] }: Stamp): string {
+  let mutation = setHeaders(decision.set ?? {}) + setHeaders(set);
+  for (const name of remove) mutation += nested(fields.headerMutation.removeHeaders, name);
   for (const name of removed(decision, headers)) mutation += nested(fields.headerMutation.removeHeaders, name);
   // The route that Envoy has chosen is that of plain HTTP.
   const routing = decision.isMtls === true ? scalar(fields.commonResponse.clearRouteCache, 1) : '';
@@ -86,13 +93,15 @@ function member(key: string, value: string): string {
 }
 
 /** The body is the same JSON for every refusal; `details` is what Envoy's access log says of it. */
-function refused({ status, error, description, headers = {}, reason }: CallRefusal): string {
-  const body = Buffer.from(`${JSON.stringify({ error, error_description: description })}\n`).toString('latin1');
+function refused({ status, error, description, headers = {}, reason }: CallRefusal, { requestId }: Stamp): string {
+  const json = JSON.stringify({ error, error_description: description, request_id: requestId });
+  const body = Buffer.from(`${json}\n`).toString('latin1');
+  const all = { ...headers, 'content-type': 'application/json', [requestIdHeader]: requestId };
   const { immediateResponse } = fields;
   return nested(
     fields.response.immediateResponse,
     nested(immediateResponse.status, scalar(fields.status.code, status)) +
-      nested(immediateResponse.headers, setHeaders({ ...headers, 'content-type': 'application/json' })) +
+      nested(immediateResponse.headers, setHeaders(all)) +
       nested(immediateResponse.body, body) +
       nested(immediateResponse.details, `rossoctl_${reason.replaceAll(/\W+/g, '_')}`),
   );

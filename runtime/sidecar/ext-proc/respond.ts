@@ -1,34 +1,64 @@
-/** Answers Envoy's question about one request: reads it, has it decided, counts the decision and writes it. */
+/** Answers Envoy's question about one request: reads it, has it decided, stamps it, answers, and tells who records decisions. */
 
 import type { Metrics } from '../../process/metrics.ts';
-import type { Decision, Direction } from '../decision.ts';
+import { createRandomIds } from '../../process/random-ids.ts';
+import type { Decision, Direction, RequestHead } from '../decision.ts';
+import { type Stamp, untraced } from '../trace/stamp.ts';
 import { type EndCall, grpcStatus, type Respond } from './calls.ts';
 import { type CapacityOptions, createCapacity } from './capacity.ts';
 import { createDecider, type DecideOptions, decideAtOnce } from './decide.ts';
 import { type Question, questionOf } from './headers.ts';
 import { processorMeter } from './metrics.ts';
-import { reply, withinLimits } from './reply.ts';
+import { fitOf, reply, tooLarge } from './reply.ts';
+
+/** A decision as Envoy got it, with the ids of its request. */
+export interface Decided {
+  readonly head: RequestHead;
+  readonly decision: Decision;
+  readonly requestId: string;
+  readonly traceId: string | undefined;
+}
 
 export interface ResponderOptions extends DecideOptions {
   /** Per direction. Beyond it, only synchronous decisions are made. */
   readonly capacity?: CapacityOptions;
   readonly metrics: Metrics;
+  /** Gives a request its ids, and never throws. `begunMs` is monotonic. Default: nothing is traced. */
+  readonly trace?: (head: RequestHead, decision: Decision, begunMs: number) => Stamp;
+  /** Called once for each decision, after the answer. Not if the caller went away first. */
+  readonly onDecided?: (decided: Decided) => void;
 }
 
 /** If Envoy cancels a call, its client has gone: the rules' signal aborts and nothing is answered. */
 export function createResponder(direction: Direction, options: ResponderOptions): Respond {
-  const { clock, log } = options;
+  const ids = createRandomIds();
+  const { clock, log, onDecided, trace = (head) => untraced(head, ids) } = options;
   const meter = processorMeter(options.metrics, direction);
   const capacity = createCapacity(options.capacity);
   const decide = createDecider(options);
+  let silentUntilMs = 0;
 
   function answer({ head, headers }: Question, ruled: Decision | undefined, begunMs: number, end: EndCall): undefined {
     try {
-      const decision = ruled && withinLimits(ruled, headers);
+      const fit = ruled && fitOf(ruled, headers);
+      const decision = fit === 'too-large' ? { ...tooLarge, facts: ruled?.facts ?? {} } : ruled;
       meter.decided(head, decision, clock.monotonicMs() - begunMs);
-      if (decision !== undefined) end(reply(decision, headers));
+      if (decision === undefined) return;
+      const stamp = fit === 'tight' ? untraced(head, ids) : trace(head, decision, begunMs);
+      end(reply(decision, headers, stamp));
+      record({ head, decision, requestId: stamp.requestId, traceId: stamp.traceId });
     } catch (error) {
       fail(error, end);
+    }
+  }
+
+  function record(decided: Decided): void {
+    try {
+      onDecided?.(decided);
+    } catch (error) {
+      if (clock.monotonicMs() < silentUntilMs) return;
+      silentUntilMs = clock.monotonicMs() + 60_000;
+      log.error('a decision could not be recorded; its call went on as decided', { direction, error });
     }
   }
 

@@ -40,6 +40,7 @@ test('a request is converted to the input of the rules', () => {
     authority: 'agent:8080',
     destination: { address: 'fd00::1', port: 8080 },
     isTls: true,
+    peer: undefined,
     hasBody: true,
   });
   assert.deepEqual(values('x-twice'), ['one', 'tw\u00f6']);

@@ -8,6 +8,8 @@ import { responseType as type } from './fixtures.ts';
 
 const base64 = (text: string) => Buffer.from(text, 'latin1').toString('base64');
 
+const stamp = { requestId: 'r-1' };
+
 const cases: readonly {
   readonly what: string;
   readonly decision: Decision;
@@ -84,9 +86,10 @@ const cases: readonly {
               header: { key: 'content-type', rawValue: base64('application/json') },
               appendAction: 'OVERWRITE_IF_EXISTS_OR_ADD',
             },
+            { header: { key: 'x-request-id', rawValue: base64('r-1') }, appendAction: 'OVERWRITE_IF_EXISTS_OR_ADD' },
           ],
         },
-        body: base64('{"error":"invalid_token","error_description":"The token has ended."}\n'),
+        body: base64('{"error":"invalid_token","error_description":"The token has ended.","request_id":"r-1"}\n'),
         details: 'rossoctl_bad_token_',
       },
     },
@@ -96,7 +99,7 @@ const cases: readonly {
 for (const { what, decision, headers = [], expected } of cases) {
   test(`reply: ${what}`, () => {
     const names = new Map(headers.map((name) => [name, ['value']]));
-    assert.deepEqual(toJson(type, fromBinary(type, Buffer.from(reply(decision, names), 'latin1'))), expected);
+    assert.deepEqual(toJson(type, fromBinary(type, Buffer.from(reply(decision, names, stamp), 'latin1'))), expected);
   });
 }
 
@@ -116,7 +119,7 @@ const options = (headers: Readonly<Record<string, string>>) =>
 
 function assertBytes(decision: Decision, expected: object): void {
   const generated = Buffer.from(toBinary(type, create(type, { ...expected })));
-  assert.equal(reply(decision, new Map()), generated.toString('latin1'));
+  assert.equal(reply(decision, new Map(), stamp), generated.toString('latin1'));
 }
 
 test('a pass has the bytes that the generated codec writes', () => {
@@ -138,8 +141,8 @@ test('a refusal has the bytes that the generated codec writes', () => {
   const property = fc.property(statuses, fc.string({ unit: 'binary' }), headerSets, (status, description, headers) => {
     const value = {
       status: { code: status },
-      headers: { setHeaders: options({ ...headers, 'content-type': 'application/json' }) },
-      body: Buffer.from(`${JSON.stringify({ error: 'e', error_description: description })}\n`),
+      headers: { setHeaders: options({ ...headers, 'content-type': 'application/json', 'x-request-id': 'r-1' }) },
+      body: Buffer.from(`${JSON.stringify({ error: 'e', error_description: description, request_id: 'r-1' })}\n`),
       details: 'rossoctl_r',
     };
     assertBytes(

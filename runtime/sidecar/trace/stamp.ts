@@ -1,0 +1,33 @@
+/** The ids that a decided request is known by, and the headers that carry them on. */
+
+import type { RandomIds } from '../../process/random-ids.ts';
+import type { RequestHead } from '../decision.ts';
+
+export interface Stamp {
+  /** Printable ASCII, at most 64 characters. */
+  readonly requestId: string;
+  /** Undefined: the request is part of no trace, as a probe is. */
+  readonly traceId?: string;
+  /** Headers that a request gets if it passes. */
+  readonly set?: Readonly<Record<string, string>>;
+  readonly remove?: readonly string[];
+}
+
+export const requestIdHeader = 'x-request-id';
+
+/** Envoy's access log and its own answers cut an id at the same length. */
+export const requestIdLength = 64;
+
+/** The most that a stamp adds to the headers of a request: `traceparent` and `x-request-id`. */
+export const stampSize = { count: 2, bytes: 160 } as const;
+
+/** The id that came with a request, unless it is unfit for a log. */
+export function sentRequestId({ values }: RequestHead): string | undefined {
+  const id = values(requestIdHeader)[0]?.slice(0, requestIdLength);
+  return id !== undefined && /^[!-~]+$/.test(id) ? id : undefined;
+}
+
+/** For a request that is not traced: it goes on as it is. */
+export function untraced(head: RequestHead, ids: RandomIds): Stamp {
+  return { requestId: sentRequestId(head) ?? ids.uuid() };
+}
