@@ -13,9 +13,9 @@ import {
 
 const root = path.resolve(import.meta.dirname, '../..');
 
-/** The TypeScript files below a folder, by path relative to the repository. */
+/** The TypeScript files below a folder, by path relative to the repository. The fleet page is a program of its own. */
 export function codeFiles(folder: string): readonly string[] {
-  return globSync(`${folder}/**/*.ts`, { cwd: root }).sort();
+  return globSync(`${folder}/**/*.ts`, { cwd: root, exclude: ['runtime/fleet/page/**'] }).sort();
 }
 
 /** Valid only inside the callback of `reading`. */

@@ -1,5 +1,6 @@
 /** Starts the fleet page in the browser. */
 
 import { render } from 'preact';
+import { App } from './app.tsx';
 
-render(<h1>Fleet</h1>, document.body);
+render(<App />, document.body);

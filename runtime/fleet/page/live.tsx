@@ -1,0 +1,82 @@
+/** What every screen does around its answer: it waits for it, says what is wrong with it, and says how old it is. */
+
+import { type ComponentChildren, createContext, Fragment } from 'preact';
+import { useContext, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import type { Stamp } from '../../api/fleet.ts';
+import { type Failure, usePolled } from './fetch.ts';
+import { announceHeading } from './focus.ts';
+import { Notice, Now, When } from './parts.tsx';
+import { linkTo } from './place.ts';
+import { instant } from './words.ts';
+
+export const Paused = createContext(false);
+
+interface Props<T> {
+  /** Below `api/v1/`. */
+  readonly path: string;
+  readonly children: (answer: T) => ComponentChildren;
+  /** In place of the operator's sentence for 404. */
+  readonly missing?: ComponentChildren;
+}
+
+export function Live<T extends Stamp>(props: Props<T>) {
+  // Nothing of one answer carries over to another path.
+  return <Screen key={props.path} {...props} />;
+}
+
+function Screen<T extends Stamp>({ path, children, missing }: Props<T>) {
+  const isPaused = useContext(Paused);
+  const { answer, atMs = 0, failure } = usePolled<T>(path, isPaused);
+  const content = useMemo(() => <Fragment>{answer && children(answer)}</Fragment>, [answer, children]);
+  const firstCount = useRef<string | undefined>(undefined);
+  firstCount.current ??= answer?.countingSince;
+  useLayoutEffect(announceHeading);
+  if (answer === undefined) {
+    if (failure === undefined) return <p class="loading">Asking the operator…</p>;
+    return failure.status === 404 && missing !== undefined ? <Fragment>{missing}</Fragment> : <Failed {...failure} />;
+  }
+  const heard = instant(atMs).slice(0, 8);
+  return (
+    <Now.Provider value={answer.asOf}>
+      <div role="status" class="notices">
+        {failure && (
+          <Notice level="error">
+            <b>This is how things were at {heard}.</b> {failure.message}
+          </Notice>
+        )}
+        {isPaused && <Notice level="note">Updates are paused.</Notice>}
+        {answer.countingSince !== firstCount.current && (
+          <Notice level="note">
+            The operator restarted or changed its leader at <When time={answer.countingSince} />. Totals take 30 seconds
+            to return, and rates a minute.
+          </Notice>
+        )}
+      </div>
+      {content}
+      <p class="stamp">
+        Updated {heard}. The operator has listened since <When time={answer.countingSince} />; totals count from each
+        pod's start.
+      </p>
+    </Now.Provider>
+  );
+}
+
+const headings: Readonly<Record<number, string>> = {
+  0: 'The dashboard does not answer',
+  400: 'This cannot be looked up',
+  401: 'You are not signed in',
+  403: 'You may not see this',
+  404: 'Not found',
+};
+
+function Failed({ status, message }: Failure) {
+  return (
+    <div class="blank">
+      <h1>{headings[status] ?? 'The operator does not answer'}</h1>
+      <p>{message}</p>
+      <p>
+        This page keeps asking. <a href={linkTo({ screen: 'fleet', namespace: '' })}>Go to the fleet</a>
+      </p>
+    </div>
+  );
+}

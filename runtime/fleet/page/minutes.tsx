@@ -1,0 +1,34 @@
+/** An agent's calls in each of the last 60 minutes, as bars. */
+
+import type { Tally } from '../../api/fleet.ts';
+import { count, counted } from './words.ts';
+
+const slots = 60;
+
+export function Minutes({ minutes }: { readonly minutes: readonly Tally[] }) {
+  const most = Math.max(0, ...minutes.map(({ calls }) => calls));
+  const sum = (part: keyof Tally) => minutes.reduce((all, each) => all + each[part], 0);
+  const summary = `${counted(sum('calls'), 'call')} in ${counted(minutes.length, 'minute')}, ${count(sum('refused'))} refused`;
+  /** Anything is at least visible. */
+  const height = (calls: number) => (calls === 0 ? 0 : Math.max(3, (100 * calls) / most));
+  return (
+    <figure class="minutes">
+      <svg viewBox={`0 0 ${slots} 100`} preserveAspectRatio="none" role="img" aria-label={summary}>
+        {minutes.map(({ calls, refused }, at) => (
+          <g transform={`translate(${slots - minutes.length + at} 100) scale(1 -1)`}>
+            <title>
+              {counted(calls, 'call')}, {count(refused)} refused
+            </title>
+            <rect width="0.7" height={height(calls)} />
+            <rect width="0.7" height={height(refused)} class="refused" />
+          </g>
+        ))}
+      </svg>
+      <figcaption>
+        <span>An hour ago</span>
+        <span>Up to {count(most)} calls a minute, refused ones at the base</span>
+        <span>Now</span>
+      </figcaption>
+    </figure>
+  );
+}

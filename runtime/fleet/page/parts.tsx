@@ -1,0 +1,94 @@
+/** The small pieces that several screens show. */
+
+import { type ComponentChildren, createContext } from 'preact';
+import { useContext } from 'preact/hooks';
+import type { AgentKey, AgentRow, FleetTrouble, Tally } from '../../api/fleet.ts';
+import { Icon, type IconName } from './icon.tsx';
+import { linkTo } from './place.ts';
+import { moment, percent } from './words.ts';
+
+/** The time of the answer on screen. */
+export const Now = createContext('');
+
+export function When({ time }: { readonly time: string }) {
+  return (
+    <time dateTime={time} title={time}>
+      {moment(time, useContext(Now))}
+    </time>
+  );
+}
+
+export function AgentLink({ agent: { namespace, name } }: { readonly agent: AgentKey }) {
+  return (
+    <a class="agent" href={linkTo({ screen: 'agent', namespace, name })}>
+      <span>{namespace}/</span>
+      {name}
+    </a>
+  );
+}
+
+/** A state by shape and word, so that colour says nothing alone. */
+export function Mark({ icon, children }: { readonly icon: IconName; readonly children: ComponentChildren }) {
+  return (
+    <span class="mark">
+      <Icon name={icon} />
+      <span>{children}</span>
+    </span>
+  );
+}
+
+export const stateWords: Readonly<Record<AgentRow['state'] | FleetTrouble['severity'], string>> = {
+  error: 'Error',
+  waiting: 'Waiting',
+  warning: 'Warning',
+  note: 'Note',
+  ok: 'OK',
+};
+
+export function Notice({ level, children }: { readonly level: IconName; readonly children: ComponentChildren }) {
+  return (
+    <p class={`notice ${level}`}>
+      <Mark icon={level}>{children}</Mark>
+    </p>
+  );
+}
+
+export function Section({ title, children }: { readonly title: string; readonly children: ComponentChildren }) {
+  return (
+    <section>
+      <h2>{title}</h2>
+      {children}
+    </section>
+  );
+}
+
+/** Stands for a number that there is none of. */
+export function None({ why }: { readonly why: string }) {
+  return (
+    <span class="quiet" role="img" aria-label={why} title={why}>
+      –
+    </span>
+  );
+}
+
+export function RefusedShare({ calls, refused }: Tally) {
+  if (calls === 0) return <None why="no calls" />;
+  return <span class={refused > 0 ? 'refused' : 'quiet'}>{percent(refused, calls)}</span>;
+}
+
+/** Rows with a value, as a description list. */
+export function Facts({ of }: { readonly of: Readonly<Record<string, ComponentChildren>> }) {
+  return (
+    <dl class="facts">
+      {Object.entries(of).map(
+        ([name, value]) =>
+          value && (
+            <div>
+              <dt>{name}</dt>
+              <dd>{value}</dd>
+            </div>
+          ),
+      )}
+    </dl>
+  );
+}

@@ -1,0 +1,92 @@
+/** One request: where it was refused, why, and what to do. */
+
+import type { Hop, RequestAnswer } from '../../api/fleet.ts';
+import { Icon } from './icon.tsx';
+import { Live } from './live.tsx';
+import { AgentLink, Facts } from './parts.tsx';
+import { Peer } from './peer.tsx';
+import { Remedy } from './remedy.tsx';
+import { counted, instant } from './words.ts';
+
+export function RequestScreen({ id }: { readonly id: string }) {
+  // An id that came by a link is offered for a terminal only if a shell reads nothing into it.
+  const why = <code>rossoctl why {/^\w[\w.:-]*$/.test(id) ? id : 'ID'}</code>;
+  const missing = (
+    <div class="blank">
+      <h1>No refusal is known by this id</h1>
+      <p>
+        Sidecars report their newest refusals every 30 seconds, and this page keeps asking for <code>{id}</code>.
+      </p>
+      <p>Allowed calls and older refusals are in the pods' logs, which {why} reads.</p>
+    </div>
+  );
+  return (
+    <Live<RequestAnswer> path={`requests/${encodeURIComponent(id)}`} missing={missing}>
+      {({ hops, traceUrl }) => (
+        <>
+          <p class="above">
+            Request <code>{id}</code>
+          </p>
+          <h1>{sentenceOf(hops)}</h1>
+          <p class="lead">
+            The operator hears of refusals only. {why} also shows the calls that were allowed on the way.{' '}
+            {traceUrl && (
+              <a href={traceUrl} target="_blank" rel="noreferrer">
+                Open the trace
+              </a>
+            )}
+          </p>
+          <ol class="card items">
+            {hops.map((hop) => (
+              <Step {...hop} />
+            ))}
+          </ol>
+        </>
+      )}
+    </Live>
+  );
+}
+
+function sentenceOf([first, ...more]: readonly Hop[]): string {
+  if (first === undefined || more.length > 0) return counted(more.length + 1, 'refused call');
+  const { agent, line } = first;
+  return `Refused on its way ${line.direction === 'inbound' ? 'into' : 'out of'} ${agent.namespace}/${agent.name}`;
+}
+
+function Step({ agent, pod, line, remedy }: Hop) {
+  const [isIn, own] = [line.direction === 'inbound', <AgentLink agent={agent} />];
+  const call = [line.method, `${line.host ?? ''}${line.path ?? ''}`].join(' ').trim();
+  const tool = [line.mcpMethod, line.mcpName].join(' ').trim();
+  return (
+    <li>
+      <Icon name="error" />
+      <div>
+        <p class="line">
+          <span>
+            From {isIn ? <Peer name={line.caller ?? ''} /> : own} to {isIn ? own : <Peer name={line.target} />}
+          </span>
+          <code>
+            {line.status} {line.reason}
+          </code>
+          <time class="aside" dateTime={line.time} title={line.time}>
+            {instant(line.time)}
+          </time>
+        </p>
+        {line.description && <p>{line.description}</p>}
+        <Remedy text={remedy} />
+        <Facts
+          of={{
+            User: line.user,
+            Client: line.client,
+            Call: call,
+            MCP: tool,
+            Rule: line.rule,
+            Pod: pod,
+            'Request id': line.requestId,
+            'Trace id': line.traceId,
+          }}
+        />
+      </div>
+    </li>
+  );
+}

@@ -1,0 +1,34 @@
+/** The switch between light and dark. Until it is used, the page follows the system. */
+
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { Icon } from './icon.tsx';
+
+const system = matchMedia('(prefers-color-scheme: dark)');
+
+export function ThemeSwitch() {
+  const [chosen, setChosen] = useState(() => stored((storage) => storage.getItem('theme')));
+  const [systems, setSystems] = useState(system.matches ? 'dark' : 'light');
+  const theme = chosen ?? systems;
+  useLayoutEffect(() => system.addEventListener('change', () => setSystems(system.matches ? 'dark' : 'light')), []);
+  useLayoutEffect(() => document.documentElement.setAttribute('data-theme', theme), [theme]);
+  function toggle(): void {
+    const other = theme === 'dark' ? 'light' : 'dark';
+    // Whoever switches back to the system's colours follows the system again.
+    setChosen(other === systems ? null : other);
+    stored((storage) => (other === systems ? storage.removeItem('theme') : storage.setItem('theme', other)));
+  }
+  return (
+    <button type="button" title="Dark colours" aria-pressed={theme === 'dark'} onClick={toggle}>
+      <Icon name="moon" />
+    </button>
+  );
+}
+
+/** A browser may refuse storage. The choice then lasts until the page is closed. */
+function stored<T>(use: (storage: Storage) => T): T | null {
+  try {
+    return use(localStorage);
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,35 @@
+/** One trouble of an agent: what, since when, and what to do. */
+
+import type { AgentKey, FleetTrouble } from '../../api/fleet.ts';
+import { Icon } from './icon.tsx';
+import { AgentLink, stateWords, When } from './parts.tsx';
+import { Remedy } from './remedy.tsx';
+
+interface Props {
+  readonly of: FleetTrouble;
+  /** Where the screen does not say whose it is. */
+  readonly agent?: AgentKey;
+  /** How many others the agent has. */
+  readonly more?: number;
+}
+
+export function Trouble({ of, agent, more = 0 }: Props) {
+  const { severity, reason, since, message, remedy } = of;
+  return (
+    <li>
+      <Icon name={severity} />
+      <div>
+        <p class="line">
+          {agent && <AgentLink agent={agent} />}
+          {reason && <code>{reason}</code>}
+          {more > 0 && <span class="quiet">and {more} more</span>}
+          <span class="aside">
+            {stateWords[severity]} {since && ['since ', <When time={since} />]}
+          </span>
+        </p>
+        <p>{message}</p>
+        <Remedy text={remedy} />
+      </div>
+    </li>
+  );
+}

@@ -1,0 +1,40 @@
+/** Numbers and times as people read them. */
+
+const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
+const clock = new Intl.DateTimeFormat('en-GB', { timeStyle: 'short' });
+const day = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
+const exact = new Intl.DateTimeFormat('en-GB', {
+  hour: '2-digit',
+  minute: '2-digit',
+  second: '2-digit',
+  fractionalSecondDigits: 3,
+});
+
+export const count = (value: number): string => whole.format(value);
+
+/** `1 pod`, `2 pods`. */
+export const counted = (value: number, noun: string): string => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
+
+/** What is not nothing is never shown as 0. */
+export const rate = (value: number): string => (value > 0 && value < 1 ? '<1' : count(value));
+
+/** Only all is 100%, and only nothing is 0%. */
+export function percent(part: number, all: number): string {
+  const share = (100 * part) / all;
+  return share > 99 && share < 100 ? '>99%' : `${rate(share)}%`;
+}
+
+/** In the browser's time zone, with the day unless it is that of `now`. Both are RFC 3339. */
+export function moment(time: string, now: string): string {
+  const [then, today] = [new Date(time), new Date(now)];
+  if (Number.isNaN(then.getTime())) return time;
+  return then.toDateString() === today.toDateString()
+    ? clock.format(then)
+    : `${day.format(then)}, ${clock.format(then)}`;
+}
+
+/** `10:00:00.120`. */
+export function instant(time: string | number): string {
+  const then = new Date(time);
+  return Number.isNaN(then.getTime()) ? String(time) : exact.format(then);
+}
