@@ -7,6 +7,7 @@ import {
   pulumiBinaries,
   spireBinaries,
 } from './binaries.ts';
+import { ensureBrowser, findBrowser } from './browser.ts';
 import { areBuilt, ensureBinaries } from './build.ts';
 import { ensureKeycloak, isKeycloakBuilt } from './keycloak/distribution.ts';
 import { areNodePackagesInstalled, ensureNodePackages } from './node/packages.ts';
@@ -14,7 +15,7 @@ import { canFetchKubernetes } from './prebuilt-kubernetes.ts';
 import type { Report } from './progress.ts';
 
 /** What is asked for as a whole. */
-export type Need = 'node' | 'control-plane' | 'keycloak' | 'spire' | 'pulumi' | 'jaeger';
+export type Need = 'node' | 'control-plane' | 'keycloak' | 'spire' | 'pulumi' | 'jaeger' | 'browser';
 
 /** One thing that is fetched or built. */
 export interface Part {
@@ -80,6 +81,13 @@ const keycloak: Part = {
   make: ensureKeycloak,
 };
 
+const browser: Part = {
+  name: 'Chromium',
+  seconds: () => Promise.resolve(30),
+  isThere: () => Promise.resolve(findBrowser() !== undefined),
+  make: ensureBrowser,
+};
+
 /** One part a Go module: a module's binaries have most of what is compiled in common. */
 function built(names: readonly BinaryName[]): readonly Part[] {
   const modules = [...new Set(binaries.filter(({ name }) => names.includes(name)).map(({ module }) => module))];
@@ -113,4 +121,5 @@ const partsOf: Readonly<Record<Need, readonly Part[]>> = {
   spire: built(spireBinaries),
   pulumi: built(pulumiBinaries),
   jaeger: built(['jaeger']),
+  browser: [browser],
 };

@@ -32,9 +32,13 @@ const nodePrograms: readonly NodeProgram[] = [
 
 /** Installs the missing packages with apt-get, for one process at a time; elsewhere than on Debian says which programs to install. */
 export async function ensureNodePackages(report: Report): Promise<void> {
-  if (areNodePackagesInstalled()) return;
+  if (!areNodePackagesInstalled()) await installPackages(missingPackages, report);
+}
+
+/** `missing` is asked when it is this process's turn. */
+export async function installPackages(missing: () => readonly string[], report: Report): Promise<void> {
   const waiting = () => report('waiting for another process that installs packages');
-  await exclusively('packages of a node', waiting, () => install(missingPackages(), report));
+  await exclusively('packages of a node', waiting, () => install(missing(), report));
 }
 
 /** Whether nothing would be installed. */
@@ -69,8 +73,11 @@ export function findCniPluginDir(): string {
   return dir;
 }
 
-function isInstalled(name: string): boolean {
+const isInstalled = (name: string): boolean => installedProgram(name) !== undefined;
+
+/** The path of a program, which is looked up on the PATH unless it is absolute. */
+export function installedProgram(name: string): string | undefined {
   const path = process.env['PATH'] ?? '';
   const folders = name.startsWith('/') ? [''] : [...path.split(delimiter), '/usr/sbin', '/sbin'];
-  return folders.some((folder) => existsSync(join(folder, name)));
+  return folders.map((folder) => join(folder, name)).find((file) => existsSync(file));
 }
