@@ -3,7 +3,7 @@
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { constants } from 'node:os';
+import { constants, homedir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { keptBundle, newBundle } from './kept-bundle.js';
 
@@ -14,6 +14,11 @@ const onlyAsks = ['--help', '-h', '--version', '-V'].includes(process.argv.at(-1
 
 /** The package has another file in this place: here it was never made. */
 const isSources = import.meta.url.includes('/node_modules/');
+
+/** Whoever has no cluster but the one of `npm run demo` means that one. */
+const demo = fileURLToPath(new URL('../.lab/demo/kubeconfig', import.meta.url));
+if (!process.env['KUBECONFIG'] && existsSync(demo) && !existsSync(`${homedir()}/.kube/config`))
+  process.env['KUBECONFIG'] = demo;
 
 const kept = isSources ? undefined : keptBundle();
 if (isSources) {

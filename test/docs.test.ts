@@ -14,8 +14,8 @@ const missing = (words: readonly string[], text: string) => words.filter((word) 
 
 const guides = globSync('docs/*.md', { cwd: root });
 
-test('there are at most 14 guides, and the README links to each', () => {
-  assert.ok(guides.length <= 14, guides.join(', '));
+test('there are at most 16 guides, and the README links to each', () => {
+  assert.ok(guides.length <= 16, guides.join(', '));
   assert.deepEqual(missing(guides, read('README.md')), []);
 });
 

@@ -167,7 +167,10 @@ function showNextSteps(lab: string, beside: Beside | undefined): void {
     tell.say(`a token for an agent${starts}:  ${labCommand(lab, 'token')} CLIENT-ID`);
   }
   tell.say(`look around:  ${labCommand(lab, 'kubectl')} get agentruntimes,agentcards,networkpolicies,pods -A`);
-  tell.say(`on one screen:  KUBECONFIG=${path.relative(process.cwd(), labKubeconfigPath(lab))} npx rossoctl status`);
+  const rossoctl = `KUBECONFIG=${path.relative(process.cwd(), labKubeconfigPath(lab))} npx rossoctl`;
+  tell.say(`on one screen:  ${rossoctl} status`);
+  tell.say(`in a browser:  ${rossoctl} dashboard`);
+  tell.say(`why a call was refused, by the request_id of its answer:  ${rossoctl} why ID`);
   tell.say(`what would be injected, and why:  npx rossoctl inject -f FILE --explain`);
   tell.say(`remove all of it:  ${labCommand(lab, 'down')}`);
 }

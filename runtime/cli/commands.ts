@@ -5,6 +5,7 @@ import type { Flag } from './arguments.ts';
 import { quarantine, release } from './closing/help.ts';
 import { clusterFlags } from './cluster/flags.ts';
 import type { Command } from './command.ts';
+import { dashboard } from './dashboard/help.ts';
 import { prepareRealm } from './realm/help.ts';
 import { config, proxyStatus } from './sidecars/help.ts';
 
@@ -242,6 +243,7 @@ export const commands: readonly Command[] = [
   inject,
   explain,
   status,
+  dashboard,
   proxyStatus,
   config,
   doctor,

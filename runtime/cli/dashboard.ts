@@ -1,0 +1,72 @@
+/** `rossoctl dashboard`: serves the operator's fleet page on loopback, until the user ends it. */
+
+import type { NamespacesAnswer } from '../api/fleet.ts';
+import { errorCode, sentenceOf } from '../process/errors.ts';
+import { type Arguments, givenNamespace, valueOf } from './arguments.ts';
+import { CliError, exitCodes } from './cli-error.ts';
+import { type Api, unreadable, withApi } from './cluster/connection.ts';
+import type { Terminal } from './command.ts';
+import { openBrowser } from './dashboard/browser.ts';
+import { usualPort } from './dashboard/port.ts';
+import { type Ask, type Dashboard, serveDashboard } from './dashboard/server.ts';
+import { type FleetChoice, type FleetClient, openFleet } from './fleet/client.ts';
+import { withProgress } from './progress.ts';
+
+export async function run(given: Arguments, terminal: Terminal): Promise<number> {
+  const [extra] = given.positionals;
+  if (extra !== undefined) throw new CliError(`dashboard takes no argument; for a namespace: -n ${extra}`);
+  const port = chosenPort(given);
+  const namespace = givenNamespace(given);
+  const choice = { namespace, operatorNamespace: givenNamespace(given, 'operator-namespace') };
+  return withApi(given, async (api) => {
+    const fleet = await withProgress(terminal, 'asking the operator', reach(api, choice));
+    const dashboard = await listen(port, (path, headers) => fleet.get(path, headers));
+    const ended = untilEnded();
+    const screen = namespace === undefined ? '' : `#/agents/${namespace}`;
+    terminal.out(`${dashboard.url}${screen}\n`);
+    terminal.err(`The fleet page is at this address until you press Ctrl-C.`);
+    if (!given.switches.has('no-open')) {
+      openBrowser(`${dashboard.singleUseUrl}${screen}`, (reason) =>
+        terminal.err(`No browser was opened: ${reason}. Open the address yourself.`),
+      );
+    }
+    await ended;
+    await dashboard.close();
+    return exitCodes.ok;
+  });
+}
+
+function chosenPort(given: Arguments): number | undefined {
+  const text = valueOf(given, 'port');
+  if (text === undefined) return undefined;
+  if (/^\d+$/.test(text) && Number(text) <= 65_535) return Number(text);
+  throw new CliError(`--port: ${JSON.stringify(text)} is no port; give a number from 0 to 65535`);
+}
+
+/** Fails now, in the terminal, for whatever will not pass by itself. */
+async function reach(api: Api, choice: FleetChoice): Promise<FleetClient> {
+  const fleet = await openFleet(api, choice).catch((error: unknown) => {
+    throw unreadable(error, choice.namespace);
+  });
+  const answer = await fleet.json<NamespacesAnswer>('namespaces');
+  if ('error' in answer && answer.error !== 'busy' && answer.error !== 'unavailable')
+    throw new CliError(answer.message);
+  return fleet;
+}
+
+async function listen(port: number | undefined, ask: Ask): Promise<Dashboard> {
+  try {
+    return await serveDashboard(port ?? usualPort, ask);
+  } catch (error) {
+    if (port === undefined) return listen(0, ask);
+    const reason = errorCode(error) === 'EADDRINUSE' ? 'is in use' : `cannot be used (${sentenceOf(error)})`;
+    throw new CliError(`port ${port} of 127.0.0.1 ${reason}; choose another with --port, or a free one with --port 0`);
+  }
+}
+
+function untilEnded(): Promise<void> {
+  return new Promise((resolve) => {
+    // Not `once`: npx passes on a signal that the terminal has sent to this process too.
+    for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => resolve());
+  });
+}

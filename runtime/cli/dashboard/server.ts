@@ -1,0 +1,101 @@
+/** The dashboard's server on loopback. It passes a browser that has the key on to the fleet's paths, and nobody else anywhere. */
+
+import { hash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, type IncomingMessage } from 'node:http';
+import { pageFileTypes, pageHeaders } from '../../api/fleet-page.ts';
+import { sentenceOf } from '../../process/errors.ts';
+import { portOf } from '../../process/listen.ts';
+
+type Headers = Readonly<Record<string, string | string[] | undefined>>;
+
+export interface Answer {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly body: Uint8Array | string;
+}
+
+/** Asks the operator for a path below `/fleet/`, with its query. Rejects with a sentence for people. */
+export type Ask = (path: string, headers: Readonly<Record<string, string>>) => Promise<Answer>;
+
+export interface Dashboard {
+  /** Lets in any number of browsers. */
+  readonly url: string;
+  /** Lets in one. It is for a command line, which other users of the machine can read. */
+  readonly singleUseUrl: string;
+  close(): Promise<void>;
+}
+
+const passedUp = ['accept-encoding', 'if-none-match'];
+const passedDown = ['content-type', 'content-encoding', 'etag', 'vary'];
+
+/** Rejects if the port is taken. */
+export async function serveDashboard(port: number, ask: Ask): Promise<Dashboard> {
+  const [key, singleUseKey, session] = [secret(), secret(), secret()];
+  // Digests are compared, so the time of a comparison says nothing about a secret.
+  const keys = new Set([digest(key), digest(singleUseKey)]);
+  const server = createServer((request, response) => {
+    void answer(request).then(({ status, headers, body }) =>
+      response.writeHead(status, { ...headers, ...pageHeaders }).end(body),
+    );
+  });
+  await once(server.listen(port, '127.0.0.1'), 'listening');
+  const origin = `http://127.0.0.1:${portOf(server)}`;
+  // Cookies know no ports, so each dashboard has a name of its own.
+  const cookie = `rossoctl-${portOf(server)}=${session}`;
+
+  async function answer(request: IncomingMessage): Promise<Answer> {
+    const url = URL.parse(request.url ?? '', origin);
+    // A foreign page can point its own name at 127.0.0.1, but cannot send our name as Host.
+    if (url === null || !/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(request.headers.host ?? ''))
+      return refusal(403, 'The dashboard answers only as 127.0.0.1 or localhost.');
+    if (request.method !== 'GET' && request.method !== 'HEAD')
+      return refusal(405, 'The dashboard only reads.', { allow: 'GET, HEAD' });
+    const given = digest(url.searchParams.get('key') ?? '');
+    if (keys.has(given)) {
+      if (given === digest(singleUseKey)) keys.delete(given);
+      return { status: 303, headers: { location: './', 'set-cookie': `${cookie}; HttpOnly; SameSite=Lax` }, body: '' };
+    }
+    if (!request.headers.cookie?.split('; ').some((each) => digest(each) === digest(cookie)))
+      return refusal(401, 'Open the address that rossoctl dashboard has printed, with its key.');
+    return isOfFleet(url.pathname) ? passOn(url, request, ask) : refusal(404, 'The dashboard has no such page.');
+  }
+
+  return {
+    url: `${origin}/?key=${key}`,
+    singleUseUrl: `${origin}/?key=${singleUseKey}`,
+    async close() {
+      server.close().closeAllConnections();
+      await once(server, 'close');
+    },
+  };
+}
+
+const secret = (): string => randomBytes(18).toString('base64url');
+const digest = (text: string): string => hash('sha256', text);
+
+/** The request goes on with the user's own credentials, so no escaped slash or dot may lead it elsewhere in the API server. */
+function isOfFleet(path: string): boolean {
+  if (path === '/' || Object.hasOwn(pageFileTypes, path.slice(1))) return true;
+  return /^\/api\/v1(\/(?!\.)([\w.~-]|%(2B|3A|3D|40))+)+$/.test(path);
+}
+
+async function passOn(url: URL, request: IncomingMessage, ask: Ask): Promise<Answer> {
+  const isApi = url.pathname.startsWith('/api/');
+  try {
+    const path = `${url.pathname.slice(1)}${isApi ? url.search : ''}`;
+    const answer = await ask(path, picked(request.headers, passedUp));
+    return { ...answer, headers: picked(answer.headers, passedDown) };
+  } catch (error) {
+    // The page tries again by itself. Until it is loaded, the browser must.
+    return refusal(502, sentenceOf(error), isApi ? {} : { refresh: '5' });
+  }
+}
+
+function picked(headers: Headers, names: readonly string[]): Record<string, string> {
+  return Object.fromEntries(names.flatMap((name) => (headers[name] ? [[name, String(headers[name])]] : [])));
+}
+
+function refusal(status: number, sentence: string, headers: Headers = {}): Answer {
+  return { status, headers: { 'content-type': 'text/plain; charset=utf-8', ...headers }, body: `${sentence}\n` };
+}
