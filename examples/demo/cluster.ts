@@ -7,7 +7,7 @@ import { stringify } from 'yaml';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { annotations } from '../../runtime/api/names.ts';
-import { reportWhile } from '../../runtime/cli/progress.ts';
+import { withProgress as reporting, terminalOn } from '../../runtime/cli/progress.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
 import { kubeconfigConnection } from '../../runtime/engine/client/kubeconfig.ts';
 import { systemClock } from '../../runtime/process/clock.ts';
@@ -153,8 +153,9 @@ async function poll<T>(what: string, look: () => Promise<T | undefined>): Promis
   }
 }
 
-/** Awaits `work`, and reports progress on standard error after two seconds and then every ten. */
+/** Awaits `work`, and reports progress as the command line does. */
 export function withProgress<T>(what: string, work: Promise<T>): Promise<T> {
-  const timing = { firstMs: 2_000, everyMs: 10_000 };
-  return reportWhile(work, timing, (seconds) => process.stderr.write(`   … ${what} (${seconds} s)\n`));
+  const { stdin, stdout, stderr } = process;
+  // Other steps write meanwhile, so no line is rewritten.
+  return reporting(terminalOn({ stdin, stdout, stderr, env: { TERM: 'dumb' } }), what, work);
 }

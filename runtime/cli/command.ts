@@ -8,6 +8,8 @@ export interface Terminal {
   out(text: string): void;
   /** One line. */
   err(line: string): void;
+  /** For `withProgress`: the state of long work each second, then undefined. Without it no progress is shown. */
+  progress?(line: string | undefined): void;
 }
 
 export interface Command {

@@ -26,12 +26,11 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   const key = { namespace: namespaceOf(given), name: podNameOf(given) };
   const form = formOf(given);
   const flags = await clusterFlagsOf(given, terminal);
-  const reading = withApi(given, ({ client }) => readPod(liveReader(client), key, flags.operatorNamespace));
-  const { pod, sidecar, runtime, configMaps } = await withProgress(terminal, 'reading the cluster', reading).catch(
-    (error: unknown) => {
-      throw unreadable(error, key.namespace);
-    },
-  );
+  const { pod, sidecar, runtime, configMaps } = await withApi(given, ({ client }) =>
+    withProgress(terminal, 'reading the cluster', readPod(liveReader(client), key, flags.operatorNamespace)),
+  ).catch((error: unknown) => {
+    throw unreadable(error, key.namespace);
+  });
   if (!configMaps.some(({ metadata }) => metadata.namespace === flags.operatorNamespace)) {
     terminal.err(
       `warning: namespace ${flags.operatorNamespace} has no ConfigMap of the platform; if the operator is elsewhere, give --operator-namespace`,

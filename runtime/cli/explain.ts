@@ -20,7 +20,6 @@ import { inputDocuments } from './input/files.ts';
 import { clusterState } from './offline/cluster-state.ts';
 import { type ClusterFlags, clusterFlagsOf, layersByNamespace, offlineCluster } from './offline/offline-snapshot.ts';
 import { idleObjects, passedOver, unusableTarget } from './offline/references.ts';
-import { withProgress } from './progress.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const namespace = namespaceOf(given);
@@ -41,7 +40,7 @@ async function configured(given: Arguments, setting: ClusterFlags, terminal: Ter
   const isOffline = given.values.has('filename');
   const found = isOffline
     ? await fromFiles(given, setting, terminal)
-    : await withProgress(terminal, 'reading the cluster', fromCluster(given, operatorNamespace));
+    : await fromCluster(given, operatorNamespace, terminal);
   for (const { metadata, spec } of isOffline ? [] : found.agentRuntimes) {
     const why = unusableTarget(metadata.namespace ?? '', spec.targetRef, operatorNamespace);
     if (why !== undefined) terminal.err(`AgentRuntime ${metadata.namespace}/${metadata.name}: warning: ${why}`);
@@ -68,7 +67,7 @@ async function fromFiles(given: Arguments, setting: ClusterFlags, terminal: Term
 }
 
 /** Imports the API client lazily, so that explaining files stays fast. */
-async function fromCluster(given: Arguments, operatorNamespace: string): Promise<Configured> {
+async function fromCluster(given: Arguments, operatorNamespace: string, terminal: Terminal): Promise<Configured> {
   const isAsked = given.positionals.length > 0 || given.values.has('namespace');
   if (!isAsked || given.positionals.some((word) => /\/|\.(ya?ml|json)$/.test(word))) {
     throw new CliError(
@@ -76,7 +75,7 @@ async function fromCluster(given: Arguments, operatorNamespace: string): Promise
     );
   }
   const { readConfigured } = await import('./cluster/configuration.ts');
-  return readConfigured(given, operatorNamespace);
+  return readConfigured(given, operatorNamespace, terminal);
 }
 
 /** False when a layer cannot be used. */

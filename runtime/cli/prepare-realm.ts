@@ -55,7 +55,12 @@ async function prepare({ keycloak, options, cluster }: Parties, terminal: Termin
     if (step.result === 'missing') await withProgress(terminal, `creating ${step.message}`, step.create());
     report([step.result === 'missing' ? { result: 'created', message: step.message } : step], terminal);
   }
-  const prepared = { keycloak, options, registrar, issuer: await keycloak.issuer() };
+  const prepared = {
+    keycloak,
+    options,
+    registrar,
+    issuer: await withProgress(terminal, 'reading the issuer', keycloak.issuer()),
+  };
   const logins = await withProgress(terminal, 'trying a login', loginSteps(prepared, cluster));
   report(logins, terminal);
   if (logins.some(isObstacle)) return exitCodes.denied;

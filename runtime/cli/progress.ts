@@ -1,28 +1,102 @@
-/** Reports progress on standard error while a command takes long. */
+/** Says on standard error what a command does, how far it is and for how long, once that takes two seconds. */
 
+import { plainText } from '../encoding/plain-text.ts';
 import type { Terminal } from './command.ts';
 
-/** The first report comes after 2 seconds on a terminal and after 30 otherwise, then every 30 seconds. */
-export function withProgress<T>(terminal: Terminal, doing: string, work: Promise<T>): Promise<T> {
-  const timing = { firstMs: process.stderr.isTTY ? 2_000 : 30_000, everyMs: 30_000 };
-  return reportWhile(work, timing, (seconds) => terminal.err(`${doing} … ${seconds} s`));
-}
+const firstSecond = 2;
+const secondsBetweenLines = 30;
 
-/** Calls `report` with the elapsed whole seconds until `work` settles. */
-export async function reportWhile<T>(
+/**
+ * Reports until `work` settles. `doing` is what it does, such as "reading the cluster"; a function is asked every second, so it can say
+ * how far. Output may be written meanwhile. Do not nest calls, and log in first: a login plugin may ask questions.
+ */
+export async function withProgress<T>(
+  terminal: Pick<Terminal, 'progress'>,
+  doing: string | (() => string),
   work: Promise<T>,
-  { firstMs, everyMs }: { readonly firstMs: number; readonly everyMs: number },
-  report: (seconds: number) => void,
 ): Promise<T> {
-  const beganMs = performance.now();
-  const tick = (): void => {
-    report(Math.round((performance.now() - beganMs) / 1000));
-    timer = setTimeout(tick, everyMs);
-  };
-  let timer = setTimeout(tick, firstMs);
+  const beganMs = Date.now();
+  let ticks = 0;
+  const timer = setInterval(() => {
+    ticks += 1;
+    if (ticks < firstSecond) return;
+    const seconds = Math.round((Date.now() - beganMs) / 1000);
+    terminal.progress?.(`${plainText(typeof doing === 'string' ? doing : doing())} … ${seconds} s`);
+  }, 1_000);
   try {
     return await work;
   } finally {
-    clearTimeout(timer);
+    clearInterval(timer);
+    if (ticks >= firstSecond) terminal.progress?.(undefined);
+  }
+}
+
+interface Output {
+  readonly isTTY?: boolean;
+  readonly columns?: number;
+  write(text: string): unknown;
+}
+
+export interface Streams {
+  readonly stdin: AsyncIterable<Uint8Array>;
+  readonly stdout: Output;
+  readonly stderr: Output;
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+/** On a terminal progress is one line that is rewritten, and erased before other output. Elsewhere it is a line every 30 seconds. */
+export function terminalOn(streams: Streams): Required<Terminal> {
+  const { stdout, stderr, env } = streams;
+  const isRewritten = stderr.isTTY === true && env['TERM'] !== 'dumb';
+  const progress = isRewritten ? rewritten(stderr) : appended(stderr);
+  const write = (output: Output, text: string): void => {
+    if (isRewritten) progress(undefined);
+    output.write(text);
+  };
+  return {
+    // A rewritten line would erase what somebody types, or the question of the program that writes into the pipe.
+    stdin: { [Symbol.asyncIterator]: () => awaited(streams.stdin, appended(stderr)) },
+    out: (text) => write(stdout, text),
+    err: (line) => write(stderr, `${line}\n`),
+    progress,
+  };
+}
+
+type Show = Required<Terminal>['progress'];
+
+function rewritten(stderr: Output): Show {
+  let isShown = false;
+  return (line) => {
+    if (line === undefined && !isShown) return;
+    isShown = line !== undefined;
+    stderr.write(`\r\u001b[K${fitted(line ?? '', (stderr.columns || 80) - 1)}`);
+  };
+}
+
+/** A line that wraps cannot be erased. Its end has the time, so what comes before is cut. */
+function fitted(line: string, width: number): string {
+  if (line.length <= width) return line;
+  const time = line.slice(line.lastIndexOf(' … '));
+  return `${line.slice(0, Math.max(0, width - time.length))}${time}`.slice(0, width);
+}
+
+function appended(stderr: Output): Show {
+  let seconds = 0;
+  return (line) => {
+    if (line !== undefined && seconds % secondsBetweenLines === 0) stderr.write(`${line}\n`);
+    seconds = line === undefined ? 0 : seconds + 1;
+  };
+}
+
+async function* awaited(stdin: Streams['stdin'], progress: Show): AsyncGenerator<Uint8Array> {
+  const begun = Promise.withResolvers<void>();
+  void withProgress({ progress }, 'waiting for standard input', begun.promise);
+  try {
+    for await (const piece of stdin) {
+      begun.resolve();
+      yield piece;
+    }
+  } finally {
+    begun.resolve();
   }
 }

@@ -32,7 +32,9 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   const [form, waitMs] = [formOf(given), waitMsOf(given)];
   const answer = await withApi(given, async (api) => {
     const next = () => readProof(api, { names: given.positionals, namespace, operatorNamespace });
-    return waitFor(await withProgress(terminal, 'asking the operator', next()), next, waitMs ?? 0, terminal);
+    let last = await withProgress(terminal, 'asking the operator', next());
+    const waiting = waitFor(last, async () => (last = await next()), waitMs ?? 0, terminal);
+    return withProgress(terminal, () => awaitedOf(last), waiting);
   }).catch((error: unknown) => {
     throw unreadable(error, namespace);
   });
@@ -61,12 +63,16 @@ async function waitFor(first: Answer, next: () => Promise<Answer>, waitMs: numbe
   for (let ms: number = pauseMs.first; ; ms = Math.min(1.5 * ms, pauseMs.longest)) {
     const leftMs = endMs - performance.now();
     if (leftMs <= 0 || ('isCurrent' in answer && answer.isCurrent)) return answer;
-    const now = 'unavailable' in answer ? `waiting for the operator: ${answer.unavailable}` : awaitedLine(answer);
+    const now = awaitedOf(answer);
     if (now !== awaited) terminal.err(plainText(now));
     awaited = now;
     await sleep(Math.min(ms, leftMs));
     answer = await next();
   }
+}
+
+function awaitedOf(answer: Answer): string {
+  return 'unavailable' in answer ? `waiting for the operator: ${answer.unavailable}` : awaitedLine(answer);
 }
 
 /** The objects are read after the page, so a page that matches them includes every change made before the command began. */

@@ -15,7 +15,7 @@ const longestReason = 250;
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const said = plainText(required(given, 'reason', 'why the agent is closed'), longestReason);
   if (said === '') throw new CliError('--reason is empty; say why the agent is closed');
-  return await withList(given, async (found) => {
+  return await withList(given, terminal, async (found) => {
     const agent = `${found.namespace}/${found.name}`;
     const { reason } = await putOnList(found, said);
     terminal.err(`${agent} is on the list of closed agents`);

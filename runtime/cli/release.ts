@@ -9,7 +9,7 @@ import { awaitPods, unanswered } from './closing/wait.ts';
 import type { Terminal } from './command.ts';
 
 export function run(given: Arguments, terminal: Terminal): Promise<number> {
-  return withList(given, async (found) => {
+  return withList(given, terminal, async (found) => {
     const { namespace, name, entries } = found;
     const agent = `${namespace}/${name}`;
     const runtime = runtimeOf(found);

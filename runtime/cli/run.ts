@@ -2,6 +2,7 @@
 
 import { exitCodes } from './cli-error.ts';
 import { main } from './main.ts';
+import { terminalOn } from './progress.ts';
 
 /** Standard output closing early (`| head`) is not an error, but a full disk is. */
 process.stdout.on('error', ({ code = 'unknown reason' }: NodeJS.ErrnoException) => {
@@ -10,12 +11,4 @@ process.stdout.on('error', ({ code = 'unknown reason' }: NodeJS.ErrnoException) 
   process.exit(exitCodes.usage);
 });
 
-process.exitCode = await main(process.argv.slice(2), {
-  stdin: process.stdin,
-  out: (text) => {
-    process.stdout.write(text);
-  },
-  err: (line) => {
-    process.stderr.write(`${line}\n`);
-  },
-});
+process.exitCode = await main(process.argv.slice(2), terminalOn(process));

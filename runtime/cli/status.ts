@@ -21,9 +21,13 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
     const first = snapshotOf(await withProgress(terminal, 'reading the cluster', listed), options);
     if (options.waitMs === undefined && !options.isWatching) return print(first, options, terminal);
     const watched = watchView(client, namespace);
-    const next = async (ms: number) => snapshotOf(await watched.next(ms), options);
+    let last = first;
+    const next = async (ms: number) => (last = snapshotOf(await watched.next(ms), options));
+    const howFar = () =>
+      `waiting: ${last.agents.length - last.unhealthy.length} of ${last.agents.length} AgentRuntimes are healthy`;
     try {
-      return await (options.isWatching ? showEach : waitFor)(first, next, options, terminal);
+      if (options.isWatching) return await showEach(first, next, options, terminal);
+      return await withProgress(terminal, howFar, waitFor(first, next, options, terminal));
     } finally {
       await watched.stop();
     }

@@ -61,8 +61,14 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
 }
 
 async function removeAll(uninstaller: Uninstaller, found: InstalledObjects, withClients: boolean, terminal: Terminal) {
-  if (withClients && !reportRemovals(await uninstaller.removeOAuthClients(found), terminal)) return exitCodes.denied;
-  return reportRemaining(await uninstaller.run(found), terminal);
+  if (withClients) {
+    const removals = await withProgress(terminal, 'removing OAuth clients', uninstaller.removeOAuthClients(found));
+    if (!reportRemovals(removals, terminal)) return exitCodes.denied;
+  }
+  let left = found.resources.length;
+  const removing = uninstaller.run(found, (count) => (left = count));
+  const howFar = () => `uninstalling: ${left} of ${found.resources.length} AgentRuntimes and AgentCards are left`;
+  return reportRemaining(await withProgress(terminal, howFar, removing), terminal);
 }
 
 /** Warns that deleting this install's manifests can remove objects that other installs need. */

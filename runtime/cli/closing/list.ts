@@ -9,8 +9,10 @@ import { type Client, liveReader } from '../../engine/client/client.ts';
 import { ApiError } from '../../engine/errors.ts';
 import { type Arguments, givenNamespace, valueOf } from '../arguments.ts';
 import { CliError } from '../cli-error.ts';
-import { unreadable, withApi } from '../cluster/connection.ts';
+import { type Api, unreadable, withApi } from '../cluster/connection.ts';
 import { findOperatorNamespace } from '../cluster/operator-namespace.ts';
+import type { Terminal } from '../command.ts';
+import { withProgress } from '../progress.ts';
 
 /** The agent of the command line, and what the cluster has about it. */
 export interface Found {
@@ -25,22 +27,29 @@ export interface Found {
 }
 
 /** Throws `CliError` for wrong usage and for what the API server refuses. */
-export async function withList(given: Arguments, use: (found: Found) => Promise<number>): Promise<number> {
+export async function withList(
+  given: Arguments,
+  terminal: Terminal,
+  use: (found: Found) => Promise<number>,
+): Promise<number> {
   const asked = askedOf(given);
   const { namespace } = asked;
   const named = givenNamespace(given, 'operator-namespace');
-  return await withApi(given, async ({ client }) => {
+  let doing = 'reading the cluster';
+  const find = async ({ client }: Api): Promise<number> => {
     try {
       const [{ items: runtimes }, operatorNamespace] = await Promise.all([
         client.list(kinds.agentRuntime, { namespace }),
         named ?? findOperatorNamespace(client, namespace),
       ]);
       const entries = await readEntries(client, operatorNamespace);
+      doing = `waiting for the pods of ${namespace}/${asked.name}`;
       return await use({ ...asked, client, operatorNamespace, runtimes, entries });
     } catch (error) {
       throw unreadable(error, namespace);
     }
-  });
+  };
+  return await withApi(given, (api) => withProgress(terminal, () => doing, find(api)));
 }
 
 /** Sets or removes keys and leaves all others, so two people can edit at once. Returns the entries as they are stored. */

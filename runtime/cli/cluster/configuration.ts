@@ -10,7 +10,9 @@ import { liveReader } from '../../engine/client/client.ts';
 import type { LiveReader } from '../../engine/types.ts';
 import { type Arguments, givenNamespace } from '../arguments.ts';
 import { CliError } from '../cli-error.ts';
+import type { Terminal } from '../command.ts';
 import type { ClusterState } from '../offline/cluster-state.ts';
+import { withProgress } from '../progress.ts';
 import { unreadable, withApi } from './connection.ts';
 import { refuseUnknownNamespace } from './status-read.ts';
 
@@ -31,15 +33,16 @@ export async function readPlatformSettings(reader: LiveReader, operatorNamespace
 export type Configured = Pick<ClusterState, 'agentRuntimes' | 'configMaps'>;
 
 /** The AgentRuntimes that the arguments name, or all of their namespace, with the ConfigMaps of their layers. Throws `CliError`. */
-export function readConfigured(given: Arguments, operatorNamespace: string): Promise<Configured> {
+export function readConfigured(given: Arguments, operatorNamespace: string, terminal: Terminal): Promise<Configured> {
   const namespace = givenNamespace(given);
   return withApi(given, async ({ client }) => {
     const reader = liveReader(client);
-    const [runtimes, platform, defaults] = await Promise.all([
+    const reading = Promise.all([
       reader.list(kinds.agentRuntime, { namespace }),
       readPlatformConfigMaps(reader, operatorNamespace),
       reader.list(kinds.configMap, { namespace, labels: `${labels.defaults}=true` }),
     ]);
+    const [runtimes, platform, defaults] = await withProgress(terminal, 'reading the cluster', reading);
     if (namespace !== undefined && runtimes.length === 0) await refuseUnknownNamespace(reader, namespace);
     return { agentRuntimes: named(runtimes, given.positionals, namespace), configMaps: [...platform, ...defaults] };
   }).catch((error: unknown) => {

@@ -47,7 +47,7 @@ export interface Uninstaller {
   /** Before `run`, since it needs the operator. See `removeOAuthClients`. */
   removeOAuthClients(found: InstalledObjects): Promise<readonly ClientRemoval[]>;
   /** Deletes in an order that leaves nothing blocked. Resolves to the objects that remain after `withinMs`. */
-  run(found: InstalledObjects): Promise<readonly ObjectRef[]>;
+  run(found: InstalledObjects, onLeft: (count: number) => void): Promise<readonly ObjectRef[]>;
   close(): Promise<void>;
 }
 
@@ -59,14 +59,14 @@ export function createUninstaller(options: UninstallOptions): Uninstaller {
   return {
     find: () => findInstalledObjects(client, asked.namespace, asked),
     removeOAuthClients: (found) => removeOAuthClients(client, found, options),
-    run: async (found) => {
+    run: async (found, onLeft) => {
       // Webhooks and policies go first: without an operator they would block other clients.
       await removeAll(client, found.gates, report);
       await removeAll(client, found.operators, report);
       for (const each of found.resources) await remove(client, each);
       if (found.resources.length > 0)
         report(`${found.resources.length} AgentRuntimes and AgentCards are being deleted`);
-      const left = await released(options, client, found.install);
+      const left = await released({ ...options, onLeft }, client, found.install);
       await removeAll(client, await networkPoliciesIn(client, found.install.namespaces), report);
       for (const namespace of await findMeshNamespaces(client, found.install.namespaces)) {
         await releaseMeshNamespace(client, namespace);
@@ -79,7 +79,11 @@ export function createUninstaller(options: UninstallOptions): Uninstaller {
 }
 
 /** Runs the controllers until the deleted resources are gone or time runs out, and returns the remaining ones. */
-async function released(options: UninstallOptions, client: Client, install: Chosen): Promise<readonly ObjectRef[]> {
+async function released(
+  options: UninstallOptions & { readonly onLeft: (count: number) => void },
+  client: Client,
+  install: Chosen,
+): Promise<readonly ObjectRef[]> {
   const remaining = () => resourcesIn(client, install.namespaces);
   let left = await remaining();
   if (left.length === 0) return left;
@@ -87,9 +91,8 @@ async function released(options: UninstallOptions, client: Client, install: Chos
   await manager.start();
   try {
     const end = systemClock.monotonicMs() + options.withinMs;
-    for (let reported = left.length; left.length > 0 && systemClock.monotonicMs() < end; left = await remaining()) {
-      if (left.length !== reported) options.report(`${left.length} left`);
-      reported = left.length;
+    for (; left.length > 0 && systemClock.monotonicMs() < end; left = await remaining()) {
+      options.onLeft(left.length);
       await new Promise((resolve) => setTimeout(resolve, pollMs));
     }
     return left;
