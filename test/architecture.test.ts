@@ -56,6 +56,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   'runtime/fleet/page': ['runtime/api'],
   'runtime/diagnosis': [...shared, ...features.map((feature) => `runtime/${feature}`), 'runtime/sidecar'],
   'runtime/fleet': [...shared, 'runtime/diagnosis', 'runtime/engine'],
+  'runtime/permissions.ts': ['runtime'],
   'runtime/cli': ['runtime'],
   'runtime/operator': ['runtime'],
   constructs: [

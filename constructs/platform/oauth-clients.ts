@@ -2,11 +2,10 @@
 
 import { Type } from 'typebox';
 import { install, nameOfInstance } from '../../runtime/api/names.ts';
-import { permissions } from '../../runtime/client-registration/permissions.ts';
+import type { RegistrationUse } from '../../runtime/client-registration/permissions.ts';
 import { mergeLayers } from '../../runtime/config/merge.ts';
 import { type Registrar, registrarsIn } from '../../runtime/config/registrars.ts';
 import type { PartialConfig, PlatformConfig } from '../../runtime/config/schema/platform.ts';
-import type { Permission } from '../../runtime/engine/types.ts';
 
 /** How the operator registers OAuth clients. The realms are in `config.oauthClients.registrars`. */
 export interface OAuthClientProps {
@@ -83,11 +82,11 @@ export function oauthClientFlags(props: Props) {
   };
 }
 
-export function oauthClientPermissions(props: Props): readonly Permission[] {
+export function registrationUse(props: Props): RegistrationUse {
   const config = effective(props);
-  return permissions({
+  return {
     registrars: registrarsIn(config),
     serviceAccountName: serviceAccountOf(props),
     writesSecrets: props.oauthClients?.writeSecrets ?? config.identity.clientAuth === 'client-secret',
-  });
+  };
 }

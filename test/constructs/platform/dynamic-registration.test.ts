@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { oauthClientPermissions } from '../../../constructs/platform/oauth-clients.ts';
+import { registrationUse } from '../../../constructs/platform/oauth-clients.ts';
+import { permissions } from '../../../runtime/client-registration/permissions.ts';
 import { issuerSetting } from '../../../runtime/config/injection/authbridge-data.ts';
 import { clientFor } from '../../../runtime/config/injection/oauth-client.ts';
 import { registrarFor, registrarsIn } from '../../../runtime/config/registrars.ts';
@@ -14,7 +15,7 @@ const oidc = { provider: 'oidc', url: 'https://login.example/realms/agents/', cr
 
 test('only a registrar of provider oidc lets the operator read the Secrets of its namespace, and none lets it patch one', () => {
   const rules = (registrar: RegistrarText) =>
-    oauthClientPermissions({ config: { oauthClients: { registrars: [registrar] } } }).map(
+    permissions(registrationUse({ config: { oauthClients: { registrars: [registrar] } } })).map(
       ({ scope, verbs, resourceNames = ['*'] }) => `${JSON.stringify(scope)} ${resourceNames.join()} ${verbs.join()}`,
     );
   const agents = '"watched" * create,update,delete';

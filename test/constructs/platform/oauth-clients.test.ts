@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { AgentPlatformProps } from '../../../constructs/index.ts';
-import { oauthClientPermissions } from '../../../constructs/platform/oauth-clients.ts';
+import { registrationUse } from '../../../constructs/platform/oauth-clients.ts';
 import { allPermissions } from '../../../constructs/platform/permissions.ts';
+import { permissions } from '../../../runtime/client-registration/permissions.ts';
 import { platform } from '../synthesized.ts';
 
 const byToken = { url: 'https://idp.example', realm: 'agents' };
@@ -37,7 +38,7 @@ const rows: readonly (readonly [string, Partial<AgentPlatformProps>, readonly st
 
 for (const [name, props, expected] of rows) {
   test(`${name}: the operator gets just these rights, and operator-limits if it writes Secrets`, () => {
-    const rights = oauthClientPermissions(props).map(
+    const rights = permissions(registrationUse(props)).map(
       ({ scope, verbs, resources, resourceNames = [] }) =>
         `${typeof scope === 'string' ? scope : scope.namespace} ${verbs.join()} ${resources.join()} ${resourceNames.join()}`,
     );

@@ -1,0 +1,62 @@
+/** Every permission of the operator: the sum of what each feature declares beside its code. Roles are made from it, and checked against it. */
+
+import { permissions as agentCardPermissions, trustBundlePermissions } from './agent-card/permissions.ts';
+import { permissions as agentCardSyncPermissions } from './agent-card-sync/permissions.ts';
+import { permissions as agentRuntimePermissions } from './agent-runtime/permissions.ts';
+import { managesSpireOperands } from './api/spire-operands.ts';
+import { authBridgePermissions } from './authbridge/permissions.ts';
+import { type RegistrationUse, permissions as registrationPermissions } from './client-registration/permissions.ts';
+import { permissions as controlPermissions } from './control/permissions.ts';
+import type { Permission } from './engine/types.ts';
+import { permissions as istioMeshPermissions } from './istio-mesh/permissions.ts';
+import { permissions as networkPolicyPermissions } from './network-policy/permissions.ts';
+import {
+  madeCertificatePermissions,
+  mountedCertificatePermissions,
+  operatorPermissions as processPermissions,
+  removalPermissions,
+} from './operator/permissions.ts';
+import {
+  eventPermissions as spireEventPermissions,
+  permissions as spirePermissions,
+} from './spire-operand/permissions.ts';
+import { permissions as validationPermissions } from './validation/permissions.ts';
+
+/** What an install uses, as far as it takes rights. */
+export interface Uses {
+  readonly deploymentName: string;
+  readonly instance: string | undefined;
+  readonly makesCertificate: boolean;
+  /** Only where signatures are verified. */
+  readonly trustBundle: { readonly namespace: string; readonly name: string } | undefined;
+  readonly enforcesNetworkPolicies: boolean;
+  readonly registration: RegistrationUse;
+  readonly spireOperands: Parameters<typeof managesSpireOperands>[0];
+  readonly isNamespaced: boolean;
+  readonly enrolsIstioAmbient: boolean;
+}
+
+export function permissionsFor(uses: Uses): readonly Permission[] {
+  const { trustBundle } = uses;
+  return [
+    ...processPermissions,
+    ...removalPermissions(uses.deploymentName),
+    ...(uses.makesCertificate ? madeCertificatePermissions : mountedCertificatePermissions)(uses.instance),
+    ...agentRuntimePermissions,
+    ...agentCardPermissions,
+    ...(trustBundle ? trustBundlePermissions(trustBundle.namespace, trustBundle.name) : []),
+    ...agentCardSyncPermissions,
+    ...(uses.enforcesNetworkPolicies ? networkPolicyPermissions : []),
+    ...registrationPermissions(uses.registration),
+    ...spireOperandPermissions(uses),
+    ...(uses.enrolsIstioAmbient ? istioMeshPermissions : []),
+    ...validationPermissions,
+    ...authBridgePermissions,
+    ...controlPermissions,
+  ];
+}
+
+function spireOperandPermissions({ spireOperands, isNamespaced }: Uses): readonly Permission[] {
+  if (!managesSpireOperands(spireOperands, isNamespaced)) return [];
+  return isNamespaced ? [...spirePermissions, ...spireEventPermissions] : spirePermissions;
+}
