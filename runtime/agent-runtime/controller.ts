@@ -12,6 +12,7 @@ import { agentRuntimes, services } from '../workload/watches.ts';
 import { decide, release } from './decide.ts';
 import { createDryRuns } from './dry-run/dry-runs.ts';
 import { createFieldConflicts } from './field-conflicts.ts';
+import { createFleetMeter } from './metrics.ts';
 import { type Observing, observe } from './observe.ts';
 import { createProgressTracker } from './quarantine/progress.ts';
 import { createGonePods } from './rollout/gone-pods.ts';
@@ -25,7 +26,7 @@ export interface AgentRuntimeOptions extends Observing {
   readonly watches: ConfigWatches;
   /** The mounted files by name. A change to one reconciles every AgentRuntime. */
   readonly files: Readonly<Record<string, Live<unknown>>>;
-  readonly metrics: Pick<Metrics, 'gauge'>;
+  readonly metrics: Pick<Metrics, 'gauge' | 'histogram'>;
   /** The health reports of running sidecars. By default none is polled. */
   readonly sidecars?: Sidecars;
   /** What running sidecars have confirmed. Without it none takes settings while it runs. */
@@ -54,6 +55,7 @@ export function createAgentRuntimeController(
     help: 'Workloads that wait for their turn to restart.',
     collect: (gauge) => gauge.set({}, rollouts.waiting),
   });
+  const meter = createFleetMeter(options);
   const tracker: Tracker = {
     rollouts,
     quarantines: createProgressTracker(ledger, () => options.clock.now().getTime()),
@@ -77,13 +79,18 @@ export function createAgentRuntimeController(
     sources: [
       rolloutSource(rollouts, monotonicMs),
       sidecars.source,
+      meter.source,
       ...(ledger === undefined ? [] : [ledger.source()]),
       ...fileSources(options.files, everyRuntime),
     ],
     concurrency,
     wakeOn: 'spec',
     finalizer,
-    observe: async (runtime, context) => await track(observe(runtime, context.reader, options), context, tracker),
+    observe: async (runtime, context) => {
+      const tracked = await track(observe(runtime, context.reader, options), context, tracker);
+      meter.reconciled(tracked.observed);
+      return tracked;
+    },
     decide: ({ observed, step }, now) => decide(observed, step, now),
     release: ({ observed }) => release(observed),
   };

@@ -1,7 +1,7 @@
 /** AgentRuntime → the configuration it sets: the last layer. */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
-import { deepFreeze, isObject } from '../encoding/json.ts';
+import { deepFreeze, isObject, member } from '../encoding/json.ts';
 import { violationsOf } from './check.ts';
 import type { Layer, LayerProblem, LayerSource } from './layers.ts';
 import { overlaid, type Section } from './overlay.ts';
@@ -46,6 +46,11 @@ export function agentRuntimeLayer(runtime: AgentRuntime): Layer<PartialConfig> |
   }
   if (violations.length > 0) return problemOf(source, unique(violations));
   return deepFreeze({ source, values: structuredClone(values) as PartialConfig });
+}
+
+/** Whether the AgentRuntime sets any setting. */
+export function overridesSettings({ spec }: AgentRuntime): boolean {
+  return fields.some(([field]) => member(spec, ...field.split('.')) !== undefined);
 }
 
 function at(

@@ -34,7 +34,7 @@ import { upgradeObstacle } from './last-good.ts';
 import { pruningClient } from './pruning-client.ts';
 import { watchServerVersion } from './server-version.ts';
 import type { Settings } from './settings.ts';
-import { countSidecars, createSidecarsPage } from './sidecars-page.ts';
+import { createSidecarsPage } from './sidecars-page.ts';
 import { addStreams } from './streams.ts';
 import { reportSkew } from './version-skew.ts';
 import { createWebhookCheck } from './webhook-check.ts';
@@ -118,7 +118,6 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   health.degraded('configuration-files', () => files.config.problem ?? files.gates.problem);
 
   const pages = { [sidecarsPath]: createSidecarsPage({ ...shared, reader: cache, manager }) };
-  countSidecars(metrics, pages[sidecarsPath]);
   const metricsServer = await serveStatus({ port: settings.metricsPort, health, metrics, pages });
   const status =
     settings.healthPort === settings.metricsPort

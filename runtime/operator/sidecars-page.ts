@@ -3,7 +3,7 @@
 import { observe } from '../agent-runtime/observe.ts';
 import { runtimeSidecars } from '../agent-runtime/propagation/page.ts';
 import { readable } from '../api/readable.ts';
-import { type ConfigMapVersion, type SidecarsPage, sidecarStates } from '../api/sidecars-page.ts';
+import type { ConfigMapVersion, SidecarsPage } from '../api/sidecars-page.ts';
 import type { Manager } from '../engine/controller/manager.ts';
 import type { Reader, Watch } from '../engine/types.ts';
 import type { LedgerReader } from '../workload/sidecars/ledger-types.ts';
@@ -36,23 +36,6 @@ export function createSidecarsPage(options: SidecarsPageOptions) {
       ? page
       : { ...page, runtimes: page.runtimes.filter((each) => each.namespace === namespace) };
   };
-}
-
-/** Exports the page's rows as counts. A replica that does not lead reports zeros. */
-export function countSidecars(metrics: Shared['metrics'], page: ReturnType<typeof createSidecarsPage>): void {
-  metrics.gauge<'state'>({
-    name: 'rossoctl_sidecars',
-    help: 'Running pods of enrolled workloads, by the state that rossoctl proxy-status shows.',
-    labels: ['state'],
-    collect: (gauge) => {
-      const { runtimes = [] } = page({});
-      const pods = Map.groupBy(
-        runtimes.flatMap((runtime) => runtime.pods),
-        ({ state }) => state,
-      );
-      for (const state of sidecarStates) gauge.set({ state }, pods.get(state)?.length ?? 0);
-    },
-  });
 }
 
 /** An AgentRuntime in a namespace that cannot be read is left out, which the command line reports as unread. */

@@ -21,6 +21,19 @@ export interface HistogramSpec<L extends string> extends MetricSpec<L> {
   readonly buckets?: readonly number[];
 }
 
+/** One series of a relayed metric. A histogram's have a `part`, and its buckets the label `le`. */
+export interface Sample {
+  readonly part?: 'bucket' | 'sum' | 'count';
+  readonly labels: Labels<string>;
+  readonly value: number;
+}
+
+export interface RelaySpec extends MetricSpec<string> {
+  readonly type: 'counter' | 'histogram';
+  /** Called on each scrape. If it rejects, that scrape has the other metrics and no series of this one. */
+  readonly read: () => Promise<readonly Sample[]>;
+}
+
 export interface Counter<L extends string> {
   /** Default `by`: 1. */
   inc(labels: Labels<L>, by?: number): void;
@@ -45,6 +58,8 @@ export interface Metrics {
   counter<L extends string = never>(spec: MetricSpec<L>): Counter<L>;
   gauge<L extends string = never>(spec: GaugeSpec<L>): Gauge<L>;
   histogram<L extends string = never>(spec: HistogramSpec<L>): Histogram<L>;
+  /** A metric that another program counts. */
+  relay(spec: RelaySpec): void;
   /** Everything, in the Prometheus text format. */
   text(): Promise<string>;
   /** The HTTP content type of `text()`. */
@@ -84,6 +99,7 @@ export function createMetrics(options: MetricsOptions = {}): Metrics {
     counter: (spec) => once('counter', spec, () => counter(registry, spec)),
     gauge: (spec) => once('gauge', spec, () => gauge(registry, spec)),
     histogram: (spec) => once('histogram', spec, () => histogram(registry, spec)),
+    relay: (spec) => once(`relayed ${spec.type}`, spec, () => relay(registry, spec)),
     text: () => registry.metrics(),
     contentType: registry.contentType,
   };
@@ -131,4 +147,14 @@ function histogram<L extends string>(registry: prom.Registry, spec: HistogramSpe
     observe: (labels, value) => metric.observe(labels, value),
     remove: (labels) => metric.remove(labels),
   };
+}
+
+/** prom-client's own histograms cannot be set. Its registry asks no more of a metric than a name and `get`. */
+function relay(registry: prom.Registry, { name, help, type, read }: RelaySpec): void {
+  const get = async () => {
+    const samples = await read().catch(() => []);
+    const values = samples.map(({ part, ...rest }) => ({ ...rest, metricName: part ? `${name}_${part}` : name }));
+    return { name, help, type, values };
+  };
+  registry.registerMetric({ name, get } as unknown as prom.Metric);
 }

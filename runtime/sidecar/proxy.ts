@@ -11,6 +11,7 @@ import { serveAdmin } from './envoy/admin/server.ts';
 import type { Intent } from './envoy/intent.ts';
 import { socketsIn } from './envoy/names.ts';
 import { checkEnvoyVersion } from './envoy/process.ts';
+import { relayStatistics } from './envoy/statistics.ts';
 import { superviseEnvoy } from './envoy/supervisor.ts';
 import { serveProcessor } from './ext-proc/server.ts';
 import { settingsHandler } from './live/apply.ts';
@@ -68,6 +69,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   const rules = gatedRules(state, { open: traffic.rules, closed: closedRules(settings.probes) });
   const processor = await serveProcessor({ ...parts, sockets: sockets.processor, rules });
   const admin = adminClient(sockets.admin);
+  relayStatistics(metrics, admin);
   const pages = await serveAdmin(settings.ports.admin, admin, () => settingsPage(state));
   const intent = intentOf(state, host);
   const envoy = await superviseEnvoy({ ...parts, intent, identity, admin, folder, binary: settings.envoy });

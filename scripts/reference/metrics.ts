@@ -25,8 +25,9 @@ export function metricsPage(sources: Sources): string {
   return pageText({
     title: 'Metrics',
     intro: [
-      'At `/metrics` of `--metrics-port`, in the Prometheus text format. Besides these there are `process_*` and `nodejs_*` of the process itself. Reasons',
-      'that occur as labels are in [conditions](conditions.md). A replica without the Lease answers webhooks and runs no controller: sum over all replicas.',
+      "At `/metrics`, in the Prometheus text format: `rossoctl_sidecar_*` on the port `rossoctl-health` of agent pods, the others on the operator's",
+      '`--metrics-port`. Besides these there are `process_*` and `nodejs_*` of the process itself. Reasons that occur as labels are in',
+      '[conditions](conditions.md) and [refusals](refusals.md). A replica without the Lease answers webhooks and runs no controller: sum over all replicas.',
     ].join('\n'),
     parts: [
       table(
@@ -44,7 +45,7 @@ export function metrics(sources: Sources): readonly Metric[] {
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-const types: readonly string[] = ['counter', 'gauge', 'histogram'];
+const types: readonly string[] = ['counter', 'gauge', 'histogram', 'relay'];
 const registry = 'runtime/process/metrics.ts';
 
 function metricsOf({ checker }: Sources, file: SourceFile, name: string): readonly Metric[] {
@@ -56,7 +57,7 @@ function metricsOf({ checker }: Sources, file: SourceFile, name: string): readon
     const spec = literal(given) as Partial<Metric> | undefined;
     if (typeof spec?.name !== 'string' || typeof spec.help !== 'string')
       throw new Error(`${name}: a ${type} is made with a name or help that is not written out there`);
-    return [{ name: spec.name, type, labels: spec.labels ?? [], help: spec.help }];
+    return [{ name: spec.name, type: spec.type ?? type, labels: spec.labels ?? [], help: spec.help }];
   });
 }
 

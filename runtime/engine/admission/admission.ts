@@ -24,6 +24,8 @@ export interface AdmissionOptions {
 }
 
 export interface Admission {
+  /** Starts the webhook's counters at 0: Prometheus takes a series that appears with 1 for no increase. */
+  expect(webhook: Webhook): void;
   /** Never throws, and answers within `deadlineMs` even if the review hangs. */
   answer(webhook: Webhook, body: Buffer, deadlineMs: number): Promise<AdmissionAnswer>;
 }
@@ -62,7 +64,7 @@ export function createAdmission(options: AdmissionOptions): Admission {
     return { status: 200, body: JSON.stringify(review), decision: decision.kind, reason: decision.reason };
   }
 
-  return { answer };
+  return { expect: ({ name }) => meter.expected(name), answer };
 }
 
 interface Answered extends AdmissionAnswer {
@@ -166,6 +168,7 @@ function admissionMeter(metrics: Metrics) {
   };
 
   return {
+    expected: (webhook: string) => ['200', '500'].forEach((code) => requests.inc({ webhook, code }, 0)),
     refused: (webhook: string) => requests.inc({ webhook, code: '429' }),
     begin: (webhook: string) => {
       inFlight.add({ webhook });

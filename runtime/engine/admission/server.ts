@@ -157,6 +157,7 @@ function secureContext({ certificate, key }: ServingCertificate) {
 
 function addRoutes(app: WebhookApp, { webhooks, admission }: WebhookServerOptions): void {
   for (const webhook of webhooks) {
+    admission.expect(webhook);
     app.post(webhook.path, async (request: FastifyRequest<{ Querystring: { timeout?: unknown } }>, reply) => {
       const { timeout } = request.query;
       const body = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0);

@@ -105,6 +105,7 @@ function discoveryMeter(metrics: Metrics) {
     help: "Configuration sent to Envoy, and Envoy's word on it, by type (Cluster, Listener, Secret).",
     labels: ['type', 'result'],
   });
+  for (const type of known) responses.inc({ type, result: 'refused' }, 0);
   return (typeUrl: string, result: 'sent' | 'accepted' | 'refused') => {
     const type = shortName(typeUrl);
     if (known.has(type)) responses.inc({ type, result });

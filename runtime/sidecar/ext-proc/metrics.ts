@@ -1,5 +1,6 @@
 /** The processor's metrics: what was decided in each direction, why, and how long it took. */
 
+import { sidecarFailures } from '../../api/monitoring.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import type { Decision, Direction, RequestHead } from '../decision.ts';
 
@@ -20,6 +21,10 @@ export function processorMeter(metrics: Metrics, direction: Direction) {
     labels: ['direction'],
   });
   active.add({ direction }, 0);
+  // Prometheus takes a series that appears with 1 for no increase, so an alert would miss the first failures.
+  for (const mtls of direction === 'inbound' ? ['false', 'true'] : ['false']) {
+    for (const reason of sidecarFailures[direction]) total.inc({ direction, decision: 'refuse', reason, mtls }, 0);
+  }
   return {
     /** Only a decision that is waited for can be seen by a scrape. */
     waiting: (change: 1 | -1): void => active.add({ direction }, change),

@@ -154,6 +154,7 @@ function tokenMeter(metrics: Metrics): (result: TokenOutcome['kind'], seconds: n
     name: 'rossoctl_sidecar_token_fetch_seconds',
     help: 'Seconds a conversation with the token endpoint took, retry included.',
   });
+  for (const result of ['unavailable', 'misconfigured']) total.inc({ result }, 0);
   return (result, seconds) => {
     total.inc({ result });
     duration.observe({}, seconds);

@@ -51,3 +51,13 @@ test('two registries share nothing; the default one shows the process', async ()
   assert.match(await one.text(), /process_cpu_seconds_total/);
   assert.doesNotMatch(await two.text(), /only_one/);
 });
+
+test('a relayed metric is read at each scrape, and a read that fails costs only its own series', async () => {
+  const metrics = bare();
+  const answers = [[{ part: 'bucket', labels: { le: '+Inf' }, value: 3 } as const]];
+  const read = async () => answers.pop() ?? Promise.reject(new Error('it does not answer'));
+  metrics.relay({ type: 'histogram', name: 'far_seconds', help: 'Far.', read });
+  metrics.gauge({ name: 'near', help: 'Near.' }).set({}, 1);
+  assert.match(await metrics.text(), /^# TYPE far_seconds histogram\nfar_seconds_bucket\{le="\+Inf"\} 3$/m);
+  assert.deepEqual((await metrics.text()).match(/^\w.*/gm), ['near 1']);
+});
