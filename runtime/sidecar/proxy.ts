@@ -1,8 +1,10 @@
 /** The role `envoy-proxy`: Envoy and what serves it, started in order and ended in order. */
 
+import { release } from '../api/release.ts';
 import { liveVariables } from '../config/injection/settings-document.ts';
 import { systemClock } from '../process/clock.ts';
 import type { Health } from '../process/health.ts';
+import type { Metrics } from '../process/metrics.ts';
 import type { StatusServerOptions } from '../process/status-server.ts';
 import type { Log } from '../process/types.ts';
 import type { Environment } from './environment.ts';
@@ -29,6 +31,7 @@ import { readsNextSecret, workDirectory } from './settings.ts';
 import { createWorkloadApi } from './spiffe/client.ts';
 import { degradedLine, type Identity, readyLine } from './spiffe/identity.ts';
 import { createIdentityKeeper } from './spiffe/keeper.ts';
+import type { AgentSettings } from './telemetry-settings.ts';
 import { openTraffic } from './traffic.ts';
 
 export interface ProxyHost {
@@ -57,6 +60,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   await checkEnvoyVersion(settings.envoy);
   const status = await openStatus(settings.healthPort, aboutApplication(state));
   const { health, metrics } = status;
+  exportAgent(metrics, settings.agent);
   const parts = { clock: systemClock, log, metrics, health };
   const ending = new AbortController();
   const { spiffe, pod, folder } = settings;
@@ -100,6 +104,15 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
       await status.close();
     },
   };
+}
+
+function exportAgent(metrics: Metrics, { name, type }: AgentSettings): void {
+  const gauge = metrics.gauge({
+    name: 'rossoctl_sidecar_info',
+    help: "Always 1: the pod's workload, its type, and the sidecar's release. Join other series with it on namespace and pod.",
+    labels: ['agent', 'type', 'release'],
+  });
+  gauge.set({ agent: name, type, release }, 1);
 }
 
 function intentOf({ inForce, quarantine }: PodState, { ipv6, memoryBytes }: ProxyHost): Intent {
