@@ -8,6 +8,7 @@ import type { Command } from './command.ts';
 import { dashboard } from './dashboard/help.ts';
 import { prepareRealm } from './realm/help.ts';
 import { config, proxyStatus } from './sidecars/help.ts';
+import { why } from './why/help.ts';
 
 /** The input files, and the properties of the cluster they represent. */
 const inputFlags: readonly Flag[] = [
@@ -247,6 +248,7 @@ export const commands: readonly Command[] = [
   proxyStatus,
   config,
   doctor,
+  why,
   quarantine,
   release,
   prepareRealm,

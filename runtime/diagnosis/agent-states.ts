@@ -105,7 +105,7 @@ function rolloutOf(
   };
 }
 
-function podsByRuntime({ runtimes, pods, between }: ClusterView): ReadonlyMap<AgentRuntime, readonly Pod[]> {
+export function podsByRuntime({ runtimes, pods, between }: ClusterView): ReadonlyMap<AgentRuntime, readonly Pod[]> {
   const key = (kind: string, namespace: string | undefined, name: string | undefined) => `${kind}/${namespace}/${name}`;
   const known = new Map(
     between.map((object) => [key(object.kind, object.metadata.namespace, object.metadata.name), object]),

@@ -1,0 +1,112 @@
+/** Asks the operator and reads the sidecars' logs, and says on standard error what could not be asked. */
+
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import type { Pod } from '../../api/kubernetes.ts';
+import { containers } from '../../api/names.ts';
+import { allContainers } from '../../config/injection/components.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { ApiError } from '../../engine/errors.ts';
+import { sentenceOf } from '../../process/errors.ts';
+import type { Api } from '../cluster/connection.ts';
+import type { Terminal } from '../command.ts';
+import { type FleetChoice, openFleet } from '../fleet/client.ts';
+import { withProgress } from '../progress.ts';
+import { type Step, stepsOf } from './steps.ts';
+
+export interface Asking extends FleetChoice {
+  readonly api: Api;
+  readonly terminal: Terminal;
+  readonly sinceMs: number;
+}
+
+/** `unknown`: the operator knows no such thing. `unasked`: it gave no answer. */
+export async function askOperator<T extends object>(asking: Asking, route: string): Promise<T | 'unknown' | 'unasked'> {
+  const asked = openFleet(asking.api, asking).then((fleet) => fleet.json<T>(route));
+  const answer = await withProgress(asking.terminal, 'asking the operator', asked).catch((error: unknown) => ({
+    error: 'unavailable',
+    message: sentenceOf(error),
+  }));
+  if ('value' in answer) return answer.value;
+  if (answer.error === 'not-found') return 'unknown';
+  asking.terminal.err(`warning: only logs are read, because ${plainText(answer.message.split('\n')[0] ?? '', 500)}`);
+  return 'unasked';
+}
+
+const atOnce = 16;
+
+export interface Search {
+  readonly steps: readonly Step[];
+  /** How many pods' logs were read. */
+  readonly read: number;
+}
+
+/** The steps of the lines that `isWanted`. Pods whose proxy has not started are passed over. */
+export async function searchLogs(
+  asking: Asking,
+  pods: readonly Pod[],
+  isWanted: (line: string) => boolean,
+): Promise<Search> {
+  const waiting = pods.filter((pod) => logsOf(pod).length > 0);
+  const total = waiting.length;
+  const found: (readonly Step[])[] = [];
+  const failures: string[] = [];
+  const work = async (): Promise<void> => {
+    for (let pod = waiting.pop(); pod !== undefined; pod = waiting.pop()) {
+      const { namespace = '', name = '' } = pod.metadata;
+      try {
+        const lines = await readLog(asking, pod, isWanted);
+        found.push(stepsOf(lines, { namespace, pod: name, agent: `${namespace}/${workloadOf(pod) ?? name}` }));
+      } catch (error) {
+        failures.push(`${namespace}/${name}: ${sentenceOf(error)}`);
+      }
+    }
+  };
+  const doing = () => `reading logs: ${found.length + failures.length} of ${total} pods`;
+  await withProgress(asking.terminal, doing, Promise.all(Array.from({ length: atOnce }, work)));
+  if (failures.length > 0) {
+    const first = plainText(failures.sort()[0] ?? '', 500);
+    asking.terminal.err(`warning: ${failures.length} of ${total} logs could not be read, such as that of ${first}`);
+  }
+  return { steps: found.flat(), read: found.length };
+}
+
+function logsOf({ status }: Pod): readonly ('previous' | 'current')[] {
+  const all = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  const proxy = all.find(({ name }) => name === containers.envoyProxy);
+  if (proxy === undefined) return [];
+  const current = proxy.state?.waiting === undefined ? (['current'] as const) : [];
+  return proxy.lastState?.terminated === undefined ? current : ['previous', ...current];
+}
+
+function workloadOf({ spec }: Pod): string | undefined {
+  const proxy = allContainers(spec).find(({ name }) => name === containers.envoyProxy);
+  return proxy?.env?.find(({ name }) => name === 'WORKLOAD_NAME')?.value;
+}
+
+/** A node that stops sending must not hold up the rest. */
+const logDeadlineMs = 60_000;
+
+async function readLog({ api, sinceMs }: Asking, pod: Pod, isWanted: (line: string) => boolean): Promise<string[]> {
+  const path = `/api/v1/namespaces/${pod.metadata.namespace}/pods/${pod.metadata.name}/log`;
+  const query = { container: containers.envoyProxy, sinceSeconds: String(Math.ceil(sinceMs / 1000)) };
+  const lines: string[] = [];
+  for (const log of logsOf(pod)) {
+    const previous = String(log === 'previous');
+    const signal = AbortSignal.timeout(logDeadlineMs);
+    try {
+      const body = await api.transport.stream({
+        method: 'GET',
+        path,
+        query: { ...query, previous },
+        signal,
+        retries: 1,
+      });
+      for await (const line of createInterface(Readable.from(body))) if (isWanted(line)) lines.push(line);
+    } catch (error) {
+      // The kubelet may have removed the previous container.
+      if (!(log === 'previous' && error instanceof ApiError && error.status === 400)) throw error;
+    }
+  }
+  return lines;
+}

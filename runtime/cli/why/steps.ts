@@ -1,0 +1,116 @@
+/** Turns the log of one `envoy-proxy` into the decisions about calls, each with the answer that its caller got. */
+
+import { type Static, Type } from 'typebox';
+import { Check } from 'typebox/schema';
+import type { AuditLine } from '../../api/activity.ts';
+import { refusalRemedy } from '../../diagnosis/meanings/refusals.ts';
+
+export interface Step {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly line: AuditLine;
+  /** From Envoy's access log. Absent while the call is under way. `details` is `via_upstream` if the destination answered. */
+  readonly answer?: { readonly status: number; readonly details: string } | undefined;
+  /** In Markdown. */
+  readonly remedy?: string | undefined;
+}
+
+export interface Source {
+  readonly namespace: string;
+  readonly pod: string;
+  /** NAMESPACE/NAME. */
+  readonly agent: string;
+}
+
+const text = Type.String();
+const optional = Type.Optional(text);
+const common = {
+  time: text,
+  direction: Type.Enum(['inbound', 'outbound']),
+  requestId: text,
+  method: optional,
+  path: optional,
+};
+
+const Audit = Type.Object({
+  ...common,
+  log: Type.Literal('audit'),
+  decision: Type.Enum(['allow', 'refuse']),
+  reason: text,
+  target: text,
+  status: Type.Optional(Type.Number()),
+  count: Type.Optional(Type.Number()),
+  ...Object.fromEntries(
+    ['description', 'user', 'caller', 'client', 'mcpMethod', 'mcpName', 'traceId'].map((name) => [name, optional]),
+  ),
+});
+
+const Access = Type.Object({
+  ...common,
+  log: Type.Literal('access'),
+  authority: optional,
+  peer: optional,
+  status: Type.Number(),
+  details: text,
+});
+type Access = Static<typeof Access>;
+
+/** A call without an audit line, because lines are off or summed up or the sidecar is older, is told by its access line. */
+export function stepsOf(lines: readonly string[], source: Source): readonly Step[] {
+  const records = lines.map(parsed);
+  const key = ({ direction, requestId, path }: Access | AuditLine) =>
+    `${direction} ${requestId} ${path?.slice(0, 200)}`;
+  const ends = Map.groupBy(
+    records.filter((record) => Check(Access, record)),
+    key,
+  );
+  const step = (line: AuditLine, end: Access | undefined): Step => ({
+    namespace: source.namespace,
+    pod: source.pod,
+    line,
+    answer: end && { status: end.status, details: end.details },
+    remedy: line.decision === 'refuse' ? refusalRemedy(line.direction, line.reason) : undefined,
+  });
+  const audited = records
+    .filter((record): record is AuditLine => Check(Audit, record))
+    .map((line) => step(line, ends.get(key(line))?.shift()));
+  return [...audited, ...[...ends.values()].flat().map((end) => step(lineOf(end, source), end))];
+}
+
+/** Envoy writes null for what it does not know. A line that was cut is no record. */
+function parsed(line: string): unknown {
+  try {
+    return JSON.parse(line, (_name, value: unknown) => value ?? undefined);
+  } catch {
+    return undefined;
+  }
+}
+
+function lineOf(
+  { time, direction, requestId, method, path, authority, peer, status, details }: Access,
+  { agent }: Source,
+): AuditLine {
+  const reason = /^rossoctl_(\w+)$/.exec(details)?.[1]?.replaceAll('_', '-');
+  const [caller, target] = direction === 'inbound' ? [peer, agent] : [agent, authority ?? ''];
+  return {
+    log: 'audit',
+    time,
+    ...(reason === undefined ? { decision: 'allow', reason: '' } : { decision: 'refuse', reason, status }),
+    direction,
+    ...(caller === undefined ? {} : { caller }),
+    target,
+    ...(method === undefined ? {} : { method }),
+    ...(path === undefined ? {} : { path }),
+    requestId,
+  };
+}
+
+/** In order of time. The operator's refusals are left out where a pod's log has them too. */
+export function merged(logged: readonly Step[], reported: readonly Step[]): readonly Step[] {
+  const key = ({ namespace, pod, line }: Step) => [namespace, pod, line.direction, line.requestId, line.reason].join();
+  const known = new Set(logged.map(key));
+  const all = [...logged, ...reported.filter((step) => !known.has(key(step)))];
+  // Within one millisecond a call leaves its caller before it arrives.
+  const order = ({ line }: Step) => Date.parse(line.time) + (line.direction === 'inbound' ? 0.5 : 0);
+  return all.sort((a, b) => order(a) - order(b));
+}

@@ -1,0 +1,212 @@
+/** `rossoctl why`: what it makes of logs and of the operator's answers, and what it says when one of them is missing. */
+
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { parse } from 'yaml';
+import { inboundRemedies, outboundRemedies } from '../../../runtime/diagnosis/meanings/refusals.ts';
+import { injected, pod, runtime } from '../diagnosis/objects.ts';
+import { fakeCluster, listOf } from './api-server.ts';
+import { assertUsageError, cli, defaults } from './run-cli.ts';
+
+const requestId = '2f0a1c1e-7d3b-4c55-9d0e-3b1f6f0f7a11';
+const at = (ms: number) => `2026-01-01T10:00:00.${ms}Z`;
+const call = { direction: 'inbound', method: 'POST', path: '/', requestId };
+const audit = (ms: number, more: object) => ({ log: 'audit', time: at(ms), ...call, target: 'team1/weather', ...more });
+const access = (ms: number, more: object) => ({ log: 'access', time: at(ms), ...call, peer: null, ...more });
+const refusal = audit(483, {
+  decision: 'refuse',
+  reason: 'expired',
+  status: 401,
+  description: 'the token has expired',
+});
+
+type Answer = readonly [status: number, body: object | string];
+
+interface Given {
+  /** By workload; one pod each. */
+  readonly logs?: Readonly<Record<string, readonly (object | string)[] | number>>;
+  readonly previous?: readonly object[];
+  /** By the end of the path. */
+  readonly others?: Readonly<Record<string, Answer>>;
+}
+
+/** Without an operator. */
+function cluster(t: TestContext, { logs = {}, previous, others = {} }: Given) {
+  const lastState = previous && { terminated: { exitCode: 1 } };
+  const pods = Object.keys(logs).map((name) => {
+    const { metadata, status, ...rest } = pod(name, 1, injected('h'));
+    const initContainerStatuses = [{ name: 'envoy-proxy', restartCount: 0, lastState }];
+    const spec = { containers: [{ name: 'envoy-proxy', env: [{ name: 'WORKLOAD_NAME', value: name }] }] };
+    const labels = { ...metadata.labels, app: name };
+    return { ...rest, metadata: { ...metadata, labels }, spec, status: { ...status, initContainerStatuses } };
+  });
+  const text = (lines: readonly (object | string)[]) =>
+    lines.map((line) => `${typeof line === 'string' ? line : JSON.stringify(line)}\n`).join('');
+  return fakeCluster(t, (path, query) => {
+    const other = Object.entries(others).find(([end]) => path.endsWith(end));
+    if (other !== undefined) return other[1];
+    const log = query.get('previous') === 'true' ? previous : logs[/\/pods\/(.*)-abc-1\/log$/.exec(path)?.[1] ?? ''];
+    if (log !== undefined) return typeof log === 'number' ? [log, { message: 'no way' }] : [200, text(log)];
+    if (path.endsWith('/pods')) return [200, listOf(pods)];
+    return path.endsWith('s') ? [200, listOf()] : [404, { reason: 'NotFound' }];
+  });
+}
+
+test('from logs alone: the way of a request, what each caller got, and the remedy', async (t) => {
+  const [user, traceId] = ['alice', '0af7651916cd43dd8448eb211c80319c'];
+  const allowed = { decision: 'allow', user, traceId };
+  const out = { direction: 'outbound', path: '/mcp' };
+  const tool = { mcpMethod: 'tools/call', mcpName: 'delete_city', path: '/mcp' };
+  const run = await cluster(t, {
+    logs: {
+      weather: [
+        { ...refusal, ...tool, caller: 'spiffe://cluster.local/ns/team1/sa/planner' },
+        access(482, { path: '/mcp', status: 401, details: 'rossoctl_expired' }),
+        audit(490, { decision: 'allow', reason: 'token', requestId: 'another', path: `/${requestId}` }),
+      ],
+      planner: [
+        audit(120, { ...allowed, reason: 'token', caller: 'web-ui', target: 'team1/planner' }),
+        audit(483, { ...allowed, ...out, reason: 'exchanged', caller: 'team1/planner', target: 'weather:8080' }),
+        access(400, { ...out, status: 401, details: 'via_upstream' }),
+        `{"log":"audit","requestId":"${requestId}","cut`,
+      ],
+    },
+  });
+  const { code, out: told, err } = await run('why', requestId.slice(0, 8));
+  assert.deepEqual(
+    [code, told.split('\n').map((line) => line.replaceAll(/(?<=\S)  +/g, ' | '))],
+    [
+      0,
+      [
+        `Request ${requestId}, 2026-01-01 (UTC)`,
+        '10:00:00.120 | web-ui for alice → team1/planner | POST / | allowed (token) | into team1/planner-abc-1',
+        '10:00:00.483 | team1/planner for alice → weather:8080 | POST /mcp | allowed (exchanged), answered 401 | out of team1/planner-abc-1',
+        '10:00:00.483 | team1/planner → team1/weather | tools/call delete_city | REFUSED 401 expired | into team1/weather-abc-1',
+        '  the token has expired',
+        '  To do: Get a new token, and check the clocks.',
+        `Trace ${traceId}`,
+        '',
+      ],
+    ],
+  );
+  assert.match(
+    err,
+    /^warning: only logs are read, because ServiceAccount rossoctl-system\/rossoctl-fleet-viewer does not exist/,
+  );
+  const byTrace = await run('why', `00-${traceId}-b7ad6b7169203331-01`, '--json');
+  assert.equal(JSON.parse(byTrace.out).steps.length, 2);
+});
+
+test('every reason has its remedy, also where only the access log has the call', async (t) => {
+  const reasons = Object.entries({ inbound: inboundRemedies, outbound: outboundRemedies }).flatMap(([direction, all]) =>
+    Object.entries(all).map(([reason, remedy]) => ({ direction, reason, remedy })),
+  );
+  const lines = reasons.map(({ direction, reason }, place) =>
+    access(100 + place, { direction, status: 403, details: `rossoctl_${reason.replaceAll('-', '_')}` }),
+  );
+  const run = await cluster(t, { logs: { weather: lines } });
+  const { steps } = JSON.parse((await run('why', `"${requestId}",`, '--json')).out) as {
+    steps: { line: { direction: string; reason: string }; remedy: string }[];
+  };
+  assert.deepEqual(
+    steps.map(({ line: { direction, reason }, remedy }) => ({ direction, reason, remedy })),
+    reasons,
+  );
+});
+
+test('a call that was let through and then failed says so; a restarted container and an unreadable log hide nothing', async (t) => {
+  const details = 'upstream_reset_before_response_started{connection_timeout}';
+  const run = await cluster(t, {
+    logs: { weather: [], other: 403 },
+    previous: [access(100, { status: 503, details })],
+  });
+  const { code, out, err } = await run('why', requestId);
+  assert.equal(code, 0);
+  assert.match(out, /an unknown caller → team1\/weather +POST \/ +allowed, FAILED 503 .*\n  Envoy says upstream_reset/);
+  assert.match(err, /1 of 2 logs could not be read, such as that of team1\/other-abc-1: .*no way/);
+});
+
+test('what a caller wrote cannot steer the terminal', async (t) => {
+  const text = 'x\u001b[2J\r\n\u202e';
+  const run = await cluster(t, {
+    logs: { weather: [{ ...refusal, user: text, path: text, description: text, traceId: text }] },
+  });
+  const { out } = await run('why', requestId);
+  assert.equal(out.trimEnd().split('\n').length, 5, out);
+  assert.doesNotMatch(out.replaceAll('\n', ''), /[\p{Cc}\p{Cf}]/u);
+});
+
+test('an unknown id exits with 1 and says what was searched; if nothing can be read, with 2', async (t) => {
+  const unknown = await (await cluster(t, { logs: { weather: [refusal] } }))('why', 'ffffffff', '--since', '2h');
+  assert.deepEqual([unknown.code, unknown.out], [1, '']);
+  assert.match(unknown.err, /Nothing is known of ffffffff in the logs of 1 pod of the last 2h/);
+  for (const given of [
+    { others: { '/pods': [403, { message: 'pods is forbidden' }] } },
+    { logs: { weather: 403 } },
+  ] as const) {
+    const { code, err } = await (await cluster(t, given))('why', requestId);
+    assert.equal(code, 2, err);
+  }
+});
+
+const service = {
+  metadata: { namespace: 'team1', name: 'front' },
+  spec: { clusterIP: '10.0.0.7', selector: { app: 'weather' } },
+};
+const card = {
+  metadata: { namespace: 'team1', name: 'card' },
+  spec: { targetRef: { name: 'weather' } },
+  status: { card: { url: 'https://weather.example/a2a' } },
+};
+const identity = { idpRegistered: true, clientId: 'team1/weather' };
+const settings = defaults('identity: { issuer: "https://login.example", allowedAudiences: [weather] }');
+const addressed: Given = {
+  logs: {
+    weather: [{ ...refusal, time: at(100) }, refusal, access(482, { status: 401, details: 'rossoctl_expired' })],
+  },
+  others: {
+    '/agentruntimes': [200, listOf([runtime('weather', { identity }), runtime('other', undefined)])],
+    '/services': [200, listOf([service])],
+    '/agentcards': [200, listOf([card])],
+    '/configmaps': [200, listOf([parse(settings)])],
+  },
+};
+
+test('a URL: which agent it is, what a caller needs, and what was refused there', async (t) => {
+  const { code, out } = await (await cluster(t, addressed))('why', 'http://front.team1.svc:8080/mcp');
+  assert.equal(code, 0);
+  assert.match(out, /^front.team1.svc:8080 is the agent team1\/weather \(Deployment weather\)\. Its state is /);
+  assert.deepEqual(out.slice(out.indexOf('A caller')).split('\n'), [
+    'A caller needs:',
+    '  a bearer token of the issuer https://login.example',
+    '  with the audience team1/weather or weather',
+    'Refused there, the newest first:',
+    `  2 × expired, last at ${at(483)}, request ${requestId}`,
+    '    the token has expired',
+    '    To do: Get a new token, and check the clocks.',
+    '',
+  ]);
+});
+
+for (const [url, code, said] of [
+  ['front:8080', 0, /is the agent team1\/weather/],
+  ['http://front.team1/healthz', 0, /GET \/healthz is open/],
+  ['front.team1.svc.cluster.local.', 0, /is the agent team1\/weather/],
+  ['http://10.0.0.7', 0, /is the agent team1\/weather/],
+  ['https://weather.example/', 0, /team1\/weather \(Deployment weather\), by its own card/],
+  ['http://front.team2.svc', 1, /is no Service, pod or card's URL of an agent/],
+  ['https://front.example.com', 1, /ask for the Service behind it/],
+] as const) {
+  test(`why ${url} exits with ${code}`, async (t) => {
+    const told = await (await cluster(t, addressed))('why', url);
+    assert.equal(told.code, code, told.err);
+    assert.match(told.out + told.err, said);
+  });
+}
+
+test('wrong usage is told before the cluster is asked', async () => {
+  assertUsageError(await cli(['why']), 'give one request id, trace id or URL');
+  assertUsageError(await cli(['why', 'weather']), /neither a URL nor 8 characters or more of an id/);
+  assertUsageError(await cli(['why', 'http://']), /is no URL/);
+  assertUsageError(await cli(['why', requestId, '--since', 'yesterday']), /--since: "yesterday" is no duration/);
+});
