@@ -18,6 +18,7 @@ import { createExplicit } from './outbound/explicit.ts';
 import { createTokenFetcher } from './outbound/fetch.ts';
 import { type LiveCredentials, serviceAccountToken } from './outbound/files.ts';
 import type { FindAddresses } from './outbound/find.ts';
+import { awaitGrants } from './outbound/new-audiences.ts';
 import { watchClient } from './outbound/refused-client.ts';
 import { providerRoutes } from './outbound/routes.ts';
 import type { ProxySettings } from './settings.ts';
@@ -56,6 +57,8 @@ interface Tokens {
   readonly tokenFor: TokenFor;
   /** Why the identity provider refuses the pod's own credentials. */
   readonly refusal: () => string | undefined;
+  /** These audiences may not be granted yet. */
+  readonly expect: (audiences: readonly string[]) => void;
   close(): Promise<void>;
 }
 
@@ -66,6 +69,7 @@ export function createRules(settings: ProxySettings, parts: RuleParts, before?: 
   const keys = keptIfSame('jwksUrl', 'idpAuthorities')?.keys ?? openKeys(settings, parts);
   const tokens =
     keptIfSame('tokenUrl', 'idpAuthorities', 'clientAuth', 'issuer')?.tokens ?? openTokens(settings, parts);
+  if (before !== undefined) tokens.expect(addedAudiences(before.settings, settings));
   const mismatch = keptIfSame('issuer', 'jwksUrl')?.mismatch ?? createIssuerMismatch();
   const inbound = createInbound({
     issuer: settings.issuer,
@@ -84,6 +88,16 @@ export function createRules(settings: ProxySettings, parts: RuleParts, before?: 
   const formerIssuers = before === undefined ? [] : [...new Set([...before.formerIssuers, before.settings.issuer])];
   const outbound = outboundRules(settings, parts, { tokenFor: tokens.tokenFor, formerIssuers });
   return { settings, keys, tokens, mismatch, formerIssuers, inbound, outbound };
+}
+
+function addedAudiences(before: ProxySettings, now: ProxySettings): readonly string[] {
+  const known = audiencesOf(before);
+  return audiencesOf(now).filter((audience) => !known.includes(audience));
+}
+
+function audiencesOf({ routes, fallback }: ProxySettings): readonly string[] {
+  const targets = [...routes.map((route) => (route.action === 'exchange' ? route.target : undefined)), fallback];
+  return targets.flatMap((target) => target?.audience || []);
 }
 
 function openKeys({ jwksUrl: url, idpAuthorities: authorities }: ProxySettings, parts: RuleParts): IssuerKeys {
@@ -110,12 +124,14 @@ function openTokens(settings: ProxySettings, parts: RuleParts): Tokens {
     issuer: settings.issuer,
   });
   const fetcher = createTokenFetcher({ client, clock, log, metrics, auth, tokenUrl: settings.tokenUrl });
-  const { fetchToken, problem: refusal } = watchClient(fetcher, () => credentials?.current);
+  const watched = watchClient(fetcher, () => credentials?.current);
+  const { fetchToken, expect } = awaitGrants(watched.fetchToken, clock);
   const clientId = (): string => {
     const own = clientIdOf(settings, parts);
     return own.kind === 'known' ? own.id : '';
   };
-  return { tokenFor: createTokenCache({ fetchToken, clientId, clock, metrics }), refusal, close: () => client.close() };
+  const tokenFor = createTokenCache({ fetchToken, clientId, clock, metrics });
+  return { tokenFor, refusal: watched.problem, expect, close: () => client.close() };
 }
 
 function outboundRules(

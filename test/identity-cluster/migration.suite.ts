@@ -10,6 +10,7 @@ import { textAt } from '../../runtime/cli/realm/keycloak.ts';
 import type { ClientCredentials } from '../lab/keycloak/admin.ts';
 import { constantCalls } from '../support/constant-calls.ts';
 import { eventually } from '../support/engine-bed.ts';
+import { fakeClock } from '../support/fake-clock.ts';
 import { applyAll } from '../support/operator-platform.ts';
 import { credentialsOf, realm, routesTo, type Scenario, scenario, secretWith } from './bed.ts';
 import { isChange } from './front.ts';
@@ -71,6 +72,28 @@ test('a hand-made client that gets its audience by a role is adopted without a r
   await it.configure({});
   await it.until('weather', 'AudiencesGranted', 'False NotGranted');
   assert.deepEqual(await call(), { ledger: { roles: ['read'] } });
+});
+
+test('a route that gets another audience while its pod runs refuses no call before the grant', async (t) => {
+  const it = await scenario(t, 'rerouted');
+  const app = await application(it, { 'for-rerouted': 'rerouted/weather' });
+  await it.defaults(routesTo('rerouted/old'));
+  for (const name of ['old', 'new', 'weather']) await it.enrol(name);
+  await it.until('weather', 'AudiencesGranted', 'True Granted');
+  const token = await app.token();
+  const clock = fakeClock(new Date());
+  const pod = await startPod(t, it, 'weather', { route: { audience: 'rerouted/old' }, clock });
+  assert.deepEqual(audiencesOf(await pod.call(token)), ['rerouted/old']);
+
+  pod.reroute({ audience: 'rerouted/new' });
+  const call = pod.call(token);
+  await eventually(() => pod.failedFetches() === 1);
+  await it.defaults(routesTo('rerouted/new'));
+  await eventually(async () =>
+    assert.match(await it.until('weather', 'AudiencesGranted', 'True Granted'), /rerouted\/new/),
+  );
+  await clock.advance(250);
+  assert.deepEqual(audiencesOf(await call), ['rerouted/new']);
 });
 
 test('a hand-made client with another ID is replaced without a refused call, once tokens have both audiences', async (t) => {

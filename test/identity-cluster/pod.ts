@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { systemClock } from '../../runtime/process/clock.ts';
+import { type Clock, systemClock } from '../../runtime/process/clock.ts';
 import { createHealth } from '../../runtime/process/health.ts';
 import { proxySettings } from '../../runtime/sidecar/settings.ts';
 import { openTraffic } from '../../runtime/sidecar/traffic.ts';
@@ -20,12 +20,18 @@ export interface PodOptions {
   readonly route: { readonly audience?: string; readonly scopes?: readonly string[] };
   /** It logs in with a token of the ServiceAccount of its name. Default: with its Secret. */
   readonly usesAccount?: boolean;
+  readonly clock?: Clock;
 }
 
 const address = '10.0.0.7';
 const unused = { HEALTH_PORT: '1', INBOUND_PORT: '1', OUTBOUND_PORT: '1', ADMIN_PORT: '1', PLAIN_TCP: 'allow' };
 
-export async function startPod(t: TestContext, it: Scenario, name: string, { route, usesAccount }: PodOptions) {
+export async function startPod(
+  t: TestContext,
+  it: Scenario,
+  name: string,
+  { route, usesAccount, clock = systemClock }: PodOptions,
+) {
   const directory = tempDir(t);
   const secretFiles = async (): Promise<Files> => (await it.files(name)) ?? {};
   let mounted = usesAccount ? { token: (await it.accountAuth(name)).assertion } : await secretFiles();
@@ -35,18 +41,19 @@ export async function startPod(t: TestContext, it: Scenario, name: string, { rou
     CLIENT_ID: `system:serviceaccount:${it.namespace}:${name}`,
     IDP_TOKEN_FILE: path.join(directory, '..data', 'token'),
   };
-  const settings = proxySettings({
-    ...unused,
-    ...(usesAccount ? account : { CREDENTIALS_DIR: directory }),
-    POD_NAMESPACE: it.namespace,
-    POD_NAME: name,
-    ISSUER: it.issuer,
-    BYPASS_PATHS: '[]',
-    ROUTES: JSON.stringify([{ host: address, ...route }]),
-  });
+  const settingsWith = (own: PodOptions['route']) =>
+    proxySettings({
+      ...unused,
+      ...(usesAccount ? account : { CREDENTIALS_DIR: directory }),
+      POD_NAMESPACE: it.namespace,
+      POD_NAME: name,
+      ISSUER: it.issuer,
+      BYPASS_PATHS: '[]',
+      ROUTES: JSON.stringify([{ host: address, ...own }]),
+    });
   const { lines, ...told } = telemetry();
   const health = createHealth();
-  const traffic = await openTraffic(settings, { ...told, clock: systemClock, health, identity: undefined });
+  const traffic = await openTraffic(settingsWith(route), { ...told, clock, health, identity: undefined });
   t.after(() => {
     health.stop();
     return traffic.close();
@@ -63,6 +70,14 @@ export async function startPod(t: TestContext, it: Scenario, name: string, { rou
       await pass('inbound', token);
       return (await pass('outbound', token)).set?.['authorization']?.replace('Bearer ', '') ?? '';
     },
+    /** As a live change does. */
+    reroute: (next: PodOptions['route']): void => {
+      const rules = traffic.prepare(settingsWith(next));
+      rules.swap();
+      rules.end();
+    },
+    /** The warnings about tokens that it did not get. */
+    failedFetches: () => lines.filter((line) => line.includes('no token for a call')).length,
     secretFiles,
     /** Resolves when the sidecar has read them. */
     mount: async (files: Files): Promise<void> => {
