@@ -5,7 +5,7 @@ export type AuditDecision = 'allow' | 'refuse';
 /** One decision. A field that has no value is absent. */
 export interface AuditLine {
   readonly log: 'audit';
-  /** RFC 3339, in UTC. */
+  /** RFC 3339, in UTC. Of a summed line: that of the newest call. */
   readonly time: string;
   readonly decision: AuditDecision;
   /** The label of `rossoctl_sidecar_decisions_total`. */
@@ -20,9 +20,9 @@ export interface AuditLine {
   readonly user?: string;
   /** The SPIFFE ID of the caller's certificate, else the OAuth client of its token. Outbound: this agent. */
   readonly caller?: string;
-  /** Whom the token was issued to. */
+  /** Inbound: whom the token was issued to. */
   readonly client?: string;
-  /** Inbound: this agent, as NAMESPACE/NAME. Outbound: the host. */
+  /** Inbound: this agent, as NAMESPACE/NAME. Outbound: the host, in lower case and without port. */
   readonly target: string;
   readonly method?: string;
   readonly host?: string;
@@ -63,11 +63,12 @@ export interface Activity {
   readonly refusals: readonly AuditLine[];
   /** What the sidecar's health page says is degraded. */
   readonly degraded: readonly string[];
-  /** The issuer's clock less the pod's. */
+  /** The issuer's clock less the pod's, to the second. */
   readonly clockSkewMs?: number;
 }
 
-export const activityLimits = { calls: 80, tools: 30, refusals: 12, degraded: 5 } as const;
+/** Rows of each list, those of `others` included, and bytes of the whole message. */
+export const activityLimits = { calls: 80, tools: 30, refusals: 12, degraded: 5, bytes: 16 * 1024 } as const;
 
-/** The peer or tool that stands for all that do not fit. */
+/** The peer, reason or tool that stands for all that do not fit. */
 export const others = 'others';

@@ -22,6 +22,8 @@ export interface IdpAnswer {
   /** `Retry-After` in whole seconds from now. */
   readonly retryAfterSeconds: number | undefined;
   readonly body: Buffer;
+  /** The server's clock, from `Date`. Undefined without that header, or if a cache has answered. */
+  readonly dateMs?: number | undefined;
 }
 
 /** There is no whole answer. `why` is the second half of a sentence about the server: "does not answer within 5 s". */
@@ -80,7 +82,9 @@ export function createIdpClient(options: IdpClientOptions = {}): IdpClient {
           onInfo: interimGuard((error) => endless.abort(error)),
         });
         const bytes = await readBounded(answer.body, { maxBytes });
-        return { kind: 'answer', status: answer.statusCode, body: bytes, retryAfterSeconds: waitOf(answer.headers) };
+        const { statusCode: status, headers: told } = answer;
+        const dateMs = told['age'] === undefined ? httpDate(String(told['date'])) : undefined;
+        return { kind: 'answer', status, body: bytes, retryAfterSeconds: waitOf(told), dateMs };
       } catch (error) {
         return noAnswer(error, { timeoutMs, maxBytes });
       }

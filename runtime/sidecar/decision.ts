@@ -77,6 +77,8 @@ export interface Pass {
   readonly destination?: Endpoint;
   /** Outbound: Envoy sends it by mutual TLS, or answers 503. Default false. */
   readonly isMtls?: boolean;
+  /** The sidecar answers in the application's place, with status 200 and this JSON. */
+  readonly answer?: { readonly body: object; readonly headers: Readonly<Record<string, string>> };
   readonly facts?: Facts;
 }
 
@@ -97,9 +99,9 @@ export interface CallRefusal {
 
 export type Decision = Pass | CallRefusal;
 
-/** Open paths, probes and calls to the platform's collector are counted, but have no audit line and no span. */
+/** Open paths, probes, the resource's metadata and calls to the platform's collector are counted, but have no audit line and no span. */
 export function isQuiet({ reason }: Decision): boolean {
-  return reason === 'bypass' || reason === 'collector';
+  return reason === 'bypass' || reason === 'collector' || reason === 'resource-metadata';
 }
 
 /** Who made an inbound call, by the best proof: its certificate, else its token. */

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { quarantineFlag } from '../api/sidecar-stream.ts';
 import { createLog } from '../process/log.ts';
+import { type Output, openOutput } from '../process/output.ts';
 import { handleSignals } from '../process/signals.ts';
 import type { Log } from '../process/types.ts';
 import { logLevels } from './environment.ts';
@@ -22,15 +23,16 @@ Exit codes: 0 ended as asked, 1 failed, 2 usage.
 `;
 
 /** Roles are imported lazily: proxy-init has 64 MiB and delays every pod start. */
-const roles: Readonly<Record<string, (log: Log) => Promise<Running | number>>> = {
+const roles: Readonly<Record<string, (log: Log, output: Output) => Promise<Running | number>>> = {
   'proxy-init': async (log) => {
     const { proxyInit } = await import('./capture/apply.ts');
     return proxyInit(process.env, log);
   },
-  'envoy-proxy': async (log) => {
+  'envoy-proxy': async (log, output) => {
     const { startProxy } = await import('./proxy.ts');
     return startProxy(process.env, {
       log,
+      output,
       ipv6: existsSync('/proc/net/if_inet6'),
       memoryBytes: process.constrainedMemory(),
     });
@@ -62,13 +64,16 @@ async function main([role = '', ...words]: readonly string[]): Promise<void> {
     process.exit(2);
   }
   const level = logLevels.find((known) => known === process.env['LOG_LEVEL']) ?? 'info';
-  const log = createLog({ name: role, level });
+  const output = openOutput();
+  // A synchronous log would hold up every call while nobody reads standard output.
+  const write = role === 'envoy-proxy' ? output.write : undefined;
+  const log = createLog({ name: role, level, write });
   const program = handleSignals(log);
   const fail = (message: string, error: unknown): never => {
     log.error(message, { error });
     process.exit(1);
   };
-  const begun = await run(log).catch((error: unknown) => fail(`${role} cannot start`, error));
+  const begun = await run(log, output).catch((error: unknown) => fail(`${role} cannot start`, error));
   if (typeof begun === 'number') process.exit(begun);
   program.stopsBy(() => begun.stop());
   process.on('SIGUSR2', () => begun.podEnds?.());

@@ -5,8 +5,11 @@ import { liveVariables } from '../config/injection/settings-document.ts';
 import { systemClock } from '../process/clock.ts';
 import type { Health } from '../process/health.ts';
 import type { Metrics } from '../process/metrics.ts';
+import type { Output } from '../process/output.ts';
 import type { StatusServerOptions } from '../process/status-server.ts';
 import type { Log } from '../process/types.ts';
+import { accessLines } from './audit/access-lines.ts';
+import { createAudit } from './audit/audit.ts';
 import type { Environment } from './environment.ts';
 import { adminClient } from './envoy/admin/client.ts';
 import { serveAdmin } from './envoy/admin/server.ts';
@@ -36,6 +39,8 @@ import { openTraffic } from './traffic.ts';
 
 export interface ProxyHost {
   readonly log: Log;
+  /** For audit lines and the access log. */
+  readonly output: Output;
   /** The pod may have IPv6 addresses. */
   readonly ipv6: boolean;
   /** The container's limit, from `process.constrainedMemory()`. */
@@ -52,7 +57,7 @@ export interface RunningProxy extends Running {
  * mutual TLS, has an identity. Throws `SIDECAR_SETTINGS_INVALID`.
  */
 export async function startProxy(env: Environment, host: ProxyHost): Promise<RunningProxy> {
-  const { log } = host;
+  const { log, output } = host;
   const saved = savedIn(workDirectory(env), log);
   const state: PodState = { inForce: settingsAtStart(env, saved, log), quarantine: quarantineAtStart(env, saved) };
   // Only for what no document changes.
@@ -71,12 +76,14 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   const traffic = await openTraffic(settings, { ...parts, identity });
   const sockets = socketsIn(folder);
   const rules = gatedRules(state, { open: traffic.rules, closed: closedRules(settings.probes) });
-  const processor = await serveProcessor({ ...parts, sockets: sockets.processor, rules });
+  const { reports, ...audit } = createAudit({ ...parts, output, traffic, settings: () => state.inForce.settings });
+  const processor = await serveProcessor({ ...parts, sockets: sockets.processor, rules, onDecided: audit.record });
   const admin = adminClient(sockets.admin);
   relayStatistics(metrics, admin);
   const pages = await serveAdmin(settings.ports.admin, admin, () => settingsPage(state));
   const intent = intentOf(state, host);
-  const envoy = await superviseEnvoy({ ...parts, intent, identity, admin, folder, binary: settings.envoy });
+  const onAccess = accessLines(output, metrics);
+  const envoy = await superviseEnvoy({ ...parts, intent, onAccess, identity, admin, folder, binary: settings.envoy });
   const handlers = {
     quarantine: quarantineHandler({ ...parts, state, envoy, saved }),
     settings: settingsHandler({ ...parts, state, env, traffic, envoy, identity, saved }),
@@ -84,7 +91,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   health.ready('envoy', () => envoy.failure);
   health.degraded('saved-state', saved.problem);
   if (identity !== undefined) checkIdentity(health, identity, state);
-  const following = settings.operator && followOperator({ ...parts, ...settings.operator, handlers });
+  const following = settings.operator && followOperator({ ...parts, ...settings.operator, handlers, reports });
   status.begun();
   return {
     handlers,
@@ -100,6 +107,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
       following?.stop();
       ending.abort();
       processor.close();
+      audit.stop();
       await Promise.all([keeping, traffic.close(), pages.close()]);
       await status.close();
     },

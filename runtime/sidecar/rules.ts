@@ -4,6 +4,7 @@ import { createIdpClient } from '../oauth/fetch.ts';
 import type { Clock } from '../process/clock.ts';
 import type { Metrics } from '../process/metrics.ts';
 import type { Log } from '../process/types.ts';
+import type { ClockSkew } from './audit/clock-skew.ts';
 import type { Decide, Direction } from './decision.ts';
 import { createBypass } from './inbound/bypass.ts';
 import { type ClientId, createInbound } from './inbound/decide.ts';
@@ -35,6 +36,7 @@ export interface RuleParts {
   readonly credentials: LiveCredentials | undefined;
   readonly resolve: FindAddresses;
   readonly placeOf: PlaceOf;
+  readonly skew: ClockSkew;
 }
 
 export interface Rules extends Readonly<Record<Direction, Decide>> {
@@ -78,6 +80,7 @@ export function createRules(settings: ProxySettings, parts: RuleParts, before?: 
     clientId: () => clientIdOf(settings, parts),
     bypass: createBypass(settings.bypassPaths, settings.probes, settings.cardPath),
     allowsPreflights: settings.allowsPreflights,
+    servesMetadata: settings.resourceMetadata === 'sidecar',
     keeper: keys.keeper,
     verified,
     verify: mismatch.verify,
@@ -107,7 +110,7 @@ function audiencesOf({ routes, fallback }: ProxySettings): readonly string[] {
 
 function openKeys({ jwksUrl: url, idpAuthorities: authorities }: ProxySettings, parts: RuleParts): IssuerKeys {
   const { resolve, clock, log, metrics } = parts;
-  const client = createIdpClient({ resolve, authorities });
+  const client = parts.skew.watched(createIdpClient({ resolve, authorities }), url);
   const keeper = createKeeper({ url, client, clock, log, metrics });
   return {
     keeper,
@@ -120,7 +123,10 @@ function openKeys({ jwksUrl: url, idpAuthorities: authorities }: ProxySettings, 
 
 function openTokens(settings: ProxySettings, parts: RuleParts): Tokens {
   const { resolve, credentials, identity, clock, log, metrics } = parts;
-  const client = createIdpClient({ resolve, authorities: settings.idpAuthorities });
+  const client = parts.skew.watched(
+    createIdpClient({ resolve, authorities: settings.idpAuthorities }),
+    settings.tokenUrl,
+  );
   const auth = createOwnAuth({
     method: settings.clientAuth,
     credentials: () => credentials?.current ?? noCredentials,

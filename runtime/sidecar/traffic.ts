@@ -1,6 +1,7 @@
 /** Holds the rules in force, reports their health, and replaces them while calls go on. */
 
 import type { Health } from '../process/health.ts';
+import { createClockSkew } from './audit/clock-skew.ts';
 import type { Decide, Direction } from './decision.ts';
 import { createAddresses } from './outbound/addresses.ts';
 import { type Credentials, makerOf } from './outbound/credentials.ts';
@@ -17,6 +18,8 @@ export interface TrafficParts extends Pick<RuleParts, 'clock' | 'log' | 'metrics
 export interface Traffic {
   /** Always those in force. */
   readonly rules: Readonly<Record<Direction, Decide>>;
+  /** The issuer's clock less the pod's, if it is known. */
+  readonly clockSkewMs: () => number | undefined;
   /** Builds rules beside those in force. End one before preparing the next. */
   prepare(settings: ProxySettings): PreparedRules;
   close(): Promise<void>;
@@ -62,6 +65,7 @@ export async function openTraffic(settings: ProxySettings, given: TrafficParts):
       inbound: (head, signal) => current.inbound(head, signal),
       outbound: (head, signal) => current.outbound(head, signal),
     },
+    clockSkewMs: parts.skew.ms,
     prepare: (wanted) => {
       const before = current;
       const next = createRules(wanted, parts, before);
@@ -88,6 +92,7 @@ async function openParts(settings: ProxySettings, given: TrafficParts): Promise<
   return {
     ...given,
     resolve,
+    skew: createClockSkew(clock),
     credentials: directory === undefined ? undefined : await openCredentials({ directory, maker, log }),
     placeOf: createAddresses({
       resolve: explicit === undefined ? resolve : ownFamilyFirst(resolve, pod.addresses),

@@ -107,6 +107,19 @@ promises:
       - "the log says what failed and why, and no token and no secret; metrics count"
     sidecar-envoy/mutual-tls.test.ts:
       - "no admin page shows a private key"
+  Proven names:
+    runtime/sidecar/audit/line.test.ts:
+      - "a user is named only from a token whose signature was checked"
+    sidecar-keycloak/login.suite.ts:
+      - "back with a token that names its user"
+  Never recorded:
+    runtime/sidecar/audit/never-recorded.test.ts:
+      - "no secret of a request is in any line, span, metric or report"
+  Every call counts:
+    runtime/sidecar/audit/writer.test.ts:
+      - "every call is in exactly one line"
+    sidecar-envoy/audit.test.ts:
+      - "while nobody reads standard output, calls are answered"
   Outbound capture:
     sidecar-capture/capture.test.ts:
       - "the application outward"

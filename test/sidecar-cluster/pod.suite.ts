@@ -40,7 +40,8 @@ export function podSuite(node: () => SidecarNode): void {
     test('without a token nobody reaches the agent, and the answer says what to send', async () => {
       const answer = await bed.ask('tool', 'http://agent:8080/x');
       assert.equal(answer.status, 401);
-      assert.equal(answer.challenge, 'Bearer realm="rossoctl"');
+      const metadata = 'http://agent:8080/.well-known/oauth-protected-resource/x';
+      assert.equal(answer.challenge, `Bearer realm="rossoctl", resource_metadata="${metadata}"`);
       assert.match(answer.body ?? '', /"error":"missing_token".*Authorization: Bearer/);
     });
 

@@ -108,6 +108,8 @@ export async function startLivePod({ env = {}, identity, envoyFlags = '' }: Live
     untilReady,
     withdrawIdentity: () => withdrawn.resolve(),
     log: () => container.log(),
+    /** Pause it, and nobody reads what the container writes. */
+    stdout: () => container.stdout,
     envoyPid: () => container.envoyPid(),
     settingsPage: async () => JSON.parse((await page(9_901, '/settings')).body ?? '') as Record<string, unknown>,
     offer: <T extends Topic>(topic: T, body: TopicBodies[T]) => container.offer(topic, body),
@@ -202,6 +204,7 @@ async function startContainer(namespace: Namespace, env: Variables) {
   let count = 0;
   return {
     log: () => log,
+    stdout: child.stdout,
     envoyPid,
     offer: (topic: Topic, body: TopicBodies[Topic]) => {
       const id = (count += 1);

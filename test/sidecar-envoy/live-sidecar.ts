@@ -2,10 +2,12 @@
 
 import type { Topic } from '../../runtime/api/sidecar-stream.ts';
 import { createLog } from '../../runtime/process/log.ts';
+import { openOutput } from '../../runtime/process/output.ts';
 import { startProxy } from '../../runtime/sidecar/proxy.ts';
 
-const log = createLog({ name: 'envoy-proxy', level: 'info' });
-const proxy = await startProxy(process.env, { log, ipv6: true, memoryBytes: 0 });
+const output = openOutput();
+const log = createLog({ name: 'envoy-proxy', level: 'info', write: output.write });
+const proxy = await startProxy(process.env, { log, output, ipv6: true, memoryBytes: 0 });
 
 process.on('message', ({ id, topic, body }: { readonly id: number; readonly topic: Topic; readonly body: never }) => {
   const handler = proxy.handlers[topic];

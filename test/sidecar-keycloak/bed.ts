@@ -117,7 +117,7 @@ export function inbound(
     ...wish,
   });
   const ask = async (token: string) => outcomeOf(await decide(head('inbound', 'agent-a', bearer(token)), noSignal));
-  return { ask, keeper, time, timeouts: base.client.timeouts };
+  return { decide, ask, keeper, time, timeouts: base.client.timeouts };
 }
 
 /** The outbound rules of `agent-a`, with one route, whose host is anywhere. */

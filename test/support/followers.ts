@@ -26,6 +26,7 @@ import type { Check } from '../../runtime/process/health.ts';
 import { portOf } from '../../runtime/process/listen.ts';
 import { createMetrics } from '../../runtime/process/metrics.ts';
 import { followOperator } from '../../runtime/sidecar/live/client.ts';
+import type { Reports } from '../../runtime/sidecar/live/reports.ts';
 import type { TopicHandler } from '../../runtime/sidecar/live/topic.ts';
 import { findFreePort } from '../lab/ports.ts';
 import { cutSocket } from './cut-socket.ts';
@@ -50,6 +51,8 @@ export interface SidecarOptions {
   /** Default: everything comes into force at once. */
   readonly answer?: Answering;
   readonly clock?: Clock;
+  /** Default: it sends none. */
+  readonly reports?: Reports;
 }
 
 export interface FollowOptions extends SidecarOptions {
@@ -115,6 +118,7 @@ export function startSidecar(directory: string, env: Readonly<Record<string, str
     address: `${options.host ?? hostOf(options.operatorNamespace)}:${port}`,
     directory,
     handlers: { settings, quarantine },
+    reports: options.reports,
     find: () => Promise.resolve(['127.0.0.1']),
     health: {
       degraded: (_, given) => {

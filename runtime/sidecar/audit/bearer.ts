@@ -17,11 +17,12 @@ export function bearerOf(claims: JsonObject): Bearer {
 
 /**
  * RFC 9068, section 2.2: `sub` is then the client. Keycloak has a user for each client instead. Its name alone proves nothing,
- * since a person may choose it, but only its tokens have `client_id`.
+ * since a person may choose it, but a person's tokens have a session.
  */
-function isClientsOwn({ sub, azp, client_id: clientId, preferred_username: name }: JsonObject): boolean {
-  if (sub !== undefined && sub === (azp ?? clientId)) return true;
-  return typeof clientId === 'string' && name === `service-account-${clientId.toLowerCase()}`;
+function isClientsOwn({ sub, azp, client_id: clientId, preferred_username: name, sid }: JsonObject): boolean {
+  const client = azp ?? clientId;
+  if (typeof client !== 'string') return false;
+  return sub === client || (sid === undefined && name === `service-account-${client.toLowerCase()}`);
 }
 
 /** A copy, since a part of a string keeps all of the claims in memory. */

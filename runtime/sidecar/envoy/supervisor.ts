@@ -27,6 +27,8 @@ export interface SupervisorOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
+  /** Receives each line of the access log. Default: Envoy writes to our standard output itself. */
+  readonly onAccess?: (line: string) => void;
 }
 
 export interface Supervisor extends Pick<Envoy, 'discourage'> {

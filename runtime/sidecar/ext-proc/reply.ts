@@ -24,7 +24,9 @@ const fields = {
 
 /** The answer to a request's headers, in Latin 1. */
 export function reply(decision: Decision, headers: Headers, stamp: Stamp): string {
-  return decision.kind === 'pass' ? passed(decision, headers, stamp) + way(decision) : refused(decision, stamp);
+  if (decision.kind === 'refuse') return refused(decision, stamp);
+  if (decision.answer !== undefined) return immediate(200, decision.reason, decision.answer);
+  return passed(decision, headers, stamp) + way(decision);
 }
 
 /** Stripped from every request: a client could use them to set Envoy's retries and timeouts, or to impersonate us. */
@@ -92,17 +94,20 @@ function member(key: string, value: string): string {
   return nested(fields.struct.fields, nested(fields.entry.key, key) + nested(fields.entry.value, value));
 }
 
-/** The body is the same JSON for every refusal; `details` is what Envoy's access log says of it. */
+/** The body is the same JSON for every refusal. */
 function refused({ status, error, description, headers = {}, reason }: CallRefusal, { requestId }: Stamp): string {
-  const json = JSON.stringify({ error, error_description: description, request_id: requestId });
-  const body = Buffer.from(`${json}\n`).toString('latin1');
-  const all = { ...headers, 'content-type': 'application/json', [requestIdHeader]: requestId };
+  const body = { error, error_description: description, request_id: requestId };
+  return immediate(status, reason, { body, headers: { ...headers, [requestIdHeader]: requestId } });
+}
+
+/** Envoy's access log has `reason` in its `details`. */
+function immediate(status: number, reason: string, { body, headers }: NonNullable<Pass['answer']>): string {
   const { immediateResponse } = fields;
   return nested(
     fields.response.immediateResponse,
     nested(immediateResponse.status, scalar(fields.status.code, status)) +
-      nested(immediateResponse.headers, setHeaders(all)) +
-      nested(immediateResponse.body, body) +
+      nested(immediateResponse.headers, setHeaders({ ...headers, 'content-type': 'application/json' })) +
+      nested(immediateResponse.body, Buffer.from(`${JSON.stringify(body)}\n`).toString('latin1')) +
       nested(immediateResponse.details, `rossoctl_${reason.replaceAll(/\W+/g, '_')}`),
   );
 }

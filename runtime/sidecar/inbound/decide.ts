@@ -3,12 +3,14 @@
 import { authorizationOf } from '../../oauth/bearer.ts';
 import type { Clock } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
-import type { Decide, Decision, Facts, Pass } from '../decision.ts';
+import type { Decide, Decision, Facts, Pass, RequestHead } from '../decision.ts';
+import { andThen } from '../outbound/and-then.ts';
 import type { Asked, PathAccess } from './bypass.ts';
 import type { KeySet } from './jwks.ts';
 import type { Keeper, Keys } from './keeper.ts';
 import { isPreflight } from './preflight.ts';
 import { type InboundRefusal, inboundRefusal, type RefusalDetail } from './refusals.ts';
+import { metadataAnswer, metadataUrl } from './resource-metadata.ts';
 import { verifyToken } from './token.ts';
 import type { Verified } from './verified-tokens.ts';
 
@@ -37,6 +39,8 @@ export interface InboundOptions {
   readonly isMtlsRequired: boolean;
   /** CORS preflights need no token (`identity.corsPreflights: allow`). Default false. */
   readonly allowsPreflights?: boolean;
+  /** Tells clients where to log in (`identity.resourceMetadata: sidecar`). Default false. */
+  readonly servesMetadata?: boolean;
 }
 
 const realm = 'rossoctl';
@@ -57,28 +61,34 @@ const isPass = (outcome: Outcome): outcome is Pass => typeof outcome !== 'string
  * our prefix can be stripped.
  */
 export function createInbound(options: InboundOptions): Decide {
-  const { bypass, isMtlsRequired, allowsPreflights = false } = options;
+  const { bypass, isMtlsRequired, allowsPreflights = false, servesMetadata = false } = options;
   const check = tokenCheck(options);
-  return (head, signal) => {
+
+  function outcomeOf(head: RequestHead, signal: AbortSignal): Outcome | Promise<Outcome> {
     const path = bypass({ method: head.method, path: head.path, port: head.destination?.port });
+    if (path.kind === 'refused') return { reason: 'path', description: path.why };
+    const answer = servesMetadata ? metadataAnswer(head, options) : undefined;
+    if (answer !== undefined) return answer;
     // A WebSocket starts as a GET but carries data both ways, so it never bypasses.
     const isUpgrade = head.values('upgrade').length > 0;
     if (path.kind === 'bypass' && !isUpgrade) return { kind: 'pass', reason: 'bypass' };
-    if (path.kind === 'refused') return inboundRefusal('path', { realm, description: path.why });
-    if (isMtlsRequired && !head.isTls) return inboundRefusal('mtls-required', { realm });
-    if (isPreflight(head)) {
-      return allowsPreflights ? { kind: 'pass', reason: 'preflight' } : inboundRefusal('preflight', { realm });
-    }
-    const outcome = authorized(head.values('authorization'), (token) => check(token, signal));
-    return outcome instanceof Promise ? outcome.then(decisionFor) : decisionFor(outcome);
-  };
-}
+    if (isMtlsRequired && !head.isTls) return 'mtls-required';
+    if (isPreflight(head)) return allowsPreflights ? { kind: 'pass', reason: 'preflight' } : 'preflight';
+    return authorized(head.values('authorization'), (token) => check(token, signal));
+  }
 
-function decisionFor(outcome: Outcome): Decision {
-  if (isPass(outcome)) return outcome;
-  if (typeof outcome === 'string') return inboundRefusal(outcome, { realm });
-  const { reason, facts } = outcome;
-  return { ...inboundRefusal(reason, { ...outcome, realm }), ...(facts && { facts }) };
+  function decisionFor(head: RequestHead, outcome: Outcome): Decision {
+    if (isPass(outcome)) return outcome;
+    const { reason, facts, ...detail }: Refused = typeof outcome === 'string' ? { reason: outcome } : outcome;
+    const refusal = inboundRefusal(reason, {
+      ...detail,
+      realm,
+      metadataUrl: servesMetadata ? metadataUrl(head) : undefined,
+    });
+    return facts === undefined ? refusal : { ...refusal, facts };
+  }
+
+  return (head, signal) => andThen(outcomeOf(head, signal), (outcome) => decisionFor(head, outcome));
 }
 
 type Check = (token: string) => Outcome | Promise<Outcome>;

@@ -91,6 +91,8 @@ const rows: Readonly<Record<InboundRefusal, Row>> = {
 export interface RefusalDetail {
   /** The protection space, in `WWW-Authenticate`. */
   readonly realm: string;
+  /** For 401: where the client learns how to log in (RFC 9728, section 5.1). */
+  readonly metadataUrl?: string | undefined;
   /** Instead of the row's sentence. */
   readonly description?: string;
   /** For 503: when to come back. Default 5. */
@@ -112,11 +114,12 @@ export function inboundRefusal(reason: InboundRefusal, detail: RefusalDetail): C
 
 function headers(
   { status, error, description }: Row,
-  { realm, retryAfterSeconds = 5 }: RefusalDetail,
+  { realm, metadataUrl, retryAfterSeconds = 5 }: RefusalDetail,
 ): Readonly<Record<string, string>> {
   if (status === 503) return { 'retry-after': String(retryAfterSeconds) };
   if (status !== 401 && error !== 'invalid_request') return {};
-  const challenge = `Bearer realm="${quoted(realm)}"`;
+  const metadata = status === 401 && metadataUrl !== undefined ? `, resource_metadata="${quoted(metadataUrl)}"` : '';
+  const challenge = `Bearer realm="${quoted(realm)}"${metadata}`;
   // Without credentials the challenge says nothing but that they are needed (RFC 6750 section 3.1).
   if (error === 'missing_token') return { 'www-authenticate': challenge };
   return { 'www-authenticate': `${challenge}, error="${error}", error_description="${quoted(description)}"` };

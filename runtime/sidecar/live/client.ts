@@ -1,4 +1,4 @@
-/** Keeps a stream to the operator open, hands its documents to their handlers, and returns their answers. */
+/** Keeps a stream to the operator open, hands its documents to their handlers, and sends their answers and the pod's reports. */
 
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
@@ -17,6 +17,7 @@ import type { Metrics } from '../../process/metrics.ts';
 import type { Log } from '../../process/types.ts';
 import { type FindAddresses, openFinder } from '../outbound/find.ts';
 import { createDocuments, type Documents } from './documents.ts';
+import { type Reports, sendReports } from './reports.ts';
 import { createRetries, type Ending } from './retries.ts';
 import type { TopicHandlers } from './topic.ts';
 
@@ -26,6 +27,8 @@ export interface FollowOptions {
   /** Holds the token and the authorities. The kubelet replaces both, so they are read again for each connection. */
   readonly directory: string;
   readonly handlers: TopicHandlers;
+  /** Default: none are sent. */
+  readonly reports?: Reports | undefined;
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -38,7 +41,7 @@ export interface Following {
   stop(): void;
 }
 
-interface Link extends Pick<FollowOptions, 'clock'> {
+interface Link extends Pick<FollowOptions, 'clock' | 'reports'> {
   readonly documents: Documents;
   readonly signal: AbortSignal;
   readonly onAccepted: () => void;
@@ -58,7 +61,7 @@ const connectMs = 2_000;
 
 /** Returns at once and never throws: without the operator the pod goes on with what it has, and the check `operator` is degraded. */
 export function followOperator(options: FollowOptions): Following {
-  const { address, clock, log, metrics } = options;
+  const { address, clock, log, metrics, reports } = options;
   const stopping = new AbortController();
   const { signal } = stopping;
   const documents = createDocuments(options.handlers, metrics);
@@ -81,7 +84,7 @@ export function followOperator(options: FollowOptions): Following {
     const find = options.find ?? (await openFinder());
     const retries = createRetries(() => clock.monotonicMs(), Math.random);
     while (!signal.aborted) {
-      const ending = await round(options, find, { clock, documents, signal, onAccepted }).catch(
+      const ending = await round(options, find, { clock, documents, reports, signal, onAccepted }).catch(
         (error: unknown): Ending => ({ kind: 'failed', why: sentenceOf(error) }),
       );
       if (signal.aborted) return;
@@ -158,6 +161,7 @@ function converse(address: string, { host, port, token, secureContext }: Target,
     else if (member(message, 'accepted') === true && !socket.destroyed) {
       acceptedMs = clock.monotonicMs();
       link.onAccepted();
+      if (link.reports !== undefined) socket.once('close', sendReports(link.reports, clock, write));
     }
   };
   const parse = createLineParser(read, longestLine.fromServer);

@@ -18,9 +18,10 @@ async function asked(t: TestContext, listener: RequestListener, options: IdpClie
 
 test('a response is returned whatever its status; redirects are not followed', async (t) => {
   const found = await asked(t, (_, reply) => {
-    reply.writeHead(302, { location: '/moved', 'retry-after': '7' }).end('moved');
+    reply.writeHead(302, { location: '/moved', 'retry-after': '7', date: new Date(5_000).toUTCString() }).end('moved');
   });
-  assert.deepEqual(found, { kind: 'answer', status: 302, retryAfterSeconds: 7, body: Buffer.from('moved') });
+  const body = Buffer.from('moved');
+  assert.deepEqual(found, { kind: 'answer', status: 302, retryAfterSeconds: 7, body, dateMs: 5_000 });
 });
 
 test('a body that is too large ends the request, with or without Content-Length', async (t) => {

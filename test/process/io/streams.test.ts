@@ -6,10 +6,12 @@ import { writeFileSync } from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import test from 'node:test';
+import { readAnswer } from '../../../runtime/api/sidecar-messages.ts';
 import { operatorAccess, versionOf } from '../../../runtime/api/sidecar-stream.ts';
 import { member } from '../../../runtime/encoding/json.ts';
 import { lineOf } from '../../../runtime/encoding/line-stream.ts';
 import { portOf } from '../../../runtime/process/listen.ts';
+import { auditBed, refused } from '../../runtime/sidecar/audit/bed.ts';
 import { eventually, metric } from '../../support/engine-bed.ts';
 import { misnamed, next, ours, startServer } from './stream-server.ts';
 
@@ -38,6 +40,29 @@ test('a new certificate leaves streams open, and the next connection reads token
   await pod.connected();
   assert.deepEqual([...streams.keys()], ['other', 'renewed']);
   assert.equal(await metric(pod, 'rossoctl_sidecar_operator_connected'), 1);
+});
+
+test('each stream begins with a report, a refusal brings the next, and an operator that knows none passes over them', async (t) => {
+  const { sidecar, heard, streams } = await startServer(t);
+  const { audit, record } = auditBed();
+  const pod = sidecar('a', ours.ca, { reports: audit.reports });
+  const untilRefusals = (counts: readonly number[]) =>
+    eventually(() => {
+      const lists = heard.map((message) => member(message, 'report', 'refusals') as readonly unknown[]);
+      assert.deepEqual(
+        lists.map(({ length }) => length),
+        counts,
+      );
+    });
+  await untilRefusals([0]);
+  record(refused());
+  await pod.clock.advance(1_000);
+  await untilRefusals([0, 1]);
+  streams.get('a')?.end();
+  await pod.untilProblem(/no stream/);
+  await pod.clock.advance(1_000);
+  await untilRefusals([0, 1, 1]);
+  assert.deepEqual(heard.map(readAnswer), [undefined, undefined, undefined]);
 });
 
 test('a verdict that does not name the audience is none', async (t) => {

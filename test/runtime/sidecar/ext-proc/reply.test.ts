@@ -141,7 +141,7 @@ test('a refusal has the bytes that the generated codec writes', () => {
   const property = fc.property(statuses, fc.string({ unit: 'binary' }), headerSets, (status, description, headers) => {
     const value = {
       status: { code: status },
-      headers: { setHeaders: options({ ...headers, 'content-type': 'application/json', 'x-request-id': 'r-1' }) },
+      headers: { setHeaders: options({ ...headers, 'x-request-id': 'r-1', 'content-type': 'application/json' }) },
       body: Buffer.from(`${JSON.stringify({ error: 'e', error_description: description, request_id: 'r-1' })}\n`),
       details: 'rossoctl_r',
     };

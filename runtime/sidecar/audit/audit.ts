@@ -1,0 +1,54 @@
+/** Records each decision: as an audit line, and in the report to the operator. */
+
+import type { Health } from '../../process/health.ts';
+import { isQuiet } from '../decision.ts';
+import type { Decided } from '../ext-proc/respond.ts';
+import type { Reports } from '../live/reports.ts';
+import type { ProxySettings } from '../settings.ts';
+import type { Traffic } from '../traffic.ts';
+import { entryOf } from './line.ts';
+import { createTally } from './report.ts';
+import { createWriter, type WriterOptions } from './writer.ts';
+
+export interface AuditOptions extends Omit<WriterOptions, 'settings'> {
+  /** Those in force. */
+  readonly settings: () => Pick<ProxySettings, 'audit' | 'agent' | 'pod'>;
+  readonly health: Pick<Health, 'readyz'>;
+  readonly traffic: Pick<Traffic, 'clockSkewMs'>;
+}
+
+export interface Audit {
+  readonly record: (decided: Decided) => void;
+  readonly reports: Reports;
+  /** Writes the sums. */
+  readonly stop: () => void;
+}
+
+export function createAudit(options: AuditOptions): Audit {
+  const { clock, health } = options;
+  const agent = `${options.settings().pod.namespace}/${options.settings().agent.name}`;
+  const settings = () => options.settings().audit;
+  const writer = createWriter({ ...options, settings });
+  const tally = createTally(clock.now());
+  const listeners = new Set<() => void>();
+  return {
+    record: (decided) => {
+      if (isQuiet(decided.decision)) return;
+      const entry = entryOf(decided, agent, clock.now());
+      writer.add(entry);
+      tally.add(entry);
+      if (entry.decision === 'refuse') for (const listener of listeners) listener();
+    },
+    reports: {
+      current: () => {
+        const degraded = health.readyz().degraded.map(({ name, reason = name }) => reason);
+        return tally.report(settings(), { degraded, clockSkewMs: options.traffic.clockSkewMs() });
+      },
+      onRefusal: (listener) => {
+        listeners.add(listener);
+        return () => void listeners.delete(listener);
+      },
+    },
+    stop: () => writer.stop(),
+  };
+}

@@ -1,0 +1,111 @@
+/** Counts decisions for the report to the operator, which always fits its bounds. */
+
+import { type Activity, type AuditLine, activityLimits, type CallCount, others } from '../../api/activity.ts';
+import type { AuditSection } from '../../config/schema/telemetry.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { type Entry, lineOf } from './line.ts';
+
+export interface Tally {
+  add(entry: Entry): void;
+  report(settings: AuditSection, health: Pick<Activity, 'degraded' | 'clockSkewMs'>): Activity;
+}
+
+const bytesOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
+
+/** Of the newest refusals, a kind that repeats gives way to others beyond this number. */
+const mostAlike = 4;
+/** The message around the report. */
+const envelopeBytes = 64;
+
+/** Each direction has half of the room, so that an agent that calls many hosts does not hide its callers. */
+export function createTally(startedAt: Date): Tally {
+  const half = { rows: activityLimits.calls / 2, bytes: 4_096 };
+  const calls = {
+    inbound: createCounts<Omit<CallCount, 'count'>>(half),
+    outbound: createCounts<Omit<CallCount, 'count'>>(half),
+  };
+  const tools = createCounts<{ name: string; decision: Entry['decision'] }>({
+    rows: activityLimits.tools,
+    bytes: 2_048,
+  });
+  /** The newest first. */
+  const refusals: Entry[] = [];
+
+  function keep(entry: Entry): void {
+    if (refusals.unshift(entry) <= activityLimits.refusals) return;
+    const alike = (other: Entry) => other.reason === entry.reason && peerOf(other) === peerOf(entry);
+    refusals.splice(refusals.filter(alike).length > mostAlike ? refusals.findLastIndex(alike) : -1, 1);
+  }
+
+  return {
+    add: (entry) => {
+      const { direction, decision, reason } = entry;
+      const peer = peerOf(entry);
+      if (!calls[direction].add(`${decision} ${reason} ${peer}`, { direction, peer, decision, reason })) {
+        calls[direction].addToRest(decision, { direction, peer: others, decision, reason: others });
+      }
+      const name = toolOf(entry);
+      if (name !== undefined && (name === others || !tools.add(`${decision} ${name}`, { name, decision }))) {
+        tools.addToRest(decision, { name: others, decision });
+      }
+      if (decision === 'refuse') keep(entry);
+    },
+    report: ({ lines, user }, { degraded, clockSkewMs }) => {
+      const counted = {
+        startedAt: startedAt.toISOString(),
+        calls: [...calls.inbound.rows(), ...calls.outbound.rows()],
+        tools: tools.rows(),
+        refusals: [],
+        degraded: degraded.slice(0, activityLimits.degraded).map((sentence) => plainText(sentence, 250)),
+        clockSkewMs,
+      };
+      const newest = lines === 'none' ? [] : refusals.map((entry) => lineOf(entry, user));
+      return { ...counted, refusals: fitting(newest, activityLimits.bytes - envelopeBytes - bytesOf(counted)) };
+    },
+  };
+}
+
+const peerOf = ({ direction, caller = '', target }: Entry): string => (direction === 'inbound' ? caller : target);
+
+/** A caller without proof could use up the room with names that it makes up. */
+function toolOf({ direction, decision, caller, user, mcpMethod, mcpName }: Entry): string | undefined {
+  if (direction !== 'inbound' || mcpMethod !== 'tools/call') return undefined;
+  return decision === 'allow' || (caller ?? user) !== undefined ? mcpName : undefined;
+}
+
+function fitting(lines: readonly AuditLine[], bytes: number): AuditLine[] {
+  let left = bytes;
+  return lines.filter((line) => {
+    const needed = bytesOf(line) + 1;
+    if (needed > left) return false;
+    left -= needed;
+    return true;
+  });
+}
+
+/** A row that is there stays, so that its count only grows. Two rows are kept for the rest: one for each decision. */
+function createCounts<Row extends object>(room: { readonly rows: number; readonly bytes: number }) {
+  type Counts = Map<string, Row & { count: number }>;
+  const named: Counts = new Map();
+  const rest: Counts = new Map();
+  let leftBytes = room.bytes;
+  const count = (counts: Counts, key: string, row: Row): void => {
+    const known = counts.get(key);
+    if (known === undefined) counts.set(key, { ...row, count: 1 });
+    else known.count += 1;
+  };
+  return {
+    /** False if there is no room for it. */
+    add: (key: string, row: Row): boolean => {
+      if (!named.has(key)) {
+        const needed = named.size < room.rows - 2 ? bytesOf({ ...row, count: Number.MAX_SAFE_INTEGER }) : Infinity;
+        if (needed > leftBytes) return false;
+        leftBytes -= needed;
+      }
+      count(named, key, row);
+      return true;
+    },
+    addToRest: (decision: Entry['decision'], row: Row): void => count(rest, decision, row),
+    rows: () => [...named.values(), ...rest.values()].map((row) => ({ ...row })),
+  };
+}

@@ -1,0 +1,49 @@
+/** When the sidecar sends its report to the operator. */
+
+import type { Activity } from '../../api/activity.ts';
+import type { Clock } from '../../process/clock.ts';
+
+export interface Reports {
+  current(): Activity;
+  /** Returns how to stop listening. */
+  onRefusal(listener: () => void): () => void;
+}
+
+const everyMs = 30_000;
+/** For `rossoctl why`, a refusal is reported at once: but a second after the last report, and in a flood every five seconds. */
+const early = { apartMs: 1_000, burst: 5, refillMs: 5_000 };
+
+/** Sends one now, and then whenever it has changed. Returns how to stop, for the end of the stream. */
+export function sendReports(reports: Reports, clock: Clock, send: (line: string) => void): () => void {
+  let sent = '';
+  let sentMs = 0;
+  /** When the whole burst is available again. */
+  let refilledMs = 0;
+  let isHurried = false;
+  let cancel = (): void => {};
+
+  function report(): void {
+    const line = `${JSON.stringify({ topic: 'activity', report: reports.current() })}\n`;
+    if (line !== sent) {
+      send(line);
+      sent = line;
+      sentMs = clock.monotonicMs();
+      refilledMs = Math.max(refilledMs, sentMs) + early.refillMs;
+    }
+    isHurried = false;
+    cancel = clock.after(everyMs, report);
+  }
+
+  const unlisten = reports.onRefusal(() => {
+    if (isHurried) return;
+    isHurried = true;
+    cancel();
+    const atMs = Math.max(sentMs + early.apartMs, refilledMs - (early.burst - 1) * early.refillMs);
+    cancel = clock.after(atMs - clock.monotonicMs(), report);
+  });
+  report();
+  return () => {
+    unlisten();
+    cancel();
+  };
+}
