@@ -1,7 +1,7 @@
 /** Bundles the operator, or the sidecar, into one file that runs without `node_modules` (`npm run bundle`). */
 
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, renameSync, statSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { pageFiles } from '../runtime/operator/page-files.ts';
@@ -31,6 +31,16 @@ const builtPage: Plugin = {
   },
 };
 
+/** OpenTelemetry's exporter for gRPC would look for grpc-js in `node_modules` at run time, by a `require` of its own. */
+const bundledGrpc: Plugin = {
+  name: 'bundled-grpc',
+  setup(bundler) {
+    bundler.onLoad({ filter: /otlp-grpc-exporter-base[\\/]dist[\\/]grpc-exporter-transport\.mjs$/ }, (file) => ({
+      contents: readFileSync(file.path, 'utf8').replaceAll('__require(', 'require('),
+    }));
+  },
+};
+
 /** Bundles `entry` (relative to the repository) into `outFile`; deterministic for the same sources. */
 export async function bundle(entry: string, outFile: string): Promise<Bundle> {
   mkdirSync(path.dirname(outFile), { recursive: true });
@@ -48,7 +58,7 @@ export async function bundle(entry: string, outFile: string): Promise<Bundle> {
     minifyWhitespace: true,
     legalComments: 'none',
     metafile: true,
-    plugins: [builtPage],
+    plugins: [builtPage, bundledGrpc],
     logLevel: 'warning',
     banner: { js: "import{createRequire as __cr}from'node:module';const require=__cr(import.meta.url);" },
   });

@@ -76,6 +76,7 @@ const longest = [
 
 /** Tests beside parts whose build takes as long as that of all else: they come last, in this order, each with the build's option. */
 const slowParts = [
+  { option: '--jaeger', patterns: ['test/sidecar-envoy/trace*.test.ts'], mayBeMissing: false },
   {
     option: '--spire',
     patterns: ['test/spire-cluster/**/*.test.ts'],
@@ -85,7 +86,7 @@ const slowParts = [
     option: '--keycloak',
     patterns: [
       'test/{sidecar-keycloak,identity-cluster}/**/*.test.ts',
-      // They need SPIRE too, which is built before.
+      // They need Jaeger and SPIRE too, which are built before.
       'test/sidecar-cluster/**/*.test.ts',
       'test/examples-cluster/newcomer.test.ts',
     ],
@@ -202,7 +203,8 @@ async function main(): Promise<void> {
   const slow: readonly Slow[] = slowParts.map((part) => ({ ...part, files: values.unit ? [] : files(part.patterns) }));
   const slowFiles = slow.flatMap((part) => part.files);
   const clusterFiles = values.unit ? [] : files(clusterPatterns).filter((file) => !slowFiles.includes(file));
-  const processFiles = values.cluster || values.unit ? [] : files(processPatterns);
+  const processFiles =
+    values.cluster || values.unit ? [] : files(processPatterns).filter((file) => !slowFiles.includes(file));
   const prepare = async (): Promise<void> => {
     await Promise.all([bundleOperator(), provideLibraries()]);
     await Promise.all([buildLab(), precompile([...processFiles, ...clusterFiles, ...slowFiles])]);

@@ -6,6 +6,7 @@ import { systemClock } from '../process/clock.ts';
 import type { Health } from '../process/health.ts';
 import type { Metrics } from '../process/metrics.ts';
 import type { Output } from '../process/output.ts';
+import { createRandomIds } from '../process/random-ids.ts';
 import type { StatusServerOptions } from '../process/status-server.ts';
 import type { Log } from '../process/types.ts';
 import { accessLines } from './audit/access-lines.ts';
@@ -35,6 +36,8 @@ import { createWorkloadApi } from './spiffe/client.ts';
 import { degradedLine, type Identity, readyLine } from './spiffe/identity.ts';
 import { createIdentityKeeper } from './spiffe/keeper.ts';
 import type { AgentSettings } from './telemetry-settings.ts';
+import { createSpanSink } from './trace/sink.ts';
+import { createTracer } from './trace/tracer.ts';
 import { openTraffic } from './traffic.ts';
 
 export interface ProxyHost {
@@ -76,14 +79,18 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   const traffic = await openTraffic(settings, { ...parts, identity });
   const sockets = socketsIn(folder);
   const rules = gatedRules(state, { open: traffic.rules, closed: closedRules(settings.probes) });
-  const { reports, ...audit } = createAudit({ ...parts, output, traffic, settings: () => state.inForce.settings });
-  const processor = await serveProcessor({ ...parts, sockets: sockets.processor, rules, onDecided: audit.record });
+  const recording = { ...parts, settings: () => state.inForce.settings };
+  const { reports, ...audit } = createAudit({ ...recording, output, traffic });
+  const sink = createSpanSink({ ...recording, resolve: traffic.resolve });
+  const tracer = createTracer({ ...recording, sink, ids: createRandomIds() });
+  const deciding = { rules, trace: tracer.stamp, onDecided: audit.record };
+  const processor = await serveProcessor({ ...parts, ...deciding, sockets: sockets.processor });
   const admin = adminClient(sockets.admin);
   relayStatistics(metrics, admin);
   const pages = await serveAdmin(settings.ports.admin, admin, () => settingsPage(state));
   const intent = intentOf(state, host);
-  const onAccess = accessLines(output, metrics);
-  const envoy = await superviseEnvoy({ ...parts, intent, onAccess, identity, admin, folder, binary: settings.envoy });
+  const heard = { onAccess: accessLines(output, metrics), ends: tracer };
+  const envoy = await superviseEnvoy({ ...parts, ...heard, intent, identity, admin, folder, binary: settings.envoy });
   const handlers = {
     quarantine: quarantineHandler({ ...parts, state, envoy, saved }),
     settings: settingsHandler({ ...parts, state, env, traffic, envoy, identity, saved }),
@@ -108,7 +115,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
       ending.abort();
       processor.close();
       audit.stop();
-      await Promise.all([keeping, traffic.close(), pages.close()]);
+      await Promise.all([keeping, sink.close(), traffic.close(), pages.close()]);
       await status.close();
     },
   };

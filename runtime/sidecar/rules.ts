@@ -24,6 +24,7 @@ import { watchClient } from './outbound/refused-client.ts';
 import { providerRoutes } from './outbound/routes.ts';
 import type { ProxySettings } from './settings.ts';
 import { type Identity, readyLine } from './spiffe/identity.ts';
+import { withCollector } from './trace/collector.ts';
 
 /** What lasts as long as the pod. */
 export interface RuleParts {
@@ -155,7 +156,9 @@ function outboundRules(
   const routes = [...settings.routes, ...providerRoutes([issuer, settings.tokenUrl, settings.jwksUrl])];
   const mtls = { mode: settings.mtls, unavailable: () => unavailable(settings, identity) };
   const outbound = createOutbound({ ...given, issuer, routes, fallback, placeOf, own, mtls, clock });
-  return explicit === undefined ? outbound : createExplicit({ outbound, routes, placeOf, own, port: ports.outbound });
+  const isExplicit = explicit !== undefined;
+  const decide = isExplicit ? createExplicit({ outbound, routes, placeOf, own, port: ports.outbound }) : outbound;
+  return withCollector(decide, { endpoint: settings.trace.platformEndpoint, isExplicit, placeOf });
 }
 
 /** `CLIENT_ID`, else the id from the credentials file or, with `jwt-spiffe`, the SPIFFE ID. */

@@ -15,7 +15,7 @@ export interface TrafficParts extends Pick<RuleParts, 'clock' | 'log' | 'metrics
   readonly health: Health;
 }
 
-export interface Traffic {
+export interface Traffic extends Pick<RuleParts, 'resolve'> {
   /** Always those in force. */
   readonly rules: Readonly<Record<Direction, Decide>>;
   /** The issuer's clock less the pod's, if it is known. */
@@ -61,6 +61,7 @@ export async function openTraffic(settings: ProxySettings, given: TrafficParts):
   }
 
   return {
+    resolve: parts.resolve,
     rules: {
       inbound: (head, signal) => current.inbound(head, signal),
       outbound: (head, signal) => current.outbound(head, signal),

@@ -2,7 +2,7 @@
 import { defaultLabName } from './locations.ts';
 
 /** What `build` builds. */
-export type BuildTarget = 'cluster' | 'spire' | 'pulumi' | 'keycloak' | 'browser';
+export type BuildTarget = 'cluster' | 'spire' | 'pulumi' | 'keycloak' | 'jaeger' | 'browser';
 
 /** A program of somebody else's that is run against the lab. */
 export type Borrowed = 'kubectl' | 'pulumi' | 'curl';
@@ -48,6 +48,7 @@ A Kubernetes cluster on this machine, used by the tests and the demo, and to try
     --spire               a SPIRE server and agent instead; needs a C compiler
     --pulumi              the Pulumi CLI and its Kubernetes provider instead
     --keycloak            a Keycloak instead; needs Maven, unzip and Java 17
+    --jaeger              a Jaeger instead
     --browser             Debian's Chromium instead, unless the machine has one
 
   --name NAME             which lab; several run side by side. Without it "up" means "${defaultLabName}", and any
@@ -145,6 +146,7 @@ const buildTargets: ReadonlyMap<string, BuildTarget> = new Map([
   ['--spire', 'spire'],
   ['--pulumi', 'pulumi'],
   ['--keycloak', 'keycloak'],
+  ['--jaeger', 'jaeger'],
   ['--browser', 'browser'],
 ]);
 

@@ -7,6 +7,7 @@ import { systemClock } from '../../runtime/process/clock.ts';
 import type { Decide, Decision, Direction, RequestHead } from '../../runtime/sidecar/decision.ts';
 import { adminClient } from '../../runtime/sidecar/envoy/admin/client.ts';
 import { bootstrap } from '../../runtime/sidecar/envoy/bootstrap.ts';
+import type { CallEnds } from '../../runtime/sidecar/envoy/call-ends.ts';
 import type { Intent } from '../../runtime/sidecar/envoy/intent.ts';
 import { socketsIn } from '../../runtime/sidecar/envoy/names.ts';
 import { startEnvoy } from '../../runtime/sidecar/envoy/process.ts';
@@ -14,6 +15,7 @@ import type { TlsIdentity } from '../../runtime/sidecar/envoy/secrets.ts';
 import { serveDiscovery } from '../../runtime/sidecar/envoy/server.ts';
 import { snapshot } from '../../runtime/sidecar/envoy/snapshot.ts';
 import { serveProcessor } from '../../runtime/sidecar/ext-proc/server.ts';
+import type { Tracer } from '../../runtime/sidecar/trace/tracer.ts';
 import { ensureEnvoy } from '../../scripts/envoy.ts';
 import { hourMs, listening, telemetry, tempDir, until } from '../runtime/process/fixtures.ts';
 import { environment, proxyInit } from '../runtime/sidecar/capture/environment.ts';
@@ -31,6 +33,8 @@ export interface BedOptions {
   readonly isCapturedForReal?: boolean;
   /** Whether `heads` is filled. Default true. */
   readonly isRecorded?: boolean;
+  /** Default: nothing is traced. */
+  readonly tracer?: Tracer;
   /** Default: wait until Envoy serves. */
   readonly isAwaited?: boolean;
 }
@@ -82,6 +86,8 @@ export const denied: Decision = {
   headers: { 'www-authenticate': 'Bearer realm="rossoctl"' },
 };
 
+export const unheard: CallEnds = { ended: () => undefined, allEnded: () => undefined };
+
 /** No timeout fires, however slow the machine is. A test shortens the one that is its subject. */
 const noTimeouts = {
   restSeconds: 3_600,
@@ -125,7 +131,8 @@ export async function startBed(options: BedOptions = {}) {
   };
   const rules = { inbound: recorded, outbound: recorded };
   const deciding = { log, metrics, sockets: sockets.processor, clock: systemClock, rules, deadlineMs };
-  const processor = resources.adopt(await serveProcessor(deciding), (it) => it.close());
+  const { tracer } = options;
+  const processor = resources.adopt(await serveProcessor({ ...deciding, trace: tracer?.stamp }), (it) => it.close());
 
   const access: Readonly<Record<string, unknown>>[] = [];
   const admin = adminClient(sockets.admin, hourMs);
@@ -136,6 +143,7 @@ export async function startBed(options: BedOptions = {}) {
     bootstrap: bootstrap(intent, sockets),
     folder,
     admin,
+    ends: tracer ?? unheard,
     clock: { ...systemClock, after: (ms, fn) => (ms < 1_000 ? systemClock : clock).after(ms, fn) },
     log,
     drainSeconds,

@@ -18,7 +18,7 @@ import { snapshot, type XdsSnapshot } from '../../runtime/sidecar/envoy/snapshot
 import { serveProcessor } from '../../runtime/sidecar/ext-proc/server.ts';
 import { packed } from '../../runtime/sidecar/grpc/messages.ts';
 import { closed, hourMs, telemetry, tempDir } from '../runtime/process/fixtures.ts';
-import { proxyUid, refusedPort, startBed, until } from './bed.ts';
+import { proxyUid, refusedPort, startBed, unheard, until } from './bed.ts';
 import { open, request, send } from './client.ts';
 
 const never = () => new Promise<never>(() => undefined);
@@ -165,7 +165,7 @@ test('a configuration that Envoy refuses from the start: reported as well, and n
 test('an Envoy that cannot be run: the reason is reported', async (t) => {
   const folder = tempDir(t);
   const parts = { ...telemetry(), admin: adminClient(socketsIn(folder).admin), clock: systemClock };
-  const envoy = startEnvoy({ ...parts, binary: path.join(folder, 'envoy'), bootstrap: {}, folder });
+  const envoy = startEnvoy({ ...parts, binary: path.join(folder, 'envoy'), bootstrap: {}, folder, ends: unheard });
   assert.match(await envoy.ended, /^Envoy could not be started: .*ENOENT/);
   await envoy.kill();
 });

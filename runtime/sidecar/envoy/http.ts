@@ -2,6 +2,7 @@
 
 import type { Direction } from '../decision.ts';
 import { accessLog } from './access-log.ts';
+import { callEndLog } from './call-ends.ts';
 import { http2 } from './clusters.ts';
 import { type Intent, limitsOf, seconds } from './intent.ts';
 import { answers, closeAfterUpstreamFailure, isForMtls } from './local-replies.ts';
@@ -47,7 +48,7 @@ export function http(direction: Direction, intent: Intent, variant?: Variant): J
     // Discards a response that the client does not read.
     streamFlushTimeout: seconds(isInbound ? restSeconds : idleSeconds),
     upgradeConfigs: upgrades[direction].map((upgradeType) => ({ upgradeType })),
-    accessLog: accessLog(direction, intent),
+    accessLog: [...accessLog(direction, intent), callEndLog(direction)],
     localReplyConfig: { mappers: answers(direction, intent) },
     routeConfig: {
       name: direction,

@@ -9,6 +9,7 @@ import { type Clock, pause } from '../../process/clock.ts';
 import { CodedError, sentenceOf } from '../../process/errors.ts';
 import type { Log } from '../../process/types.ts';
 import type { AdminClient } from './admin/client.ts';
+import { type CallEnds, tellCallEnd } from './call-ends.ts';
 import { type JsonObject, socketsIn } from './names.ts';
 import { logFormat, logLine } from './output.ts';
 import { versionProblem } from './version.ts';
@@ -21,6 +22,7 @@ export interface EnvoyOptions {
   /** Folder for `envoy.json`: the bootstrap as a file. */
   readonly folder: string;
   readonly admin: AdminClient;
+  readonly ends: CallEnds;
   readonly clock: Clock;
   readonly log: Log;
   /** How long a draining pod still accepts requests, so that callers learn of its termination. Default 5. */
@@ -46,12 +48,13 @@ export interface Envoy {
   kill(graceMs?: number): Promise<void>;
 }
 
-/** One worker, no shared memory, and access log lines that are out within a second. */
+/** One worker and no shared memory. */
 const flags: readonly string[] = [
   ['--concurrency', '1'],
   ['--disable-hot-restart'],
   ['--drain-strategy', 'immediate'],
-  ['--file-flush-interval-msec', '1000'],
+  // Until its end is told, a call may be taken for the cause of another.
+  ['--file-flush-interval-msec', '50'],
   ['--log-level', 'warning'],
   // ext_proc warns on every failed request, which the access log already records.
   ['--component-log-level', 'ext_proc:error'],
@@ -168,10 +171,12 @@ async function isBusy(admin: AdminClient): Promise<boolean> {
 }
 
 /** Envoy's own log becomes ours; its access log is JSON and stays as it is. */
-function follow({ stdout, stderr }: ChildProcess, { log, onAccess }: EnvoyOptions): void {
+function follow({ stdout, stderr }: ChildProcess, { log, onAccess, ends }: EnvoyOptions): void {
   if (stdout !== null && onAccess !== undefined) createInterface({ input: stdout }).on('line', onAccess);
   if (stderr === null) return;
-  createInterface({ input: stderr }).on('line', (text) => {
+  const lines = createInterface({ input: stderr }).on('close', () => ends.allEnded());
+  lines.on('line', (text) => {
+    if (tellCallEnd(text, ends)) return;
     const { level, component, message } = logLine(text);
     log[level](`envoy: ${message}`, { component });
   });

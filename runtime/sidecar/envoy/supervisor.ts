@@ -9,6 +9,7 @@ import type { Log } from '../../process/types.ts';
 import type { Identity, IdentityState } from '../spiffe/identity.ts';
 import type { AdminClient } from './admin/client.ts';
 import { bootstrap } from './bootstrap.ts';
+import type { CallEnds } from './call-ends.ts';
 import type { Intent } from './intent.ts';
 import { socketsIn } from './names.ts';
 import { type Envoy, readinessProblem, startEnvoy } from './process.ts';
@@ -24,6 +25,7 @@ export interface SupervisorOptions {
   /** Of the sockets. The processor must be served there already. */
   readonly folder: string;
   readonly admin: AdminClient;
+  readonly ends: CallEnds;
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;

@@ -1,0 +1,118 @@
+/** The only file that uses OpenTelemetry's SDK: its spans, its batches, and OTLP by gRPC or HTTP. */
+
+import { type HrTime, ROOT_CONTEXT, SpanKind, SpanStatusCode, TraceFlags, trace } from '@opentelemetry/api';
+import { resourceFromAttributes } from '@opentelemetry/resources';
+import { AlwaysOnSampler, BatchSpanProcessor, type SpanExporter, TracerProvider } from '@opentelemetry/sdk-trace';
+import { type Attributes, schemaUrl } from './attributes.ts';
+import type { Span } from './span.ts';
+import type { SpanContext } from './traceparent.ts';
+
+export interface ClientOptions {
+  /** An http or https URL. */
+  readonly endpoint: string;
+  readonly protocol: 'grpc' | 'http';
+  readonly resource: Attributes;
+  readonly maxWaiting: number;
+  /** Default: a batch every 2 s, and the SDK's 10 s for its export. */
+  readonly timing?: { readonly everyMs: number; readonly withinMs: number };
+  /** Every span that was added is told once. */
+  readonly onExported: (spans: number, error: Error | undefined) => void;
+}
+
+export interface Client {
+  add(span: Span): void;
+  /** Sends what waits. Never rejects. */
+  close(): Promise<void>;
+  /** Fails what waits. */
+  abandon(): void;
+}
+
+/** Encoding holds up every call. The SDK's default of 512 would do so for milliseconds. */
+const batchSize = 64;
+
+export async function openClient(options: ClientOptions): Promise<Client> {
+  const { onExported, timing } = options;
+  const otlp = await exporterOf(options);
+  let isAbandoned = false;
+  const exporter: SpanExporter = {
+    export: (spans, done) => {
+      const tell: typeof done = (result) => {
+        onExported(spans.length, result.code === 0 ? undefined : (result.error ?? new Error('the export failed')));
+        done(result);
+      };
+      if (isAbandoned) tell({ code: 1 });
+      else otlp.export(spans, tell);
+    },
+    shutdown: () => Promise.resolve(),
+  };
+  const batches = new BatchSpanProcessor({
+    exporter,
+    maxExportBatchSize: batchSize,
+    maxQueueSize: options.maxWaiting,
+    scheduledDelayMillis: timing?.everyMs ?? 2_000,
+  });
+  // The batches leave their exporter open if the last of them fails.
+  const close = () =>
+    batches
+      .shutdown()
+      .then(ignore, ignore)
+      .then(() => otlp.shutdown())
+      .catch(ignore);
+  return {
+    add: recorder(batches, options.resource),
+    close,
+    abandon: () => {
+      isAbandoned = true;
+      void close();
+    },
+  };
+}
+
+const ignore = (): undefined => undefined;
+
+async function exporterOf({ endpoint, protocol, timing }: ClientOptions): Promise<SpanExporter> {
+  const timeoutMillis = timing?.withinMs;
+  if (protocol === 'grpc') {
+    const { OTLPTraceExporter } = await import('@opentelemetry/exporter-trace-otlp-grpc');
+    return new OTLPTraceExporter({ url: endpoint, timeoutMillis });
+  }
+  const { OTLPTraceExporter } = await import('@opentelemetry/exporter-trace-otlp-proto');
+  const url = new URL(endpoint);
+  if (url.pathname === '/') url.pathname = '/v1/traces';
+  return new OTLPTraceExporter({ url: url.href, timeoutMillis });
+}
+
+/** Sampling is over by now, and the SDK is given the ids that the call has carried. */
+function recorder(batches: BatchSpanProcessor, resource: Attributes): Client['add'] {
+  let ids = { traceId: '', spanId: '' };
+  const tracer = new TracerProvider({
+    resource: resourceFromAttributes(resource),
+    sampler: new AlwaysOnSampler(),
+    idGenerator: { generateTraceId: () => ids.traceId, generateSpanId: () => ids.spanId },
+    spanProcessors: [batches],
+  }).getTracer('rossoctl-sidecar', undefined, { schemaUrl });
+  return ({ name, isServer, context, parent, links, attributes, begunAtMs, tookMs, hasFailed }) => {
+    ids = context;
+    const span = tracer.startSpan(
+      name,
+      {
+        kind: isServer ? SpanKind.SERVER : SpanKind.CLIENT,
+        links: links.map((link) => ({ context: sdkContext(link) })),
+        startTime: hrTime(begunAtMs),
+      },
+      parent === undefined ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, sdkContext(parent, isServer)),
+    );
+    // Attributes that are given at the start are checked and copied twice.
+    for (const key in attributes) if (attributes[key] !== undefined) span.setAttribute(key, attributes[key]);
+    if (hasFailed) span.setStatus({ code: SpanStatusCode.ERROR });
+    span.end(hrTime(begunAtMs + tookMs));
+  };
+}
+
+function sdkContext({ traceId, spanId, isSampled }: SpanContext, isRemote = false) {
+  return { traceId, spanId, traceFlags: isSampled ? TraceFlags.SAMPLED : TraceFlags.NONE, isRemote };
+}
+
+function hrTime(ms: number): HrTime {
+  return [Math.floor(ms / 1000), Math.floor((ms % 1000) * 1e6)];
+}

@@ -1,0 +1,108 @@
+/** Exports spans to one collector: loads the SDK when there is something to send it to, and pauses while that fails. */
+
+import { isAddress } from '../../encoding/authority.ts';
+import { type BackOff, delayMs } from '../../process/back-off.ts';
+import type { Clock } from '../../process/clock.ts';
+import { sentenceOf } from '../../process/errors.ts';
+import type { Log } from '../../process/types.ts';
+import type { FindAddresses } from '../outbound/find.ts';
+import type { Client, ClientOptions } from './client.ts';
+import type { Span } from './span.ts';
+
+export const spanResults = ['exported', 'dropped', 'failed', 'no-collector'] as const;
+export type SpanResult = (typeof spanResults)[number];
+type Failure = Extract<SpanResult, 'failed' | 'no-collector'>;
+
+export interface ExportOptions extends Omit<ClientOptions, 'maxWaiting' | 'onExported'> {
+  readonly resolve: FindAddresses;
+  readonly count: (result: SpanResult, spans: number) => void;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+export interface Export {
+  /** Why no span should be made now. */
+  pausedFor(): Failure | undefined;
+  add(span: Span): void;
+  /** Sends what waits. Never rejects. */
+  close(): Promise<void>;
+}
+
+const maxWaiting = 1_024;
+const failuresBeforePause = 3;
+const pauses: BackOff = { baseMs: 30_000, capMs: 300_000, jitter: 0.1 };
+
+export function startExport(options: ExportOptions): Export {
+  const { count, clock, log } = options;
+  const collector = new URL(options.endpoint).host;
+  /** Spans that came while the client was being opened. */
+  const early: Span[] = [];
+  let client: Client | undefined;
+  let opening: Promise<void> | undefined;
+  let waiting = 0;
+  /** Both since the last success. */
+  const trouble = { failures: 0, pauses: 0 };
+  let paused: { readonly why: Failure; readonly untilMs: number } | undefined;
+  const pausedFor = () => (paused !== undefined && clock.monotonicMs() < paused.untilMs ? paused.why : undefined);
+
+  function settle(result: SpanResult, spans: number): void {
+    waiting -= spans;
+    count(result, spans);
+  }
+
+  function pause(why: Failure, error: unknown): void {
+    paused = { why, untilMs: clock.monotonicMs() + delayMs(pauses, trouble.pauses, Math.random) };
+    // Most clusters have nothing at the default address, and that is no fault.
+    const level = why === 'no-collector' ? 'info' : 'warn';
+    if (trouble.pauses === 0) log[level](pauseMessages[why], { collector, error: sentenceOf(error) });
+    trouble.pauses += 1;
+    client?.abandon();
+    client = undefined;
+  }
+
+  function onExported(spans: number, error: Error | undefined): void {
+    settle(error === undefined ? 'exported' : 'failed', spans);
+    if (client === undefined) return;
+    if (error === undefined) {
+      if (trouble.pauses > 0) log.info('the collector takes spans again', { collector });
+      Object.assign(trouble, { failures: 0, pauses: 0 });
+    } else if ((trouble.failures += 1) >= failuresBeforePause || trouble.pauses > 0) pause('failed', error);
+  }
+
+  async function open(): Promise<void> {
+    try {
+      const host = new URL(options.endpoint).hostname.replaceAll(/[[\]]/g, '');
+      if (!isAddress(host)) await options.resolve(host);
+      const { openClient } = await import('./client.ts');
+      client = await openClient({ ...options, maxWaiting, onExported });
+      for (const span of early.splice(0)) client.add(span);
+    } catch (error) {
+      const why = error instanceof Error && 'code' in error && error.code === 'ENOTFOUND' ? 'no-collector' : 'failed';
+      settle(why, early.splice(0).length);
+      pause(why, error);
+    }
+  }
+
+  return {
+    pausedFor,
+    add: (span) => {
+      const lost = pausedFor() ?? (waiting >= maxWaiting ? 'dropped' : undefined);
+      if (lost !== undefined) return count(lost, 1);
+      waiting += 1;
+      if (client !== undefined) return client.add(span);
+      early.push(span);
+      opening ??= open().finally(() => (opening = undefined));
+    },
+    close: async () => {
+      await opening;
+      const last = client;
+      client = undefined;
+      await last?.close();
+    },
+  };
+}
+
+const pauseMessages: Readonly<Record<Failure, string>> = {
+  'no-collector': 'no spans are sent, since the host of trace.endpoint has no address; it is looked up again later',
+  failed: 'no spans are sent, since the collector at trace.endpoint takes none; it is tried again later',
+};

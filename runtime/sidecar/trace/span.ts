@@ -1,0 +1,60 @@
+/** The spans of one call: a draft when it is decided, and finished when it has ended. */
+
+import type { CallRefusal, Exchange } from '../decision.ts';
+import type { CallEnd } from '../envoy/call-ends.ts';
+import { type Attributes, addEnd, addError, addRefusal } from './attributes.ts';
+import type { SpanContext } from './traceparent.ts';
+
+/** Its ids were given when its call was decided. */
+export interface Span {
+  readonly name: string;
+  readonly isServer: boolean;
+  readonly context: SpanContext;
+  readonly parent: SpanContext | undefined;
+  readonly links: readonly SpanContext[];
+  readonly attributes: Attributes;
+  /** Wall clock. */
+  readonly begunAtMs: number;
+  readonly tookMs: number;
+  readonly hasFailed: boolean;
+}
+
+export interface Draft extends Omit<Span, 'begunAtMs' | 'tookMs' | 'hasFailed'> {
+  /** Monotonic. */
+  readonly begunMs: number;
+  readonly exchange: (Exchange & { readonly spanId: string }) | undefined;
+}
+
+type Times = Pick<Span, 'begunAtMs' | 'tookMs'>;
+
+export function endedSpans(draft: Draft, end: CallEnd): readonly Span[] {
+  return finished(draft, end, addEnd(draft.attributes, end, draft.isServer));
+}
+
+export function refusedSpans(draft: Draft, refusal: CallRefusal, times: Times): readonly Span[] {
+  return finished(draft, times, addRefusal(draft.attributes, refusal, draft.isServer));
+}
+
+/** Of a call that was under way when Envoy's process ended. */
+export function cutSpans(draft: Draft, times: Times): readonly Span[] {
+  return finished(draft, times, addError(draft.attributes, 'proxy-ended'));
+}
+
+function finished(draft: Draft, { begunAtMs, tookMs }: Times, hasFailed: boolean): readonly Span[] {
+  const { name, isServer, context, parent, links, attributes, exchange } = draft;
+  const span = { name, isServer, context, parent, links, attributes, begunAtMs, tookMs, hasFailed };
+  if (exchange === undefined) return [span];
+  const own: Attributes = {};
+  const child = {
+    name: 'exchange token',
+    isServer: false,
+    context: { ...context, spanId: exchange.spanId },
+    parent: context,
+    links: [],
+    attributes: own,
+    begunAtMs: begunAtMs + exchange.begunMs - draft.begunMs,
+    tookMs: exchange.tookMs,
+    hasFailed: exchange.outcome !== 'token' && addError(own, exchange.outcome),
+  };
+  return [span, child];
+}

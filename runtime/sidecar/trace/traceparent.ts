@@ -1,0 +1,31 @@
+/** The header `traceparent` of W3C Trace Context. */
+
+export interface SpanContext {
+  /** 32 hex digits. */
+  readonly traceId: string;
+  /** 16 hex digits. */
+  readonly spanId: string;
+  readonly isSampled: boolean;
+  /** The flag `random-trace-id`, which stays with a trace. */
+  readonly isRandom: boolean;
+}
+
+/** Of version 00. */
+export const traceparentLength = 55;
+
+/** A later version may have more fields. */
+const form = /^(?!ff)[\da-f]{2}-(?!0{32})[\da-f]{32}-(?!0{16})[\da-f]{16}-[\da-f]{2}(?:$|(?<!^00.*)-[^,]*$)/;
+
+/** Undefined unless there is one value, and it is valid. */
+export function contextOf(values: readonly string[]): SpanContext | undefined {
+  const [text] = values;
+  if (text === undefined || values.length > 1 || !form.test(text)) return undefined;
+  const flags = Number.parseInt(text.slice(53, traceparentLength), 16);
+  // A part of a long string would keep all of it in memory.
+  const own = text.length === traceparentLength ? text : Buffer.from(text).toString('latin1', 0, traceparentLength);
+  return { traceId: own.slice(3, 35), spanId: own.slice(36, 52), isSampled: flags % 2 === 1, isRandom: flags % 4 > 1 };
+}
+
+export function traceparentOf({ traceId, spanId, isSampled, isRandom }: SpanContext): string {
+  return `00-${traceId}-${spanId}-0${Number(isSampled) + 2 * Number(isRandom)}`;
+}

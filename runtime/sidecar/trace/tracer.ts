@@ -1,0 +1,204 @@
+/** Places each decided call in a trace, and hands its spans on when it has ended. Nothing here waits, and nothing throws. */
+
+import type { Clock } from '../../process/clock.ts';
+import type { Metrics } from '../../process/metrics.ts';
+import type { RandomIds } from '../../process/random-ids.ts';
+import type { Log } from '../../process/types.ts';
+import { type Decision, isQuiet, type RequestHead } from '../decision.ts';
+import type { CallEnds } from '../envoy/call-ends.ts';
+import type { ProxySettings } from '../settings.ts';
+import type { TraceSettings } from '../telemetry-settings.ts';
+import { type Described, described } from './attributes.ts';
+import { createCauses, type Join, joins } from './causes.ts';
+import type { SpanSink } from './sink.ts';
+import { cutSpans, type Draft, endedSpans, refusedSpans } from './span.ts';
+import { requestIdHeader, type Stamp, sentRequestId, untraced } from './stamp.ts';
+import { contextOf, type SpanContext, traceparentLength, traceparentOf } from './traceparent.ts';
+import { createUnderWay } from './under-way.ts';
+
+export interface TracerOptions {
+  /** Those in force. */
+  readonly settings: () => Described & Pick<ProxySettings, 'trace'>;
+  readonly sink: Pick<SpanSink, 'admit' | 'add' | 'drop'>;
+  readonly ids: RandomIds;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly metrics: Metrics;
+}
+
+export interface Tracer extends CallEnds {
+  /** `begunMs`, monotonic, is when the processor got the request. */
+  readonly stamp: (head: RequestHead, decision: Decision, begunMs: number) => Stamp;
+}
+
+export function createTracer(options: TracerOptions): Tracer {
+  const { sink, ids, clock } = options;
+  const causes = createCauses();
+  const underWay = createUnderWay(({ cause, draft }) => {
+    if (cause !== undefined) causes.lose(cause, clock.monotonicMs());
+    if (draft !== undefined) sink.drop();
+  });
+  const parts = { ...options, causes, underWay, countJoin: joinCounter(options.metrics) };
+  const fail = failureReporter(options);
+
+  const ended: Tracer['ended'] = (direction, traceparent, read) => {
+    try {
+      const { cause, draft } = underWay.take(traceparent, direction) ?? {};
+      if (cause !== undefined) causes.end(cause, clock.monotonicMs());
+      if (draft !== undefined) sink.add(endedSpans(draft, read()));
+    } catch (error) {
+      fail(error);
+    }
+  };
+
+  return {
+    stamp: (head, decision, begunMs) => {
+      try {
+        return stamp(parts, { head, decision, begunMs });
+      } catch (error) {
+        fail(error);
+        return untraced(head, ids);
+      }
+    },
+    ended,
+    allEnded: () => {
+      try {
+        for (const { cause, draft } of underWay.takeAll()) {
+          if (cause !== undefined) causes.end(cause, clock.monotonicMs());
+          if (draft !== undefined) sink.add(cutSpans(draft, timesUntilNow(draft, clock)));
+        }
+      } catch (error) {
+        fail(error);
+      }
+    },
+  };
+}
+
+function joinCounter(metrics: Metrics): (by: Join['by']) => void {
+  const total = metrics.counter<'by'>({
+    name: 'rossoctl_sidecar_trace_joins_total',
+    help: 'Outgoing calls by what joined them to the call they serve: context, request-id, token, trace, links, none.',
+    labels: ['by'],
+  });
+  for (const by of joins) total.inc({ by }, 0);
+  return (by) => total.inc({ by });
+}
+
+/** Logs once a minute at most. */
+function failureReporter({ sink, clock, log }: TracerOptions): (error: unknown) => void {
+  let silentUntilMs = 0;
+  return (error) => {
+    sink.drop();
+    if (clock.monotonicMs() < silentUntilMs) return;
+    silentUntilMs = clock.monotonicMs() + 60_000;
+    log.error('a call could not be traced; it went on as decided', { error });
+  };
+}
+
+interface Parts extends TracerOptions {
+  readonly causes: ReturnType<typeof createCauses>;
+  readonly underWay: ReturnType<typeof createUnderWay>;
+  readonly countJoin: (by: Join['by']) => void;
+}
+
+interface Request {
+  readonly head: RequestHead;
+  readonly decision: Decision;
+  readonly begunMs: number;
+}
+
+function stamp(parts: Parts, request: Request): Stamp {
+  const { head, decision } = request;
+  const sent = contextOf(head.values('traceparent'));
+  if (sent !== undefined) expectEcho(parts, request, sent);
+  // A tunnel is no call. Plain HTTP inside one is decided again.
+  if (isQuiet(decision) || (decision.kind === 'pass' && head.method === 'CONNECT')) return untraced(head, parts.ids);
+  const ownId = sentRequestId(head);
+  const join = head.direction === 'inbound' ? continued(decision, sent) : joined(parts, request, sent, ownId);
+  const requestId = ownId ?? join.requestId ?? parts.ids.uuid();
+  const { context, isRecorded } = placed(parts, join, decision.facts?.exchange === undefined ? 1 : 2);
+  const draft = isRecorded ? draftOf(parts, request, { context, join, requestId }) : undefined;
+  const { traceId } = context;
+  if (decision.kind === 'refuse') {
+    if (draft !== undefined) parts.sink.add(refusedSpans(draft, decision, timesUntilNow(draft, parts.clock)));
+    return { requestId, traceId };
+  }
+  const traceparent = traceparentOf(context);
+  follow(parts, request, { traceparent, context, requestId, draft });
+  const hasId = head.values(requestIdHeader).length > 0;
+  const set: Stamp['set'] = hasId ? { traceparent } : { traceparent, [requestIdHeader]: requestId };
+  // A state belongs to the header that came with it.
+  const remove = sent === undefined && head.values('tracestate').length > 0 ? ['tracestate'] : [];
+  return { requestId, traceId, set, remove };
+}
+
+/** Where headers go on untouched, the end of a refused call or an open path must not be taken for that of a call with the same one. */
+function expectEcho({ settings, underWay }: Parts, { head, decision }: Request, sent: SpanContext): void {
+  const isUntouched = head.direction === 'inbound' && sent.isSampled && isOff(settings().trace);
+  if (!isUntouched || (decision.kind === 'pass' && !isQuiet(decision))) return;
+  underWay.add(head.values('traceparent')[0]?.slice(0, traceparentLength) ?? '', { direction: 'inbound' });
+}
+
+const isOff = ({ sampling, endpoint }: TraceSettings): boolean => sampling === 'never' || endpoint === undefined;
+
+/** Who is refused cannot add to a trace, or have a span recorded by a flag: the caller's span is only linked. */
+function continued({ kind }: Decision, sent: SpanContext | undefined): Join {
+  if (sent === undefined) return { by: 'none' };
+  return kind === 'pass' ? { by: 'context', parent: sent, trace: sent } : { by: 'links', links: [sent] };
+}
+
+function joined(parts: Parts, { decision, begunMs }: Request, context?: SpanContext, requestId?: string): Join {
+  const tokenDigest = parts.settings().trace.joinsByToken ? decision.facts?.tokenDigest : undefined;
+  const join = parts.causes.find({ context, requestId, tokenDigest, begunMs });
+  parts.countJoin(join.by);
+  return join;
+}
+
+/** The ids of the call's span, and whether it is recorded. */
+function placed({ settings, sink, ids }: Parts, { parent, trace }: Join, spans: number) {
+  const { sampling, rate } = settings().trace;
+  const isOn = !isOff(settings().trace);
+  // A span that nobody records would be a hole in the caller's trace.
+  if (!isOn && parent?.isSampled === true) return { context: parent, isRecorded: false };
+  const traceId = trace?.traceId ?? ids.hex(16);
+  const isWanted = isOn && (sampling === 'always' || (trace?.isSampled ?? shareOf(traceId) < rate));
+  const admission = isWanted ? sink.admit(spans) : undefined;
+  // Above the limit no new trace is begun, so that those which are recorded are whole.
+  const isSampled = isWanted && (admission !== 'over-limit' || trace?.isSampled === true);
+  const context = { traceId, spanId: ids.hex(8), isSampled, isRandom: trace?.isRandom ?? false };
+  return { context, isRecorded: admission === 'admitted' };
+}
+
+/** A random id as a number from 0 to below 1. */
+function shareOf(traceId: string): number {
+  return Number.parseInt(traceId.slice(-7), 16) / 16 ** 7;
+}
+
+function draftOf(
+  { settings, ids }: Parts,
+  { head, decision, begunMs }: Request,
+  { context, join, requestId }: { readonly context: SpanContext; readonly join: Join; readonly requestId: string },
+): Draft {
+  const isServer = head.direction === 'inbound';
+  const { name, attributes } = described({ head, decision, requestId, join: join.by }, settings());
+  const exchange = decision.facts?.exchange && { ...decision.facts.exchange, spanId: ids.hex(8) };
+  return { name, attributes, isServer, context, parent: join.parent, links: join.links ?? [], begunMs, exchange };
+}
+
+/** Waits for the end of a call that may cause others, or that has a span. */
+function follow(
+  { causes, underWay }: Parts,
+  { head: { direction }, decision, begunMs }: Request,
+  call: { traceparent: string; context: SpanContext; requestId: string; draft: Draft | undefined },
+): void {
+  const { traceparent, context, requestId, draft } = call;
+  const tokenDigest = decision.facts?.tokenDigest;
+  const cause = direction === 'inbound' ? { context, requestId, tokenDigest, begunMs } : undefined;
+  if (cause !== undefined) causes.begin(cause);
+  if (cause !== undefined || draft !== undefined) underWay.add(traceparent, { direction, cause, draft });
+}
+
+function timesUntilNow({ begunMs }: Draft, clock: Clock) {
+  const tookMs = clock.monotonicMs() - begunMs;
+  return { begunAtMs: clock.now().getTime() - tookMs, tookMs };
+}

@@ -1,0 +1,131 @@
+// Runs the lab's Jaeger, which takes OTLP by gRPC and HTTP, and reads traces back through its query API.
+import { join } from 'node:path';
+import { ensureBinaries, pathOf } from './build.ts';
+import { answersOk, endProcesses, startComponent, untilReady } from './component.ts';
+import { findFreePort } from './ports.ts';
+import { reportToStderr } from './progress.ts';
+
+/** A span as Jaeger has stored it. */
+export interface StoredSpan {
+  readonly traceId: string;
+  readonly spanId: string;
+  readonly parentSpanId: string | undefined;
+  readonly service: string;
+  readonly name: string;
+  readonly kind: 'server' | 'client' | 'other';
+  readonly begunAtMs: number;
+  readonly tookMs: number;
+  readonly hasFailed: boolean;
+  /** The ids of the linked spans. */
+  readonly links: readonly string[];
+  readonly attributes: Attributes;
+  readonly resource: Attributes;
+}
+
+type Attributes = Readonly<Record<string, string | number>>;
+
+export type Jaeger = Awaited<ReturnType<typeof startJaeger>>;
+
+/** It takes spans at `address`, keeps them in memory, and ends with this process. Its log is in `folder`. */
+export async function startJaeger(address: string, folder: string) {
+  const program = pathOf(await ensureBinaries(['jaeger'], reportToStderr), 'jaeger');
+  const [grpc, http] = [`${address}:${await findFreePort()}`, `${address}:${await findFreePort()}`];
+  const query = `127.0.0.1:${await findFreePort()}`;
+  const parameters = ['-grpc', grpc, '-http', http, '-query', query];
+  const logPath = join(folder, 'jaeger.log');
+  const running = startComponent({
+    component: 'jaeger',
+    program,
+    parameters,
+    logPath,
+    cwd: folder,
+    endsWith: 'parent',
+  });
+  const api = `http://${query}/api/v3`;
+  await untilReady(running, () => answersOk(`${api}/services`));
+  const always = { 'query.start_time_min': new Date(1).toISOString(), 'query.start_time_max': '2200-01-01T00:00:00Z' };
+  return {
+    /** For `trace.endpoint`, by `trace.protocol`. */
+    endpoints: { grpc: `http://${grpc}`, http: `http://${http}` },
+    api,
+    /** In the order in which they began. */
+    trace: (traceId: string) => readSpans(`${api}/traces/${traceId}?raw_traces=true`),
+    /** Every span of the traces that this service is part of. */
+    tracesOf: (service: string) => {
+      const wanted = { 'query.service_name': service, 'query.num_traces': '5000', 'query.raw_traces': 'true' };
+      return readSpans(`${api}/traces?${new URLSearchParams({ ...always, ...wanted }).toString()}`);
+    },
+    stop: () => endProcesses([running], 0),
+  };
+}
+
+/** OTLP's JSON, as far as it is read. */
+interface Found {
+  readonly result: {
+    readonly resourceSpans: readonly {
+      readonly resource: { readonly attributes?: readonly KeyValue[] };
+      readonly scopeSpans: readonly { readonly spans: readonly OtlpSpan[] }[];
+    }[];
+  };
+}
+
+interface OtlpSpan extends Pick<StoredSpan, 'traceId' | 'spanId' | 'name'> {
+  readonly parentSpanId?: string;
+  readonly kind?: number;
+  readonly startTimeUnixNano: string;
+  readonly endTimeUnixNano: string;
+  readonly status?: { readonly code?: number };
+  readonly links?: readonly { readonly spanId: string }[];
+  readonly attributes?: readonly KeyValue[];
+}
+
+interface KeyValue {
+  readonly key: string;
+  readonly value: { readonly stringValue?: string; readonly intValue?: string };
+}
+
+async function readSpans(url: string): Promise<readonly StoredSpan[]> {
+  const answer = await fetch(url);
+  const body = await answer.text();
+  if (answer.status === 404) return [];
+  if (!answer.ok) throw new Error(`Jaeger answers ${answer.status}: ${body}`);
+  return (JSON.parse(body) as Found).result.resourceSpans
+    .flatMap(({ resource, scopeSpans }) =>
+      scopeSpans.flatMap(({ spans }) => spans.map((span) => stored(span, attributesOf(resource.attributes)))),
+    )
+    .toSorted((a, b) => a.begunAtMs - b.begunAtMs);
+}
+
+const kinds: Readonly<Record<number, StoredSpan['kind']>> = { 2: 'server', 3: 'client' };
+
+function stored(span: OtlpSpan, resource: Attributes): StoredSpan {
+  const [begunAtMs, endedAtMs] = [Number(span.startTimeUnixNano) / 1e6, Number(span.endTimeUnixNano) / 1e6];
+  return {
+    traceId: span.traceId,
+    spanId: span.spanId,
+    parentSpanId: span.parentSpanId || undefined,
+    service: String(resource['service.name']),
+    name: span.name,
+    kind: kinds[span.kind ?? 0] ?? 'other',
+    begunAtMs,
+    tookMs: endedAtMs - begunAtMs,
+    hasFailed: span.status?.code === 2,
+    links: span.links?.map(({ spanId }) => spanId) ?? [],
+    attributes: attributesOf(span.attributes),
+    resource,
+  };
+}
+
+function attributesOf(all: readonly KeyValue[] = []): Attributes {
+  return Object.fromEntries(all.map(({ key, value }) => [key, value.stringValue ?? Number(value.intValue)]));
+}
+
+/** A line for each span, indented below its parent. One whose parent is not there stands at the margin. */
+export function treeOf(spans: readonly StoredSpan[], lineOf: (span: StoredSpan) => string): readonly string[] {
+  const ids = new Set(spans.map(({ spanId }) => spanId));
+  const below = (parent: string | undefined): string[] =>
+    spans
+      .filter(({ parentSpanId = '' }) => (ids.has(parentSpanId) ? parentSpanId : undefined) === parent)
+      .flatMap((span) => [lineOf(span), ...below(span.spanId).map((line) => `  ${line}`)]);
+  return below(undefined);
+}
