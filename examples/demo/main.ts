@@ -164,6 +164,7 @@ function showNextSteps(lab: string, beside: Beside | undefined): void {
   if (beside !== undefined) {
     tell.say('an agent of your own, from its program to its first answer:  docs/first-agent.md');
     const starts = isOver ? ' (starts Keycloak again, which a new agent needs for its client)' : '';
+    tell.say(`the traces of its calls (run it once before them, to start Jaeger):  ${labCommand(lab, 'trace')}`);
     tell.say(`a token for an agent${starts}:  ${labCommand(lab, 'token')} CLIENT-ID`);
   }
   tell.say(`look around:  ${labCommand(lab, 'kubectl')} get agentruntimes,agentcards,networkpolicies,pods -A`);

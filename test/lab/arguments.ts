@@ -15,7 +15,7 @@ export type LabCommand =
       readonly isControlPlaneOnly: boolean;
       readonly context: string | undefined;
     }
-  | { readonly verb: 'down' | 'status'; readonly name: string | undefined }
+  | { readonly verb: 'down' | 'status' | 'trace'; readonly name: string | undefined }
   | { readonly verb: Borrowed; readonly name: string | undefined; readonly parameters: readonly string[] }
   | { readonly verb: 'load'; readonly name: string | undefined; readonly archive: string }
   | { readonly verb: 'token'; readonly name: string | undefined; readonly audience: string }
@@ -41,6 +41,7 @@ A Kubernetes cluster on this machine, used by the tests and the demo, and to try
   token AUDIENCE          print a token for an agent, good for an hour: of the user alice, by a Keycloak that runs beside the
                           lab and is started when it does not. AUDIENCE: the CLIENT-ID that "rossoctl status" shows, or one
                           of the agent's allowedAudiences
+  trace                   print the newest traces, from a Jaeger that runs beside the lab and is started when it does not
   svid NAMESPACE/ACCOUNT FOLDER
                           write svid.pem, svid_key.pem and bundle.crt there, by which that agent's card can be signed and
                           verified; good for a day
@@ -108,6 +109,7 @@ function commandOf(options: Options): LabCommand {
       return { verb, name: name ?? defaultLabName, isControlPlaneOnly, context };
     case 'down':
     case 'status':
+    case 'trace':
       return { verb, name };
     case 'build':
       return { verb, target };

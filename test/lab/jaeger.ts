@@ -1,7 +1,9 @@
 // Runs the lab's Jaeger, which takes OTLP by gRPC and HTTP, and reads traces back through its query API.
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBinaries, pathOf } from './build.ts';
-import { answersOk, endProcesses, startComponent, untilReady } from './component.ts';
+import { answersOk, endProcesses, untilReady } from './component.ts';
+import { type Owner, thisProcess } from './owner.ts';
 import { findFreePort } from './ports.ts';
 import { reportToStderr } from './progress.ts';
 
@@ -24,38 +26,39 @@ export interface StoredSpan {
 
 type Attributes = Readonly<Record<string, string | number>>;
 
-export type Jaeger = Awaited<ReturnType<typeof startJaeger>>;
+export type Jaeger = ReturnType<typeof jaegerAt>;
 
-/** It takes spans at `address`, keeps them in memory, and ends with this process. Its log is in `folder`. */
-export async function startJaeger(address: string, folder: string) {
+type Addresses = Readonly<Record<'grpc' | 'http' | 'query', string>>;
+
+/** It takes spans at `address`, and keeps them in memory. */
+export async function startJaeger(address: string, owner: Owner = thisProcess('jaeger')) {
   const program = pathOf(await ensureBinaries(['jaeger'], reportToStderr), 'jaeger');
-  const [grpc, http] = [`${address}:${await findFreePort()}`, `${address}:${await findFreePort()}`];
-  const query = `127.0.0.1:${await findFreePort()}`;
-  const parameters = ['-grpc', grpc, '-http', http, '-query', query];
-  const logPath = join(folder, 'jaeger.log');
-  const running = startComponent({
-    component: 'jaeger',
-    program,
-    parameters,
-    logPath,
-    cwd: folder,
-    endsWith: 'parent',
-  });
+  const at = async (host: string) => `${host}:${await findFreePort()}`;
+  const addresses: Addresses = { grpc: await at(address), http: await at(address), query: await at('127.0.0.1') };
+  const { dir } = owner;
+  writeFileSync(join(dir, 'addresses.json'), JSON.stringify(addresses));
+  const parameters = Object.entries(addresses).map(([name, value]) => `-${name}=${value}`);
+  const running = owner.start({ component: 'jaeger', program, parameters, logPath: join(dir, 'jaeger.log'), cwd: dir });
+  await untilReady(running, () => answersOk(`http://${addresses.query}/api/v3/services`));
+  return { ...jaegerAt(dir), stop: () => endProcesses([running], 0).then(owner.release) };
+}
+
+/** The Jaeger that was started with this folder. */
+export function jaegerAt(dir: string) {
+  const { grpc, http, query } = JSON.parse(readFileSync(join(dir, 'addresses.json'), 'utf8')) as Addresses;
   const api = `http://${query}/api/v3`;
-  await untilReady(running, () => answersOk(`${api}/services`));
-  const always = { 'query.start_time_min': new Date(1).toISOString(), 'query.start_time_max': '2200-01-01T00:00:00Z' };
+  const always = 'query.start_time_min=2000-01-01T00:00:00Z&query.start_time_max=2200-01-01T00:00:00Z';
   return {
     /** For `trace.endpoint`, by `trace.protocol`. */
     endpoints: { grpc: `http://${grpc}`, http: `http://${http}` },
-    api,
+    services: async () => ((await (await fetch(`${api}/services`)).json()) as { services?: string[] }).services ?? [],
     /** In the order in which they began. */
     trace: (traceId: string) => readSpans(`${api}/traces/${traceId}?raw_traces=true`),
-    /** Every span of the traces that this service is part of. */
-    tracesOf: (service: string) => {
-      const wanted = { 'query.service_name': service, 'query.num_traces': '5000', 'query.raw_traces': 'true' };
-      return readSpans(`${api}/traces?${new URLSearchParams({ ...always, ...wanted }).toString()}`);
+    /** Every span of the newest traces that this service is part of. */
+    tracesOf: (service: string, most = 5_000) => {
+      const wanted = `query.service_name=${encodeURIComponent(service)}&query.num_traces=${most}`;
+      return readSpans(`${api}/traces?${always}&${wanted}&query.raw_traces=true`);
     },
-    stop: () => endProcesses([running], 0),
   };
 }
 

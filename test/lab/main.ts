@@ -7,6 +7,7 @@ import { chosenLab, noSuchLab } from './chosen-lab.ts';
 import { down, endLab } from './down.ts';
 import { labToken } from './keycloak/lab-keycloak.ts';
 import { LabError } from './lab-error.ts';
+import { labTraces } from './lab-jaeger.ts';
 import { loadImage } from './load-image.ts';
 import { defaultLabName, labKubeconfigPath } from './locations.ts';
 import { ensureNeeds } from './preparation.ts';
@@ -34,6 +35,9 @@ async function run(command: LabCommand): Promise<number> {
     case 'token':
     case 'svid':
       process.stdout.write(`${await done(command)}\n`);
+      return 0;
+    case 'trace':
+      process.stdout.write(`${await labTraces(meant(command), reportToStderr)}\n`);
       return 0;
     case 'build':
       return runBuild(command.target);

@@ -14,7 +14,7 @@ import { startEnvoy } from '../../runtime/sidecar/envoy/process.ts';
 import type { TlsIdentity } from '../../runtime/sidecar/envoy/secrets.ts';
 import { serveDiscovery } from '../../runtime/sidecar/envoy/server.ts';
 import { snapshot } from '../../runtime/sidecar/envoy/snapshot.ts';
-import { serveProcessor } from '../../runtime/sidecar/ext-proc/server.ts';
+import { type ProcessorOptions, serveProcessor } from '../../runtime/sidecar/ext-proc/server.ts';
 import type { Tracer } from '../../runtime/sidecar/trace/tracer.ts';
 import { ensureEnvoy } from '../../scripts/envoy.ts';
 import { hourMs, listening, telemetry, tempDir, until } from '../runtime/process/fixtures.ts';
@@ -35,6 +35,7 @@ export interface BedOptions {
   readonly isRecorded?: boolean;
   /** Default: nothing is traced. */
   readonly tracer?: Tracer;
+  readonly onDecided?: ProcessorOptions['onDecided'];
   /** Default: wait until Envoy serves. */
   readonly isAwaited?: boolean;
 }
@@ -131,8 +132,10 @@ export async function startBed(options: BedOptions = {}) {
   };
   const rules = { inbound: recorded, outbound: recorded };
   const deciding = { log, metrics, sockets: sockets.processor, clock: systemClock, rules, deadlineMs };
-  const { tracer } = options;
-  const processor = resources.adopt(await serveProcessor({ ...deciding, trace: tracer?.stamp }), (it) => it.close());
+  const { tracer, onDecided } = options;
+  const processor = resources.adopt(await serveProcessor({ ...deciding, trace: tracer?.stamp, onDecided }), (it) =>
+    it.close(),
+  );
 
   const access: Readonly<Record<string, unknown>>[] = [];
   const admin = adminClient(sockets.admin, hourMs);

@@ -8,7 +8,7 @@ import { createRandomIds } from '../../runtime/process/random-ids.ts';
 import { createSpanSink } from '../../runtime/sidecar/trace/sink.ts';
 import { createTracer } from '../../runtime/sidecar/trace/tracer.ts';
 import { startJaeger } from '../lab/jaeger.ts';
-import { hourMs, listening, telemetry, tempDir } from '../runtime/process/fixtures.ts';
+import { hourMs, listening, telemetry } from '../runtime/process/fixtures.ts';
 import { head } from '../runtime/sidecar/inbound/fixtures.ts';
 import { traceSettings } from '../runtime/sidecar/trace/fixtures.ts';
 import { fakeClock } from '../support/fake-clock.ts';
@@ -16,7 +16,7 @@ import { untilFound } from '../support/until.ts';
 import { denied, pass, startBed, until } from './bed.ts';
 import { open, request } from './client.ts';
 
-const jaeger = await startJaeger('127.0.0.1', tempDir({ after }));
+const jaeger = await startJaeger('127.0.0.1');
 after(() => jaeger.stop());
 
 /** Takes connections and says nothing, until it is told to hand them to Jaeger. */

@@ -17,7 +17,7 @@ async function startTracedPod(protocol: 'grpc' | 'http', more: Readonly<Record<s
   const pod = await startLivePod({ env: { ...workload, ...lossless, ...more } });
   after(() => pod.stop());
   const { gateway, ip } = pod.namespace;
-  const jaeger = await startJaeger(gateway, pod.folder);
+  const jaeger = await startJaeger(gateway);
   after(() => jaeger.stop());
   const tool = await pod.outside(http.createServer(({ headers }, answer) => answer.end(JSON.stringify(headers))));
   const settings = {

@@ -1,16 +1,11 @@
 // The identity provider of a lab: a Keycloak beside the cluster, which pods reach by the name of a Service, and later commands find again.
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ensureBinaries, pathOf } from '../build.ts';
-import { noSuchLab } from '../chosen-lab.ts';
 import { exclusively } from '../exclusive.ts';
-import { LabError } from '../lab-error.ts';
-import { labDir, labKubeconfigPath } from '../locations.ts';
+import { labDir } from '../locations.ts';
+import { applyTo, nodeLab, type Outside, serviceOutside } from '../outside-service.ts';
 import { besideLab, endBeside, theLab } from '../owner.ts';
 import { isRunning } from '../process-identity.ts';
 import { type Report, timed } from '../progress.ts';
-import { runCommand } from '../run-command.ts';
-import { existingLabs, isUp, type NodeLab, readState } from '../state.ts';
 import type { KeycloakAdmin } from './admin.ts';
 import { agentsRealm } from './agents-realm.ts';
 import { adminIn, startKeycloak } from './keycloak.ts';
@@ -20,7 +15,7 @@ export const providerUrl = 'http://keycloak.idp.svc:8080';
 
 /** The lab's Keycloak: the one that runs, or a new one with what the one before kept. */
 export async function ensureLabKeycloak(lab: string, report: Report): Promise<KeycloakAdmin> {
-  const state = nodeLab(lab);
+  const state = nodeLab(lab, 'Keycloak');
   const owner = theLab(lab, 'keycloak');
   const onWait = (): void => report('Waiting for another command that starts the Keycloak of this lab …');
   return exclusively(`keycloak ${owner.dir}`, onWait, async () => {
@@ -33,7 +28,10 @@ export async function ensureLabKeycloak(lab: string, report: Report): Promise<Ke
     const trusted = [join(labDir(lab), 'certificates', 'ca.crt')];
     const start = () => startKeycloak({ host, hostname: providerUrl, owner, trusted });
     const { admin, url } = await timed(report, `starting Keycloak beside the lab "${lab}"`, start);
-    await apply(lab, owner.dir, [publicIssuer, ...keycloakObjects({ address: host, port: Number(new URL(url).port) })]);
+    await applyTo(lab, owner.dir, [
+      publicIssuer,
+      ...keycloakObjects({ address: host, port: Number(new URL(url).port) }),
+    ]);
     return admin;
   });
 }
@@ -47,21 +45,6 @@ export async function labToken(lab: string, audience: string, report: Report): P
   return realm.userToken(audience);
 }
 
-function nodeLab(name: string): NodeLab {
-  const state = readState(name);
-  if (state === undefined) throw new LabError(noSuchLab(name, existingLabs(), 'up'));
-  if (state.kind === 'node' && isUp(state)) return state;
-  throw new LabError(`The lab "${name}" is not up with a node, and Keycloak is there for what runs on one.`);
-}
-
-async function apply(lab: string, dir: string, objects: readonly object[]): Promise<void> {
-  const kubectl = pathOf(await ensureBinaries(['kubectl'], () => {}), 'kubectl');
-  const file = join(dir, 'objects.json');
-  writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }));
-  const how = ['apply', '--server-side', '--force-conflicts', '--field-manager=lab', '-f', file];
-  await runCommand(kubectl, [`--kubeconfig=${labKubeconfigPath(lab)}`, ...how]);
-}
-
 const rbac = 'rbac.authorization.k8s.io';
 
 /** Lets a Keycloak outside the cluster read the keys that sign ServiceAccount tokens. */
@@ -73,25 +56,7 @@ export const publicIssuer = {
   subjects: [{ apiGroup: rbac, kind: 'Group', name: 'system:unauthenticated' }],
 };
 
-/** A Service that leads out of the cluster, to one address. */
-export function keycloakObjects({ address, port }: { readonly address: string; readonly port: number }) {
-  const [namespace, name] = ['idp', 'keycloak'];
-  const ports = [{ name: 'http', port, protocol: 'TCP' }];
-  return [
-    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
-    {
-      apiVersion: 'v1',
-      kind: 'Service',
-      metadata: { namespace, name },
-      spec: { ports: [{ name: 'http', port: 8080, targetPort: port, protocol: 'TCP' }] },
-    },
-    {
-      apiVersion: 'discovery.k8s.io/v1',
-      kind: 'EndpointSlice',
-      metadata: { namespace, name: `${name}-1`, labels: { 'kubernetes.io/service-name': name } },
-      addressType: 'IPv4',
-      endpoints: [{ addresses: [address], conditions: { ready: true } }],
-      ports,
-    },
-  ];
+/** The Service of `providerUrl`. */
+export function keycloakObjects(to: Outside) {
+  return serviceOutside({ namespace: 'idp', name: 'keycloak', port: 8080 }, to);
 }

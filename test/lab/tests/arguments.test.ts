@@ -12,6 +12,7 @@ const rows: readonly (readonly [string, LabCommand])[] = [
   ['down --name kubectl', { verb: 'down', name: 'kubectl' }],
   ['status --name=a', { verb: 'status', name: 'a' }],
   ['down', { verb: 'down', name: undefined }],
+  ['trace --name a', { verb: 'trace', name: 'a' }],
   ['load x.tar', { verb: 'load', name: undefined, archive: 'x.tar' }],
   ['kubectl get pods -A --help', { verb: 'kubectl', name: undefined, parameters: ['get', 'pods', '-A', '--help'] }],
   ['kubectl --name a logs x', { verb: 'kubectl', name: 'a', parameters: ['logs', 'x'] }],
