@@ -6,6 +6,7 @@ import { TaskState } from '@a2a-js/sdk';
 import { decodeJwt } from 'jose';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { ClientCredentials } from '../lab/keycloak/admin.ts';
+import { ensureLabJaeger } from '../lab/lab-jaeger.ts';
 import { restartsOf } from '../node-cluster/node-bed.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { credentialsSecret, type Provider, providerUrl, realm } from '../support/identity-provider.ts';
@@ -16,6 +17,7 @@ import { type Answer, bedIn, type SidecarBed, type SidecarNode } from './bed.ts'
 import { deployment, service } from './objects.ts';
 import { agent, tool } from './programs.ts';
 import { bundleSdkPrograms, sdkCaller, sdkWorkloads } from './sdk/workloads.ts';
+import { traceTests } from './trace.suite.ts';
 
 const namespace = 'team1';
 const agentId = `${namespace}/agent`;
@@ -26,6 +28,8 @@ const plannerPort = 30_081;
 const toTool = `/call?u=http://tool.${namespace}.svc:8080/t`;
 
 const configuration = `
+trace:
+  sampling: { type: always }
 identity:
   url: ${providerUrl}
   realm: ${realm}
@@ -40,6 +44,9 @@ tokenExchange:
     - host: clock.${namespace}.svc
       audience: clock
       scopes: [clock-aud]
+    - host: agent.${namespace}.svc
+      audience: ${agentId}
+      scopes: [for-${namespace}-agent]
 `;
 
 /** Returns the declaration of its last tests, which disturb every other user of Keycloak. */
@@ -51,9 +58,11 @@ export function exchangeSuite(started: () => { readonly node: SidecarNode; reado
 
   before(async () => {
     bed = await bedIn(started().node, namespace);
+    await ensureLabJaeger(bed.name, () => {});
     await putConfigMap(bed.client, namespaceDefaults(namespace, configuration));
     const plannerUrl = `http://${bed.nodeAddress}:${plannerPort}/`;
     ({ provider } = started());
+    await provider.admin.allowScope(realm, plannerId, `for-${namespace}-agent`);
     const sdk = await bundleSdkPrograms(bed.folder);
     callAgent = sdkCaller(bed, plannerUrl);
     const readinessProbe = { httpGet: { path: '/ready', port: 8080 } };
@@ -137,9 +146,10 @@ export function exchangeSuite(started: () => { readonly node: SidecarNode; reado
     await untilPlannerServes(token);
     // The tool holds its result until the last step has arrived here, so a proxy that buffers would never answer.
     await bed.untilServed('clock', 'http://127.0.0.1:8080/hold');
-    const events = await callAgent(token, async (text) => {
+    const onText = async (text: string) => {
       if (text === 'step 3') await bed.untilServed('clock', 'http://127.0.0.1:8080/release');
-    });
+    };
+    const events = await callAgent(token, { onText });
     const texts = events.flatMap(({ text }) => (text === '' ? [] : [text]));
     const [artifact = ''] = texts.splice(3);
     assert.deepEqual(texts, ['step 1', 'step 2', 'step 3'], JSON.stringify(events));
@@ -147,6 +157,8 @@ export function exchangeSuite(started: () => { readonly node: SidecarNode; reado
     const { aud, azp, sub } = JSON.parse(artifact) as Readonly<Record<string, unknown>>;
     assert.deepEqual({ aud, azp, sub }, { aud: 'clock', azp: plannerId, sub: provider.userId });
   });
+
+  traceTests(() => ({ lab: bed.name, send: async (asked) => callAgent(await provider.userToken(plannerId), asked) }));
 
   test('without a token for it that agent is closed, but for its card', async () => {
     await assert.rejects(callAgent(undefined), { message: 'missing_token' });

@@ -17,7 +17,7 @@ import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import { StreamableHTTPClientTransport } from '@modelcontextprotocol/sdk/client/streamableHttp.js';
 import { createMcpExpressApp } from '@modelcontextprotocol/sdk/server/express.js';
 
-const { PUBLIC_URL: publicUrl = '', TOOL_URL: toolUrl = '' } = process.env;
+const { PUBLIC_URL: publicUrl = '', TOOL_URL: toolUrl = '', PEER_URLS: peerUrls = '' } = process.env;
 
 const card: AgentCard = {
   name: 'planner',
@@ -55,6 +55,11 @@ async function askTool(authorization: string, onProgress: OnProgress): Promise<s
   }
 }
 
+/** Calls each of its peers for whoever sent this header. */
+async function delegate(authorization: string): Promise<void> {
+  for (const url of peerUrls.split(' ')) await (await fetch(url, { headers: { authorization } })).text();
+}
+
 class Planner implements AgentExecutor {
   async execute({ taskId, contextId, userMessage, context }: RequestContext, bus: ExecutionEventBus): Promise<void> {
     const named = { taskId, contextId };
@@ -66,7 +71,9 @@ class Planner implements AgentExecutor {
     );
     try {
       const headers = context.state.get(STATE_HEADERS_KEY) as RequestHeaders;
-      const result = await askTool(String(headers['authorization']), (text) => say(TaskState.TASK_STATE_WORKING, text));
+      const authorization = String(headers['authorization']);
+      if (userMessage.parts[0]?.content?.value === 'delegate') await delegate(authorization);
+      const result = await askTool(authorization, (text) => say(TaskState.TASK_STATE_WORKING, text));
       const artifact = {
         artifactId: randomUUID(),
         name: 'whose',

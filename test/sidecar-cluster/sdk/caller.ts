@@ -12,29 +12,43 @@ export interface StreamEvent {
   readonly text: string;
 }
 
+export interface Asked {
+  readonly url: string;
+  readonly token?: string | undefined;
+  readonly text?: string;
+  /** The agent answers with a task and works on, so there are no events. */
+  readonly returnImmediately?: boolean;
+}
+
 /** Finds the agent by its card, sends it a message and listens to the end of the stream. */
-async function* eventsOf(url: string, token: string | undefined): AsyncGenerator<StreamEvent> {
+async function* eventsOf({
+  url,
+  token,
+  text: asked = 'whose?',
+  returnImmediately,
+}: Asked): AsyncGenerator<StreamEvent> {
   const client = await new ClientFactory().createFromUrl(url);
   const message = {
     messageId: randomUUID(),
     contextId: '',
     taskId: '',
     role: Role.ROLE_USER,
-    parts: [
-      { content: { $case: 'text', value: 'whose?' }, metadata: undefined, filename: '', mediaType: 'text/plain' },
-    ],
+    parts: [{ content: { $case: 'text', value: asked }, metadata: undefined, filename: '', mediaType: 'text/plain' }],
     metadata: undefined,
     extensions: [],
     referenceTaskIds: [],
   } satisfies Parameters<typeof client.sendMessageStream>[0]['message'];
-  const stream = client.sendMessageStream(
-    { tenant: '', message, configuration: undefined, metadata: undefined },
-    {
-      serviceParameters: token === undefined ? {} : { Authorization: `Bearer ${token}` },
-      signal: AbortSignal.timeout(60_000),
-    },
-  );
-  for await (const { payload } of stream) {
+  const request = { tenant: '', message, configuration: undefined, metadata: undefined };
+  const options = {
+    serviceParameters: token === undefined ? undefined : { Authorization: `Bearer ${token}` },
+    signal: AbortSignal.timeout(60_000),
+  };
+  if (returnImmediately === true) {
+    const configuration = { returnImmediately, acceptedOutputModes: [], taskPushNotificationConfig: undefined };
+    await client.sendMessage({ ...request, configuration }, options);
+    return;
+  }
+  for await (const { payload } of client.sendMessageStream(request, options)) {
     if (payload === undefined) continue;
     const status = 'status' in payload.value ? payload.value.status : undefined;
     const artifact = payload.$case === 'artifactUpdate' ? payload.value.artifact : undefined;
@@ -54,8 +68,8 @@ function refusalOf(error: unknown): string {
 
 let events: AsyncGenerator<StreamEvent> | undefined;
 for await (const line of createInterface(process.stdin)) {
-  const { url, token } = JSON.parse(line) as { readonly url?: string; readonly token?: string };
-  if (url !== undefined) events = eventsOf(url, token);
+  const { url, ...rest } = JSON.parse(line) as Partial<Asked>;
+  if (url !== undefined) events = eventsOf({ url, ...rest });
   const next = await events?.next().catch((error: unknown) => ({ refusal: refusalOf(error) }));
   process.stdout.write(`${JSON.stringify(next)}\n`);
 }
