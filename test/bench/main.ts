@@ -29,6 +29,7 @@ import { measureSidecarChanges } from './scenarios/sidecar-changes.ts';
 import { measureSidecarCpu } from './scenarios/sidecar-cpu.ts';
 import { measureSidecarMtls } from './scenarios/sidecar-mtls.ts';
 import { measureSidecarRules } from './scenarios/sidecar-rules.ts';
+import { measureSidecarTelemetry } from './scenarios/sidecar-telemetry.ts';
 import { measureStacks } from './scenarios/stacks.ts';
 import { measureVerification } from './scenarios/verification.ts';
 import { createWorld, type SharedWorld } from './shared-world.ts';
@@ -40,6 +41,7 @@ const scenarios: Readonly<Record<string, (world: SharedWorld) => Promise<Finding
   'sidecar-rules': measureSidecarRules,
   sidecar: measureSidecar,
   'sidecar-cpu': measureSidecarCpu,
+  'sidecar-telemetry': measureSidecarTelemetry,
   'sidecar-mtls': measureSidecarMtls,
   'sidecar-changes': measureSidecarChanges,
   verification: measureVerification,
