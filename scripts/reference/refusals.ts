@@ -11,7 +11,7 @@ export function refusalsPage(): string {
   return pageText({
     title: 'Refusals of the sidecar',
     intro: [
-      'A refusal is JSON with `error` and `error_description`; the description can be more specific than shown here. The reason appears in the',
+      'A refusal is JSON with `error`, `error_description` and `request_id`; the description can be more specific than here. The reason appears in the',
       '[access log](sidecar.md#access-log), with underscores, and in `rossoctl_sidecar_decisions_total`. gRPC callers get `UNAUTHENTICATED` for 401,',
       '`PERMISSION_DENIED` for 403 and `UNAVAILABLE` for 503. For other responses, see [Proxy errors](sidecar.md#proxy-errors).',
     ].join('\n'),
