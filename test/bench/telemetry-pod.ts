@@ -30,11 +30,11 @@ const bed = await startBed({ intent: { accessLog: false }, isRecorded: false, ..
 const issuer = await createIssuer();
 bed.rule('inbound', inboundRules(issuer, 10));
 process.on('disconnect', () => void bed.stop().finally(() => process.exit()));
-const { ip, gateway, command } = bed.namespace;
+const { ip, gateway } = bed.namespace;
 process.send?.({
   envoyPid: bed.envoy.pid,
   ip,
   gateway,
   token: issuer.token,
-  enter: command(1000, 'env', []),
+  enter: bed.namespace.command(1000, 'env', []),
 } satisfies Pod);

@@ -104,13 +104,10 @@ function commandOf(options: Options): LabCommand {
   if (unexpected !== undefined) return { verb: 'mistake', message: `unexpected "${unexpected}" after ${verb}` };
   const misplaced = misplacedOption(verb, options);
   if (misplaced !== undefined) return { verb: 'mistake', message: misplaced };
+  if (isBare(verb)) return { verb, name };
   switch (verb) {
     case 'up':
       return { verb, name: name ?? defaultLabName, isControlPlaneOnly, context };
-    case 'down':
-    case 'status':
-    case 'trace':
-      return { verb, name };
     case 'build':
       return { verb, target };
     case 'load':
@@ -121,6 +118,8 @@ function commandOf(options: Options): LabCommand {
       return { verb: 'mistake', message: verb === '' ? 'no command' : `unknown command "${verb}"` };
   }
 }
+
+const isBare = (verb: string) => verb === 'down' || verb === 'status' || verb === 'trace';
 
 /** What a verb needs to be told, in order. */
 const needs: ReadonlyMap<string, readonly string[]> = new Map([

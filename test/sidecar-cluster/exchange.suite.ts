@@ -17,7 +17,7 @@ import { type Answer, bedIn, type SidecarBed, type SidecarNode } from './bed.ts'
 import { deployment, service } from './objects.ts';
 import { agent, tool } from './programs.ts';
 import { bundleSdkPrograms, sdkCaller, sdkWorkloads } from './sdk/workloads.ts';
-import { traceTests } from './trace.suite.ts';
+import { traceTests } from './traces.ts';
 
 const namespace = 'team1';
 const agentId = `${namespace}/agent`;

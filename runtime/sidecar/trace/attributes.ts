@@ -31,17 +31,16 @@ export interface DecidedCall {
   readonly head: RequestHead;
   readonly decision: Decision;
   readonly requestId: string;
-  /** Outbound. */
-  readonly join: Join['by'] | undefined;
+  readonly join: Join['by'];
 }
 
 /** What is known when the call is decided. The result keeps neither the request nor a token in memory. */
-export function described({ head, decision, requestId, join }: DecidedCall, { agent, audit }: Described) {
-  const isInbound = head.direction === 'inbound';
+export function described(call: DecidedCall, { agent, audit }: Described) {
+  const { head, decision, requestId } = call;
   const path = pathOf(head.path);
   const method = methods.has(head.method) ? head.method : undefined;
   const route = routeOf(path);
-  const rpc = head.values('content-type')[0]?.startsWith('application/grpc') === true ? path.slice(1) : undefined;
+  const rpc = isGrpc(head) ? path.slice(1) : undefined;
   const mcp = mcpOf(head);
   const attributes: Attributes = {
     'http.request.method': method ?? '_OTHER',
@@ -50,22 +49,27 @@ export function described({ head, decision, requestId, join }: DecidedCall, { ag
     'rossoctl.request_id': cleanText(requestId),
   };
   if (audit.user !== 'none') attributes['user.hash'] = decision.facts?.bearer?.user?.hash;
-  if (isInbound) {
+  if (head.direction === 'inbound') {
     attributes['url.scheme'] = head.isTls ? 'https' : 'http';
     attributes['url.path'] = path;
     attributes['http.route'] = route;
     attributes['rossoctl.caller'] = callerOf(head, decision);
     if (agent.type === 'agent') attributes['gen_ai.agent.name'] = agent.name;
-  } else {
-    const scheme = decision.kind === 'pass' && decision.isMtls === true ? 'https' : 'http';
-    attributes['url.full'] = cleanText(`${scheme}://${hostOf(head.authority)}${path}`);
-    attributes['security_rule.name'] = decision.facts?.route;
-    attributes['rossoctl.join'] = join;
-  }
+  } else addOutbound(attributes, call, path);
   addServer(attributes, head);
   addProtocols(attributes, mcp, rpc);
-  const http = `${method ?? 'HTTP'}${route === undefined ? '' : ` ${route}`}`;
-  return { name: protocolName(mcp, rpc, decision.kind === 'pass') ?? http, attributes };
+  return { name: protocolName(mcp, rpc, decision.kind === 'pass') ?? httpName(method, route), attributes };
+}
+
+const isGrpc = ({ values }: RequestHead): boolean => values('content-type')[0]?.startsWith('application/grpc') === true;
+
+const httpName = (method = 'HTTP', route?: string): string => (route === undefined ? method : `${method} ${route}`);
+
+function addOutbound(attributes: Attributes, { head, decision, join }: DecidedCall, path: string): void {
+  const scheme = decision.kind === 'pass' && decision.isMtls === true ? 'https' : 'http';
+  attributes['url.full'] = cleanText(`${scheme}://${hostOf(head.authority)}${path}`);
+  attributes['security_rule.name'] = decision.facts?.route;
+  attributes['rossoctl.join'] = join;
 }
 
 const methods = new Set(['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH', 'QUERY']);
@@ -127,8 +131,8 @@ const brokenOff = /\b(?:UC|UR|UPE|SI)\b/;
 /** Adds what became of a call that passed. Returns whether it failed, as seen from that side. */
 export function addEnd(attributes: Attributes, end: CallEnd, isServer: boolean): boolean {
   const { status, flags } = end;
-  const isGrpc = attributes['rpc.system.name'] !== undefined;
-  const grpc = isGrpc && end.grpcStatus !== undefined ? grpcNames[end.grpcStatus] : undefined;
+  const isRpc = attributes['rpc.system.name'] !== undefined;
+  const grpc = isRpc && end.grpcStatus !== undefined ? grpcNames[end.grpcStatus] : undefined;
   if (status !== 0) attributes['http.response.status_code'] = status;
   if (grpc !== undefined) attributes['rpc.status_code'] = grpc;
   if (flags !== undefined) attributes['rossoctl.response_flags'] = flags;

@@ -1,6 +1,7 @@
 /** The only file that uses OpenTelemetry's SDK: its spans, its batches, and OTLP by gRPC or HTTP. */
 
 import { type HrTime, ROOT_CONTEXT, SpanKind, SpanStatusCode, TraceFlags, trace } from '@opentelemetry/api';
+import { ExportResultCode } from '@opentelemetry/core';
 import { resourceFromAttributes } from '@opentelemetry/resources';
 import { AlwaysOnSampler, BatchSpanProcessor, type SpanExporter, TracerProvider } from '@opentelemetry/sdk-trace';
 import { type Attributes, schemaUrl } from './attributes.ts';
@@ -37,10 +38,11 @@ export async function openClient(options: ClientOptions): Promise<Client> {
   const exporter: SpanExporter = {
     export: (spans, done) => {
       const tell: typeof done = (result) => {
-        onExported(spans.length, result.code === 0 ? undefined : (result.error ?? new Error('the export failed')));
+        const isTaken = result.code === ExportResultCode.SUCCESS;
+        onExported(spans.length, isTaken ? undefined : (result.error ?? new Error('the export failed')));
         done(result);
       };
-      if (isAbandoned) tell({ code: 1 });
+      if (isAbandoned) tell({ code: ExportResultCode.FAILED });
       else otlp.export(spans, tell);
     },
     shutdown: () => Promise.resolve(),

@@ -7,9 +7,9 @@ import type { Log } from '../../process/types.ts';
 import { type Decision, isQuiet, type RequestHead } from '../decision.ts';
 import type { CallEnds } from '../envoy/call-ends.ts';
 import type { ProxySettings } from '../settings.ts';
-import type { TraceSettings } from '../telemetry-settings.ts';
 import { type Described, described } from './attributes.ts';
 import { createCauses, type Join, joins } from './causes.ts';
+import { isOff, sampled } from './sampling.ts';
 import type { SpanSink } from './sink.ts';
 import { cutSpans, type Draft, endedSpans, refusedSpans } from './span.ts';
 import { requestIdHeader, type Stamp, sentRequestId, untraced } from './stamp.ts';
@@ -116,7 +116,7 @@ function stamp(parts: Parts, request: Request): Stamp {
   const ownId = sentRequestId(head);
   const join = head.direction === 'inbound' ? continued(decision, sent) : joined(parts, request, sent, ownId);
   const requestId = ownId ?? join.requestId ?? parts.ids.uuid();
-  const { context, isRecorded } = placed(parts, join, decision.facts?.exchange === undefined ? 1 : 2);
+  const { context, isRecorded } = sampled(parts, join, decision.facts?.exchange === undefined ? 1 : 2);
   const draft = isRecorded ? draftOf(parts, request, { context, join, requestId }) : undefined;
   const { traceId } = context;
   if (decision.kind === 'refuse') {
@@ -125,11 +125,14 @@ function stamp(parts: Parts, request: Request): Stamp {
   }
   const traceparent = traceparentOf(context);
   follow(parts, request, { traceparent, context, requestId, draft });
-  const hasId = head.values(requestIdHeader).length > 0;
-  const set: Stamp['set'] = hasId ? { traceparent } : { traceparent, [requestIdHeader]: requestId };
-  // A state belongs to the header that came with it.
-  const remove = sent === undefined && head.values('tracestate').length > 0 ? ['tracestate'] : [];
-  return { requestId, traceId, set, remove };
+  const set: Record<string, string> = { traceparent };
+  if (head.values(requestIdHeader).length === 0) set[requestIdHeader] = requestId;
+  return { requestId, traceId, set, remove: strayHeaders(head, sent) };
+}
+
+/** A state belongs to the `traceparent` that came with it. */
+function strayHeaders({ values }: RequestHead, sent: SpanContext | undefined): readonly string[] {
+  return sent === undefined && values('tracestate').length > 0 ? ['tracestate'] : [];
 }
 
 /** Where headers go on untouched, the end of a refused call or an open path must not be taken for that of a call with the same one. */
@@ -138,8 +141,6 @@ function expectEcho({ settings, underWay }: Parts, { head, decision }: Request, 
   if (!isUntouched || (decision.kind === 'pass' && !isQuiet(decision))) return;
   underWay.add(head.values('traceparent')[0]?.slice(0, traceparentLength) ?? '', { direction: 'inbound' });
 }
-
-const isOff = ({ sampling, endpoint }: TraceSettings): boolean => sampling === 'never' || endpoint === undefined;
 
 /** Who is refused cannot add to a trace, or have a span recorded by a flag: the caller's span is only linked. */
 function continued({ kind }: Decision, sent: SpanContext | undefined): Join {
@@ -152,26 +153,6 @@ function joined(parts: Parts, { decision, begunMs }: Request, context?: SpanCont
   const join = parts.causes.find({ context, requestId, tokenDigest, begunMs });
   parts.countJoin(join.by);
   return join;
-}
-
-/** The ids of the call's span, and whether it is recorded. */
-function placed({ settings, sink, ids }: Parts, { parent, trace }: Join, spans: number) {
-  const { sampling, rate } = settings().trace;
-  const isOn = !isOff(settings().trace);
-  // A span that nobody records would be a hole in the caller's trace.
-  if (!isOn && parent?.isSampled === true) return { context: parent, isRecorded: false };
-  const traceId = trace?.traceId ?? ids.hex(16);
-  const isWanted = isOn && (sampling === 'always' || (trace?.isSampled ?? shareOf(traceId) < rate));
-  const admission = isWanted ? sink.admit(spans) : undefined;
-  // Above the limit no new trace is begun, so that those which are recorded are whole.
-  const isSampled = isWanted && (admission !== 'over-limit' || trace?.isSampled === true);
-  const context = { traceId, spanId: ids.hex(8), isSampled, isRandom: trace?.isRandom ?? false };
-  return { context, isRecorded: admission === 'admitted' };
-}
-
-/** A random id as a number from 0 to below 1. */
-function shareOf(traceId: string): number {
-  return Number.parseInt(traceId.slice(-7), 16) / 16 ** 7;
 }
 
 function draftOf(

@@ -88,7 +88,7 @@ test("a refused caller's flag counts for nothing, and its trace is only linked",
 
 test('above the limit spans are dropped and counted, and no new trace is sampled', async () => {
   const { call, spans, clock, metrics } = bed({ maxSpansPerSecond: 2 });
-  const flags = [{}, {}, {}, { traceparent: sampled }].map((headers) => call({ headers })?.slice(-2));
+  const flags = [[], [], [], [sampled]].map((traceparent) => call({ headers: { traceparent } })?.slice(-2));
   assert.deepEqual([flags, spans.length], [['01', '01', '00', '01'], 2]);
   assert.match(await metrics.text(), /spans_total\{result="dropped"\} 2/);
   await clock.advance(500);
