@@ -115,11 +115,6 @@ promises:
   Never recorded:
     runtime/sidecar/audit/never-recorded.test.ts:
       - "no secret of a request is in any line, span, metric or report"
-  Every call counts:
-    runtime/sidecar/audit/writer.test.ts:
-      - "every call is in exactly one line"
-    sidecar-envoy/audit.test.ts:
-      - "while nobody reads standard output, calls are answered"
   Outbound capture:
     sidecar-capture/capture.test.ts:
       - "the application outward"
@@ -347,6 +342,11 @@ promises:
       - "the same of what the application calls"
     runtime/sidecar/outbound/find.test.ts:
       - "a silent server costs one timeout, however many names are tried"
+  Unread log:
+    runtime/sidecar/audit/writer.test.ts:
+      - "every call is in exactly one line"
+    sidecar-envoy/audit.test.ts:
+      - "while nobody reads standard output, calls are answered"
   Local proxy:
     sidecar-envoy/explicit.test.ts:
       - "from outside, nothing listens where the proxy is"

@@ -91,7 +91,9 @@ export function podSuite(node: () => SidecarNode): void {
     test("nothing of a token is in the sidecar's log", async () => {
       const token = await tokenFor('agent');
       await bed.ask('tool', `http://agent:8080/logged?access_token=${token}`, token);
-      await untilSucceeds(async () => assert.match(await bed.logOf('agent', 'envoy-proxy'), /"path":"\/logged"/));
+      for (const line of [/"log":"audit".*"path":"\/logged"/, /"log":"access".*"path":"\/logged"/]) {
+        await untilSucceeds(async () => assert.match(await bed.logOf('agent', 'envoy-proxy'), line));
+      }
       const log = await bed.logOf('agent', 'envoy-proxy');
       assert.ok(!log.includes(token.slice(0, 40)), 'the token is in the log');
     });

@@ -171,6 +171,7 @@ describe('two strict pods', { skip }, () => {
       /decisions_total\{direction="outbound",decision="pass",reason="no-route",mtls="true"\} 1/,
     );
     await eventually(() => /"peer":"spiffe:\/\/[^"]*\/sa\/caller"/.test(callee.log()));
+    await eventually(() => /"log":"audit".*"caller":"spiffe:\/\/[^"]*\/sa\/caller"/.test(callee.log()));
     await eventually(() => /"upstreamPeer":"spiffe:\/\/[^"]*\/sa\/callee"/.test(caller.log()));
   });
 
