@@ -110,7 +110,7 @@ test("a client's own token has no user, also after it was narrowed", async (t) =
   assert.deepEqual(await bearerIn(sent.kind === 'pass' ? sent.set : {}), { user: undefined, client: 'agent-a' });
 });
 
-test("Keycloak sends no Date, but a token tells its time", async (t) => {
+test('Keycloak sends no Date, but a token tells its time', async (t) => {
   const skew = createClockSkew(systemClock);
   const keys = skew.watched(patientClient(t), realm.jwksUrl);
   await keys.ask({ method: 'GET', url: realm.jwksUrl, timeoutMs: 5_000 });

@@ -4,11 +4,15 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import * as fc from 'fast-check';
 import { sha256Hex } from '../../../../runtime/encoding/digest.ts';
+import { createRandomIds } from '../../../../runtime/process/random-ids.ts';
 import type { Direction } from '../../../../runtime/sidecar/decision.ts';
 import { createResponder } from '../../../../runtime/sidecar/ext-proc/respond.ts';
+import type { Span } from '../../../../runtime/sidecar/trace/span.ts';
+import { createTracer } from '../../../../runtime/sidecar/trace/tracer.ts';
 import { requestBytes } from '../ext-proc/fixtures.ts';
 import { key } from '../inbound/bed.ts';
 import { nowSeconds, signed, testKey } from '../inbound/fixtures.ts';
+import { traceSettings } from '../trace/fixtures.ts';
 import { auditBed } from './bed.ts';
 import { rulesBed } from './rules-bed.ts';
 
@@ -58,7 +62,7 @@ const mcp = fc.oneof(
   fc.constant({}),
 );
 const anyHeaders =
-  'cookie baggage tracestate mcp-session-id mcp-param-city x-api-key referer user-agent proxy-authorization';
+  'content-type traceparent cookie baggage tracestate mcp-session-id mcp-param-city x-api-key referer user-agent proxy-authorization';
 const request = fc.record({
   direction: fc.constantFrom<Direction>('inbound', 'outbound'),
   headers: fc
@@ -91,7 +95,14 @@ const request = fc.record({
 test('no secret of a request is in any line, span, metric or report', async () => {
   const bed = auditBed({ linesPerSecond: 100 });
   const { audit, clock, metrics, log } = bed;
-  const options = { rules: await rulesBed(), clock, metrics, log, onDecided: audit.record };
+  const spans: Span[] = [];
+  const tracer = createTracer({
+    ...bed,
+    ids: createRandomIds(),
+    settings: () => traceSettings({ endpoint: 'http://collector.invalid' }),
+    sink: { admit: () => 'admitted', add: (more) => void spans.push(...more), drop: () => assert.fail('dropped') },
+  });
+  const options = { rules: await rulesBed(), clock, metrics, log, trace: tracer.stamp, onDecided: audit.record };
   const responders = { inbound: createResponder('inbound', options), outbound: createResponder('outbound', options) };
   const recorded: string[] = [];
   const assertClean = (...texts: readonly string[]): void => {
@@ -113,7 +124,8 @@ test('no secret of a request is in any line, span, metric or report', async () =
         answered.resolve(answer);
       });
       await answered.promise;
-      assertClean(...bed.written.splice(0), JSON.stringify(audit.reports.current()));
+      tracer.allEnded();
+      assertClean(...bed.written.splice(0), JSON.stringify(spans.splice(0)), JSON.stringify(audit.reports.current()));
     }),
     { numRuns: 400 },
   );
@@ -122,6 +134,8 @@ test('no secret of a request is in any line, span, metric or report', async () =
   const all = recorded.join('');
   for (const seen of [
     '"user":"alice"',
+    '"user.hash":"',
+    'url.full',
     '[token]',
     'https://api/x',
     'decisions_total',
