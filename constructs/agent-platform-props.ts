@@ -2,6 +2,7 @@
 
 import type { FeatureGates } from '../runtime/config/schema/feature-gates.ts';
 import type { PartialConfig } from '../runtime/config/schema/platform.ts';
+import type { MonitoringProps } from './monitoring/monitoring.ts';
 import type { CertificateSource } from './platform/certificates.ts';
 import type { OperatorAccount } from './platform/installs.ts';
 import type { OAuthClientProps } from './platform/oauth-clients.ts';
@@ -208,6 +209,11 @@ export interface AgentPlatformProps extends Scheduling {
    * @default no NetworkPolicies
    */
   readonly networkPolicies?: NetworkPolicyProps;
+  /**
+   * Dashboards for Grafana, and scraping and alerts for the Prometheus Operator.
+   * @default the dashboards alone
+   */
+  readonly monitoring?: MonitoringProps;
   /**
    * How the operator registers OAuth clients in the realms of `config.oauthClients.registrars`.
    * @default 8 requests at once, a check every 10 minutes

@@ -5,6 +5,7 @@ import { oneOf } from '../runtime/api/schema.ts';
 import { Image } from '../runtime/config/schema/platform.ts';
 import type { Violation } from '../runtime/config/violation.ts';
 import type { AgentPlatformProps } from './agent-platform-props.ts';
+import { MonitoringSchema } from './monitoring/monitoring.ts';
 import { installSchemas } from './platform/installs.ts';
 import { LeaderElection } from './platform/leader-election.ts';
 import { networkSchemas, networkViolations } from './platform/network.ts';
@@ -44,6 +45,7 @@ export const platformPropSchemas = {
     }),
   ),
   leaderElection: optional(LeaderElection),
+  monitoring: optional(MonitoringSchema),
   oauthClients: optional(OAuthClients),
   proxyInitScc: optional(ProxyInitSccSchema),
   spireOperands: optional(Type.Unsafe<'auto' | false>({ enum: ['auto', false] })),

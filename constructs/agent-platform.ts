@@ -11,6 +11,7 @@ import { SignatureProtection } from './admission-policies/signature-protection.t
 import type { AgentPlatformProps } from './agent-platform-props.ts';
 import { AgentPlatformSchema, operatorPodViolations } from './agent-platform-schema.ts';
 import { refuseCollisions } from './collisions.ts';
+import { configWithScrapers, MonitoringObjects, monitoringViolations } from './monitoring/monitoring.ts';
 import { CertManagerCertificate } from './platform/certificates.ts';
 import { CustomResourceDefinitions } from './platform/crds.ts';
 import { OperatorDeployment } from './platform/deployment.ts';
@@ -82,6 +83,7 @@ export class AgentPlatform extends Construct {
       ...verificationViolations(props),
       ...operatorPodViolations(props),
       ...leaderElectionViolations(props),
+      ...monitoringViolations(props),
       ...sccViolations(props.proxyInitScc, this.namespace),
       ...below('config', strictViolations(props.config, props.featureGates)),
     ]);
@@ -105,7 +107,7 @@ export class AgentPlatform extends Construct {
 
     if (props.createNamespace ?? true) operatorNamespace(this, namespace, props);
     const crds = definitions === 'install' ? [new CustomResourceDefinitions(this, 'crds')] : [];
-    const { config, featureGates } = props;
+    const [config, featureGates] = [configWithScrapers(props), props.featureGates];
     const configMaps = new PlatformConfigMaps(this, 'config', { namespace, config, featureGates });
     const permissions = allPermissions(props);
     const prefix = instance === undefined ? serviceAccountName : nameOfInstance(install.serviceAccount, instance);
@@ -127,6 +129,7 @@ export class AgentPlatform extends Construct {
     this.shared = isOneOfSeveral(props) ? [...crds, ...verdicts] : [];
     this.#webhooks(props).node.addDependency(operator, ...policies);
     for (const policy of policies) policy.node.addDependency(operator);
+    new MonitoringObjects(this, 'monitoring', { ...props.monitoring, namespace, watched, crds: definitions });
     this.node.addValidation({
       validate: () => [
         ...nothingWatched(watched),

@@ -21,6 +21,7 @@ export {
   type AgentRuntimeProps,
   type IAgentRuntime,
 } from './agent-runtime.ts';
+export type { MonitoringProps } from './monitoring/monitoring.ts';
 export { type NamespaceConfig, NamespaceDefaults, type NamespaceDefaultsProps } from './namespace-defaults.ts';
 export { OrganisationRule } from './organisation-rules/organisation-rule.ts';
 export { RequireDigest } from './organisation-rules/require-digest.ts';

@@ -1,4 +1,4 @@
-/** Writes what is generated from the sources: CRD manifests, their cdk8s imports and the reference pages (`npm run gen`); `--check` only compares. */
+/** Writes what is generated from the sources: CRD manifests, their cdk8s imports, the reference pages and `monitoring/` (`npm run gen`); `--check` only compares. */
 
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,6 +10,7 @@ import { crdManifest, crdSources } from '../constructs/platform/crds.ts';
 import { apiGroup } from '../runtime/api/names.ts';
 import { parseCommandLine } from './command-line.ts';
 import { erasableImport } from './erasable-import.ts';
+import { monitoringFiles } from './monitoring/files.ts';
 import { referencePages } from './reference/pages.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
@@ -49,7 +50,7 @@ async function generatedFiles(): Promise<Generated> {
   // `cdk8s import` writes one module for each API group, so of two files only the second would remain.
   const both = [...crds.values()].join('---\n');
   const [imports, pages] = await Promise.all([importFiles(both), referencePages()]);
-  return new Map([...crds, ['docs/reference/crds.yaml', both], ...imports, ...pages]);
+  return new Map([...crds, ['docs/reference/crds.yaml', both], ...imports, ...pages, ...monitoringFiles()]);
 }
 
 function readOrEmpty(file: string): string {

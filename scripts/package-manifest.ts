@@ -40,7 +40,7 @@ export function packageManifest(
     type: 'module',
     engines: { node: `>=${neededNode}` },
     bin,
-    files: [codeFolder, commandFolder],
+    files: [codeFolder, commandFolder, 'monitoring'],
     // For tools that do not read `exports`.
     main: compiled(main).default,
     types: compiled(main).types,

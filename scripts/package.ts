@@ -29,7 +29,8 @@ export function makePackage(out: string): Package {
   const folder = path.join(out, 'package');
   rmSync(folder, { recursive: true, force: true });
   const manifest = writePackage(folder);
-  cpSync(path.join(root, 'LICENSE'), path.join(folder, 'LICENSE'));
+  for (const name of ['LICENSE', 'monitoring'])
+    cpSync(path.join(root, name), path.join(folder, name), { recursive: true });
   const [packed = ''] = npm('pack', folder, '--pack-destination', out, '--ignore-scripts', '--silent').split('\n');
   return { folder, tarball: path.join(out, packed), manifest };
 }

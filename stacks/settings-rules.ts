@@ -2,6 +2,7 @@
 
 import { operatorPodViolations } from '../constructs/agent-platform-schema.ts';
 import { agentNameViolations } from '../constructs/agent-schema.ts';
+import { monitoringViolations } from '../constructs/monitoring/monitoring.ts';
 import { installViolations } from '../constructs/platform/installs.ts';
 import { leaderElectionViolations } from '../constructs/platform/leader-election.ts';
 import { sccViolations } from '../constructs/platform/proxy-init-scc.ts';
@@ -23,6 +24,7 @@ export function settingsViolations(settings: PlatformSettings): readonly Violati
     ...verificationViolations(settings),
     ...operatorPodViolations(settings),
     ...leaderElectionViolations(settings),
+    ...monitoringViolations(settings),
     ...sccViolations(settings.proxyInitScc, settings.namespace ?? install.namespace),
     ...identityViolations(settings),
   ];

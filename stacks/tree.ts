@@ -42,6 +42,8 @@ const groups: Readonly<Record<string, string>> = {
   SecurityContextConstraints: '60-policy',
   MutatingWebhookConfiguration: '70-webhooks',
   ValidatingWebhookConfiguration: '70-webhooks',
+  PodMonitor: '75-monitoring',
+  PrometheusRule: '75-monitoring',
 };
 const otherGroup = '80-workloads';
 
@@ -64,7 +66,7 @@ export function isOperator({ metadata }: Manifest): boolean {
  * Objects of these kinds are the user's unless they are the operator's own. An agent's Deployment is applied with its
  * AgentRuntime, because it may need its sidecars to become ready.
  */
-const usersKinds = ['Deployment', 'FlowSchema', 'ResourceQuota'];
+const usersKinds = ['Deployment', 'FlowSchema', 'ResourceQuota', 'PodMonitor', 'PrometheusRule'];
 
 function groupOfObject(manifest: Manifest): string {
   return usersKinds.includes(manifest.kind) && !isOperator(manifest) ? otherGroup : groupOf(manifest.kind);

@@ -61,6 +61,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   'runtime/operator': ['runtime'],
   constructs: [
     'imports',
+    'monitoring',
     'runtime/api',
     'runtime/config',
     'runtime/encoding',

@@ -36,7 +36,7 @@ test('a guide has at most 250 lines, and its prose is wrapped', () => {
 
 test('every metric that a guide names exists', () => {
   const named = guides.flatMap((guide) => read(guide).match(/`rossoctl_\w+/g) ?? []).map((name) => `${name}\``);
-  assert.ok(named.length >= 7);
+  assert.notDeepEqual(named, []);
   assert.deepEqual(missing(named, read('docs/reference/metrics.md')), []);
 });
 

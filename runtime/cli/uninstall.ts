@@ -32,8 +32,8 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   });
   try {
     const found = await withProgress(terminal, 'reading the cluster', uninstaller.find());
-    const { gates, operators, resources, networkPolicies } = found;
-    const objects = [...gates, ...operators, ...resources, ...networkPolicies];
+    const { gates, monitoring, operators, resources, networkPolicies } = found;
+    const objects = [...gates, ...monitoring, ...operators, ...resources, ...networkPolicies];
     const every = [...objects.map(textOf), ...found.meshNamespaces.map(meshLabelsText)];
     reportOtherInstalls(found.install, terminal);
     const withClients = given.switches.has('oauth-clients');

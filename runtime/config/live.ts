@@ -88,6 +88,7 @@ const effects: Readonly<Record<string, Effect | undefined>> = Object.freeze({
   'networkPolicy.ingressFrom': noPod,
   'networkPolicy.egressTo': noPod,
   'networkPolicy.verifiedEgress': noPod,
+  'networkPolicy.scrapers': noPod,
   'networkPolicy.dns.profile': noPod,
   'networkPolicy.dns.peers': noPod,
   'rollout.maxConcurrentWorkloads': noPod,

@@ -29,6 +29,7 @@ export interface Observing {
 export function observe(card: AgentCard, reader: Reader, by: Observing): Observed {
   const { namespace = '' } = card.metadata;
   const layers = by.layers.lastGood(reader, namespace);
+  const { config } = namespaceConfig(layers);
   const own = policiesOf(reader, card);
   const awaited = awaitedOf(own, card, reader);
   const target = ofTarget(card, reader, targetOf(card));
@@ -41,7 +42,8 @@ export function observe(card: AgentCard, reader: Reader, by: Observing): Observe
     isTerminating: reader.get(namespaces, { name: namespace })?.metadata.deletionTimestamp !== undefined,
     policySettings: {
       operatorNamespace: by.operatorNamespace,
-      settings: namespaceConfig(layers).config.networkPolicy,
+      settings: config.networkPolicy,
+      metricsPort: config.proxy.healthPort,
       admitsAmbientProbes: by.admitsAmbientProbes,
     },
     problems: layers.problems,

@@ -4,7 +4,7 @@ import type { AgentCard } from '../api/agent-card.ts';
 import { ambientProbeRanges } from '../api/istio.ts';
 import { kinds } from '../api/kinds.ts';
 import type { LabelSelector, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyRule } from '../api/kubernetes.ts';
-import { annotations, apiVersion, labels, labelValue, managedBy, policyType } from '../api/names.ts';
+import { annotations, apiVersion, healthPort, labels, labelValue, managedBy, policyType } from '../api/names.ts';
 import type { NetworkPolicySection, PeerOnPorts } from '../config/schema/network-policy.ts';
 import type { Fragment } from '../engine/types.ts';
 import { dnsRules } from './dns.ts';
@@ -13,6 +13,8 @@ import { operatorPods, peerOf, portsOf, verifiedAgents } from './peers.ts';
 export interface PolicySettings {
   readonly operatorNamespace: string;
   readonly settings: NetworkPolicySection;
+  /** `proxy.healthPort`. */
+  readonly metricsPort: number;
   /** In Istio's ambient mode the kubelet's probes come from an address that some network plugins do not take for the node's. */
   readonly admitsAmbientProbes?: boolean | undefined;
 }
@@ -23,24 +25,32 @@ export interface PolicyRules {
   readonly egress: readonly NetworkPolicyRule[];
 }
 
-export function permissiveRules({ operatorNamespace, settings, admitsAmbientProbes }: PolicySettings): PolicyRules {
+export function permissiveRules(around: PolicySettings): PolicyRules {
+  const { operatorNamespace, settings } = around;
   const known = [verifiedAgents, operatorPods(operatorNamespace)];
-  const ingress = [...peerRules('from', known, settings.ingressFrom), ...probeRules(admitsAmbientProbes)];
+  const ingress = [...peerRules('from', known, settings.ingressFrom), ...probeRules(around), ...scrapeRules(around)];
   if (settings.verifiedEgress === 'open') return { ingress, egress: [{}] };
   return { ingress, egress: [...peerRules('to', known, settings.egressTo), ...dnsRules(settings.dns)] };
 }
 
-/** Allows only DNS and the operator, which must still fetch the card so that the agent can recover. */
-export function restrictiveRules({ operatorNamespace, settings, admitsAmbientProbes }: PolicySettings): PolicyRules {
+/** Allows only DNS, scrapers and the operator, which must still fetch the card so that the agent can recover. */
+export function restrictiveRules(around: PolicySettings): PolicyRules {
+  const { operatorNamespace, settings } = around;
   const operator = operatorPods(operatorNamespace);
   return {
-    ingress: [{ from: [operator] }, ...probeRules(admitsAmbientProbes)],
+    ingress: [{ from: [operator] }, ...probeRules(around), ...scrapeRules(around)],
     egress: [{ to: [operator] }, ...dnsRules(settings.dns)],
   };
 }
 
-function probeRules(isAdmitted = false): readonly NetworkPolicyRule[] {
+function probeRules({ admitsAmbientProbes: isAdmitted = false }: PolicySettings): readonly NetworkPolicyRule[] {
   return isAdmitted ? [{ from: ambientProbeRanges.map((cidr) => ({ ipBlock: { cidr } })) }] : [];
+}
+
+/** By number, since not every network plugin finds the named ports of native sidecars; by name, for a sidecar that had to take another. */
+function scrapeRules({ settings: { scrapers }, metricsPort }: PolicySettings): readonly NetworkPolicyRule[] {
+  const ports = portsOf({ ports: [{ port: metricsPort }, { port: healthPort }] });
+  return scrapers.length === 0 ? [] : [{ ports, from: scrapers.map(peerOf) }];
 }
 
 /** Peers without ports share one rule. Each peer with ports gets its own. */

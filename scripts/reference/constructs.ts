@@ -19,6 +19,7 @@ const schemas: Readonly<Record<string, Readonly<Record<string, SchemaNode>> | un
   CardFetchProps: platform['cardFetches']?.properties,
   ApiRequestProps: platform['apiRequests']?.properties,
   LeaderElectionProps: platform['leaderElection']?.properties,
+  MonitoringProps: platform['monitoring']?.properties,
   NetworkPolicyProps: platform['networkPolicies']?.properties,
   AgentProps: AgentPropsSchema.properties as Readonly<Record<string, SchemaNode>>,
   AgentRuntimeProps: AgentRuntimeSpec.properties as Readonly<Record<string, SchemaNode>>,

@@ -62,6 +62,7 @@ const elsewhere: Readonly<Record<string, string>> = {
   config: 'See [platform configuration](#platform-configuration).',
   defaults: 'Defaults of the namespace: see [what a namespace may set](#what-a-namespace-may-set).',
   featureGates: 'See [feature gates](#feature-gates).',
+  scrapers: 'Sets `networkPolicy.scrapers` of the [platform configuration](#platform-configuration).',
 };
 
 function environmentParts(key: string, declarations: readonly Declaration[]): readonly string[] {

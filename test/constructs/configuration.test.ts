@@ -32,7 +32,9 @@ test('what is set is what the operator reads back', () => {
 
 test('what is not set makes no ConfigMap with values', () => {
   assert.equal(
-    platform().some(({ kind, data }) => kind === 'ConfigMap' && data !== undefined),
+    platform({ monitoring: { dashboards: false } }).some(
+      ({ kind, data }) => kind === 'ConfigMap' && data !== undefined,
+    ),
     false,
   );
 });

@@ -7,7 +7,9 @@ import path from 'node:path';
 const folder = path.resolve(import.meta.dirname, '../golden/synth');
 
 /** Fails with the difference, and says how to accept it. */
-export function assertGolden(name: string, actual: string): void {
+export function assertGolden(name: string, text: string): void {
+  // Each dashboard is a long line, and has its own file in `monitoring/`.
+  const actual = text.replaceAll(/^( +rossoctl-\w+\.json:) .*/gm, '$1 …');
   const file = path.join(folder, name);
   if (process.env['UPDATE_GOLDEN'] === '1') {
     mkdirSync(path.dirname(file), { recursive: true });

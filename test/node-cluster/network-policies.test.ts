@@ -7,6 +7,7 @@ import { install } from '../../runtime/api/names.ts';
 import { canRunNode } from '../lab/up.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { untilSucceeds } from '../support/until.ts';
+import { platformConfig, putConfigMap } from '../support/workload-objects.ts';
 import { type EnforcementBed, type Place, startEnforcementBed } from './enforcement-bed.ts';
 import { restartsOf } from './node-bed.ts';
 
@@ -86,6 +87,18 @@ describe('network policies on a node', { skip }, () => {
       [keycloak, plain, true],
       [impostor, plain, true],
     ]);
+  });
+
+  test('a scraper reaches the port of the metrics of a restricted agent, and no other', async () => {
+    const namespaceSelector = { matchLabels: { 'kubernetes.io/metadata.name': install.namespace } };
+    const scrapers = [{ namespaceSelector, podSelector: { matchLabels: { app: 'keycloak' } } }];
+    const config = { proxy: { healthPort: 9000 }, networkPolicy: { scrapers } };
+    await putConfigMap(bed.client, platformConfig(JSON.stringify(config)));
+    const scrape = `(echo metrics; sleep 1) | timeout 2 nc ${await bed.addressOf(gamma)} 9000 || true`;
+    await untilPrints(keycloak, scrape, /metrics/);
+    const [other] = await Promise.all([bed.exec(plain, scrape), assertCall(keycloak, gamma, false)]);
+    assert.equal(other, '');
+    await putConfigMap(bed.client, platformConfig('{}'));
   });
 
   test('a restricted agent resolves names over UDP and TCP, and reaches nothing else of the DNS pods', async () => {

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crdNames } from '../../runtime/api/crds.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
+import { monitoringKinds } from '../../runtime/api/monitoring.ts';
 import { install } from '../../runtime/api/names.ts';
 import type { KubeObject } from '../../runtime/engine/types.ts';
 import { findInstalledObjects, networkPoliciesIn, textOf } from '../../runtime/operator/install/installed-objects.ts';
@@ -11,7 +12,7 @@ import { cli } from '../runtime/cli/run-cli.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { carriedBy, nothingCarried, untilGone } from '../support/enrolments.ts';
 import { useOperatorBed } from '../support/operator-bed.ts';
-import { applyAll, kindOf } from '../support/operator-platform.ts';
+import { applyAll, kindOf, platformObjects } from '../support/operator-platform.ts';
 import { createNamespace, runtimeFor, type Written, workload } from '../support/workload-objects.ts';
 import { verifying, verifyingFlags } from './card-life.ts';
 import { enrol, speakingA2a, stored } from './objects.ts';
@@ -106,8 +107,23 @@ async function deleteCrds(): Promise<void> {
   }
 }
 
+/** Definitions that take any spec stand in for the Prometheus Operator's. */
+async function installMonitoring(): Promise<void> {
+  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+  const [group, versions] = ['monitoring.coreos.com', [{ name: 'v1', served: true, storage: true, schema }]];
+  const definitions = Object.values(monitoringKinds).map(({ kind, plural }) => ({
+    apiVersion: kinds.customResourceDefinition.apiVersion,
+    kind: kinds.customResourceDefinition.kind,
+    metadata: { name: `${plural}.${group}` },
+    spec: { group, scope: 'Namespaced', names: { kind, plural }, versions },
+  }));
+  const objects = platformObjects({ monitoring: { prometheusOperator: true } }, 0);
+  await applyAll(client, [...definitions, ...objects.filter(({ apiVersion }) => apiVersion.startsWith(group))]);
+}
+
 test('uninstall lists what it would delete, deletes it with --yes, and can be repeated', async () => {
   const operator = await startEnrolled('team1');
+  await installMonitoring();
   const preview = await uninstall();
   assert.equal(preview.code, 0, preview.err);
   for (const line of [
@@ -115,6 +131,8 @@ test('uninstall lists what it would delete, deletes it with --yes, and can be re
     'ValidatingAdmissionPolicy agent-card-status-protection',
     'ValidatingAdmissionPolicy agent-label-protection',
     'ValidatingAdmissionPolicy agent-pod-dry-run-only',
+    'PrometheusRule rossoctl-system/rossoctl',
+    'PodMonitor rossoctl-system/rossoctl-sidecars',
     'AgentRuntime team1/a-deployment',
     'AgentCard team1/a-statefulset-statefulset-card',
     'NetworkPolicy team1/a-deployment-signature-policy',

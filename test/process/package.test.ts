@@ -196,12 +196,13 @@ test('the command line says its version and works offline, without any package b
   assert.equal(incomplete.status, 2);
 });
 
-test('the package holds code, declarations and its licence, and no source, test or path of this machine', () => {
+test('the package holds code, declarations, monitoring and its licence, and no source, test or path of this machine', () => {
   const files = globSync('**/*', { cwd: made.folder, withFileTypes: true }).filter((entry) => entry.isFile());
   const listed = files.map((entry) => path.relative(made.folder, path.join(entry.parentPath, entry.name)));
-  assert.ok(listed.includes('LICENSE'));
+  for (const file of ['LICENSE', 'monitoring/rules.yaml']) assert.ok(listed.includes(file), file);
   const strange = listed.filter(
-    (file) => !/\.(js|d\.ts|md)$|^(LICENSE|package\.json)$/.test(file) || /(^|\/)test\//.test(file),
+    (file) =>
+      !/\.(js|d\.ts|md)$|^(LICENSE|package\.json)$|^(dist\/js\/)?monitoring\//.test(file) || /(^|\/)test\//.test(file),
   );
   assert.deepEqual(strange, []);
   const naming = listed.filter((file) => readFileSync(path.join(made.folder, file), 'utf8').includes(root));

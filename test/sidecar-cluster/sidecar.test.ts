@@ -7,6 +7,7 @@ import { type Provider, startProvider } from '../support/identity-provider.ts';
 import { type SidecarNode, startSidecarNode } from './bed.ts';
 import { exchangeSuite, members } from './exchange.suite.ts';
 import { liveSuite } from './live.suite.ts';
+import { monitoringSuite } from './monitoring.suite.ts';
 import { podSuite } from './pod.suite.ts';
 import { registrationSuite } from './registration.suite.ts';
 import { rolloutSuite } from './rollout.suite.ts';
@@ -48,5 +49,6 @@ describe('the sidecar on a node', { skip, concurrency: true }, () => {
   });
   describe('pods beside SPIRE', inOrder, () => spireSuite(() => ({ node, spire })));
   describe('an agent that follows the operator', inOrder, () => liveSuite(() => node));
+  describe('an agent that Prometheus scrapes', inOrder, () => monitoringSuite(() => node));
   describe('an injected pod', inOrder, () => podSuite(() => node));
 });

@@ -15,10 +15,15 @@ import type { Violation } from '../violation.ts';
 
 /** Expects a configuration that the schema accepts. Required fields may still be missing. */
 export function peerViolations({ networkPolicy }: PartialConfig): readonly Violation[] {
-  const { ingressFrom, egressTo, dns } = networkPolicy ?? {};
-  return Object.entries({ ingressFrom, egressTo, 'dns.peers': dns?.peers }).flatMap(([list, peers = []]) =>
-    peers.flatMap((peer, i) => ofPeer(peer, `networkPolicy.${list}[${i}]`)),
+  const { ingressFrom, egressTo, scrapers, dns } = networkPolicy ?? {};
+  return Object.entries({ ingressFrom, egressTo, scrapers, 'dns.peers': dns?.peers }).flatMap(([list, peers = []]) =>
+    peersViolations(peers, `networkPolicy.${list}`),
   );
+}
+
+/** The same for one list. */
+export function peersViolations(peers: readonly PeerOnPorts[], path: string): readonly Violation[] {
+  return peers.flatMap((peer, i) => ofPeer(peer, `${path}[${i}]`));
 }
 
 function ofPeer(peer: PeerOnPorts, path: string): readonly Violation[] {

@@ -131,6 +131,8 @@ export const NetworkPolicySection = Type.Object({
   egressTo: Type.Array(PeerOnPorts, { maxItems: 32 }),
   /** `open`: verified agents reach everything. `agents`: only each other, DNS, the operator and `egressTo`. */
   verifiedEgress: oneOf(['open', 'agents']),
+  /** Peers, such as Prometheus, that may reach the port `rossoctl-health` of every agent, verified or not. */
+  scrapers: Type.Array(Peer, { maxItems: 32 }),
   /** The cluster's DNS servers, which every agent may reach. */
   dns: Type.Object({
     /** The cluster's kind of DNS setup. */
@@ -145,5 +147,6 @@ export const networkPolicyDefaults: NetworkPolicySection = {
   ingressFrom: [],
   egressTo: [],
   verifiedEgress: 'open',
+  scrapers: [],
   dns: { profile: 'default', peers: [] },
 };

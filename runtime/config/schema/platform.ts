@@ -283,7 +283,7 @@ export const compiledDefaults: PlatformConfig = deepFreeze<PlatformConfig>({
   rollout: { maxConcurrentWorkloads: 10, paused: false, deadlineSeconds: 600 },
 });
 
-/** Settings that a namespace may not set: images, the proxy's uid and ports, the mounted node folder, DNS, registrars, the bound on spans, audit lines and the rollout pace. */
+/** Settings that a namespace may not set: images, the proxy's uid and ports, the mounted node folder, scrapers, DNS, registrars, the bound on spans, audit lines and the rollout pace. */
 export const platformOnly = [
   'images',
   'proxy.uid',
@@ -292,6 +292,7 @@ export const platformOnly = [
   'proxy.adminPort',
   'proxy.healthPort',
   'spiffe.socketPath',
+  'networkPolicy.scrapers',
   'networkPolicy.dns',
   'oauthClients.registrars',
   'oauthClients.await',

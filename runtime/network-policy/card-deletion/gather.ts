@@ -53,9 +53,10 @@ async function planForPods(
   const found = await live.list(kinds.pod, { namespace, labels: selectorText(selector) });
   if (namespace === operatorNamespace && found.some(isOperator)) return {};
   const pods = sortPods(card, found, successor);
-  const settings = namespaceConfig(layers.lastGood(reader, namespace)).config.networkPolicy;
+  const { networkPolicy: settings, proxy } = namespaceConfig(layers.lastGood(reader, namespace)).config;
   // Restrictive whatever the verdict was, because the verdict ends with the card.
-  const plan = closePods(card, selector, pods, restrictiveRules({ operatorNamespace, settings }));
+  const rules = restrictiveRules({ operatorNamespace, settings, metricsPort: proxy.healthPort });
+  const plan = closePods(card, selector, pods, rules);
   // A foreground deletion removes what a pod owns before the pod, so the policy waits until all pods are terminating.
   const isEarly = isForeground(workload) && pods.outliving.some((pod) => !isDeleted(pod) || isForeground(pod));
   return isEarly ? { ...plan, pending: 'the pods of the workload are not all being deleted yet' } : plan;

@@ -2,11 +2,12 @@
 
 import { kinds } from '../../api/kinds.ts';
 import type { Deployment, WebhookConfiguration } from '../../api/kubernetes.ts';
+import { monitoringKinds } from '../../api/monitoring.ts';
 import { configMaps, install, nameOfInstance, operatorPodLabels, policies, webhooks } from '../../api/names.ts';
 import { quarantineEntries } from '../../api/quarantine.ts';
 import { keyOf } from '../../engine/cache/store.ts';
 import { type Client, liveReader } from '../../engine/client/client.ts';
-import { isNotFound } from '../../engine/errors.ts';
+import { ApiError, isNotFound } from '../../engine/errors.ts';
 import type { Kind, KubeObject, ObjectMeta, ObjectRef } from '../../engine/types.ts';
 import { isMadeByOperator } from '../../network-policy/ownership.ts';
 import { selectorText } from '../../workload/selector.ts';
@@ -24,6 +25,8 @@ import { findMeshNamespaces } from './mesh-labels.ts';
 export interface InstalledObjects {
   /** Webhook registrations and admission policies, which refuse changes or wait for the operator. */
   readonly gates: readonly ObjectRef[];
+  /** The alerts, which would report the operator as down, and the PodMonitors. */
+  readonly monitoring: readonly ObjectRef[];
   readonly operators: readonly ObjectRef[];
   /** AgentRuntimes and AgentCards. Only a running controller removes their finalizers. */
   readonly resources: readonly ObjectRef[];
@@ -40,6 +43,7 @@ export interface InstalledObjects {
 /** Namespaces to look in; undefined: all. */
 type Namespaces = readonly string[] | undefined;
 
+const ownLabel = `app.kubernetes.io/name=${operatorPodLabels['app.kubernetes.io/name']}`;
 const policyGroup = 'admissionregistration.k8s.io/v1';
 const policyKind: Kind = {
   apiVersion: policyGroup,
@@ -84,6 +88,7 @@ export async function findInstalledObjects(
       ...bindings.filter(isOurs).map(ref(bindingKind)),
       ...admissionPolicies.filter(isOurs).map(ref(policyKind)),
     ],
+    monitoring: await monitoringIn(client, chosen.namespace),
     operators: chosen.operators,
     resources: await resourcesIn(client, chosen.namespaces),
     networkPolicies: await networkPoliciesIn(client, chosen.namespaces),
@@ -92,6 +97,19 @@ export async function findInstalledObjects(
     closedAgents: await closedAgentsIn(client, chosen.namespace),
     install: chosen,
   };
+}
+
+/** Whoever may not list these kinds can still uninstall: the objects block nothing, and go with the manifests. */
+async function monitoringIn(client: Client, namespace: string): Promise<readonly ObjectRef[]> {
+  const of = async (kind: Kind) => (await all(client, kind, { namespace, labels: ownLabel })).map(ref(kind));
+  try {
+    return namespace === ''
+      ? []
+      : [...(await of(monitoringKinds.prometheusRule)), ...(await of(monitoringKinds.podMonitor))];
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 403) return [];
+    throw error;
+  }
 }
 
 async function closedAgentsIn(client: Client, namespace: string): Promise<readonly string[]> {
@@ -150,9 +168,7 @@ async function operatorsIn(
   const [labelled, named, bindings] = await Promise.all([
     all(client, kinds.deployment, { labels: selectorText({ matchLabels: operatorPodLabels }) }),
     liveReader(client).get(kinds.deployment, { namespace: own, name: install.deployment }),
-    all(client, clusterRoleBindingKind, {
-      labels: `app.kubernetes.io/name=${operatorPodLabels['app.kubernetes.io/name']}`,
-    }),
+    all(client, clusterRoleBindingKind, { labels: ownLabel }),
   ]);
   const accounts = bindings.flatMap(({ subjects = [] }) =>
     subjects.map(({ namespace, name }) => `${namespace}/${name}`),
@@ -201,7 +217,7 @@ function isOurWebhook({ webhooks: entries = [] }: WebhookConfiguration): boolean
 }
 
 /** Returns an empty list if the cluster does not serve the kind. */
-async function all<T extends KubeObject>(client: Client, kind: Kind<T>, more: { readonly labels?: string } = {}) {
+async function all<T extends KubeObject>(client: Client, kind: Kind<T>, more: Parameters<Client['list']>[1] = {}) {
   try {
     return (await client.list(kind, more)).items;
   } catch (error) {

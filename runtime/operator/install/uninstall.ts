@@ -62,6 +62,7 @@ export function createUninstaller(options: UninstallOptions): Uninstaller {
     run: async (found, onLeft) => {
       // Webhooks and policies go first: without an operator they would block other clients.
       await removeAll(client, found.gates, report);
+      await removeAll(client, found.monitoring, report);
       await removeAll(client, found.operators, report);
       for (const each of found.resources) await remove(client, each);
       if (found.resources.length > 0)

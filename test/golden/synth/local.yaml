@@ -710,6 +710,51 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
+  annotations:
+    grafana_folder: rossoctl
+  labels:
+    app.kubernetes.io/component: monitoring
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+    grafana_dashboard: "1"
+  name: rossoctl-dashboard-agent
+  namespace: rossoctl-system
+data:
+  rossoctl-agent.json: …
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  annotations:
+    grafana_folder: rossoctl
+  labels:
+    app.kubernetes.io/component: monitoring
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+    grafana_dashboard: "1"
+  name: rossoctl-dashboard-fleet
+  namespace: rossoctl-system
+data:
+  rossoctl-fleet.json: …
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  annotations:
+    grafana_folder: rossoctl
+  labels:
+    app.kubernetes.io/component: monitoring
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+    grafana_dashboard: "1"
+  name: rossoctl-dashboard-operator
+  namespace: rossoctl-system
+data:
+  rossoctl-operator.json: …
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
   labels:
     app.kubernetes.io/component: configuration
     app.kubernetes.io/name: rossoctl-operator

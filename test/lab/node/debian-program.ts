@@ -22,6 +22,11 @@ export function ensureRegistry(report: Report): Promise<string> {
   return ensureProgram({ debianPackage: 'docker-registry', anyOf: ['usr/bin/docker-registry'] }, report);
 }
 
+/** The path of Prometheus or of its `promtool`. */
+export function ensurePrometheus(program: 'prometheus' | 'promtool', report: Report): Promise<string> {
+  return ensureProgram({ debianPackage: 'prometheus', anyOf: [`usr/bin/${program}`] }, report);
+}
+
 async function ensureProgram({ debianPackage, anyOf }: DebianProgram, report: Report): Promise<string> {
   const name = basename(anyOf[0] ?? debianPackage);
   const path = join(cacheDir(), name, name);

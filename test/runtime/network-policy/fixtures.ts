@@ -25,7 +25,11 @@ export const now = new Date('2026-01-01T12:00:00Z');
 export const selector: LabelSelector = { matchLabels: { app: 'weather' } };
 
 export function policySettings(settings: Partial<NetworkPolicySection> = {}): PolicySettings {
-  return { operatorNamespace: 'rossoctl-system', settings: { ...networkPolicyDefaults, ...settings } };
+  return {
+    operatorNamespace: 'rossoctl-system',
+    metricsPort: 15125,
+    settings: { ...networkPolicyDefaults, ...settings },
+  };
 }
 
 export function condition(type: string, status: Condition['status'], more: Partial<Condition> = {}): Condition {

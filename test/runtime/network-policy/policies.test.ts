@@ -70,3 +70,12 @@ test('in Istio’s ambient mode both policies also admit the kubelet’s probes'
     });
   }
 });
+
+test('both policies admit scrapers, to the port of the metrics alone', () => {
+  const scrapers = [{ namespaceSelector: { matchLabels: { team: 'monitoring' } } }];
+  const ports = [15125, 'rossoctl-health'].map((port) => ({ protocol: 'TCP', port }));
+  for (const rules of [permissiveRules, restrictiveRules]) {
+    const { ingress, egress } = rules(policySettings());
+    assert.deepEqual(rules(policySettings({ scrapers })), { ingress: [...ingress, { ports, from: scrapers }], egress });
+  }
+});
