@@ -1,4 +1,4 @@
-/** A namespace for agents: the object itself, its injection label and its defaults. */
+/** A namespace for agents: the object itself, its injection label, its defaults and its account for the fleet page. */
 
 import { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
@@ -6,6 +6,7 @@ import { Type } from 'typebox';
 import { labels } from '../runtime/api/names.ts';
 import { refuseCollisions } from './collisions.ts';
 import { type NamespaceConfig, NamespaceDefaults } from './namespace-defaults.ts';
+import { teamViewer } from './platform/fleet.ts';
 import { clusterScoped } from './platform/platform-objects.ts';
 import { agentNamespaceViolations } from './platform/watched-namespaces.ts';
 import { NamespaceName } from './props/prop-schemas.ts';
@@ -25,12 +26,18 @@ export interface AgentNamespaceProps {
    * @default none: the platform's configuration applies
    */
   readonly defaults?: NamespaceConfig | undefined;
+  /**
+   * Whether to create the account `rossoctl-fleet-viewer` and its Roles, by which a team sees this namespace on the fleet page.
+   * @default the value of `create`
+   */
+  readonly fleetViewer?: boolean | undefined;
 }
 
 const Schema = Type.Object({
   name: NamespaceName,
   create: Type.Optional(Type.Boolean()),
   defaults: Type.Optional(Type.Unsafe<NamespaceConfig>({ type: 'object' })),
+  fleetViewer: Type.Optional(Type.Boolean()),
 });
 
 /**
@@ -55,6 +62,7 @@ export class AgentNamespace extends Construct {
       });
       clusterScoped(namespace);
     }
+    if (props.fleetViewer ?? props.create ?? true) teamViewer(this, props.name);
     if (props.defaults !== undefined) {
       new NamespaceDefaults(this, 'defaults', { namespace: props.name, config: props.defaults });
     }

@@ -4,6 +4,7 @@ import type { FeatureGates } from '../runtime/config/schema/feature-gates.ts';
 import type { PartialConfig } from '../runtime/config/schema/platform.ts';
 import type { MonitoringProps } from './monitoring/monitoring.ts';
 import type { CertificateSource } from './platform/certificates.ts';
+import type { FleetProps } from './platform/fleet.ts';
 import type { OperatorAccount } from './platform/installs.ts';
 import type { OAuthClientProps } from './platform/oauth-clients.ts';
 import type { ProxyInitSccProps } from './platform/proxy-init-scc.ts';
@@ -231,6 +232,12 @@ export interface AgentPlatformProps extends Scheduling {
    * @default 'auto', but false in namespaced mode
    */
   readonly spireOperands?: 'auto' | false;
+  /**
+   * The fleet page, which `rossoctl dashboard` opens and `why` and `doctor` ask. With `false` the operator serves none, and its Service,
+   * account and roles are left out.
+   * @default served, without links to traces
+   */
+  readonly fleet?: FleetProps | false;
   /**
    * Platform configuration that differs from the compiled defaults, as ConfigMap `rossoctl-platform-config`.
    * @default no ConfigMap

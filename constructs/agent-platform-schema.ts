@@ -6,6 +6,7 @@ import { Image } from '../runtime/config/schema/platform.ts';
 import type { Violation } from '../runtime/config/violation.ts';
 import type { AgentPlatformProps } from './agent-platform-props.ts';
 import { MonitoringSchema } from './monitoring/monitoring.ts';
+import { Fleet } from './platform/fleet.ts';
 import { installSchemas } from './platform/installs.ts';
 import { LeaderElection } from './platform/leader-election.ts';
 import { networkSchemas, networkViolations } from './platform/network.ts';
@@ -49,6 +50,7 @@ export const platformPropSchemas = {
   oauthClients: optional(OAuthClients),
   proxyInitScc: optional(ProxyInitSccSchema),
   spireOperands: optional(Type.Unsafe<'auto' | false>({ enum: ['auto', false] })),
+  fleet: optional(Fleet),
   ...installSchemas,
   ...verificationSchemas,
 } as const satisfies Readonly<Record<keyof Omit<AgentPlatformProps, 'watch' | 'config' | 'featureGates'>, TSchema>>;

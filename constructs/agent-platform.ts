@@ -16,6 +16,7 @@ import { CertManagerCertificate } from './platform/certificates.ts';
 import { CustomResourceDefinitions } from './platform/crds.ts';
 import { OperatorDeployment } from './platform/deployment.ts';
 import { DeveloperRoles } from './platform/developer-roles.ts';
+import { FleetAccess } from './platform/fleet.ts';
 import { type Install, installConflicts, installViolations } from './platform/installs.ts';
 import { leaderElectionFlags, leaderElectionViolations } from './platform/leader-election.ts';
 import { portsOf } from './platform/network.ts';
@@ -63,6 +64,7 @@ export class AgentPlatform extends Construct {
   readonly #watched: WatchedNamespaces;
   readonly #install: Install;
   readonly #rbac: OperatorRbac;
+  readonly #fleet: FleetAccess | undefined;
 
   /**
    * Throws on an unknown or invalid prop. Synthesis fails if namespaced mode lists no namespace; if the configuration
@@ -114,6 +116,7 @@ export class AgentPlatform extends Construct {
     this.#rbac = new OperatorRbac(this, 'rbac', { ...account, prefix, watched, permissions });
     if (watched.kind === 'cluster') new DeveloperRoles(this, 'developer-roles');
     new QuarantineList(this, 'quarantine', namespace);
+    this.#fleet = props.fleet === false ? undefined : new FleetAccess(this, 'fleet', { namespace, instance, watched });
     this.#scc(props);
     const operator = this.#operator(props);
     operator.node.addDependency(...crds, configMaps, this.#rbac, this.#priorities(props));
@@ -156,6 +159,7 @@ export class AgentPlatform extends Construct {
     );
     this.#watched.add(name);
     this.#rbac.addNamespace(name);
+    this.#fleet?.addNamespace(name);
   }
 
   /** The watched namespaces, sorted. Empty in cluster mode, which watches all of them. */
@@ -184,6 +188,7 @@ export class AgentPlatform extends Construct {
       ports: portsOf(props),
       hostNetwork: props.hostNetwork ?? false,
       certificates: props.certificates ?? 'self-managed',
+      fleet: props.fleet,
       flags: {
         instance: props.instance,
         ...(this.deploymentName === install.deployment ? {} : { 'deployment-name': this.deploymentName }),

@@ -67,7 +67,8 @@ function sentence([first, ...others]: readonly Collision[]): readonly string[] {
   if (others.length === 0)
     return [`${what} is made ${paths.length} times, by ${listed(paths)}: ${remedyFor(identity)}`];
   const count = others.length === 1 ? 'one more object' : `${others.length} more objects`;
-  const remedy = 'remove all but one, or have each make its own under other names';
+  const apart = 'remove all but one, or have each make its own under other names';
+  const remedy = identity.kind === 'Namespace' ? remedyFor(identity) : apart;
   return [`${what} and ${count} are made ${paths.length} times, by ${listed(makersOf(paths))}: ${remedy}`];
 }
 

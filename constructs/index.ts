@@ -28,6 +28,7 @@ export { RequireDigest } from './organisation-rules/require-digest.ts';
 export { RestrictedPods, type RestrictedPodsProps } from './organisation-rules/restricted-pods.ts';
 export type { CertificateSource } from './platform/certificates.ts';
 export { CustomResourceDefinitions } from './platform/crds.ts';
+export type { FleetProps } from './platform/fleet.ts';
 export type { OperatorAccount } from './platform/installs.ts';
 export type { OAuthClientProps } from './platform/oauth-clients.ts';
 export type { ProxyInitSccProps } from './platform/proxy-init-scc.ts';

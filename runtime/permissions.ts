@@ -8,6 +8,7 @@ import { authBridgePermissions } from './authbridge/permissions.ts';
 import { type RegistrationUse, permissions as registrationPermissions } from './client-registration/permissions.ts';
 import { permissions as controlPermissions } from './control/permissions.ts';
 import type { Permission } from './engine/types.ts';
+import { permissions as fleetPermissions } from './fleet/permissions.ts';
 import { permissions as istioMeshPermissions } from './istio-mesh/permissions.ts';
 import { permissions as networkPolicyPermissions } from './network-policy/permissions.ts';
 import {
@@ -34,6 +35,7 @@ export interface Uses {
   readonly spireOperands: Parameters<typeof managesSpireOperands>[0];
   readonly isNamespaced: boolean;
   readonly enrolsIstioAmbient: boolean;
+  readonly servesFleet: boolean;
 }
 
 export function permissionsFor(uses: Uses): readonly Permission[] {
@@ -53,6 +55,7 @@ export function permissionsFor(uses: Uses): readonly Permission[] {
     ...validationPermissions,
     ...authBridgePermissions,
     ...controlPermissions,
+    ...(uses.servesFleet ? fleetPermissions : []),
   ];
 }
 

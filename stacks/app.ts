@@ -36,8 +36,8 @@ function platformApp(settings: PlatformLayer): App {
   const app = new App();
   const { namespaces = [], mode = 'cluster', requireImageDigest: _, ...props } = settings.platform;
   const spaces = new Chart(app, 'namespaces', { disableResourceNameHashes: true });
-  for (const { name, create, defaults } of namespaces) {
-    new AgentNamespace(spaces, name, { name, create, defaults });
+  for (const { name, create, defaults, fleetViewer = props.fleet === false ? false : undefined } of namespaces) {
+    new AgentNamespace(spaces, name, { name, create, defaults, fleetViewer });
   }
   const platform = new Chart(app, 'platform', { disableResourceNameHashes: true });
   const watch = mode === 'cluster' ? { kind: mode } : { kind: mode, namespaces: namespaces.map(({ name }) => name) };

@@ -16,6 +16,11 @@ const NamespaceSettings = Type.Object({
   name: NamespaceName,
   create: optional(Type.Boolean({ description: 'Make the Namespace object; default true.' })),
   defaults: optional(Type.Unsafe<NamespaceConfig>(PlatformConfig)),
+  fleetViewer: optional(
+    Type.Boolean({
+      description: 'Make the team’s account for the fleet page; default: as `create`, but false with `fleet: false`.',
+    }),
+  ),
 });
 
 /** Props of the platform that an environment may set, and its namespaces. Absent: the construct's default. */

@@ -3,6 +3,7 @@
 import { Construct } from 'constructs';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { apiGroup } from '../../runtime/api/names.ts';
+import { activityRule } from '../../runtime/fleet/permissions.ts';
 import { platformObject } from './platform-objects.ts';
 
 const component = 'rbac';
@@ -18,6 +19,9 @@ const roles = [
   },
 ] as const;
 
+/** `view` may read the same in the logs of pods. */
+const activityRole = 'rossoctl-agentruntime-viewer';
+
 /** Two aggregated ClusterRoles per resource. A user with `edit` in a namespace may enrol workloads and manage cards there. */
 export class DeveloperRoles extends Construct {
   constructor(scope: Construct, id: string) {
@@ -31,7 +35,12 @@ export class DeveloperRoles extends Construct {
           name,
           component,
           labels: Object.fromEntries(aggregates.map((role) => [aggregateTo(role), 'true'])),
-          content: { rules: [{ apiGroups: [apiGroup], resources: [plural], verbs }] },
+          content: {
+            rules: [
+              { apiGroups: [apiGroup], resources: [plural], verbs },
+              ...(name === activityRole ? [activityRule] : []),
+            ],
+          },
         });
       }
     }

@@ -6,6 +6,7 @@ import { streamPort } from '../../runtime/api/sidecar-stream.ts';
 import type { ResourceQuantities } from '../props/resource-quantities.ts';
 import { type Scheduling, schedulingSpec } from '../props/scheduling.ts';
 import type { CertificateSource } from './certificates.ts';
+import type { FleetProps } from './fleet.ts';
 import type { Ports } from './network.ts';
 import type { WatchedNamespaces } from './watched-namespaces.ts';
 
@@ -21,6 +22,7 @@ export interface OperatorPodProps {
   readonly scheduling: Scheduling;
   readonly ports: Ports;
   readonly hostNetwork: boolean;
+  readonly fleet?: FleetProps | false | undefined;
   /** Flags of the operator, `name → value`; an undefined one has the operator's own default. */
   readonly flags: Readonly<Record<string, string | number | undefined>>;
 }
@@ -110,7 +112,7 @@ function flagList({ certificates, flags }: OperatorPodProps): readonly string[] 
   return Object.entries(all).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
 }
 
-function environment({ watched, ports }: OperatorPodProps): readonly Json[] {
+function environment({ watched, ports, fleet = {} }: OperatorPodProps): readonly Json[] {
   // Includes the apiVersion that the API server would default, so that a second field manager gets no conflict.
   const field = (name: string, fieldPath: string) => ({
     name,
@@ -124,7 +126,15 @@ function environment({ watched, ports }: OperatorPodProps): readonly Json[] {
     { name: 'ROSSOCTL_MANIFESTS_RELEASE', value: release },
     ...(ports.stream === streamPort ? [] : [{ name: 'ROSSOCTL_STREAM_PORT', value: String(ports.stream) }]),
     ...(watched.kind === 'cluster' ? [] : [{ name: 'NAMESPACES2WATCH', value: list }]),
+    ...(fleet === false
+      ? [{ name: 'ROSSOCTL_FLEET', value: 'false' }]
+      : [field('POD_IP', 'status.podIP'), ...traceUrl(fleet)]),
   ];
+}
+
+/** The kubelet would expand `$(NAME)`. */
+function traceUrl({ traceUrl: url }: FleetProps): readonly Json[] {
+  return url === undefined ? [] : [{ name: 'ROSSOCTL_TRACE_URL', value: url.replaceAll('$', '$$$$') }];
 }
 
 function probe(path: string, timing: Json): Json {

@@ -20,5 +20,6 @@ export function allPermissions(props: Partial<AgentPlatformProps>): readonly Per
     spireOperands: props.spireOperands,
     isNamespaced: props.watch?.kind === 'namespaced',
     enrolsIstioAmbient: props.istioAmbient === true,
+    servesFleet: props.fleet !== false,
   });
 }

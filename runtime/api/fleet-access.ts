@@ -30,3 +30,6 @@ export const fleetProxyName = `https:${fleet.service}:${fleet.port}`;
 export function fleetAudience(operatorNamespace: string): string {
   return `${fleet.service}.${operatorNamespace}.svc`;
 }
+
+/** An http or https URL without user information, with `{traceId}` after its host. */
+export const traceUrlPattern = '^https?://[^\\s/?#@{}]+[/?#]\\S*\\{traceId\\}\\S*$';

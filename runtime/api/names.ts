@@ -85,6 +85,8 @@ export const annotations = {
   inboundPortsExclude: 'rossoctl.io/inbound-ports-exclude',
   /** On a NetworkPolicy of ours: the part of the AgentCard's spec that it was opened for, as a hash; `none` while it is closed. */
   verdictFor: 'rossoctl.dev/verdict-for',
+  /** On the operator's Lease: `HOST:PORT` of the webhooks of its holder. */
+  address: 'rossoctl.io/address',
   /** On a SPIRE operand: the fields of its `spec` that the operator does not change, comma separated. */
   leftAlone: 'rossoctl.io/left-alone',
   /** On a SPIRE operand: the namespace of the one operator that manages it. */

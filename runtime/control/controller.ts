@@ -5,12 +5,12 @@ import type { Ledger } from '../workload/sidecars/ledger.ts';
 import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../workload/watches.ts';
 import { createFanOut } from './fan-out.ts';
 import type { Follower } from './follower.ts';
-import { createFollowers } from './followers.ts';
+import { createFollowers, type FollowersOptions } from './followers.ts';
 import { createMarks } from './marks.ts';
 import { jobs, type Observing, observe } from './observe.ts';
 import { subscribeAll } from './triggers.ts';
 
-export interface ControlOptions extends Observing {
+export interface ControlOptions extends Observing, Pick<FollowersOptions, 'onReport'> {
   readonly serve: ServeStreams;
   readonly ledger: Ledger;
   /** The mounted files, by name. */
@@ -46,6 +46,7 @@ function start(options: ControlOptions, context: TaskContext, onPropagated: (top
     fanOut,
     clock,
     onPropagated,
+    onReport: options.onReport,
     observe: (pod) => observe(pod, context.reader, options),
   });
   const sources = new Map<string, string | undefined>();

@@ -2,7 +2,7 @@
 
 import { readAnswer, readHello } from '../api/sidecar-messages.ts';
 import { type Hello, type Topic, topics } from '../api/sidecar-stream.ts';
-import type { Clock, Stream, StreamHandler, StreamListener } from '../engine/types.ts';
+import type { Clock, Stream, StreamHandler, StreamListener, StreamPod } from '../engine/types.ts';
 import type { Ledger } from '../workload/sidecars/ledger.ts';
 import { keyOf } from '../workload/trigger.ts';
 import type { FanOut } from './fan-out.ts';
@@ -14,6 +14,8 @@ export interface FollowersOptions {
   readonly fanOut: FanOut;
   readonly clock: Clock;
   readonly observe: (pod: Parameters<typeof observe>[0]) => ReturnType<typeof observe>;
+  /** Any message but an answer. */
+  readonly onReport?: ((pod: StreamPod, runtime: Observed['runtime'], message: unknown) => void) | undefined;
   /** A change is in force in one more pod. */
   readonly onPropagated: (topic: Topic, seconds: number) => void;
 }
@@ -28,7 +30,8 @@ export interface Followers extends Pick<StreamHandler, 'accept'> {
   readonly forget: (follower: Follower) => void;
 }
 
-export function createFollowers({ ledger, fanOut, clock, observe, onPropagated }: FollowersOptions): Followers {
+export function createFollowers(options: FollowersOptions): Followers {
+  const { ledger, fanOut, clock, observe, onReport, onPropagated } = options;
   const byUid = new Map<string, Follower>();
   const byNamespace = new Map<string, Set<Follower>>();
 
@@ -68,8 +71,9 @@ export function createFollowers({ ledger, fanOut, clock, observe, onPropagated }
   }
 
   function hear(follower: Follower, message: unknown): void {
+    if (follower.stream === undefined) return;
     const answer = readAnswer(message);
-    if (answer === undefined || follower.stream === undefined) return;
+    if (answer === undefined) return onReport?.(follower, follower.observed.runtime, message);
     fanOut.answered(follower, answer);
     const { topic } = answer;
     const changedMs = follower.changedMs[topic];

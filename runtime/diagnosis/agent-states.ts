@@ -105,6 +105,7 @@ function rolloutOf(
   };
 }
 
+/** The pods that have not ended. */
 export function podsByRuntime({ runtimes, pods, between }: ClusterView): ReadonlyMap<AgentRuntime, readonly Pod[]> {
   const key = (kind: string, namespace: string | undefined, name: string | undefined) => `${kind}/${namespace}/${name}`;
   const known = new Map(

@@ -1,7 +1,7 @@
 /** Creates a manager that writes only while it holds the install's Lease. */
 
 import { defaultLeaseTimes, type LeaseTimes } from '../api/lease-times.ts';
-import { install } from '../api/names.ts';
+import { annotations, install } from '../api/names.ts';
 import type { Client } from '../engine/client/client.ts';
 import { createEvents } from '../engine/controller/events.ts';
 import { createLeaderElection } from '../engine/controller/leader.ts';
@@ -16,13 +16,15 @@ export interface ElectedManagerOptions extends Omit<ManagerOptions, 'events' | '
   readonly name: string;
   /** The Lease's holder identity. It must be unique to this process. */
   readonly identity: string;
+  /** `HOST:PORT` of this replica's webhooks, for the other replicas. */
+  readonly address?: string | undefined;
   /** If false, the controllers run without the Lease. */
   readonly isElected: boolean;
   readonly times?: LeaseTimes;
 }
 
 export function createElectedManager(options: ElectedManagerOptions): Manager {
-  const { leaseClient, namespace, name, identity, isElected, times = defaultLeaseTimes, ...manager } = options;
+  const { leaseClient, namespace, name, identity, address, isElected, times = defaultLeaseTimes, ...manager } = options;
   const { clock, log, metrics } = manager;
   const lease = { namespace, name: install.lease };
   const election = {
@@ -32,6 +34,7 @@ export function createElectedManager(options: ElectedManagerOptions): Manager {
     metrics,
     lease,
     identity,
+    annotations: address === undefined ? undefined : { [annotations.address]: address },
     durationMs: times.leaseDurationSeconds * 1000,
     renewDeadlineMs: times.renewDeadlineSeconds * 1000,
     retryMs: times.retryPeriodSeconds * 1000,

@@ -16,6 +16,7 @@ import type { Connection } from '../engine/client/kubeconfig.ts';
 import { describeWatches } from '../engine/controller/cache-sync.ts';
 import type { Manager } from '../engine/controller/manager.ts';
 import type { Log, Watch, Webhook } from '../engine/types.ts';
+import { createReports } from '../fleet/reports/controller.ts';
 import { type Clock, systemClock } from '../process/clock.ts';
 import { createHealth } from '../process/health.ts';
 import { createMetrics } from '../process/metrics.ts';
@@ -27,6 +28,7 @@ import { openConfigurationFile } from './configuration-files.ts';
 import { createClients } from './connect.ts';
 import { createControllers } from './controllers.ts';
 import { createElectedManager } from './elected-manager.ts';
+import { fleetSites, replicaAddress } from './fleet.ts';
 import { watchInstallation } from './install/installation.ts';
 import { reportOpenShift } from './install/openshift.ts';
 import { releaseIfUninstalling } from './install/removal.ts';
@@ -85,6 +87,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
     namespace: settings.namespace,
     name: settings.podName,
     identity: `${settings.podName}_${randomUUID().slice(0, 8)}`,
+    address: replicaAddress(settings),
     isElected: settings.leaderElect,
     times: settings,
     cache,
@@ -96,9 +99,10 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   const ledger = createLedger(clock);
   const shared = { settings, layers, watches, files, metrics, clock, log, ledger };
   const webhookCheck = createWebhookCheck({ ...shared, reader: cache, health });
+  const injector = injectorWatch(settings.instance);
   const controllers = createControllers({
     ...shared,
-    injector: injectorWatch(settings.instance),
+    injector,
     webhookProblem: webhookCheck.problem,
   });
   for (const controller of [...controllers, webhookCheck.controller]) manager.addController(controller);
@@ -124,7 +128,8 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
       ? metricsServer
       : await serveStatus({ port: settings.healthPort, health, metrics });
   const keeper = keepCertificate({ settings, client, cache, health, metrics, log });
-  addStreams(manager, { ...shared, certificate: keeper.certificate, client: clients.prompt, health });
+  const { sums, hear: onReport } = createReports({ ...shared, cache, keepsRefusals: settings.fleet });
+  addStreams(manager, { ...shared, certificate: keeper.certificate, client: clients.prompt, health, onReport });
   const started = manager.start();
   const admitting = { reader: cache, live, layers, quarantine: watches.quarantine };
   const validating = { live, operatorNamespace: settings.namespace };
@@ -142,6 +147,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
       createAgentRuntimeValidator(validating) as Webhook,
       createAgentCardValidator(validating) as Webhook,
     ],
+    sites: fleetSites({ ...shared, cache, client: clients.prompt, sums, manager, injector }),
     admission: createAdmission({ log, metrics, clock }),
     health,
     log,

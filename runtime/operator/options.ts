@@ -2,6 +2,7 @@
 
 import { files, install } from '../api/names.ts';
 import { streamPort } from '../api/sidecar-stream.ts';
+import { fleetOptions } from './fleet-options.ts';
 import { leaseOptions } from './lease-options.ts';
 import {
   booleanOption,
@@ -188,6 +189,7 @@ export const options = {
   ...verificationOptions,
   ...registrationOptions,
   ...spireOptions,
+  ...fleetOptions,
   qps: numberOption({
     flag: 'kube-api-qps',
     default: 400,

@@ -9,6 +9,7 @@ export interface SchemaNode {
   readonly required?: readonly string[];
   readonly additionalProperties?: SchemaNode;
   readonly items?: SchemaNode;
+  readonly anyOf?: readonly SchemaNode[];
   readonly enum?: readonly (string | boolean)[];
   readonly format?: string;
   readonly minimum?: number;
@@ -37,12 +38,14 @@ export function fieldRows(section: SchemaNode, prefix = ''): readonly FieldRow[]
 }
 
 function below(node: SchemaNode, path: string): readonly FieldRow[] {
+  if (node.anyOf !== undefined) return node.anyOf.flatMap((each) => below(each, path));
   return node.items === undefined ? fieldRows(node, path) : fieldRows(node.items, `${path}[]`);
 }
 
 /** What a value must be: its type and its bounds. */
 export function allowed(node: SchemaNode): string {
   if (node.enum !== undefined) return codes(node.enum.map(String));
+  if (node.anyOf !== undefined) return node.anyOf.map(allowed).join(', or ');
   const limits = bounds(node);
   return limits === '' ? typeName(node) : `${typeName(node)}, ${limits}`;
 }

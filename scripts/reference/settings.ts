@@ -91,7 +91,8 @@ function environmentRow({ path, node, isRequired }: FieldRow, member: Member | u
 function memberAt(declarations: readonly Declaration[], name: string | undefined, path: string): Member | undefined {
   const [first = '', ...rest] = path.split('.');
   const member = declarations.find((each) => each.name === name)?.members.find((each) => each.name === first);
-  return member === undefined || rest.length === 0 ? member : memberAt(declarations, member.type, rest.join('.'));
+  if (member === undefined || rest.length === 0) return member;
+  return memberAt(declarations, member.type.replace(' | false', ''), rest.join('.'));
 }
 
 const isPlatformOnly = (path: string) => platformOnly.some((own) => path === own || path.startsWith(`${own}.`));

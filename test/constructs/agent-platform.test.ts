@@ -42,7 +42,8 @@ test('namespace, account and Deployment can be named, and everything follows', (
   assert.equal(one(objects, 'Deployment').metadata.name, 'boss');
   assert.equal(one(objects, 'Deployment')['spec'].template.spec.serviceAccountName, 'op');
   for (const binding of objects.filter(({ kind }) => kind.endsWith('RoleBinding'))) {
-    assert.deepEqual(binding['subjects'], [{ kind: 'ServiceAccount', name: 'op', namespace: 'agents-op' }]);
+    const name = binding.metadata.name.startsWith('rossoctl-fleet') ? 'rossoctl-fleet-viewer' : 'op';
+    assert.deepEqual(binding['subjects'], [{ kind: 'ServiceAccount', name, namespace: 'agents-op' }]);
   }
   const policies = objects.filter(({ kind }) => kind === 'ValidatingAdmissionPolicy');
   assert.equal(policies.length, 4);
@@ -60,7 +61,7 @@ test('Service and budget select the pods of the Deployment', () => {
   const objects = platform();
   const labels = one(objects, 'Deployment')['spec'].template.metadata.labels;
   for (const selector of [
-    one(objects, 'Service')['spec'].selector,
+    one(objects, 'Service', 'rossoctl-webhook')['spec'].selector,
     one(objects, 'PodDisruptionBudget')['spec'].selector.matchLabels,
     one(objects, 'Deployment')['spec'].selector.matchLabels,
   ]) {
@@ -90,13 +91,15 @@ test('the pods run where the props say, and only on Linux', () => {
 
 test('the Service follows the webhook port by its name', () => {
   const objects = platform({ webhookPort: 10250 });
-  const [{ targetPort }] = one(objects, 'Service')['spec'].ports;
+  const [{ targetPort }] = one(objects, 'Service', 'rossoctl-webhook')['spec'].ports;
   assert.deepEqual(container(objects).ports[0], { name: targetPort, containerPort: 10250, protocol: 'TCP' });
 });
 
 test('the Service keeps 9444 for the stream, whose port gives way to the others and binds no pod to a node', () => {
   const objects = platform({ webhookPort: 9444, healthPort: 9445 });
-  assert.partialDeepStrictEqual(one(objects, 'Service')['spec'].ports, [{ port: 9444, targetPort: 9446 }]);
+  assert.partialDeepStrictEqual(one(objects, 'Service', 'rossoctl-webhook')['spec'].ports, [
+    { port: 9444, targetPort: 9446 },
+  ]);
   assert.partialDeepStrictEqual(container(objects).env, [{ name: 'ROSSOCTL_STREAM_PORT', value: '9446' }]);
   assert.throws(() => platform({ streamPort: 9443 }), /streamPort.*9443 is taken by webhookPort/);
   assert.doesNotMatch(JSON.stringify(container(platform({ hostNetwork: true })).ports), /9444/);

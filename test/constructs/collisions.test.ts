@@ -41,7 +41,7 @@ const refused: readonly (readonly [what: string, build: (chart: Chart) => void, 
       new AgentNamespace(chart, 'a', { name: 'team1' });
       new AgentNamespace(chart, 'b', { name: 'team1' });
     },
-    /Namespace team1 is made 2 times, by .*: let one of them make it, and set create: false/,
+    /Namespace team1 and 4 more objects are made 2 times, by .*: let one of them make it, and set create: false/,
   ],
   [
     'two versions of one object',

@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { fleet } from '../../runtime/api/fleet-access.ts';
 import { install } from '../../runtime/api/names.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
 import type { Transport } from '../../runtime/engine/client/transport.ts';
@@ -43,7 +44,8 @@ interface Hooks {
  */
 function here(manifest: Manifest, port: number, timeoutSeconds: number): Manifested {
   const object = manifest as unknown as Manifested;
-  if (object.kind === 'Service') return { ...object, spec: { type: 'ExternalName', externalName: '127.0.0.1' } };
+  if (object.kind === 'Service' && object.metadata.name === install.webhookService)
+    return { ...object, spec: { type: 'ExternalName', externalName: '127.0.0.1' } };
   if (!object.kind.endsWith('WebhookConfiguration')) return object;
   const webhooks = (object as unknown as Hooks).webhooks.map((hook) => ({
     ...hook,
@@ -71,7 +73,8 @@ export async function applyAll(client: Client, objects: readonly Manifested[]): 
 
 /** The account that an install's operator runs as. */
 export function accountIn(objects: readonly KubeObject[]): Account {
-  const { namespace, name } = objects.find(({ kind }) => kind === 'ServiceAccount')?.metadata ?? {};
+  const { namespace, name } =
+    objects.find(({ kind, metadata }) => kind === 'ServiceAccount' && metadata.name !== fleet.viewer)?.metadata ?? {};
   if (namespace === undefined || name === undefined) throw new Error('the install has no account');
   return { namespace, name };
 }

@@ -12,6 +12,7 @@ import { listen, portOf } from '../../process/listen.ts';
 import type { Live, Log, Webhook } from '../types.ts';
 import type { Admission } from './admission.ts';
 import { bodyBudget } from './body-budget.ts';
+import type { Site } from './site.ts';
 import { deadlineFrom } from './timeout.ts';
 
 /** A certificate chain, leaf first, and its key, both PEM. */
@@ -27,6 +28,7 @@ export interface WebhookServerOptions {
   readonly host?: string;
   readonly certificate: Live<ServingCertificate>;
   readonly webhooks: readonly Webhook[];
+  readonly sites?: readonly Site[];
   readonly admission: Admission;
   readonly health: Health;
   readonly log: Log;
@@ -155,7 +157,13 @@ function secureContext({ certificate, key }: ServingCertificate) {
   return { cert: certificate, key, minVersion: 'TLSv1.2' as const };
 }
 
-function addRoutes(app: WebhookApp, { webhooks, admission }: WebhookServerOptions): void {
+function addRoutes(app: WebhookApp, { webhooks, admission, sites = [] }: WebhookServerOptions): void {
+  for (const site of sites) {
+    app.get(`${site.path}*`, async ({ url, headers, ip }, reply) => {
+      const answer = await site.answer({ url, headers, address: ip });
+      return reply.code(answer.status).headers(answer.headers).send(answer.body);
+    });
+  }
   for (const webhook of webhooks) {
     admission.expect(webhook);
     app.post(webhook.path, async (request: FastifyRequest<{ Querystring: { timeout?: unknown } }>, reply) => {

@@ -25,6 +25,8 @@ export interface LeaderOptions {
   readonly lease: Required<ObjectKey>;
   /** Unique to this process: pod name and a random part. */
   readonly identity: string;
+  /** Written on the Lease while this process holds it. */
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
   /** How long other replicas wait for a holder that does not renew. Default 15,000. */
   readonly durationMs?: number;
   /** How long the holder goes on without a renewal, in milliseconds; less than `durationMs`. Default 10,000. */
@@ -139,7 +141,8 @@ export function createLeaderElection(options: LeaderOptions): LeaderElection {
 
 /** Tracks the last observed Lease and makes single attempts to acquire or renew it. */
 function createLeaseLock({ client, clock, log, lease, identity, durationMs = 15_000, ...options }: LeaderOptions) {
-  const holder = { identity, durationSeconds: Math.max(1, Math.round(durationMs / 1000)) };
+  const { annotations } = options;
+  const holder = { identity, durationSeconds: Math.max(1, Math.round(durationMs / 1000)), annotations };
   // A request that hangs must leave time for more attempts.
   const deadlineMs = Math.min((options.renewDeadlineMs ?? 10_000) / 2, 10_000);
   let seen: LeaseObject | undefined;

@@ -1,6 +1,6 @@
 /** Builds the Lease object for acquiring, renewing and releasing it. */
 
-import type { Kind, KubeObject, ObjectKey } from '../types.ts';
+import type { Kind, KubeObject, ObjectKey, ObjectMeta } from '../types.ts';
 
 export interface LeaseSpec {
   readonly holderIdentity?: string | undefined;
@@ -29,6 +29,7 @@ export function leaseTime(at: Date): string {
 export interface Holder {
   readonly identity: string;
   readonly durationSeconds: number;
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
 }
 
 /** A lease that nobody has held yet, taken by `holder`. */
@@ -36,7 +37,7 @@ export function newLease(key: ObjectKey, holder: Holder, now: Date): LeaseObject
   return {
     apiVersion: leaseKind.apiVersion,
     kind: leaseKind.kind,
-    metadata: { namespace: key.namespace, name: key.name },
+    metadata: annotated({ namespace: key.namespace, name: key.name }, holder),
     spec: { ...heldBy(holder, now), acquireTime: leaseTime(now), leaseTransitions: 0 },
   };
 }
@@ -44,15 +45,24 @@ export function newLease(key: ObjectKey, holder: Holder, now: Date): LeaseObject
 /** Renews the lease if `holder` already holds it, and records a transition otherwise. Other fields are preserved. */
 export function taken(lease: LeaseObject, holder: Holder, now: Date): LeaseObject {
   const { spec = {} } = lease;
-  if (spec.holderIdentity === holder.identity) return { ...lease, spec: { ...spec, ...heldBy(holder, now) } };
+  const metadata = annotated(lease.metadata, holder);
+  if (spec.holderIdentity === holder.identity) return { ...lease, metadata, spec: { ...spec, ...heldBy(holder, now) } };
   const leaseTransitions = (spec.leaseTransitions ?? 0) + 1;
-  return { ...lease, spec: { ...spec, ...heldBy(holder, now), acquireTime: leaseTime(now), leaseTransitions } };
+  return {
+    ...lease,
+    metadata,
+    spec: { ...spec, ...heldBy(holder, now), acquireTime: leaseTime(now), leaseTransitions },
+  };
 }
 
 /** Clears the holder, so that another replica can acquire the lease immediately. */
 export function released(lease: LeaseObject, now: Date): LeaseObject {
   const spec = { ...lease.spec, holderIdentity: '', leaseDurationSeconds: 1, renewTime: leaseTime(now) };
   return { ...lease, spec };
+}
+
+function annotated(metadata: ObjectMeta, { annotations }: Holder): ObjectMeta {
+  return annotations ? { ...metadata, annotations: { ...metadata.annotations, ...annotations } } : metadata;
 }
 
 function heldBy({ identity, durationSeconds }: Holder, now: Date): LeaseSpec {

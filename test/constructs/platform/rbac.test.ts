@@ -133,7 +133,7 @@ test('the trust bundle is read by name in its own namespace, and only where sign
 test('network policies are written only where they are enforced, and listed where an agent does not answer', () => {
   const verification = { requireSignature: true };
   assert.deepEqual(
-    rulesAbout(rolesOf({ verification }), 'networkpolicies').map(({ verbs }) => verbs),
+    rulesAbout(rolesOf({ verification, fleet: false }), 'networkpolicies').map(({ verbs }) => verbs),
     [['list']],
   );
   const [rule, ...others] = rulesAbout(

@@ -830,7 +830,9 @@ metadata:
       namespaces (get, list, watch): The Pod Security level of a namespace decides whether proxy-init can be admitted.
       namespaces (list, watch): Nothing is created in a namespace that is being deleted.
       namespaces (list, watch): Whether a namespace enforces Pod Security, takes part in injection, or is being deleted.
+      subjectaccessreviews.authorization.k8s.io (create): The fleet page shows an account only what RBAC lets it read. A review stores nothing.
       tokenreviews.authentication.k8s.io (create): A sidecar proves with a token which pod it is, and gets the settings of that pod alone. A review stores nothing.
+      tokenreviews.authentication.k8s.io (create): A viewer of the fleet page proves with a token which account it uses.
   labels:
     app.kubernetes.io/component: rbac
     app.kubernetes.io/name: rossoctl-operator
@@ -878,6 +880,12 @@ rules:
       - authentication.k8s.io
     resources:
       - tokenreviews
+    verbs:
+      - create
+  - apiGroups:
+      - authorization.k8s.io
+    resources:
+      - subjectaccessreviews
     verbs:
       - create
   - apiGroups:
@@ -936,6 +944,52 @@ spec:
           serviceAccount:
             name: rossoctl-operator
             namespace: rossoctl-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet-all
+  namespace: rossoctl-system
+rules:
+  - apiGroups:
+      - ""
+    resourceNames:
+      - https:rossoctl-fleet:443
+    resources:
+      - services/proxy
+    verbs:
+      - get
+  - apiGroups:
+      - ""
+    resourceNames:
+      - rossoctl-fleet-viewer
+    resources:
+      - serviceaccounts/token
+    verbs:
+      - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet
+  namespace: rossoctl-system
+rules:
+  - apiGroups:
+      - ""
+    resourceNames:
+      - https:rossoctl-fleet:443
+    resources:
+      - services/proxy
+    verbs:
+      - get
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -1096,6 +1150,17 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet-viewer
+  namespace: rossoctl-system
+automountServiceAccountToken: false
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  labels:
     app.kubernetes.io/component: operator
     app.kubernetes.io/name: rossoctl-operator
     app.kubernetes.io/part-of: rossoctl
@@ -1145,194 +1210,59 @@ subjects:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  annotations:
-    rossoctl.io/why: |-
-      agentcards.agent.rossoctl.dev (create, list, watch): An enrolled Deployment or StatefulSet with a protocol label gets an AgentCard, unless it has one.
-      agentcards.agent.rossoctl.dev (delete, get, patch): A generated AgentCard gets its workload as owner. It is deleted if a hand-made one exists, after a read of its field managers.
-      agentcards.agent.rossoctl.dev (get, list, patch, watch): The cards that it reconciles; patch sets and removes the finalizer rossoctl.io/cleanup.
-      agentcards.agent.rossoctl.dev (list): Each new AgentCard is compared with those that exist at that moment, so that a workload never has two made by hand.
-      agentcards.agent.rossoctl.dev (list, watch): An AgentCard’s status shows whether the agent’s network is closed.
-      agentcards/status.agent.rossoctl.dev (patch): The card as it was fetched, the verdict on its signature, and conditions.
-      agentruntimes.agent.rossoctl.dev (get, list, patch, watch): The resources that it reconciles; patch sets and removes the finalizer rossoctl.io/cleanup.
-      agentruntimes.agent.rossoctl.dev (get, list, watch): The webhook looks up the AgentRuntime of a new pod, and confirms by one list that there is none.
-      agentruntimes.agent.rossoctl.dev (list): Each new AgentRuntime is compared with those that exist at that moment, so that a workload never has two.
-      agentruntimes.agent.rossoctl.dev (list, watch): The status of a card names the AgentRuntime of a target that is not an agent.
-      agentruntimes/status.agent.rossoctl.dev (patch): Phase, conditions and the number of configured pods.
-      configmaps (create, delete, patch): The settings that injected sidecars refer to, kept in each namespace with an AgentRuntime. No other ConfigMap is ever written.
-      configmaps (list, watch): Namespace defaults are ConfigMaps in the agents’ namespaces.
-      configmaps (list, watch): Namespace defaults may name the trust domain; the ConfigMap labelled rossoctl.io/defaults may have any name.
-      configmaps (list, watch): Namespace defaults: the ConfigMap labelled rossoctl.io/defaults may have any name.
-      controllerrevisions.apps, daemonsets.apps (get): The owner’s pod template shows whether a new pod’s injected containers came from it or from the webhook.
-      cronjobs.batch (get): Deleting an AgentRuntime returns a warning about its workload, if there is one.
-      deployments.apps, statefulsets.apps (list, watch): The workloads whose cards are discovered.
-      deployments.apps, statefulsets.apps, daemonsets.apps (get): Deleting an AgentRuntime returns a warning about its workload, if there is one.
-      deployments.apps, statefulsets.apps, daemonsets.apps (get, list, patch, watch): The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.
-      deployments.apps, statefulsets.apps, daemonsets.apps (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
-      endpointslices.discovery.k8s.io (list, watch): Where the pods of a headless Service listen.
-      events.events.k8s.io (create, patch): An event on the workload reports that its generated card was deleted or cannot be created.
-      events.events.k8s.io (create, patch): Events report what happened to a workload; repeated ones are counted in one object.
-      events.events.k8s.io (create, patch): One event for each change that a person should know of.
-      jobs.batch (get): The CronJob of a new pod is found through its Job.
-      jobs.batch, cronjobs.batch (get, list, patch, watch): The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.
-      jobs.batch, cronjobs.batch (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
-      networkpolicies.networking.k8s.io (list): If an agent does not answer, the status names the NetworkPolicies that may block the operator.
-      pods (create): Before running pods are replaced, a dry run shows whether new ones would be admitted. The admission policy agent-pod-dry-run-only refuses any other creation.
-      pods (list, patch, watch): The card is fetched from ready pods; patch sets and removes the label agent.rossoctl.dev/signature-verified on them.
-      pods (list, watch): Pods are counted, and those without sidecars named.
-      replicasets.apps (get, list, watch): The Deployment of a new pod is found through its ReplicaSet.
-      replicasets.apps (list, watch): A pod of a Deployment is found through its ReplicaSet.
-      replicasets/scale.apps (patch): When a new Deployment is enrolled, its uninjected ReplicaSet is scaled to zero if none of its pods was ever available.
-      resourcequotas (list): Before running pods are replaced, whether the quotas have room for the sidecars of all of them.
-      serviceaccounts (create, list, patch, watch): A ServiceAccount that a pod template names and that does not exist is created, so that no pod waits for it.
-      services (list, watch): The card is fetched through a Service that selects the workload’s pods.
-      services (list, watch): Whether a Service leads to the port on which an agent listens.
-  labels:
-    app.kubernetes.io/component: rbac
-    app.kubernetes.io/name: rossoctl-operator
-    app.kubernetes.io/part-of: rossoctl
-  name: rossoctl-operator-manager-role
+  name: rossoctl-fleet-team
   namespace: team1
 rules:
   - apiGroups:
       - ""
     resourceNames:
-      - rossoctl-authbridge-config
+      - rossoctl-fleet-viewer
     resources:
-      - configmaps
+      - serviceaccounts/token
     verbs:
       - create
-      - delete
-      - patch
-  - apiGroups:
-      - ""
-    resources:
-      - configmaps
-      - services
-    verbs:
-      - list
-      - watch
-  - apiGroups:
-      - ""
-    resources:
-      - pods
-      - serviceaccounts
-    verbs:
-      - create
-      - list
-      - patch
-      - watch
-  - apiGroups:
-      - ""
-    resources:
-      - resourcequotas
-    verbs:
-      - list
-  - apiGroups:
-      - agent.rossoctl.dev
-    resources:
-      - agentcards
-    verbs:
-      - create
-      - delete
-      - get
-      - list
-      - patch
-      - watch
-  - apiGroups:
-      - agent.rossoctl.dev
-    resources:
-      - agentcards/status
-      - agentruntimes/status
-    verbs:
-      - patch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet-viewer-all
+  namespace: team1
+rules:
   - apiGroups:
       - agent.rossoctl.dev
     resources:
       - agentruntimes
     verbs:
-      - get
       - list
-      - patch
-      - watch
   - apiGroups:
-      - apps
+      - agent.rossoctl.dev
     resources:
-      - controllerrevisions
+      - agentruntimes/activity
     verbs:
       - get
-  - apiGroups:
-      - apps
-    resources:
-      - daemonsets
-      - deployments
-      - statefulsets
-    verbs:
-      - get
-      - list
-      - patch
-      - watch
-  - apiGroups:
-      - apps
-    resources:
-      - replicasets
-    verbs:
-      - get
-      - list
-      - watch
-  - apiGroups:
-      - apps
-    resources:
-      - replicasets/scale
-    verbs:
-      - patch
-  - apiGroups:
-      - batch
-    resources:
-      - cronjobs
-      - jobs
-    verbs:
-      - get
-      - list
-      - patch
-      - watch
-  - apiGroups:
-      - discovery.k8s.io
-    resources:
-      - endpointslices
-    verbs:
-      - list
-      - watch
-  - apiGroups:
-      - events.k8s.io
-    resources:
-      - events
-    verbs:
-      - create
-      - patch
-  - apiGroups:
-      - networking.k8s.io
-    resources:
-      - networkpolicies
-    verbs:
-      - list
 ---
 apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
+kind: Role
 metadata:
-  labels:
-    app.kubernetes.io/component: rbac
-    app.kubernetes.io/name: rossoctl-operator
-    app.kubernetes.io/part-of: rossoctl
-  name: rossoctl-operator-manager-rolebinding
+  name: rossoctl-fleet-viewer
   namespace: team1
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: Role
-  name: rossoctl-operator-manager-role
-subjects:
-  - kind: ServiceAccount
-    name: rossoctl-operator
-    namespace: rossoctl-system
+rules:
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes
+    verbs:
+      - list
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes/activity
+    verbs:
+      - get
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -1368,6 +1298,297 @@ metadata:
       jobs.batch, cronjobs.batch (get, list, patch, watch): The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.
       jobs.batch, cronjobs.batch (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
       networkpolicies.networking.k8s.io (list): If an agent does not answer, the status names the NetworkPolicies that may block the operator.
+      networkpolicies.networking.k8s.io (list, watch): The fleet page names a NetworkPolicy that keeps an agent’s callers out, as rossoctl status does.
+      pods (create): Before running pods are replaced, a dry run shows whether new ones would be admitted. The admission policy agent-pod-dry-run-only refuses any other creation.
+      pods (list, patch, watch): The card is fetched from ready pods; patch sets and removes the label agent.rossoctl.dev/signature-verified on them.
+      pods (list, watch): Pods are counted, and those without sidecars named.
+      replicasets.apps (get, list, watch): The Deployment of a new pod is found through its ReplicaSet.
+      replicasets.apps (list, watch): A pod of a Deployment is found through its ReplicaSet.
+      replicasets/scale.apps (patch): When a new Deployment is enrolled, its uninjected ReplicaSet is scaled to zero if none of its pods was ever available.
+      resourcequotas (list): Before running pods are replaced, whether the quotas have room for the sidecars of all of them.
+      serviceaccounts (create, list, patch, watch): A ServiceAccount that a pod template names and that does not exist is created, so that no pod waits for it.
+      services (list, watch): The card is fetched through a Service that selects the workload’s pods.
+      services (list, watch): Whether a Service leads to the port on which an agent listens.
+  labels:
+    app.kubernetes.io/component: rbac
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-operator-manager-role
+  namespace: team1
+rules:
+  - apiGroups:
+      - ""
+    resourceNames:
+      - rossoctl-authbridge-config
+    resources:
+      - configmaps
+    verbs:
+      - create
+      - delete
+      - patch
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+      - services
+    verbs:
+      - list
+      - watch
+  - apiGroups:
+      - ""
+    resources:
+      - pods
+      - serviceaccounts
+    verbs:
+      - create
+      - list
+      - patch
+      - watch
+  - apiGroups:
+      - ""
+    resources:
+      - resourcequotas
+    verbs:
+      - list
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentcards
+    verbs:
+      - create
+      - delete
+      - get
+      - list
+      - patch
+      - watch
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentcards/status
+      - agentruntimes/status
+    verbs:
+      - patch
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes
+    verbs:
+      - get
+      - list
+      - patch
+      - watch
+  - apiGroups:
+      - apps
+    resources:
+      - controllerrevisions
+    verbs:
+      - get
+  - apiGroups:
+      - apps
+    resources:
+      - daemonsets
+      - deployments
+      - statefulsets
+    verbs:
+      - get
+      - list
+      - patch
+      - watch
+  - apiGroups:
+      - apps
+    resources:
+      - replicasets
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - apps
+    resources:
+      - replicasets/scale
+    verbs:
+      - patch
+  - apiGroups:
+      - batch
+    resources:
+      - cronjobs
+      - jobs
+    verbs:
+      - get
+      - list
+      - patch
+      - watch
+  - apiGroups:
+      - discovery.k8s.io
+    resources:
+      - endpointslices
+    verbs:
+      - list
+      - watch
+  - apiGroups:
+      - events.k8s.io
+    resources:
+      - events
+    verbs:
+      - create
+      - patch
+  - apiGroups:
+      - networking.k8s.io
+    resources:
+      - networkpolicies
+    verbs:
+      - list
+      - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet-viewer-all
+  namespace: team1
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rossoctl-fleet-viewer-all
+subjects:
+  - kind: ServiceAccount
+    name: rossoctl-fleet-viewer
+    namespace: rossoctl-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rossoctl-fleet-viewer
+  namespace: team1
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rossoctl-fleet-viewer
+subjects:
+  - kind: ServiceAccount
+    name: rossoctl-fleet-viewer
+    namespace: team1
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: rbac
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-operator-manager-rolebinding
+  namespace: team1
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rossoctl-operator-manager-role
+subjects:
+  - kind: ServiceAccount
+    name: rossoctl-operator
+    namespace: rossoctl-system
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: rossoctl-fleet-viewer
+  namespace: team1
+automountServiceAccountToken: false
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rossoctl-fleet-team
+  namespace: team2
+rules:
+  - apiGroups:
+      - ""
+    resourceNames:
+      - rossoctl-fleet-viewer
+    resources:
+      - serviceaccounts/token
+    verbs:
+      - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet-viewer-all
+  namespace: team2
+rules:
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes
+    verbs:
+      - list
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes/activity
+    verbs:
+      - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rossoctl-fleet-viewer
+  namespace: team2
+rules:
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes
+    verbs:
+      - list
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes/activity
+    verbs:
+      - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  annotations:
+    rossoctl.io/why: |-
+      agentcards.agent.rossoctl.dev (create, list, watch): An enrolled Deployment or StatefulSet with a protocol label gets an AgentCard, unless it has one.
+      agentcards.agent.rossoctl.dev (delete, get, patch): A generated AgentCard gets its workload as owner. It is deleted if a hand-made one exists, after a read of its field managers.
+      agentcards.agent.rossoctl.dev (get, list, patch, watch): The cards that it reconciles; patch sets and removes the finalizer rossoctl.io/cleanup.
+      agentcards.agent.rossoctl.dev (list): Each new AgentCard is compared with those that exist at that moment, so that a workload never has two made by hand.
+      agentcards.agent.rossoctl.dev (list, watch): An AgentCard’s status shows whether the agent’s network is closed.
+      agentcards/status.agent.rossoctl.dev (patch): The card as it was fetched, the verdict on its signature, and conditions.
+      agentruntimes.agent.rossoctl.dev (get, list, patch, watch): The resources that it reconciles; patch sets and removes the finalizer rossoctl.io/cleanup.
+      agentruntimes.agent.rossoctl.dev (get, list, watch): The webhook looks up the AgentRuntime of a new pod, and confirms by one list that there is none.
+      agentruntimes.agent.rossoctl.dev (list): Each new AgentRuntime is compared with those that exist at that moment, so that a workload never has two.
+      agentruntimes.agent.rossoctl.dev (list, watch): The status of a card names the AgentRuntime of a target that is not an agent.
+      agentruntimes/status.agent.rossoctl.dev (patch): Phase, conditions and the number of configured pods.
+      configmaps (create, delete, patch): The settings that injected sidecars refer to, kept in each namespace with an AgentRuntime. No other ConfigMap is ever written.
+      configmaps (list, watch): Namespace defaults are ConfigMaps in the agents’ namespaces.
+      configmaps (list, watch): Namespace defaults may name the trust domain; the ConfigMap labelled rossoctl.io/defaults may have any name.
+      configmaps (list, watch): Namespace defaults: the ConfigMap labelled rossoctl.io/defaults may have any name.
+      controllerrevisions.apps, daemonsets.apps (get): The owner’s pod template shows whether a new pod’s injected containers came from it or from the webhook.
+      cronjobs.batch (get): Deleting an AgentRuntime returns a warning about its workload, if there is one.
+      deployments.apps, statefulsets.apps (list, watch): The workloads whose cards are discovered.
+      deployments.apps, statefulsets.apps, daemonsets.apps (get): Deleting an AgentRuntime returns a warning about its workload, if there is one.
+      deployments.apps, statefulsets.apps, daemonsets.apps (get, list, patch, watch): The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.
+      deployments.apps, statefulsets.apps, daemonsets.apps (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
+      endpointslices.discovery.k8s.io (list, watch): Where the pods of a headless Service listen.
+      events.events.k8s.io (create, patch): An event on the workload reports that its generated card was deleted or cannot be created.
+      events.events.k8s.io (create, patch): Events report what happened to a workload; repeated ones are counted in one object.
+      events.events.k8s.io (create, patch): One event for each change that a person should know of.
+      jobs.batch (get): The CronJob of a new pod is found through its Job.
+      jobs.batch, cronjobs.batch (get, list, patch, watch): The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.
+      jobs.batch, cronjobs.batch (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
+      networkpolicies.networking.k8s.io (list): If an agent does not answer, the status names the NetworkPolicies that may block the operator.
+      networkpolicies.networking.k8s.io (list, watch): The fleet page names a NetworkPolicy that keeps an agent’s callers out, as rossoctl status does.
       pods (create): Before running pods are replaced, a dry run shows whether new ones would be admitted. The admission policy agent-pod-dry-run-only refuses any other creation.
       pods (list, patch, watch): The card is fetched from ready pods; patch sets and removes the label agent.rossoctl.dev/signature-verified on them.
       pods (list, watch): Pods are counted, and those without sidecars named.
@@ -1507,6 +1728,39 @@ rules:
       - networkpolicies
     verbs:
       - list
+      - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet-viewer-all
+  namespace: team2
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rossoctl-fleet-viewer-all
+subjects:
+  - kind: ServiceAccount
+    name: rossoctl-fleet-viewer
+    namespace: rossoctl-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rossoctl-fleet-viewer
+  namespace: team2
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rossoctl-fleet-viewer
+subjects:
+  - kind: ServiceAccount
+    name: rossoctl-fleet-viewer
+    namespace: team2
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -1525,6 +1779,13 @@ subjects:
   - kind: ServiceAccount
     name: rossoctl-operator
     namespace: rossoctl-system
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: rossoctl-fleet-viewer
+  namespace: team2
+automountServiceAccountToken: false
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -1576,6 +1837,11 @@ spec:
               value: 0.1.0
             - name: NAMESPACES2WATCH
               value: team1,team2
+            - name: POD_IP
+              valueFrom:
+                fieldRef:
+                  apiVersion: v1
+                  fieldPath: status.podIP
           image: ghcr.io/rossoctl/rossoctl:0.1.0
           imagePullPolicy: IfNotPresent
           livenessProbe:
@@ -1669,6 +1935,25 @@ spec:
       app.kubernetes.io/component: operator
       app.kubernetes.io/name: rossoctl-operator
   unhealthyPodEvictionPolicy: AlwaysAllow
+---
+apiVersion: v1
+kind: Service
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet
+  namespace: rossoctl-system
+spec:
+  ports:
+    - name: https
+      port: 443
+      protocol: TCP
+      targetPort: webhook
+  selector:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/name: rossoctl-operator
 ---
 apiVersion: v1
 kind: Service

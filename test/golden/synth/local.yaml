@@ -884,6 +884,34 @@ rules:
       - get
       - list
       - watch
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes/activity
+    verbs:
+      - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet-viewer-all
+rules:
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes
+    verbs:
+      - list
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes/activity
+    verbs:
+      - get
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -899,7 +927,9 @@ metadata:
       namespaces (get, list, watch): The Pod Security level of a namespace decides whether proxy-init can be admitted.
       namespaces (list, watch): Nothing is created in a namespace that is being deleted.
       namespaces (list, watch): Whether a namespace enforces Pod Security, takes part in injection, or is being deleted.
+      subjectaccessreviews.authorization.k8s.io (create): The fleet page shows an account only what RBAC lets it read. A review stores nothing.
       tokenreviews.authentication.k8s.io (create): A sidecar proves with a token which pod it is, and gets the settings of that pod alone. A review stores nothing.
+      tokenreviews.authentication.k8s.io (create): A viewer of the fleet page proves with a token which account it uses.
       zerotrustworkloadidentitymanagers.operator.openshift.io (get): A child is not created again when it was deleted with its parent.
       zerotrustworkloadidentitymanagers.operator.openshift.io, spiffecsidrivers.operator.openshift.io, spireservers.operator.openshift.io, spireagents.operator.openshift.io, spireoidcdiscoveryproviders.operator.openshift.io (create): A missing SPIRE operand is created. Its CRD allows one object, called cluster.
       zerotrustworkloadidentitymanagers.operator.openshift.io, spiffecsidrivers.operator.openshift.io, spireservers.operator.openshift.io, spireagents.operator.openshift.io, spireoidcdiscoveryproviders.operator.openshift.io (list, patch, watch): Changes to the fields that the operator keeps are put back. No operand is ever deleted.
@@ -963,6 +993,12 @@ rules:
       - authentication.k8s.io
     resources:
       - tokenreviews
+    verbs:
+      - create
+  - apiGroups:
+      - authorization.k8s.io
+    resources:
+      - subjectaccessreviews
     verbs:
       - create
   - apiGroups:
@@ -1041,6 +1077,7 @@ metadata:
       jobs.batch, cronjobs.batch (get, list, patch, watch): The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.
       jobs.batch, cronjobs.batch (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
       networkpolicies.networking.k8s.io (list): If an agent does not answer, the status names the NetworkPolicies that may block the operator.
+      networkpolicies.networking.k8s.io (list, watch): The fleet page names a NetworkPolicy that keeps an agent’s callers out, as rossoctl status does.
       pods (create): Before running pods are replaced, a dry run shows whether new ones would be admitted. The admission policy agent-pod-dry-run-only refuses any other creation.
       pods (list, patch, watch): The card is fetched from ready pods; patch sets and removes the label agent.rossoctl.dev/signature-verified on them.
       pods (list, watch): Pods are counted, and those without sidecars named.
@@ -1179,6 +1216,24 @@ rules:
       - networkpolicies
     verbs:
       - list
+      - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet-viewer-all
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: rossoctl-fleet-viewer-all
+subjects:
+  - kind: ServiceAccount
+    name: rossoctl-fleet-viewer
+    namespace: rossoctl-system
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -1245,6 +1300,52 @@ spec:
           serviceAccount:
             name: rossoctl-operator
             namespace: rossoctl-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet-all
+  namespace: rossoctl-system
+rules:
+  - apiGroups:
+      - ""
+    resourceNames:
+      - https:rossoctl-fleet:443
+    resources:
+      - services/proxy
+    verbs:
+      - get
+  - apiGroups:
+      - ""
+    resourceNames:
+      - rossoctl-fleet-viewer
+    resources:
+      - serviceaccounts/token
+    verbs:
+      - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet
+  namespace: rossoctl-system
+rules:
+  - apiGroups:
+      - ""
+    resourceNames:
+      - https:rossoctl-fleet:443
+    resources:
+      - services/proxy
+    verbs:
+      - get
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -1405,11 +1506,77 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet-viewer
+  namespace: rossoctl-system
+automountServiceAccountToken: false
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  labels:
     app.kubernetes.io/component: operator
     app.kubernetes.io/name: rossoctl-operator
     app.kubernetes.io/part-of: rossoctl
   name: rossoctl-operator
   namespace: rossoctl-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rossoctl-fleet-team
+  namespace: team1
+rules:
+  - apiGroups:
+      - ""
+    resourceNames:
+      - rossoctl-fleet-viewer
+    resources:
+      - serviceaccounts/token
+    verbs:
+      - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rossoctl-fleet-viewer
+  namespace: team1
+rules:
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes
+    verbs:
+      - list
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes/activity
+    verbs:
+      - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rossoctl-fleet-viewer
+  namespace: team1
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rossoctl-fleet-viewer
+subjects:
+  - kind: ServiceAccount
+    name: rossoctl-fleet-viewer
+    namespace: team1
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: rossoctl-fleet-viewer
+  namespace: team1
+automountServiceAccountToken: false
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -1458,6 +1625,11 @@ spec:
                   fieldPath: metadata.name
             - name: ROSSOCTL_MANIFESTS_RELEASE
               value: 0.1.0
+            - name: POD_IP
+              valueFrom:
+                fieldRef:
+                  apiVersion: v1
+                  fieldPath: status.podIP
           image: lab.local/rossoctl:dev
           imagePullPolicy: IfNotPresent
           livenessProbe:
@@ -1551,6 +1723,25 @@ spec:
       app.kubernetes.io/component: operator
       app.kubernetes.io/name: rossoctl-operator
   unhealthyPodEvictionPolicy: AlwaysAllow
+---
+apiVersion: v1
+kind: Service
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet
+  namespace: rossoctl-system
+spec:
+  ports:
+    - name: https
+      port: 443
+      protocol: TCP
+      targetPort: webhook
+  selector:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/name: rossoctl-operator
 ---
 apiVersion: v1
 kind: Service

@@ -1,0 +1,99 @@
+/** Turns a token into a viewer, with a bounded number of reviews: whoever reaches the port can send tokens. */
+
+import type { FleetError } from '../../api/fleet.ts';
+import { fleet, fleetAudience } from '../../api/fleet-access.ts';
+import { sha256Hex } from '../../encoding/digest.ts';
+import { createLru } from '../../encoding/lru.ts';
+import type { TokenUser } from '../../engine/client/token-review.ts';
+import type { Clock } from '../../engine/types.ts';
+import { createMemo } from '../memo.ts';
+import type { Scope, Viewer } from '../viewer.ts';
+
+/** Both throw if the API server gives no verdict. */
+export interface Reviews {
+  /** Undefined unless the token is valid for this install's audience. */
+  readonly userOf: (token: string) => Promise<TokenUser | undefined>;
+  /** Without a namespace: in all. */
+  readonly may: (user: TokenUser, right: 'sees' | 'details', namespace: string | undefined) => Promise<boolean>;
+}
+
+export interface AccessOptions {
+  readonly reviews: Reviews;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly operatorNamespace: string;
+  /** Empty: all. */
+  readonly watched: readonly string[];
+}
+
+/** `address` is the client's. */
+export type Access = (token: string | undefined, address: string) => Promise<Viewer | FleetError>;
+
+const rememberedMs = 60_000;
+/** Reviews of unknown tokens. A pod that floods the port uses up its own, and not that of the API server's proxy. */
+const allowance = { periodMs: 10_000, anAddress: 30, all: 200 } as const;
+const reviewsAtOnce = 8;
+
+const busy: FleetError = {
+  error: 'busy',
+  message: 'Too many unknown tokens are being sent. Try again in ten seconds.',
+};
+
+export function createAccess(options: AccessOptions): Access {
+  const { clock, operatorNamespace } = options;
+  const remembered = createMemo<Viewer | FleetError>(clock, rememberedMs);
+  /** Tokens that have seen something. They are reviewed again whatever the allowance, so no flood closes an open page. */
+  const proven = createLru<true>(500);
+  const spend = createAllowance(clock);
+  const invalid: FleetError = {
+    error: 'token',
+    message: `The header ${fleet.tokenHeader} must hold a valid token for the audience ${fleetAudience(operatorNamespace)}. Run: rossoctl dashboard`,
+  };
+  return async (token, address) => {
+    if (token === undefined || token === '') return invalid;
+    const key = sha256Hex(token);
+    if (!remembered.has(key) && proven.get(key) === undefined && !spend(address)) return busy;
+    return await remembered.get(key, async () => {
+      const user = await options.reviews.userOf(token);
+      const viewer = user === undefined ? invalid : await viewerOf(user, options);
+      if ('sees' in viewer) proven.set(key, true);
+      else proven.delete(key);
+      return viewer;
+    });
+  };
+}
+
+function createAllowance(clock: AccessOptions['clock']): (address: string) => boolean {
+  let period = { untilMs: -Infinity, all: 0, by: new Map<string, number>() };
+  return (address) => {
+    const nowMs = clock.monotonicMs();
+    if (nowMs >= period.untilMs) period = { untilMs: nowMs + allowance.periodMs, all: 0, by: new Map() };
+    const own = period.by.get(address) ?? 0;
+    if (own >= allowance.anAddress || period.all >= allowance.all) return false;
+    period.by.set(address, own + 1);
+    period.all += 1;
+    return true;
+  };
+}
+
+/** Without a right in all namespaces, a team's account is asked about its own, and the platform's about each watched one. */
+async function viewerOf(user: TokenUser, options: AccessOptions): Promise<Viewer | FleetError> {
+  const { reviews, operatorNamespace, watched } = options;
+  const { username: account = '' } = user;
+  const [, home = ''] = /^system:serviceaccount:([^:]+):[^:]+$/.exec(account) ?? [];
+  const isWatched = home !== '' && (watched.length === 0 || watched.includes(home));
+  const candidates = home === operatorNamespace ? watched : isWatched ? [home] : [];
+  const scopeOf = async (right: 'sees' | 'details'): Promise<Scope> => {
+    if (await reviews.may(user, right, undefined)) return 'all';
+    const granted: string[] = [];
+    for (let at = 0; at < candidates.length; at += reviewsAtOnce) {
+      const some = candidates.slice(at, at + reviewsAtOnce);
+      const verdicts = await Promise.all(some.map((namespace) => reviews.may(user, right, namespace)));
+      granted.push(...some.filter((_, index) => verdicts[index]));
+    }
+    return granted;
+  };
+  const sees = await scopeOf('sees');
+  if (sees === 'all' || sees.length > 0) return { account, home, sees, details: await scopeOf('details') };
+  const message = `${account} may not list agentruntimes in its own namespace, or the install in ${operatorNamespace} does not watch that. Give the namespace an AgentNamespace with fleetViewer: true, or name another install with --operator-namespace.`;
+  return { error: 'forbidden', message };
+}

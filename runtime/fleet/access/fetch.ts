@@ -1,0 +1,39 @@
+/** Asks the API server whose a token is, and what that user may read. */
+
+import { fleet } from '../../api/fleet-access.ts';
+import { kinds } from '../../api/kinds.ts';
+import { apiGroup } from '../../api/names.ts';
+import type { Client } from '../../engine/client/client.ts';
+import { reviewUser, type TokenUser } from '../../engine/client/token-review.ts';
+import type { Kind, KubeObject } from '../../engine/types.ts';
+import type { Reviews } from './access.ts';
+
+interface SubjectAccessReview extends KubeObject {
+  readonly spec: Omit<TokenUser, 'username'> & {
+    readonly user: string | undefined;
+    readonly resourceAttributes: object;
+  };
+  readonly status?: { readonly allowed?: boolean };
+}
+
+const kind: Kind<SubjectAccessReview> = {
+  apiVersion: 'authorization.k8s.io/v1',
+  kind: 'SubjectAccessReview',
+  plural: 'subjectaccessreviews',
+  namespaced: false,
+};
+
+const rights = { sees: { verb: 'list' }, details: { verb: 'get', subresource: fleet.activity } } as const;
+
+export function createReviews(client: Pick<Client, 'create'>, audience: string): Reviews {
+  return {
+    userOf: (token) => reviewUser(client, token, audience),
+    may: async ({ username: user, uid, groups, extra }, right, namespace) => {
+      const resourceAttributes = { group: apiGroup, resource: kinds.agentRuntime.plural, namespace, ...rights[right] };
+      const spec = { user, uid, groups, extra, resourceAttributes };
+      const review = { apiVersion: kind.apiVersion, kind: kind.kind, metadata: {}, spec };
+      const { status } = await client.create<SubjectAccessReview>(kind, review, { retries: 0, deadlineMs: 10_000 });
+      return status?.allowed === true;
+    },
+  };
+}

@@ -1,0 +1,71 @@
+/** Passes a request on to the holder of the Lease, which alone hears the sidecars. */
+
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { Agent, get } from 'node:https';
+import { buffer } from 'node:stream/consumers';
+import type { FleetError } from '../api/fleet.ts';
+import { fleet } from '../api/fleet-access.ts';
+import { kinds } from '../api/kinds.ts';
+import { annotations } from '../api/names.ts';
+import type { SiteAnswer, SiteRequest } from '../engine/admission/site.ts';
+import type { Clock, LiveReader, ObjectKey } from '../engine/types.ts';
+import { createMemo } from './memo.ts';
+
+export interface HolderOptions {
+  readonly live: LiveReader;
+  readonly lease: ObjectKey;
+  /** The name on the certificate of every replica. */
+  readonly host: string;
+  /** Its CA, as PEM. */
+  readonly authority: () => string | undefined;
+  readonly clock: Clock;
+}
+
+/** A request with this header is not passed on again. */
+const passedHeader = 'x-rossoctl-passed-on';
+const passedHeaders = [fleet.tokenHeader, 'accept-encoding', 'if-none-match'];
+const hopHeaders = new Set(['connection', 'keep-alive', 'transfer-encoding', 'content-length', 'date']);
+const deadlineMs = 12_000;
+
+const leaderless: FleetError = {
+  error: 'unavailable',
+  message: 'No replica of the operator is known to lead. That passes within seconds; if not, run: rossoctl doctor',
+};
+
+/** The certificate is checked before the token is sent: the address may be stale, and another pod's by now. */
+export function createPassOn({ live, lease, host, authority, clock }: HolderOptions) {
+  const agent = new Agent({ keepAlive: true, timeout: 30_000 });
+  const addresses = createMemo<URL | null>(clock, 1_000);
+  const findHolder = async () => {
+    const { metadata, spec } = (await live.get(kinds.lease, lease)) ?? {};
+    const address = metadata?.annotations?.[annotations.address];
+    return spec?.holderIdentity && address ? URL.parse(`https://${address}`) : null;
+  };
+  return async ({ url: path, headers: given }: SiteRequest): Promise<SiteAnswer | FleetError> => {
+    const [holder, ca] = [passedHeader in given ? null : await addresses.get('', findHolder), authority()];
+    if (holder === null || ca === undefined) return leaderless;
+    const headers = Object.fromEntries(passedHeaders.flatMap((name) => (name in given ? [[name, given[name]]] : [])));
+    const signal = AbortSignal.timeout(deadlineMs);
+    try {
+      const request = get(holder, {
+        path,
+        agent,
+        ca,
+        servername: host,
+        signal,
+        headers: { ...headers, [passedHeader]: '1' },
+      });
+      const [response] = (await once(
+        request.on('error', () => {}),
+        'response',
+      )) as [IncomingMessage];
+      const body = await buffer(response);
+      const own = Object.entries(response.headers).filter(([name]) => !hopHeaders.has(name));
+      return { status: response.statusCode ?? 502, headers: Object.fromEntries(own), body };
+    } catch (error) {
+      const message = `The replica that leads does not answer this one at ${holder.host}: ${String(error)}. If that lasts, let the operator's pods reach each other's webhook port.`;
+      return { error: 'unavailable', message };
+    }
+  };
+}

@@ -1,0 +1,57 @@
+/** Joins the reports of pods to the cache: sums last as long as their AgentRuntime. Wiring only. */
+
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { readable } from '../../api/readable.ts';
+import { member } from '../../encoding/json.ts';
+import type { Cache } from '../../engine/cache/cache.ts';
+import type { Change, Clock, KubeObject, Metrics, StreamPod, Watch } from '../../engine/types.ts';
+import type { LedgerReader } from '../../workload/sidecars/ledger-types.ts';
+import { agentRuntimes, enrolledPods } from '../../workload/watches.ts';
+import { createCallSeries } from './call-series.ts';
+import { createSums, type SumsReader } from './sums.ts';
+
+export interface ReportsOptions {
+  readonly cache: Pick<Cache, 'get' | 'subscribe'>;
+  readonly ledger: Pick<LedgerReader, 'openedMs'>;
+  readonly clock: Clock;
+  readonly metrics: Metrics;
+  /** Refusals name users, so they are kept only where a page can show them. */
+  readonly keepsRefusals: boolean;
+}
+
+export interface Reports {
+  readonly sums: SumsReader;
+  /** Takes any message of a pod's stream, and passes over all but reports of activity. */
+  readonly hear: (pod: StreamPod, runtime: AgentRuntime, message: unknown) => void;
+}
+
+export function createReports({ cache, ledger, clock, metrics, keepsRefusals }: ReportsOptions): Reports {
+  const series = createCallSeries(metrics);
+  const sums = createSums({ onCounted: series.add, keepsRefusals });
+  cache.subscribe(enrolledPods, (change) => sums.forgetPod(goneIn(change)?.uid ?? ''));
+  cache.subscribe(agentRuntimes, (change) => {
+    const { namespace = '', name } = goneIn(change) ?? {};
+    if (name === undefined) return;
+    sums.forgetAgent({ namespace, name });
+    series.forget({ namespace, name });
+  });
+  const exists = (watch: Watch, { namespace, name = '', uid }: KubeObject['metadata']): boolean => {
+    const found = readable(() => cache.get(watch, { namespace, name }));
+    return 'value' in found && found.value?.metadata.uid === uid;
+  };
+  return {
+    sums,
+    hear: ({ namespace, name, uid }, { metadata, spec }, message) => {
+      const pod = { namespace, name, uid };
+      // A stream outlives its pod and its AgentRuntime by a moment.
+      if (member(message, 'topic') !== 'activity' || !exists(enrolledPods, pod) || !exists(agentRuntimes, metadata))
+        return;
+      const from = { pod, agent: { namespace, name: metadata.name ?? '' }, workload: spec.targetRef.name };
+      sums.hear(from, member(message, 'report'), { nowMs: clock.monotonicMs(), openedMs: ledger.openedMs() ?? 0 });
+    },
+  };
+}
+
+function goneIn({ old, now }: Change): KubeObject['metadata'] | undefined {
+  return old?.metadata.uid === now?.metadata.uid ? undefined : old?.metadata;
+}

@@ -1,0 +1,122 @@
+/** Reads a pod's report of its activity. Whatever runs in the pod can have written it, so every part is checked, cleaned and cut. */
+
+import { type AuditDecision, type AuditLine, activityLimits } from '../../api/activity.ts';
+import { isObject, type JsonRecord, member } from '../../encoding/json.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+
+/** What one count is of. A tool has no reason. */
+export interface Counted {
+  readonly of: AuditLine['direction'] | 'tool';
+  readonly decision: AuditDecision;
+  readonly reason: string;
+  /** The peer, or the tool. */
+  readonly name: string;
+}
+
+export interface Report {
+  readonly startedMs: number;
+  /** By `countKey`. */
+  readonly counts: ReadonlyMap<string, number>;
+  /** The oldest first. */
+  readonly refusals: readonly AuditLine[];
+  readonly degraded: readonly string[];
+  readonly clockSkewMs: number | undefined;
+}
+
+const longestText = 256;
+const highestCount = 1e12;
+/** The texts of a line that it may lack. */
+const optionalTexts = 'rule description user caller client method host path mcpMethod mcpName mcpVersion traceId'.split(
+  ' ',
+);
+
+/** One string takes far less memory than an object. No part holds a tab. */
+export function countKey({ of, decision, reason, name }: Counted): string {
+  return [of, decision, reason, name].join('\t');
+}
+
+export function countedOf(key: string): Counted {
+  const [of, decision, reason = '', name = ''] = key.split('\t');
+  return { of: of as Counted['of'], decision: decision as AuditDecision, reason, name };
+}
+
+/** Undefined without a valid `startedAt`. Malformed rows, and those beyond twice the sidecar's limits, are passed over. */
+export function readReport(body: unknown): Report | undefined {
+  const startedMs = timeOf(member(body, 'startedAt'));
+  if (startedMs === undefined) return undefined;
+  const listed = (name: 'calls' | 'tools' | 'refusals' | 'degraded', times = 1): readonly unknown[] => {
+    const list = member(body, name);
+    return Array.isArray(list) ? list.slice(0, times * activityLimits[name]) : [];
+  };
+  const rows = [
+    ...listed('calls', 2).flatMap((row) => (isObject(row) ? callCount(row) : [])),
+    ...listed('tools', 2).flatMap((row) => (isObject(row) ? countOf(row, 'tool', '', row['name']) : [])),
+  ];
+  const counts = new Map<string, number>();
+  for (const { key, count } of rows) counts.set(key, (counts.get(key) ?? 0) + count);
+  const skew = member(body, 'clockSkewMs');
+  return {
+    startedMs,
+    counts,
+    refusals: listed('refusals')
+      .flatMap((line) => (isObject(line) ? refusalOf(line) : []))
+      .toReversed(),
+    degraded: listed('degraded').flatMap((sentence) => textOf(sentence) ?? []),
+    clockSkewMs: typeof skew === 'number' && Number.isFinite(skew) ? Math.round(skew) : undefined,
+  };
+}
+
+function callCount(row: JsonRecord) {
+  const [direction, reason] = [directionOf(row), reasonOf(row)];
+  return direction === undefined || reason === undefined ? [] : countOf(row, direction, reason, row['peer']);
+}
+
+function countOf({ decision, count }: JsonRecord, of: Counted['of'], reason: string, said: unknown) {
+  const name = textOf(said);
+  if (name === undefined || (decision !== 'allow' && decision !== 'refuse') || !isCount(count)) return [];
+  return [{ key: countKey({ of, decision, reason, name }), count }];
+}
+
+function refusalOf(line: JsonRecord): readonly AuditLine[] {
+  const [direction, reason, atMs] = [directionOf(line), reasonOf(line), timeOf(line['time'])];
+  const [target, requestId] = [textOf(line['target']), textOf(line['requestId'])];
+  if (direction === undefined || reason === undefined || atMs === undefined) return [];
+  if (line['decision'] !== 'refuse' || target === undefined || requestId === undefined) return [];
+  const texts = optionalTexts.map((name) => [name, textOf(line[name])] as const);
+  return [
+    {
+      log: 'audit',
+      time: new Date(atMs).toISOString(),
+      decision: 'refuse',
+      reason,
+      direction,
+      target,
+      requestId,
+      ...(isCount(line['status']) && { status: line['status'] }),
+      ...Object.fromEntries(texts.filter(([, text]) => text !== undefined)),
+    },
+  ];
+}
+
+function directionOf({ direction }: JsonRecord): AuditLine['direction'] | undefined {
+  return direction === 'inbound' || direction === 'outbound' ? direction : undefined;
+}
+
+function reasonOf({ reason }: JsonRecord): string | undefined {
+  return typeof reason === 'string' && /^[a-z][a-z0-9_-]{0,39}$/.test(reason) ? reason : undefined;
+}
+
+function isCount(value: unknown): value is number {
+  return typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= highestCount;
+}
+
+function timeOf(value: unknown): number | undefined {
+  const atMs =
+    typeof value === 'string' && /^\d{4}-[\d-]{5}T[\d:.]{8,18}Z$/.test(value) ? Date.parse(value) : Number.NaN;
+  return Number.isNaN(atMs) ? undefined : atMs;
+}
+
+function textOf(value: unknown): string | undefined {
+  if (typeof value !== 'string') return undefined;
+  return value.length <= longestText && /^[ -~]*$/.test(value) ? value : plainText(value, longestText);
+}

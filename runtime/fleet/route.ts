@@ -1,0 +1,34 @@
+/** Reads which of the API's routes a request asks for. */
+
+import type { FleetError } from '../api/fleet.ts';
+import { fleet } from '../api/fleet-access.ts';
+
+export type Route =
+  | { readonly kind: 'namespaces' | 'checks' }
+  | { readonly kind: 'agents' | 'refusals'; readonly namespace: string | undefined }
+  | { readonly kind: 'agent'; readonly namespace: string; readonly name: string }
+  | { readonly kind: 'request'; readonly id: string };
+
+const isNamespace = (text: string): boolean => /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(text);
+const isId = (text: string): boolean => /^[\w.:-]{1,128}$/.test(text) && text.length >= fleet.shortestId;
+const bad = (message: string): FleetError => ({ error: 'bad-request', message });
+
+/** `path` is below the API's root. Nothing in a valid one needs an escape, but clients write a colon as one. */
+export function routeOf(path: string, query: URLSearchParams): Route | FleetError {
+  if (path === 'namespaces' || path === 'checks') return { kind: path };
+  if (path === 'agents' || path === 'refusals') {
+    const namespace = query.get('namespace') || undefined;
+    if (namespace === undefined || isNamespace(namespace)) return { kind: path, namespace };
+    return bad('The parameter namespace must be the name of a namespace.');
+  }
+  const [, namespace = '', name] = /^agents\/([^/]+)\/([-a-z0-9.]{1,253})$/.exec(path) ?? [];
+  if (name !== undefined && isNamespace(namespace)) return { kind: 'agent', namespace, name };
+  const [, id] = /^requests\/(.*)$/.exec(path.replaceAll(/%3a/gi, ':')) ?? [];
+  if (id === undefined) {
+    const routes = 'namespaces, agents, agents/NAMESPACE/NAME, refusals, requests/ID and checks';
+    return { error: 'not-found', message: `There is no such route. There are ${routes}.` };
+  }
+  return isId(id)
+    ? { kind: 'request', id }
+    : bad(`Give ${fleet.shortestId} to 128 characters of a request id or trace id.`);
+}

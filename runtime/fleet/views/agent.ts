@@ -1,0 +1,104 @@
+/** All about one agent: its trust, its neighbours, its refusals, its pods and its tools. */
+
+import type { AgentCard } from '../../api/agent-card.ts';
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import type { AgentAnswer, AgentKey, Neighbour, PodRow, Stamp, Tally } from '../../api/fleet.ts';
+import type { Pod } from '../../api/kubernetes.ts';
+import { type SidecarState, sidecarStates } from '../../api/sidecars-page.ts';
+import { podsByRuntime } from '../../diagnosis/agent-states.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { readNamespace } from '../read.ts';
+import type { AgentSums } from '../reports/agent-sums.ts';
+import type { Counted } from '../reports/report.ts';
+import { covers, type Viewer } from '../viewer.ts';
+import { agentRows, isSilent } from './agents.ts';
+import { callerFinder, type FindAgent, hostFinder } from './neighbours.ts';
+import { refusalGroups } from './refusals.ts';
+import type { Sources } from './sources.ts';
+import { cardOf, trustOf } from './trust.ts';
+
+const podMessages: Readonly<Record<SidecarState, string>> = {
+  'held-back': 'The operator sends it nothing until the agent’s trouble is mended.',
+  refused: 'It keeps its settings, because it cannot use the new ones.',
+  waiting: 'It keeps its settings until the new ones work.',
+  disconnected: 'It has no connection to the operator.',
+  older: 'Its sidecar is of an earlier release, and takes no change while it runs.',
+  'needs-restart': 'Only a new pod takes the new settings.',
+  behind: 'It has not confirmed the new settings yet.',
+  unheard: 'It has not connected yet to the replica that has just taken the Lease.',
+  starting: 'It has the current settings, and has not connected yet.',
+  'no-proxy': 'It has no envoy-proxy.',
+  'in-force': 'It has confirmed the current settings.',
+};
+
+/** Undefined if there is no such AgentRuntime. The caller has checked that the viewer sees its namespace. */
+export function agentView(key: AgentKey, viewer: Viewer, sources: Sources): Omit<AgentAnswer, keyof Stamp> | undefined {
+  const all = readNamespace(sources, key.namespace);
+  const view = { ...all, runtimes: all.runtimes.filter(({ metadata }) => metadata.name === key.name) };
+  const [[runtime], [agent]] = [view.runtimes, agentRows(view, sources)];
+  if (runtime === undefined || agent === undefined) return undefined;
+  const { spec, status } = runtime;
+  const card = cardOf(sources, runtime);
+  const sums = sources.sums.of(key);
+  const hasDetails = covers(viewer.details, key.namespace);
+  return {
+    agent,
+    target: { kind: spec.targetRef.kind, name: spec.targetRef.name },
+    trust: trustOf(card, sources),
+    ...cardTexts(card),
+    clientId: status?.identity?.clientId,
+    spiffeId: status?.identity?.spiffeId,
+    hasDetails,
+    callers: neighbours(tallies(sums, 'inbound'), callerFinder(sources, viewer.sees)),
+    callees: neighbours(tallies(sums, 'outbound'), hostFinder(sources, viewer.sees, key.namespace)),
+    tools: tallies(sums, 'tool'),
+    refusals: sums === undefined ? [] : refusalGroups(sums, hasDetails),
+    pods: podRows(runtime, podsByRuntime(view).get(runtime) ?? [], sources),
+    minutes: sums?.minutes(sources.clock.monotonicMs()) ?? [],
+  };
+}
+
+function cardTexts(card: AgentCard | undefined): Pick<AgentAnswer, 'card'> {
+  const { agent, card: { description } = {} } = card?.status ?? {};
+  if (agent === undefined) return {};
+  const { name, version, url } = agent;
+  return {
+    card: {
+      name,
+      version,
+      url,
+      description: typeof description === 'string' ? plainText(description, 500) : undefined,
+    },
+  };
+}
+
+type Named = Tally & { readonly name: string };
+
+function tallies(sums: AgentSums | undefined, of: Counted['of']): readonly Named[] {
+  const rows = sums?.counts().filter((row) => row.of === of) ?? [];
+  const sum = (some: typeof rows) => some.reduce((total, { count }) => total + count, 0);
+  return [...Map.groupBy(rows, ({ name }) => name)]
+    .map(([name, own]) => ({
+      name,
+      calls: sum(own),
+      refused: sum(own.filter(({ decision }) => decision === 'refuse')),
+    }))
+    .sort((a, b) => b.calls - a.calls);
+}
+
+function neighbours(named: readonly Named[], find: FindAgent): readonly Neighbour[] {
+  return named.map(({ name: peer, ...tally }) => ({ peer, ...tally, agent: find(peer) }));
+}
+
+function podRows(runtime: AgentRuntime, pods: readonly Pod[], sources: Sources): readonly PodRow[] {
+  const byName = new Map(pods.map((pod) => [pod.metadata.name, pod]));
+  return sources
+    .sidecarsOf(runtime)
+    .toSorted((a, b) => sidecarStates.indexOf(a.state) - sidecarStates.indexOf(b.state) || (a.name < b.name ? -1 : 1))
+    .map(({ name, state, isCurrent, since, settings }) => {
+      const pod = byName.get(name);
+      const silent = pod !== undefined && isSilent(pod, sources);
+      const degraded = silent ? [] : (sources.sums.pod(pod?.metadata.uid ?? '')?.degraded ?? []);
+      return { name, state, inForce: isCurrent, since, settings, message: podMessages[state], silent, degraded };
+    });
+}

@@ -1,0 +1,87 @@
+/** The rows of the fleet: each agent's state as `rossoctl status` judges it, with its trust and its counts. */
+
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import type { AgentRow, AgentsAnswer, FleetTrouble, Stamp } from '../../api/fleet.ts';
+import type { Pod } from '../../api/kubernetes.ts';
+import { containers } from '../../api/names.ts';
+import { states, type Trouble } from '../../diagnosis/agent-state.ts';
+import { agentStates, type ClusterView, podsByRuntime } from '../../diagnosis/agent-states.ts';
+import { agentRuntimeMeanings } from '../../diagnosis/meanings/agent-runtime.ts';
+import type { ConditionMeaning } from '../../diagnosis/meanings/meanings.ts';
+import { truncated } from '../../encoding/plain-text.ts';
+import { isRunning } from '../../workload/pods.ts';
+import type { Sources } from './sources.ts';
+import { cardOf, trustOf } from './trust.ts';
+
+/** By `TYPE REASON`, and by `REASON` alone for a condition that only refers to another. */
+const remedies = new Map(
+  Object.entries<ConditionMeaning>(agentRuntimeMeanings).flatMap(([type, { reasons }]) =>
+    Object.entries(reasons)
+      .filter(([, text]) => !/^See `\w+`\.$/.test(text))
+      .flatMap(([reason, text]) => [[`${type} ${reason}`, text] as const, [reason, text] as const]),
+  ),
+);
+const longestMessage = 1_000;
+
+/** `view` is of one namespace. Sorted by name. */
+export function agentRows(view: ClusterView, sources: Sources): readonly AgentRow[] {
+  const { sums, clock } = sources;
+  const pods = podsByRuntime(view);
+  const byName = new Map(view.runtimes.map((runtime) => [runtime.metadata.name, runtime]));
+  const nowMs = clock.monotonicMs();
+  return agentStates(view, clock.now()).map(({ namespace, name, type, state, pods: numbers, troubles }) => {
+    const runtime = byName.get(name) as AgentRuntime;
+    const own = sums.of({ namespace, name });
+    const rate = own?.perMinute(nowMs);
+    return {
+      namespace,
+      name,
+      type,
+      state,
+      trust: trustOf(cardOf(sources, runtime), sources).state,
+      ...(own?.total ?? { calls: 0, refused: 0 }),
+      callsPerMinute: rate?.calls,
+      refusedPerMinute: rate?.refused,
+      pods: {
+        total: numbers.current + numbers.other + numbers.bare,
+        inForce: numbers.current,
+        silent: pods.get(runtime)?.filter((pod) => isSilent(pod, sources)).length ?? 0,
+      },
+      troubles: troubles.map(withRemedy),
+    };
+  });
+}
+
+/** A sidecar without calls sends nothing, so one that has reported once is silent only without its stream. */
+export function isSilent(pod: Pod, { sums, ledger }: Sources): boolean {
+  const {
+    metadata: { uid = '' },
+    spec,
+  } = pod;
+  const hasProxy = [...(spec.initContainers ?? []), ...spec.containers].some(
+    ({ name }) => name === containers.envoyProxy,
+  );
+  return hasProxy && isRunning(pod) && (ledger.of(uid)?.isConnected !== true || sums.pod(uid) === undefined);
+}
+
+function withRemedy(trouble: Trouble): FleetTrouble {
+  const { type = '', reason = '', message } = trouble;
+  const remedy = remedies.get(`${type} ${reason}`) ?? remedies.get(reason);
+  return { ...trouble, message: truncated(message, longestMessage), remedy };
+}
+
+/** `rows` are sorted by namespace and name. */
+export function agentsView(rows: readonly AgentRow[], gaps: readonly string[]): Omit<AgentsAnswer, keyof Stamp> {
+  const byState = Map.groupBy(rows, ({ state }) => state);
+  const troubled = rows.length - (byState.get('ok')?.length ?? 0);
+  const agents = states
+    .flatMap((state) => byState.get(state) ?? [])
+    .map((row) => (row.state === 'ok' ? { ...row, troubles: [] } : row));
+  return { sentence: sentenceOf(rows.length, troubled), agents, gaps };
+}
+
+function sentenceOf(all: number, troubled: number): string {
+  if (all === 0) return 'No agents or tools yet';
+  const counted = all === 1 ? '1 agent or tool' : `${all.toLocaleString('en')} agents and tools`;
+  return `${counted}, ${troubled === 0 ? 'none' : troubled.toLocaleString('en')} ${troubled > 1 ? 'need' : 'needs'} you`;
+}

@@ -1,0 +1,106 @@
+/** Joins the fleet page to the cache, the ledger and the reports of sidecars. */
+
+import { observe } from '../agent-runtime/observe.ts';
+import { operatorCaOf } from '../agent-runtime/operator-ca.ts';
+import { runtimeSidecars } from '../agent-runtime/propagation/page.ts';
+import { fleetAudience } from '../api/fleet-access.ts';
+import { install } from '../api/names.ts';
+import { operatorHost } from '../api/sidecar-stream.ts';
+import type { Site } from '../engine/admission/site.ts';
+import type { Cache } from '../engine/cache/cache.ts';
+import { type Client, liveReader } from '../engine/client/client.ts';
+import type { Manager } from '../engine/controller/manager.ts';
+import type { Watch } from '../engine/types.ts';
+import { createAccess } from '../fleet/access/access.ts';
+import { createReviews } from '../fleet/access/fetch.ts';
+import { createPassOn } from '../fleet/fetch.ts';
+import { known } from '../fleet/read.ts';
+import type { SumsReader } from '../fleet/reports/sums.ts';
+import { createRoutes, type RoutesOptions } from '../fleet/routes.ts';
+import type { Sources } from '../fleet/views/sources.ts';
+import { networkPolicies } from '../network-policy/watch.ts';
+import type { LedgerReader } from '../workload/sidecars/ledger-types.ts';
+import type { Shared } from './controllers.ts';
+import { pageFiles } from './page-files.ts';
+
+/** The issuer's clock less the pod's, by the pod's own word. */
+export interface PodSkew {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly clockSkewMs: number;
+}
+
+export interface FleetOptions extends Pick<Shared, 'settings' | 'layers' | 'watches' | 'clock' | 'log'> {
+  readonly cache: Cache;
+  /** For reviews, which must not queue behind the controllers' requests. */
+  readonly client: Client;
+  readonly ledger: LedgerReader;
+  readonly sums: SumsReader;
+  readonly manager: Pick<Manager, 'health'>;
+  readonly injector: Watch;
+  readonly checks?: (seen: { readonly skews: readonly PodSkew[] }) => ReturnType<RoutesOptions['checks']>;
+}
+
+const firstListMs = 3_000;
+
+/** None with `--fleet=false`. */
+export function fleetSites(options: FleetOptions): readonly Site[] {
+  const { settings, cache, client, ledger, manager, clock, log } = options;
+  if (!settings.fleet) return [];
+  const { namespace: operatorNamespace, namespaces: watched } = settings;
+  const reviews = createReviews(client, fleetAudience(operatorNamespace));
+  const sources = sourcesOf(options);
+  const started = clock.now();
+  /** NetworkPolicies take memory only once somebody has opened the page. */
+  let policies: Promise<void> | undefined;
+  const holding: RoutesOptions['holding'] = async () => {
+    const leads = manager
+      .health()
+      .controllers.some(({ name, state }) => name === 'agentruntime' && state === 'running');
+    if (!leads) return undefined;
+    await (policies ??= new Promise((resolve) => {
+      clock.after(firstListMs, resolve);
+      cache.synced(networkPolicies).then(resolve, () => resolve());
+    }));
+    return { sources, since: new Date(ledger.openedMs() ?? started) };
+  };
+  const passOn = createPassOn({
+    live: liveReader(client),
+    lease: { namespace: operatorNamespace, name: install.lease },
+    host: operatorHost(settings),
+    authority: () => operatorCaOf(cache, options.injector),
+    clock,
+  });
+  const access = createAccess({ reviews, clock, operatorNamespace, watched });
+  const checks = async () => (await options.checks?.({ skews: skewsOf(options.sums) })) ?? [];
+  return [createRoutes({ access, files: pageFiles, holding, passOn, checks, clock, log })];
+}
+
+/** Where other replicas reach this one's webhooks, if that is known. */
+export function replicaAddress({ podIp, webhookPort }: FleetOptions['settings']): string | undefined {
+  return podIp === '' ? undefined : `${podIp.includes(':') ? `[${podIp}]` : podIp}:${webhookPort}`;
+}
+
+function skewsOf(sums: SumsReader): readonly PodSkew[] {
+  return sums
+    .pods()
+    .flatMap(({ pod: { namespace, name }, clockSkewMs }) =>
+      clockSkewMs === undefined ? [] : { namespace, pod: name, clockSkewMs },
+    );
+}
+
+function sourcesOf({ settings, cache: reader, ledger, sums, clock, layers, watches }: FleetOptions): Sources {
+  const { namespace: operatorNamespace, requireNamespaceLabel: needsEnabledNamespace } = settings;
+  const by = { layers, watches, operatorNamespace, needsEnabledNamespace };
+  return {
+    reader,
+    policies: networkPolicies,
+    sums,
+    ledger,
+    sidecarsOf: (runtime) => known(() => runtimeSidecars(observe(runtime, reader, by), ledger, clock.now()).pods) ?? [],
+    clock,
+    watched: settings.namespaces,
+    verifiesCards: settings.requireSignature,
+    traceUrl: settings.traceUrl || undefined,
+  };
+}
