@@ -16,6 +16,7 @@ import { measureChange } from './scenarios/change.ts';
 import { measureCli } from './scenarios/cli.ts';
 import { measureClients, measureClientsOutage } from './scenarios/clients.ts';
 import { reportEnrolment } from './scenarios/enrol.ts';
+import { measureFleetPages, measureFleetViews } from './scenarios/fleet-page.ts';
 import { measureGrowth } from './scenarios/growth.ts';
 import { measureIdle } from './scenarios/idle.ts';
 import { measureLarge } from './scenarios/large.ts';
@@ -55,6 +56,8 @@ const scenarios: Readonly<Record<string, (world: SharedWorld) => Promise<Finding
   growth: measureGrowth,
   live: measureLive,
   'live-10000': measureLiveLarge,
+  'fleet-views': measureFleetViews,
+  'fleet-pages': measureFleetPages,
   cards: measureCards,
   clients: measureClients,
   'clients-outage': measureClientsOutage,

@@ -255,6 +255,22 @@ promises:
     sidecar-cluster/live.suite.ts:
       - "a quarantine closes the agent in both directions"
       - "a quarantine then replaces the pod by a closed one"
+  A token for the page alone:
+    fleet-cluster/fleet.test.ts:
+      - "a token of another audience, of another install, or an expired one gets nothing"
+  A team's own view:
+    fleet-cluster/fleet.test.ts:
+      - "with the team’s two sees its namespace alone"
+      - "without agentruntimes/activity no answer holds a user, a path or an id"
+      - "the account of a namespaced install sees the namespaces that it watches"
+  Own figures only:
+    fleet-cluster/fleet.test.ts:
+      - "is the reporting pod’s whatever its line says"
+    runtime/fleet/sums.test.ts:
+      - "a namespace that floods the holder takes neither counts, refusals nor series from another"
+  Bounded reviews:
+    runtime/fleet/access.test.ts:
+      - "unknown tokens cause a bounded number of reviews, and close no page that is open"
   Operator privileges:
     constructs/platform/oauth-clients.test.ts:
       - "no registrar lets the operator read or patch"

@@ -187,7 +187,7 @@ async function ofFailover(stage: Stage, standby: OperatorProcess): Promise<reado
 type Admissions = Awaited<ReturnType<typeof admissionsOn>>;
 
 /** One admission after the other, straight at a replica's webhook, for as long as something else takes. */
-async function admissionsOn(bed: BenchBed, { keys: [key = { namespace: '', name: '' }] }: Fleet) {
+export async function admissionsOn(bed: BenchBed, { keys: [key = { namespace: '', name: '' }] }: Fleet) {
   const body = await reviewOf(bed.client, key, await replicaSetOf(bed.client, key));
   const ca = await bed.webhookAuthority();
   const latencies: number[] = [];
@@ -207,6 +207,7 @@ async function admissionsOn(bed: BenchBed, { keys: [key = { namespace: '', name:
       await client.close();
       return working;
     },
+    p99: () => percentile(latencies, 0.99),
     figures: (): readonly Figure[] => [
       {
         what: 'admissions that fail during a change and the return of all pods',
