@@ -22,8 +22,10 @@ const linesOf = (log: string) =>
     .slice(0, -1)
     .filter((line) => line.includes(`"log":"${log}"`));
 
-async function lineOf(requestId: unknown, log = 'audit'): Promise<AuditLine> {
-  const find = () => linesOf(log).find((line) => line.includes(`"requestId":"${String(requestId)}"`));
+/** An outgoing call has the id of the call that it serves. */
+async function lineOf(requestId: unknown, log = 'audit', direction = 'inbound'): Promise<AuditLine> {
+  const parts = [`"requestId":"${String(requestId)}"`, `"direction":"${direction}"`];
+  const find = () => linesOf(log).find((line) => parts.every((part) => line.includes(part)));
   await until(() => find() !== undefined, pod.log);
   return JSON.parse(find() ?? '') as AuditLine;
 }
@@ -40,7 +42,7 @@ test('the request id of a refusal is the one in its line, in both directions', a
 
   await request(url, { headers });
   const outbound = await pod.agent.call({ url: `http://${gateway}:9/`, headers });
-  const line = await lineOf(idIn(outbound.body));
+  const line = await lineOf(idIn(outbound.body), 'audit', 'outbound');
   assert.deepEqual([line.reason, line.user, line.caller, line.target], ['no-route', 'alice', 'team1/weather', gateway]);
 });
 
