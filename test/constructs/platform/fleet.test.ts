@@ -7,7 +7,7 @@ import { one, platform, type Synthesized, synthesized, testRefusedProps } from '
 
 const ofFleet = (objects: readonly Synthesized[]) =>
   objects
-    .filter(({ metadata }) => metadata.name.includes('fleet'))
+    .filter(({ metadata }) => metadata.name.startsWith('rossoctl-fleet'))
     .map(({ kind, metadata }) => `${kind} ${metadata.namespace ?? '-'}/${metadata.name}`);
 
 test('fleet: false leaves out its objects and the operator’s right to review rights', () => {
