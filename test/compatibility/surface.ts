@@ -66,6 +66,7 @@ interface Schema {
   readonly required?: readonly string[];
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly items?: Schema;
+  readonly anyOf?: readonly Schema[];
 }
 
 function fields(name: string, schema: Schema, isOptional = false): Entry[] {
@@ -77,6 +78,7 @@ function fields(name: string, schema: Schema, isOptional = false): Entry[] {
     [name, ...facts, ...(isOptional ? ['optional'] : [])],
     ...inner.flatMap(([key, value]) => fields(`${name}.${key}`, value, !schema.required?.includes(key))),
     ...(schema.items === undefined ? [] : fields(`${name}[]`, schema.items)),
+    ...(schema.anyOf ?? []).flatMap((each) => fields(name, each).slice(1)),
   ];
 }
 

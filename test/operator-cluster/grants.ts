@@ -1,6 +1,7 @@
 /** The operator's rights, from the rendered roles, as single grants; and which of them a log of requests used. */
 
 import assert from 'node:assert/strict';
+import { fleet } from '../../runtime/api/fleet-access.ts';
 import { install } from '../../runtime/api/names.ts';
 import type { KubeObject } from '../../runtime/engine/types.ts';
 import type { AuditRequest } from '../support/audit-log.ts';
@@ -30,6 +31,7 @@ export function grantsIn(objects: readonly KubeObject[]): readonly Grant[] {
     kind.endsWith('RoleBinding'),
   ) as readonly unknown[] as readonly Binding[];
   return bindings.flatMap(({ roleRef, subjects, metadata }) => {
+    if (subjects.every(({ name }) => name === fleet.viewer)) return [];
     const isOurs = subjects.some(
       ({ name, namespace }) => name === install.serviceAccount && namespace === install.namespace,
     );

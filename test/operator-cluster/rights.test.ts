@@ -33,6 +33,7 @@ const occasions: Readonly<Record<string, string>> = {
   'update /configmaps rossoctl-system rossoctl-client-removal':
     'rossoctl uninstall --oauth-clients waits for the result',
   'create authentication.k8s.io/tokenreviews *': 'a sidecar connects, as in streams.test.ts',
+  'create authorization.k8s.io/subjectaccessreviews *': 'somebody opens the fleet page, as in fleet.test.ts',
   'get apps/deployments *': fight,
   'get apps/statefulsets *': fight,
   'get apps/daemonsets *': fight,

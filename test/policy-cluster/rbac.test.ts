@@ -125,8 +125,9 @@ for (const props of modes) {
     const watched = props.watch?.kind === 'namespaced' ? props.watch.namespaces : undefined;
     before(async () => {
       const roles = platform(props).filter(({ kind }) => kind.includes('Role'));
-      // The role for people who quarantine is the same in every mode.
-      const isCreated = ({ metadata }: KubeObject) => props === modes[0] || metadata.name !== 'rossoctl-quarantine';
+      // The roles for people who quarantine or see the fleet are the same in every mode.
+      const common = ['rossoctl-quarantine', 'rossoctl-fleet', 'rossoctl-fleet-all'];
+      const isCreated = ({ metadata: { name = '' } }: KubeObject) => props === modes[0] || !common.includes(name);
       for (const role of roles.filter(isCreated)) await kube.create(role);
     });
 

@@ -105,7 +105,7 @@ test('the documented command writes fifty agents in five namespaces, and a secon
   const files = globSync('**/*.yaml', { cwd: path.join(work, 'dist/fleet') });
   const countOf = (kind: string) => files.filter((file) => path.basename(file).startsWith(`${kind}-`)).length;
   const kinds = ['agentruntime', 'deployment', 'service', 'serviceaccount', 'namespace', 'configmap'];
-  assert.deepEqual(kinds.map(countOf), [50, 50, 50, 50, 5, 2]);
+  assert.deepEqual(kinds.map(countOf), [50, 50, 50, 55, 5, 2]);
   const read = (agent: string) =>
     readFileSync(path.join(work, `dist/fleet/80-workloads/${agent.replace('/', '/deployment-')}.yaml`), 'utf8');
   assertGolden('example-fleet.yaml', `${read('support/refunds')}---\n${read('operations/incidents')}`);

@@ -42,6 +42,63 @@ rules:
       - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rossoctl-fleet-team
+  namespace: atlas
+rules:
+  - apiGroups:
+      - ""
+    resourceNames:
+      - rossoctl-fleet-viewer
+    resources:
+      - serviceaccounts/token
+    verbs:
+      - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet-viewer-all
+  namespace: atlas
+rules:
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes
+    verbs:
+      - list
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes/activity
+    verbs:
+      - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rossoctl-fleet-viewer
+  namespace: atlas
+rules:
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes
+    verbs:
+      - list
+  - apiGroups:
+      - agent.rossoctl.dev
+    resources:
+      - agentruntimes/activity
+    verbs:
+      - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: agent-developers
@@ -68,6 +125,45 @@ subjects:
   - apiGroup: rbac.authorization.k8s.io
     kind: Group
     name: atlas-developers
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: fleet
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-fleet-viewer-all
+  namespace: atlas
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rossoctl-fleet-viewer-all
+subjects:
+  - kind: ServiceAccount
+    name: rossoctl-fleet-viewer
+    namespace: rossoctl-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rossoctl-fleet-viewer
+  namespace: atlas
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rossoctl-fleet-viewer
+subjects:
+  - kind: ServiceAccount
+    name: rossoctl-fleet-viewer
+    namespace: atlas
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: rossoctl-fleet-viewer
+  namespace: atlas
+automountServiceAccountToken: false
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
