@@ -11,6 +11,7 @@ import { ends } from './cleanup.ts';
 import { createAccounts, replicaSetFor } from './enrolled-pods.ts';
 import { createDeployments, deployment, enrol, type Fleet, inParallel } from './fleet.ts';
 import type { Order, Reply } from './live-pods.ts';
+import { copyPod } from './pod-copies.ts';
 import { podOf } from './review.ts';
 
 const writers = 8;
@@ -19,7 +20,7 @@ const podsInOneProcess = 1_000;
 const patienceMs = 150_000;
 
 /** Does the work of the controllers and of the kubelet: the Deployments are rolled out and their pods are ready. */
-export async function createRunningPods({ client, users }: BenchBed, fleet: Fleet, each: number) {
+export async function createRunningPods({ client, users, plane }: BenchBed, fleet: Fleet, each: number) {
   await createDeployments(client, fleet, (key) => deployment(key, each));
   await createAccounts(client, fleet.namespaces);
   await enrol(users, fleet);
@@ -31,14 +32,13 @@ export async function createRunningPods({ client, users }: BenchBed, fleet: Flee
     const replicaSet = await client.create(kinds.replicaSet, replicaSetFor(owner));
     const plain = podOf(key, replicaSet);
     const { annotations } = owner.spec.template.metadata ?? {};
-    for (let count = 0; count < each; count += 1) {
-      const pod = await client.create(kinds.pod, { ...plain, metadata: { ...plain.metadata, annotations } });
-      const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: pod.metadata.creationTimestamp }];
-      const target = { kind: kinds.pod, namespace: key.namespace, name: pod.metadata.name ?? '' };
-      await client.mergePatch(target, { status: { phase: 'Running', conditions } }, status);
-      tokens.push(await podToken(users.transport, pod, hostOf()));
-      last = pod;
-    }
+    const made = await client.create(kinds.pod, { ...plain, metadata: { ...plain.metadata, annotations } });
+    const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: made.metadata.creationTimestamp }];
+    const target = { kind: kinds.pod, namespace: key.namespace, name: made.metadata.name ?? '' };
+    last = made;
+    const pod = (await client.mergePatch(target, { status: { phase: 'Running', conditions } }, status)) as Pod;
+    const token = await podToken(users.transport, pod, hostOf());
+    tokens.push(token, ...(await copyPod(plane, pod, token, each - 1)));
     const counts = { replicas: each, updatedReplicas: each, readyReplicas: each, availableReplicas: each };
     const observed = { observedGeneration: owner.metadata.generation, ...counts };
     await client.mergePatch({ kind: kinds.deployment, ...key }, { status: observed }, status);
