@@ -3,7 +3,7 @@
 import type { Pod } from '../api/kubernetes.ts';
 import { annotations, containers } from '../api/names.ts';
 import { defaultsHash } from '../config/config-hash.ts';
-import { allContainers } from '../config/injection/components.ts';
+import { allContainers, containerOf } from '../config/injection/components.ts';
 import { parseFollows } from '../config/injection/follows.ts';
 import { parseSettingsAnnotation } from '../config/injection/pod-settings.ts';
 import { runtimeVariables } from '../workload/keep-pod.ts';
@@ -22,7 +22,7 @@ export function podFacts(pod: Pod): PodFacts {
     variables: variablesOf(pod),
     createdAt: metadata.creationTimestamp ?? '',
     troubles: troublesOf(pod),
-    hasProxy: allContainers(pod.spec).some(({ name }) => name === containers.envoyProxy),
+    hasProxy: containerOf(pod, containers.envoyProxy) !== undefined,
     follows: parseFollows(metadata.annotations?.[annotations.follows]),
     revision: metadata.labels?.['pod-template-hash'] ?? metadata.labels?.['controller-revision-hash'],
     isStarted: pod.status?.phase === 'Running',

@@ -13,9 +13,8 @@ import type { Asking } from './dry-run/read.ts';
 import { type ConflictState, type FieldConflicts, lastOtherManager } from './field-conflicts.ts';
 import { injectionOff } from './injection-off.ts';
 import type { ClusterState, Facts, Observed, PodObjects, RunningPods } from './observed.ts';
-import { podFacts } from './pod-facts.ts';
 import { isAnswerAwaited } from './propagation/pod-states.ts';
-import { streamFacts } from './propagation/stream-facts.ts';
+import { podFactsWithStream } from './propagation/stream-facts.ts';
 import type { TrackProgress } from './quarantine/progress.ts';
 import { withReplacement } from './quarantine/replace.ts';
 import { readFirstPods } from './rollout/first-pods.ts';
@@ -82,8 +81,7 @@ function withPods(
 ): ClusterState & RunningPods {
   const key = keyOf(state.runtime);
   const pods = runningPods.map((pod) => ({
-    ...podFacts(pod),
-    ...streamFacts(pod, state, tracker.ledger),
+    ...podFactsWithStream(pod, state, tracker.ledger),
     sidecar: tracker.sidecars.of(pod, key),
     targets: services !== undefined && isReady(pod) ? serviceTargets(pod, services) : undefined,
   }));

@@ -3,7 +3,7 @@
 import type { Pod } from '../api/kubernetes.ts';
 import { containers } from '../api/names.ts';
 import { quarantineVariable } from '../api/sidecar-stream.ts';
-import { allContainers } from '../config/injection/components.ts';
+import { containerOf } from '../config/injection/components.ts';
 import { markerOf } from '../config/injection/marker.ts';
 import type { Judgement, PodRefusal, Snapshot } from './snapshot.ts';
 
@@ -43,5 +43,3 @@ function gapIn(pod: Pod): string | undefined {
   const variable = proxy.env?.findLast(({ name }) => name === quarantineVariable);
   return variable?.value ? undefined : `its ${containers.envoyProxy} lacks the variable ${quarantineVariable}`;
 }
-
-const containerOf = ({ spec }: Pod, name: string) => allContainers(spec).find((container) => container.name === name);

@@ -5,7 +5,7 @@ import { kinds } from '../api/kinds.ts';
 import type { Pod } from '../api/kubernetes.ts';
 import { annotations, containers, labels } from '../api/names.ts';
 import { runtimeOf } from '../authbridge/gather.ts';
-import { allContainers } from '../config/injection/components.ts';
+import { containerOf } from '../config/injection/components.ts';
 import { parseFollows } from '../config/injection/follows.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import { liveReader } from '../engine/client/client.ts';
@@ -76,8 +76,9 @@ async function readPod(reader: LiveReader, key: { namespace: string; name: strin
 }
 
 /** The admin port is read from the pod, because it moves if the application uses it. */
-function sidecarOf({ metadata, spec }: Pod): { readonly port: number; readonly level: number } {
-  const proxy = allContainers(spec).find(({ name }) => name === containers.envoyProxy);
+function sidecarOf(pod: Pod): { readonly port: number; readonly level: number } {
+  const { metadata } = pod;
+  const proxy = containerOf(pod, containers.envoyProxy);
   const port = Number(proxy?.env?.find(({ name }) => name === 'ADMIN_PORT')?.value);
   if (!Number.isInteger(port))
     throw new CliError(`pod ${metadata.name} has no injected container ${containers.envoyProxy}`);

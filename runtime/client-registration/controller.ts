@@ -4,6 +4,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import type { AgentRuntime, AgentRuntimeStatus } from '../api/agent-runtime.ts';
 import { containers, fieldManagers } from '../api/names.ts';
 import { readable } from '../api/readable.ts';
+import { containerOf } from '../config/injection/components.ts';
 import type { ConfigWatches, PlatformReader } from '../config/read.ts';
 import { type Registrar, registrarsOf } from '../config/registrars.ts';
 import { realmKey } from '../config/schema/oauth-clients.ts';
@@ -147,10 +148,11 @@ function realmsOf(options: Wiring, running: Running): Realms {
   const unfitPods = ({ key, workload }: Registration): readonly string[] => {
     const target = findTarget(reader, key.namespace, workload);
     return ('found' in target ? podsOf(reader, target.found) : [])
-      .filter(({ metadata: { uid = '' }, spec }) => {
-        const names = [...(spec.initContainers ?? []), ...spec.containers].map(({ name }) => name);
-        return names.includes(containers.clientRegistration) || !options.readsNextSecret(uid);
-      })
+      .filter(
+        (pod) =>
+          containerOf(pod, containers.clientRegistration) !== undefined ||
+          !options.readsNextSecret(pod.metadata.uid ?? ''),
+      )
       .map(({ metadata }) => metadata.name ?? '');
   };
   return createRealms({

@@ -6,15 +6,14 @@ import { enrolled } from '../../workload/enrolment.ts';
 import type { LedgerReader } from '../../workload/sidecars/ledger-types.ts';
 import type { ClusterState, PodObjects } from '../observed.ts';
 import { holdsBackSettings } from '../obstacles.ts';
-import { podFacts } from '../pod-facts.ts';
 import { currentOf } from '../rollout/outdated.ts';
 import { enrolmentStepOf } from '../step.ts';
 import { faultySetting } from './fault.ts';
 import { type PodState, podStates, topicStates } from './pod-states.ts';
-import { streamFacts } from './stream-facts.ts';
+import { podFactsWithStream } from './stream-facts.ts';
 
 export function runtimeSidecars(observed: ClusterState & PodObjects, ledger: LedgerReader, now: Date): RuntimeSidecars {
-  const pods = observed.runningPods.map((pod) => ({ ...podFacts(pod), ...streamFacts(pod, observed, ledger) }));
+  const pods = observed.runningPods.map((pod) => podFactsWithStream(pod, observed, ledger));
   const running = { pods, portOpenedMs: ledger.openedMs(), nowMs: now.getTime() };
   const { owns, obstacle } = enrolmentStepOf({ ...observed, ...running });
   const { namespace = '', name = '', uid = '', generation = 0 } = observed.runtime.metadata;

@@ -5,6 +5,7 @@ import type { SidecarState } from '../../api/sidecars-page.ts';
 import { noSidecars, settingNames } from '../../config/injection/pod-settings.ts';
 import { newPodsOnly, type WantedSettings } from '../../config/injection/wanted-settings.ts';
 import type { PodEntry, TopicEntry } from '../../workload/sidecars/ledger-types.ts';
+import { failoverWaits } from '../failover.ts';
 import type { Observed, PodFacts } from '../observed.ts';
 import { type Current, outdatedSettings } from '../rollout/outdated.ts';
 
@@ -33,8 +34,6 @@ export interface Compared extends Pick<Observed, 'pods' | 'portOpenedMs'> {
 
 /** How long a pod may be without a stream: after it became ready, and after it lost one. */
 const graceMs = 30_000;
-/** After a failover all pods return at once. No less than `rollout/following.ts` allows, because `Disconnected` ends its wait. */
-const failoverMs = 120_000;
 
 export function podStates({ pods, current, portOpenedMs, now }: Compared): readonly PodState[] {
   if (current === undefined)
@@ -137,7 +136,7 @@ function ofSilent(pod: PodFacts, fixed: State['outdated'], context: Context): St
   const createdMs = Date.parse(pod.createdAt);
   // The time of creation is rounded down to a second.
   if (pod.isStarted && createdMs + 1_000 <= portOpenedMs) {
-    const untilMs = portOpenedMs + failoverMs;
+    const untilMs = portOpenedMs + failoverWaits.longMs;
     if (nowMs < untilMs) return { state: 'unheard', isCurrent: false, outdated: fixed, untilMs };
     return { state: 'disconnected', isCurrent: false, outdated: built };
   }

@@ -1,24 +1,24 @@
-/** What the ledger knows of a pod, and what the pod is to have in force. */
+/** The facts of a pod, with what the ledger knows of it and what it is to have in force. */
 
 import type { Pod } from '../../api/kubernetes.ts';
-import { annotations } from '../../api/names.ts';
 import { sidecarLevel } from '../../api/sidecar-stream.ts';
-import { parseFollows } from '../../config/injection/follows.ts';
 import { wantedSettings } from '../../config/injection/wanted-settings.ts';
 import type { LedgerReader } from '../../workload/sidecars/ledger-types.ts';
 import { inForce } from '../configuration.ts';
 import type { ClusterState, PodFacts } from '../observed.ts';
+import { podFacts } from '../pod-facts.ts';
 import { createdWith } from '../quarantine/pods.ts';
 
-export function streamFacts(
+export function podFactsWithStream(
   pod: Pod,
   { configuration, quarantine }: Pick<ClusterState, 'configuration' | 'quarantine'>,
   ledger: Pick<LedgerReader, 'of'> | undefined,
-): Pick<PodFacts, 'entry' | 'wanted' | 'fallback' | 'hasOtherQuarantine'> {
-  const follows = parseFollows(pod.metadata.annotations?.[annotations.follows]);
+): PodFacts {
+  const facts = podFacts(pod);
+  const { follows } = facts;
   const entry = ledger?.of(pod.metadata.uid ?? '');
   const reason = quarantine?.kind === 'closed' ? quarantine.reason : undefined;
-  const known = { entry, hasOtherQuarantine: createdWith(pod) !== reason };
+  const known = { ...facts, entry, hasOtherQuarantine: createdWith(pod) !== reason };
   const used = inForce(configuration);
   if (follows === undefined || used === undefined) return known;
   const wanted = wantedSettings(used, pod, Math.min((entry ?? follows).level, sidecarLevel));

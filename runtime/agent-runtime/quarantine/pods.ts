@@ -5,7 +5,7 @@ import type { Pod } from '../../api/kubernetes.ts';
 import { annotations, containers } from '../../api/names.ts';
 import { isAbout } from '../../api/quarantine.ts';
 import { quarantineVariable, type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
-import { allContainers } from '../../config/injection/components.ts';
+import { containerOf } from '../../config/injection/components.ts';
 import type { LedgerReader } from '../../workload/sidecars/ledger-types.ts';
 
 /**
@@ -21,7 +21,7 @@ export interface Evidence {
 }
 
 export function closingState(pod: Pod, reason: string, { ledger, previous }: Evidence): PodState {
-  if (!has(pod, containers.envoyProxy) || !has(pod, containers.proxyInit)) return 'uncaptured';
+  if (!containerOf(pod, containers.envoyProxy) || !containerOf(pod, containers.proxyInit)) return 'uncaptured';
   const said = byOwnWord(pod, { reason }, ledger);
   if (said !== undefined) return said;
   const isCreatedClosed = createdWith(pod) === reason;
@@ -61,10 +61,8 @@ const isPending = ({ status }: Pod): boolean => status?.phase === 'Pending';
 
 const createdMs = ({ metadata }: Pod): number => Date.parse(metadata.creationTimestamp ?? '');
 
-const has = ({ spec }: Pod, name: string): boolean => allContainers(spec).some((each) => each.name === name);
-
 /** The reason that the webhook wrote. Unlike an annotation, a variable cannot be changed on a pod. */
-export function createdWith({ spec }: Pod): string | undefined {
-  const proxy = allContainers(spec).find(({ name }) => name === containers.envoyProxy);
+export function createdWith(pod: Pod): string | undefined {
+  const proxy = containerOf(pod, containers.envoyProxy);
   return proxy?.env?.find(({ name }) => name === quarantineVariable)?.value?.replaceAll('$$', () => '$');
 }

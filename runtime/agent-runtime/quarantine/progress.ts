@@ -4,6 +4,7 @@ import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { conditionOf } from '../../api/conditions.ts';
 import type { Pod } from '../../api/kubernetes.ts';
 import type { Quarantine } from '../../workload/quarantine.ts';
+import { failoverWaits } from '../failover.ts';
 import { closingState, type Evidence, openingState, type PodState } from './pods.ts';
 
 export interface PodProgress {
@@ -35,8 +36,6 @@ export interface QuarantineFacts {
 export type TrackProgress = (facts: QuarantineFacts) => Progress | undefined;
 
 const confirmMs = 5_000;
-/** What pods get to find a new holder of the Lease. */
-const reconnectMs = 15_000;
 
 /** Remembers since when each pod has been waited for. `nowMs` is the ledger's clock. */
 export function createProgressTracker(given: Evidence['ledger'] | undefined, nowMs: () => number): TrackProgress {
@@ -63,7 +62,7 @@ export function createProgressTracker(given: Evidence['ledger'] | undefined, now
     const since = new Map(awaited.map(({ id }) => [id, before?.get(id) ?? atMs]));
     if (since.size > 0) waits.set(uid, since);
 
-    const earliestMs = (ledger.openedMs() ?? -Infinity) + reconnectMs;
+    const earliestMs = (ledger.openedMs() ?? -Infinity) + failoverWaits.shortMs;
     const leftMs = (id: string) => Math.max((since.get(id) ?? Infinity) + confirmMs, earliestMs) - atMs;
     const soon = [...since.keys()].map(leftMs).filter((ms) => ms > 0);
     return {

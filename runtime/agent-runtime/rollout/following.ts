@@ -7,6 +7,7 @@ import type { PodSettings } from '../../config/injection/pod-settings.ts';
 import { newPodsOnly } from '../../config/injection/wanted-settings.ts';
 import type { Effective } from '../../config/layers.ts';
 import type { Workload } from '../../workload/workload.ts';
+import { failoverWaits } from '../failover.ts';
 import type { Facts, PodFacts, Usable } from '../observed.ts';
 
 /** What a new pod would be built from. */
@@ -15,12 +16,10 @@ interface NewPod {
   readonly settings: PodSettings;
 }
 
-/** For a lost stream, or one to the previous holder of the Lease, to come back; and for a new pod to start. */
+/** For a lost stream to come back, and for a new pod to start. */
 const returnMs = 120_000;
 /** For a ready pod to connect. */
 const connectMs = 10_000;
-/** For pods to find a new holder, if the previous one could not tell them either. */
-const failoverMs = 15_000;
 /** For the successors of pods that were evicted or deleted. They start with the settings of now. */
 const successorsMs = 60_000;
 
@@ -81,5 +80,6 @@ function reachableUntilMs(pod: PodFacts, openedMs: number, wereTold: boolean): n
   if (troubles.some(({ reason }) => reason === 'NotScheduled')) return Infinity;
   const createdMs = Date.parse(pod.createdAt) || 0;
   const own = readyMs === undefined ? createdMs + returnMs : readyMs + connectMs;
-  return createdMs < openedMs ? Math.max(own, openedMs + (wereTold ? returnMs : failoverMs)) : own;
+  const failoverMs = wereTold ? failoverWaits.longMs : failoverWaits.shortMs;
+  return createdMs < openedMs ? Math.max(own, openedMs + failoverMs) : own;
 }

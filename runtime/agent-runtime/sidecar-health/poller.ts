@@ -2,6 +2,7 @@
 
 import type { Pod } from '../../api/kubernetes.ts';
 import { containers, healthPort } from '../../api/names.ts';
+import { allContainers } from '../../config/injection/components.ts';
 import type { ObjectKey, Source } from '../../engine/types.ts';
 import { hostAndPort } from '../../polling/failure.ts';
 import type { PodEndpoint, Poller, PollState } from '../../polling/types.ts';
@@ -93,7 +94,7 @@ export function createSidecars(poller: Poller, now: () => Date): Sidecars {
 const sidecarNames: readonly string[] = [containers.envoyProxy, containers.spiffeHelper];
 
 function endpointOf({ metadata: { name = '' }, spec, status }: Pod): PodEndpoint | undefined {
-  const sidecar = [...(spec.initContainers ?? []), ...spec.containers].find((each) => sidecarNames.includes(each.name));
+  const sidecar = allContainers(spec).find((each) => sidecarNames.includes(each.name));
   const port = sidecar?.ports?.find((each) => each.name === healthPort)?.containerPort;
   const address = status?.podIP ?? '';
   if (sidecar === undefined || port === undefined || address === '') return undefined;

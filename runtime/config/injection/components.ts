@@ -1,6 +1,6 @@
 /** Which containers and features a pod gets: by gate, then by label, then by what the cluster offers. */
 
-import type { Container, PodSpec } from '../../api/kubernetes.ts';
+import type { Container, Pod, PodSpec } from '../../api/kubernetes.ts';
 import { containers, labels } from '../../api/names.ts';
 import type { KubeObject } from '../../engine/types.ts';
 import type { Effective } from '../layers.ts';
@@ -20,6 +20,10 @@ export function isOurContainer(name: string): boolean {
 /** Init containers first. */
 export function allContainers({ initContainers, containers }: PodSpec): readonly Container[] {
   return [...(initContainers ?? []), ...containers];
+}
+
+export function containerOf({ spec }: Pick<Pod, 'spec'>, name: ContainerName): Container | undefined {
+  return allContainers(spec).find((container) => container.name === name);
 }
 
 /** Whether something is injected, and why. */

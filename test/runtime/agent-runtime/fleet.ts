@@ -3,10 +3,9 @@
 import assert from 'node:assert/strict';
 import { configurationOf } from '../../../runtime/agent-runtime/configuration.ts';
 import type { Observed } from '../../../runtime/agent-runtime/observed.ts';
-import { podFacts } from '../../../runtime/agent-runtime/pod-facts.ts';
 import { runtimeSidecars } from '../../../runtime/agent-runtime/propagation/page.ts';
 import { isAnswerAwaited } from '../../../runtime/agent-runtime/propagation/pod-states.ts';
-import { streamFacts } from '../../../runtime/agent-runtime/propagation/stream-facts.ts';
+import { podFactsWithStream } from '../../../runtime/agent-runtime/propagation/stream-facts.ts';
 import { currentOf } from '../../../runtime/agent-runtime/rollout/outdated.ts';
 import type { AgentRuntimeSpec, AgentRuntimeStatus } from '../../../runtime/api/agent-runtime.ts';
 import { conditionOf } from '../../../runtime/api/conditions.ts';
@@ -47,7 +46,7 @@ export function createFleet(first: Layers = noLayers) {
   /** Plays the pod and its stream. */
   function sidecar(object: Pod) {
     const { uid = '' } = object.metadata;
-    const wanted = () => ({ quarantine, settings: streamFacts(object, state, undefined).wanted?.version });
+    const wanted = () => ({ quarantine, settings: podFactsWithStream(object, state, undefined).wanted?.version });
     const has = { quarantine: open, settings: wanted().settings ?? '' };
     const sent: Partial<Record<Topic, string | undefined>> = {};
     const send = (): void => {
@@ -128,7 +127,7 @@ export function createFleet(first: Layers = noLayers) {
     pass: (laterMs = 0) => {
       nowMs += laterMs;
       const sidecar = { kind: 'reported', failedChecks: [], listening: [] } as const;
-      const facts = objects().map((pod) => ({ ...podFacts(pod), ...streamFacts(pod, state, ledger), sidecar }));
+      const facts = objects().map((pod) => ({ ...podFactsWithStream(pod, state, ledger), sidecar }));
       awaitedSinceMs = facts.some(isAnswerAwaited) ? (awaitedSinceMs ?? nowMs) : undefined;
       const seen = {
         ...state,
