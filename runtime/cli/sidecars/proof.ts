@@ -28,7 +28,7 @@ export interface Proof {
   /** The objects whose last change the operator has not read. */
   readonly unread: readonly string[];
   readonly runtimes: readonly RuntimeSidecars[];
-  /** Why AgentRuntimes are not current, by their conditions: the page has no messages. */
+  /** Which agents are in quarantine, and why AgentRuntimes are not current, by their conditions: the page has no messages. */
   readonly notes: readonly string[];
 }
 
@@ -46,7 +46,11 @@ export function proofOf(page: SidecarsPage, stored: Stored): Proof {
     isCurrent: pairs.length > 0 && unread.length === 0 && runtimes.every(isCurrent),
     unread,
     runtimes,
-    notes: pairs.flatMap(({ runtime, seen }) => (seen === undefined ? [] : notesOn(runtime, seen))),
+    notes: pairs.flatMap(({ runtime, seen }) =>
+      [...quarantineNote(runtime), ...(seen === undefined ? [] : notesOn(runtime, seen))].map(
+        (note) => `${nameOf(runtime.metadata)}: ${plainText(note, 1_000)}`,
+      ),
+    ),
   };
 }
 
@@ -69,17 +73,23 @@ function unreadConfigMaps(page: SidecarsPage, { operatorNamespace, runtimes, con
   return names.filter((name) => read.get(name) !== now.get(name)).map((name) => `ConfigMap ${name}`);
 }
 
-function notesOn({ metadata, status }: AgentRuntime, seen: RuntimeSidecars): readonly string[] {
-  const about = (text: string) => `${nameOf(metadata)}: ${plainText(text, 1_000)}`;
+/** The pods of a closed agent are current too, so the table does not show it. */
+function quarantineNote({ status }: AgentRuntime): readonly string[] {
+  const condition = conditionOf(status, 'Quarantined');
+  if (condition === undefined) return [];
+  return [`${condition.reason === 'Opening' ? 'Leaving' : 'In'} quarantine: ${condition.message}`];
+}
+
+function notesOn({ status }: AgentRuntime, seen: RuntimeSidecars): readonly string[] {
   if (seen.obstacle !== undefined) {
     const ready = conditionOf(status, 'Ready');
-    return [about(`${seen.obstacle}${ready?.reason === seen.obstacle ? `: ${ready.message}` : ''}`)];
+    return [`${seen.obstacle}${ready?.reason === seen.obstacle ? `: ${ready.message}` : ''}`];
   }
   const propagated = conditionOf(status, 'ConfigPropagated');
   const isExplained = propagated?.status === 'False' && seen.pods.some(({ state }) => state !== 'in-force');
   return [
-    ...(isExplained ? [about(`${propagated.reason}: ${propagated.message}`)] : []),
-    ...(seen.unenrolledPods > 0 ? [about('pods from before the enrolment run without sidecars')] : []),
+    ...(isExplained ? [`${propagated.reason}: ${propagated.message}`] : []),
+    ...(seen.unenrolledPods > 0 ? ['pods from before the enrolment run without sidecars'] : []),
   ];
 }
 

@@ -93,6 +93,20 @@ team1      weather-a  weather       in-force      yes      new      new     3h  
   });
 });
 
+test('a quarantine is named below the table, also while every pod is current', async (t) => {
+  const rows = [
+    [condition('Quarantined', 'True', 'Closed', '1 of 1 pods confirmed: leaks data.'), 'In quarantine'],
+    [condition('Quarantined', 'Unknown', 'Opening', '0 of 1 pods confirmed that they are open.'), 'Leaving quarantine'],
+  ] as const;
+  for (const [stored, words] of rows) {
+    const { metadata, ...rest } = runtime('weather', { conditions: [stored] });
+    const closed = { ...rest, metadata: { ...metadata, uid: 'u1', generation: 2 } };
+    const run = await serving(t, [pageOf()], { agentruntimes: [200, listOf([closed])] });
+    const { code, out } = await run('proxy-status', '--exit-code');
+    assert.deepEqual([code, out.split('\n')[2]], [0, `! team1/weather: ${words}: ${stored.message}`]);
+  }
+});
+
 test('-o json prints one object of a stable shape', async (t) => {
   const run = await serving(t, [pageOf()]);
   const { code, out } = await run('proxy-status', 'weather', '-n', 'team1', '--wait', '-o', 'json');
