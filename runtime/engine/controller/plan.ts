@@ -9,6 +9,7 @@ import { isAlreadyExists, isNotFound, isOtherUid, isRefusedAs } from '../errors.
 import type { Fragment, Kind, KubeObject, MergePatch, ObjectRef, Plan } from '../types.ts';
 import type { EventRecorder } from './events.ts';
 import type { Written } from './expectations.ts';
+import type { ShareApply } from './shared-applies.ts';
 import { contains, covers, isPatched } from './subset.ts';
 
 export interface PlanScope {
@@ -23,6 +24,7 @@ export interface PlanScope {
   readonly client: Client;
   readonly cache: Pick<Cache, 'peek'>;
   readonly events: EventRecorder;
+  readonly shareApply: ShareApply;
   /** Called right before each request; throws if the lease is lost. */
   readonly guard: () => void;
   readonly signal: AbortSignal;
@@ -72,8 +74,8 @@ async function applyFragment(fragment: Fragment, scope: PlanScope): Promise<void
   const live = scope.cache.peek(kind, key);
   if (live !== undefined && isApplied(live, fragment, scope.fieldManager)) return;
   try {
-    const object = await scope.client.apply(fragment, { ...callOf(scope), fieldManager: scope.fieldManager });
-    recordWrite(scope, kind, object);
+    const send = () => scope.client.apply(fragment, { ...callOf(scope), fieldManager: scope.fieldManager });
+    recordWrite(scope, kind, await scope.shareApply(fragment, send));
   } catch (error) {
     if (!scope.isRelease || !isGone(error)) throw error;
   }

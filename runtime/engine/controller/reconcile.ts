@@ -11,6 +11,7 @@ import type { EventRecorder } from './events.ts';
 import { createExpectations, type Expectations } from './expectations.ts';
 import { addFinalizer, type FinalizerScope, hasFinalizer, removeFinalizer } from './finalizer.ts';
 import { executePlan, type PlanScope } from './plan.ts';
+import { createSharedApplies, type ShareApply } from './shared-applies.ts';
 
 export interface ReconcileDependencies {
   readonly client: Client;
@@ -37,6 +38,7 @@ export type Reconcile = (key: string, signal: AbortSignal) => Promise<ReconcileO
 /** Creates a controller's reconcile function. Its calls share one record of pending writes. */
 export function createReconcile(controller: Controller, deps: ReconcileDependencies): Reconcile {
   const expectations = createExpectations(deps.cache, deps.clock);
+  const shareApply = createSharedApplies(createExpectations(deps.cache, deps.clock));
   return async (key, signal) => {
     const object = deps.cache.get(controller.primary, keyOfText(key));
     if (object === undefined) {
@@ -44,7 +46,7 @@ export function createReconcile(controller: Controller, deps: ReconcileDependenc
       return { type: 'gone' };
     }
     if (expectations.isBehind(key)) return { type: 'behind' };
-    const scope = { controller, deps, expectations, key, signal };
+    const scope = { controller, deps, expectations, shareApply, key, signal };
     if (deps.isReleasingAll?.() === true) return release(object, scope);
     return object.metadata.deletionTimestamp === undefined ? converge(object, scope) : release(object, scope);
   };
@@ -54,6 +56,7 @@ interface ReconcileScope {
   readonly controller: Controller;
   readonly deps: ReconcileDependencies;
   readonly expectations: Expectations;
+  readonly shareApply: ShareApply;
   readonly key: string;
   readonly signal: AbortSignal;
 }
@@ -99,12 +102,13 @@ function finalizerScope({ controller, deps, signal }: ReconcileScope, finalizer:
 }
 
 function planScope(object: KubeObject, scope: ReconcileScope, how: Pick<PlanScope, 'isRelease' | 'now'>): PlanScope {
-  const { controller, deps, expectations, key, signal } = scope;
+  const { controller, deps, expectations, shareApply, key, signal } = scope;
   return {
     ...how,
     client: deps.client,
     cache: deps.cache,
     events: deps.events,
+    shareApply,
     guard: deps.guard,
     fieldManager: controller.fieldManager,
     controller: controller.name,

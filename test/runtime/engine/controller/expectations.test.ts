@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createExpectations, isAtLeast } from '../../../../runtime/engine/controller/expectations.ts';
+import { createSharedApplies } from '../../../../runtime/engine/controller/shared-applies.ts';
 import type { Kind, ObjectMeta } from '../../../../runtime/engine/types.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 
@@ -77,4 +78,25 @@ test('a deleted object is awaited until it is gone, terminating or replaced', ()
     shown.metadata = after;
     assert.equal(expectations.isBehind('k'), false);
   }
+});
+
+test('an equal apply is shared until the cache shows it; another one, and one after a failure, is sent', async () => {
+  const { shown, expectations } = rig();
+  shown.metadata = { uid: 'u', resourceVersion: '9' };
+  const share = createSharedApplies(expectations);
+  const sent: string[] = [];
+  const apply = (value: string) => {
+    const body = { apiVersion: 'v1', kind: 'K', metadata: { ...key, labels: { value } } };
+    return share({ kind, body }, () => {
+      const metadata = { ...key, uid: 'u', resourceVersion: String(9 + sent.push(value)) };
+      return value === 'bad' ? Promise.reject(new Error('refused')) : Promise.resolve({ ...body, metadata });
+    });
+  };
+  const [first, second] = await Promise.all([apply('a'), apply('a')]);
+  assert.deepEqual([second, await apply('a'), sent], [first, first, ['a']]);
+  shown.metadata = first.metadata;
+  for (const value of ['a', 'b', 'a']) await apply(value);
+  await Promise.all([assert.rejects(apply('bad'), /refused/), assert.rejects(apply('bad'), /refused/)]);
+  await assert.rejects(apply('bad'), /refused/);
+  assert.deepEqual(sent, ['a', 'a', 'b', 'a', 'bad', 'bad']);
 });

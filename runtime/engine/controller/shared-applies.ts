@@ -1,0 +1,38 @@
+/** Lets the reconciles of one controller share a write that several of them plan, such as that of a namespace's ConfigMap. */
+
+import { isEqualJson } from '../../encoding/json.ts';
+import { keyOf } from '../cache/store.ts';
+import type { Fragment, KubeObject } from '../types.ts';
+import type { Expectations } from './expectations.ts';
+
+/** Calls `send`, unless the same fragment is under way, or was written and is not in the cache yet. */
+export type ShareApply = (fragment: Fragment, send: () => Promise<KubeObject>) => Promise<KubeObject>;
+
+interface Apply {
+  readonly body: KubeObject;
+  readonly answer: Promise<KubeObject>;
+  isUnderWay: boolean;
+}
+
+/** `expectations` must be for this alone. A failure reaches all who waited for the write, and the next one sends it again. */
+export function createSharedApplies(expectations: Expectations): ShareApply {
+  const latest = new Map<string, Apply>();
+  return async ({ kind, body }, send) => {
+    for (const [id, { isUnderWay }] of latest) if (!isUnderWay && !expectations.isBehind(id)) latest.delete(id);
+    const key = keyOf(body);
+    const id = `${kind.apiVersion}/${kind.plural}/${key.namespace}/${key.name}`;
+    const shared = latest.get(id);
+    if (shared !== undefined && isEqualJson(shared.body, body)) return shared.answer;
+    const apply = { body, answer: send(), isUnderWay: true };
+    latest.set(id, apply);
+    expectations.forget(id);
+    try {
+      const object = await apply.answer;
+      const { uid, resourceVersion } = object.metadata;
+      if (latest.get(id) === apply) expectations.wrote(id, { kind, key, uid, resourceVersion });
+      return object;
+    } finally {
+      apply.isUnderWay = false;
+    }
+  };
+}
