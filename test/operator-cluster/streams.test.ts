@@ -2,11 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import net from 'node:net';
+import path from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { configMaps, install } from '../../runtime/api/names.ts';
+import { operatorAccess } from '../../runtime/api/sidecar-stream.ts';
 import { member } from '../../runtime/encoding/json.ts';
 import { keyOf } from '../../runtime/engine/cache/store.ts';
 import { configMap, eventually } from '../support/engine-bed.ts';
@@ -21,6 +24,7 @@ import {
 } from '../support/followers.ts';
 import { useOperatorBed } from '../support/operator-bed.ts';
 import type { OperatorProcess } from '../support/operator-process.ts';
+import { tokenLike } from '../support/service-account-tokens.ts';
 import { untilFound } from '../support/until.ts';
 import {
   createNamespace,
@@ -144,6 +148,15 @@ describe('the stream between sidecars and the operator', () => {
       }),
     );
     assert.ok(((await holder.metric('rossoctl_streams_refused_total{cause="token"}')) ?? 0) >= 4);
+  });
+
+  test('an expired token is refused, and the pod connects once the kubelet has renewed it', async () => {
+    const [token, now] = [await podToken(transport, first, hostOf()), Math.floor(Date.now() / 1000)];
+    const issuedAt = (iat: number) => tokenLike(bed.plane, token, { iat, nbf: iat, exp: iat + 3_600 });
+    const follower = await follow(first, { token: await issuedAt(now - 7_200) });
+    await untilRefused(follower, /refused: the token .* has expired/);
+    writeFileSync(path.join(follower.directory, operatorAccess.tokenFile), await issuedAt(now));
+    await eventually(() => assert.equal(follower.problem(), undefined));
   });
 
   test('the API server does not take the token that is meant for the operator', async () => {

@@ -8,7 +8,7 @@ import type { ControlPlane } from '../lab/control-plane.ts';
 
 /** `token`, with `claims` in place of its own. */
 export function tokenLike(plane: Pick<ControlPlane, 'certificatesDir'>, token: string, claims: JWTPayload) {
-  return new SignJWT({ ...decodeJwt<JWTPayload>(token), ...claims })
+  return new SignJWT({ ...decodeJwt(token), ...claims })
     .setProtectedHeader({ ...decodeProtectedHeader(token), alg: 'ES256' })
     .sign(createPrivateKey(readFileSync(path.join(plane.certificatesDir, 'service-account.key'))));
 }
