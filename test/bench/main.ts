@@ -65,7 +65,7 @@ const onRequest: readonly string[] = ['live-10000'];
 
 async function main(argv: readonly string[]): Promise<number> {
   const names = Object.keys(scenarios);
-  const { only, isQuick, out, wantsHelp } = parseArguments(argv, names);
+  const { only, isQuick, out, authBridge, wantsHelp } = parseArguments(argv, names);
   if (wantsHelp) {
     process.stdout.write(usage(names));
     return 0;
@@ -80,7 +80,7 @@ async function main(argv: readonly string[]): Promise<number> {
   // Its process would count as somebody else's work.
   await stopBundler();
   const say = (text: string): void => void process.stderr.write(`[${seconds().toFixed(0).padStart(4)} s] ${text}\n`);
-  const world = createWorld({ isQuick, bundle: made.file, say });
+  const world = createWorld({ isQuick, authBridge, bundle: made.file, say });
   const findings: Finding[] = [];
   for (const [name, measure] of Object.entries(scenarios)) {
     if (only.length > 0 ? !only.includes(name) : onRequest.includes(name)) continue;
@@ -90,7 +90,9 @@ async function main(argv: readonly string[]): Promise<number> {
     if (world.isLastOnBed(name, only)) await world.stopBed();
   }
   await endAll();
-  const command = ['npm run bench', ...(argv.length === 0 ? [] : ['--', ...argv])].join(' ');
+  const command = ['npm run bench', ...(argv.length === 0 ? [] : ['--', ...argv])]
+    .join(' ')
+    .replace(/(--authbridge)[ =]\S+/, '$1 FILE');
   const report = { command, machine: machine.lines(), seconds: seconds(), findings };
   if (out !== undefined) writeFileSync(path.resolve(out), markdown(report));
   process.stdout.write(

@@ -15,9 +15,3 @@ export const peer = {
   idle: { cpuPercent: 0.07, writes: 0 },
   memory: { empty: 58, fleet: 85, underLoad: 113 },
 } as const;
-
-/**
- * The CPU of an inbound call in Envoy and AuthBridge, the public data plane in Go, as a multiple of that with our processor on
- * `node:http2`. Measured in one run, with JWT validation against a local key set and 16 connections.
- */
-export const authBridge = { headersOnly: 1.45, asItsChartHasIt: 2 } as const;

@@ -24,7 +24,7 @@ interface Begun {
   readonly starts: EmptyStarts;
 }
 
-export function createWorld(given: Pick<World, 'isQuick' | 'bundle' | 'say'>): SharedWorld {
+export function createWorld(given: Pick<World, 'isQuick' | 'authBridge' | 'bundle' | 'say'>): SharedWorld {
   const { isQuick, bundle, say } = given;
   let begun: Promise<Begun> | undefined;
   let enrolled: Promise<Enrolled> | undefined;

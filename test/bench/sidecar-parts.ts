@@ -16,7 +16,8 @@ import { createOutbound } from '../../runtime/sidecar/outbound/decide.ts';
 import type { FetchToken } from '../../runtime/sidecar/outbound/fetch.ts';
 import { readRoutes } from '../../runtime/sidecar/outbound/routes.ts';
 
-const issuer = 'https://idp.example/realms/team1';
+export const issuer = 'https://idp.example/realms/team1';
+export const audience = 'agent-a';
 
 export type Issuer = Awaited<ReturnType<typeof createIssuer>>;
 
@@ -24,24 +25,25 @@ export type Issuer = Awaited<ReturnType<typeof createIssuer>>;
 export async function createIssuer() {
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   const jwk = { ...(await exportJWK(publicKey)), kid: 'k1', alg: 'RS256', use: 'sig' };
-  const read = readKeySet(Buffer.from(JSON.stringify({ keys: [jwk] })));
+  const keySet = JSON.stringify({ keys: [jwk] });
+  const read = readKeySet(Buffer.from(keySet));
   if ('problem' in read) throw new Error(read.problem);
   const token = await new SignJWT({ realm_access: { roles: ['user', 'x'.repeat(400)] }, azp: 'web', typ: 'Bearer' })
     .setProtectedHeader({ alg: 'RS256', kid: 'k1', typ: 'JWT' })
     .setIssuer(issuer)
-    .setAudience('agent-a')
+    .setAudience(audience)
     .setSubject('user-1')
     .setIssuedAt()
     .setExpirationTime('1h')
     .sign(privateKey);
-  return { token, keys: read.keys };
+  return { token, keySet, keys: read.keys };
 }
 
 /** Remembers that many verified tokens; with 0 each is verified as if it came for the first time. */
 export function inboundRules({ keys }: Issuer, remembered: number): Decide {
   return createInbound({
     issuer,
-    audiences: ['agent-a'],
+    audiences: [audience],
     clientId: () => ({ kind: 'none' }),
     bypass: createBypass(defaultBypassPaths, []),
     keeper: { keys: () => ({ kind: 'held', ...keys }), refetched: () => Promise.reject(new Error('not asked')) },

@@ -10,6 +10,8 @@ export interface World {
   say(text: string): void;
   /** Path of the bundled operator. */
   readonly bundle: string;
+  /** Path of the public data plane in Go, if one is given. */
+  readonly authBridge: string | undefined;
   /** One control plane with controllers, the platform and its gates, for all scenarios that one is enough for. */
   bed(): Promise<BenchBed>;
   /** The 500 runtimes on that bed, enrolled; the operator is running. */

@@ -1,4 +1,4 @@
-/** The CPU of a call in Envoy and the sidecar, beside the last revision whose processor was built on `node:http2`. */
+/** The CPU of a call in Envoy and the sidecar, beside the last revision whose processor was built on `node:http2`, and beside AuthBridge. */
 
 import { execFileSync, fork, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,9 +8,9 @@ import type { Direction } from '../../../runtime/sidecar/decision.ts';
 import { recipes } from '../../../scripts/image.ts';
 import { makeOwnedDir } from '../../lab/owned-dir.ts';
 import { findFreePort } from '../../lab/ports.ts';
+import { commitOf, startAuthBridge } from '../authbridge-pod.ts';
 import { ends } from '../cleanup.ts';
 import { type Figure, type Finding, numberText } from '../figures.ts';
-import { authBridge } from '../peer.ts';
 import { usageOf } from '../process-usage.ts';
 import { answering, called, type From } from '../sidecar-load.ts';
 import { routedHost } from '../sidecar-parts.ts';
@@ -29,7 +29,19 @@ interface Round {
   readonly sidecarMs: number;
 }
 
-type Call = (direction: Direction, seconds: number) => Promise<Round>;
+/** A pod that runs, with the process that its Envoy asks. */
+interface Started {
+  readonly pod: Pod;
+  readonly pid: number;
+  readonly end: () => Promise<void>;
+}
+
+type Side = Awaited<ReturnType<typeof sideOf>>;
+
+const peerVariants = [
+  { name: 'request headers alone', responseHeaders: 'SKIP' },
+  { name: 'as its chart configures it', responseHeaders: 'SEND' },
+] as const;
 
 /** Needs root and the repository's history; without, nothing is measured. */
 export async function measureSidecarCpu(world: World): Promise<Finding> {
@@ -40,25 +52,43 @@ export async function measureSidecarCpu(world: World): Promise<Finding> {
   }
   const tool = await findFreePort();
   const endTool = await answering('outside', '{}', [tool]);
-  const [now, former] = [await startPod(root, tool), await startPod(checkedOut(formerRevision), tool)];
-  const count = world.size(12);
-  const figures: Figure[] = [];
-  for (const direction of ['inbound', 'outbound'] as const) {
-    world.say(`sidecar: CPU, ${direction}`);
-    const sides = [now, former].map(({ call }) => ({ call, rounds: [] as Round[] }));
-    for (const { call } of sides) await call(direction, world.size(4));
-    for (let round = 0; round < count; round += 1) {
-      for (const { call, rounds } of round % 2 === 0 ? sides : sides.toReversed())
-        rounds.push(await call(direction, 0.5));
-    }
-    figures.push(...compared(direction, sides[0]?.rounds ?? [], sides[1]?.rounds ?? []));
+  const { authBridge } = world;
+  const now = await sideOf(await startSidecar(root), tool);
+  const former = await sideOf(await startSidecar(checkedOut(formerRevision)), tool);
+  const peers: Side[] = [];
+  if (authBridge !== undefined) {
+    for (const { responseHeaders } of peerVariants)
+      peers.push(await sideOf(await startAuthBridge(authBridge, responseHeaders), tool));
   }
-  for (const end of [now.end, former.end, endTool]) await end();
+  const [ours = [], before = [], ...theirs] = await inTurns(world, 'inbound', [now, former, ...peers]);
+  const [oursOut = [], beforeOut = []] = await inTurns(world, 'outbound', [now, former]);
+  for (const { end } of [now, former, ...peers]) await end();
+  await endTool();
+  const peer =
+    authBridge === undefined
+      ? 'AuthBridge, the public data plane in Go, is measured only with `--authbridge`.'
+      : `AuthBridge, the public data plane in Go (rossoctl/cortex, commit ${commitOf(authBridge)}), takes its turns in two more such pods, behind the same Envoy and listener. It runs \`jwt-validation\` with a local key set, records sessions as by default, and logs errors only. It verifies the signature for each call. Its chart has Envoy send it the headers of the response too.`;
   return {
     title,
-    how: `Two pods as in "sidecar: calls through Envoy", each with its sidecar in a process of its own that has the image's Node flags: this revision, and ${formerRevision}, whose processor used \`node:http2\` and the generated codec. They take turns for ${count} rounds of 1.5 s with ${connections} connections, so other work on the machine slows both. The token was verified, or exchanged, before. AuthBridge, the data plane in Go, does not run here: a separate measurement gave its inbound CPU as a multiple of the former processor's, and its row is calculated from that.`,
-    figures,
+    how: `Two pods as in "sidecar: calls through Envoy", each with its sidecar in a process of its own that has the image's Node flags: this revision, and ${formerRevision}, whose processor used \`node:http2\` and the generated codec. They take turns for ${ours.length} rounds of 1.5 s with ${connections} connections, so other work on the machine slows all. The token was verified, or exchanged, before. ${peer}`,
+    figures: [
+      ...compared('inbound', ours, before),
+      ...peerVariants.flatMap(({ name }, at) => besidePeer(name, ours, theirs[at] ?? [])),
+      ...compared('outbound', oursOut, beforeOut),
+    ],
   };
+}
+
+/** The rounds of each side, after warming up. */
+async function inTurns(world: World, direction: Direction, sides: readonly Side[]): Promise<readonly Round[][]> {
+  world.say(`sidecar: CPU, ${direction}`);
+  const turns = sides.map(({ call }) => ({ call, rounds: [] as Round[] }));
+  for (const { call } of turns) await call(direction, world.size(4));
+  for (let round = 0; round < world.size(12); round += 1) {
+    for (const { call, rounds } of round % 2 === 0 ? turns : turns.toReversed())
+      rounds.push(await call(direction, 0.5));
+  }
+  return turns.map(({ rounds }) => rounds);
 }
 
 function checkedOut(revision: string): string {
@@ -70,10 +100,7 @@ function checkedOut(revision: string): string {
   return tree;
 }
 
-async function startPod(
-  tree: string,
-  tool: number,
-): Promise<{ readonly call: Call; readonly end: () => Promise<void> }> {
+async function startSidecar(tree: string): Promise<Started> {
   const program = path.join(import.meta.dirname, '../sidecar-pod.ts');
   const child = fork(program, [tree], { execArgv: [...recipes.sidecar.nodeFlags] });
   const exited = once(child, 'exit');
@@ -83,6 +110,11 @@ async function startPod(
   });
   const [pod] = (await Promise.race([once(child, 'message'), exited])) as [Pod | number | null];
   if (pod === null || typeof pod === 'number') throw new Error(`the sidecar of ${tree} ended before it served`);
+  return { pod, pid: child.pid ?? 0, end: endPod };
+}
+
+/** Starts the application. Throws unless the pod refuses a bad signature: one that checks nothing would be cheap. */
+async function sideOf({ pod, pid, end }: Started, tool: number) {
   const [first = '', ...rest] = pod.enter;
   const inside: From = {
     uid: 1000,
@@ -93,16 +125,24 @@ async function startPod(
     inbound: { from: 'outside', to: { host: pod.ip, port: applicationPort } },
     outbound: { from: inside, to: { host: pod.gateway, port: tool, authority: `${routedHost}:${tool}` } },
   } as const;
-  const used = () => ({ envoy: usageOf(pod.envoyPid).cpuMs, sidecar: usageOf(child.pid ?? 0).cpuMs });
-  const call: Call = async (direction, seconds) => {
+  const unsigned = await called('outside', {
+    ...ways.inbound.to,
+    token: pod.token,
+    isTokenNew: true,
+    connections: 1,
+    seconds: 0,
+  });
+  if (unsigned.failed < unsigned.requests) throw new Error(`the pod at ${pod.ip} lets tokens with a bad signature in`);
+  const used = () => ({ envoy: usageOf(pod.envoyPid).cpuMs, sidecar: usageOf(pid).cpuMs });
+  const call = async (direction: Direction, seconds: number): Promise<Round> => {
     const { from, to } = ways[direction];
     const before = used();
     const { requests, failed } = await called(from, { ...to, token: pod.token, connections, seconds });
-    if (failed > 0) throw new Error(`${failed} of ${requests} ${direction} calls failed in ${tree}`);
+    if (failed > 0) throw new Error(`${failed} of ${requests} ${direction} calls failed in the pod at ${pod.ip}`);
     const after = used();
     return { requests, envoyMs: after.envoy - before.envoy, sidecarMs: after.sidecar - before.sidecar };
   };
-  return { call, end: () => endApplication().then(endPod) };
+  return { call, end: () => endApplication().then(end) };
 }
 
 /** Microseconds a call: sums divided by sums. */
@@ -112,21 +152,28 @@ function costOf(rounds: readonly Round[]) {
   return { total: envoy + sidecar, note: `Envoy ${numberText(envoy)} µs, sidecar ${numberText(sidecar)} µs` };
 }
 
+/** Of the sums, with the range of single rounds. */
+function ratioOf(above: readonly Round[], below: readonly Round[]): Pick<Figure, 'value' | 'unit' | 'note'> {
+  const single = above.map((round, at) => costOf([round]).total / costOf(below.slice(at, at + 1)).total);
+  const note = `single rounds ${numberText(Math.min(...single))} to ${numberText(Math.max(...single))}`;
+  return { value: costOf(above).total / costOf(below).total, unit: '', note };
+}
+
+function costRow(what: string, rounds: readonly Round[]): Figure {
+  const { total, note } = costOf(rounds);
+  return { what, value: total, unit: 'µs', note };
+}
+
 function compared(direction: Direction, now: readonly Round[], former: readonly Round[]): readonly Figure[] {
-  const [ours, theirs] = [costOf(now), costOf(former)];
-  const ratio = ours.total / theirs.total;
-  const single = now.map((round, at) => costOf([round]).total / costOf(former.slice(at, at + 1)).total);
-  const range = `single rounds ${numberText(Math.min(...single))} to ${numberText(Math.max(...single))}`;
-  const peer: Figure = {
-    what: '… AuthBridge ÷ this revision, calculated',
-    value: authBridge.asItsChartHasIt / ratio,
-    unit: '',
-    note: `as its chart configures it; ${numberText(authBridge.headersOnly / ratio)} if it is sent request headers alone`,
-  };
   return [
-    { what: `${direction}, this revision`, value: ours.total, unit: 'µs', note: ours.note },
-    { what: `${direction}, former processor`, value: theirs.total, unit: 'µs', note: theirs.note },
-    { what: '… this revision ÷ former', value: ratio, unit: '', goal: { atMost: 0.6 }, note: range },
-    ...(direction === 'inbound' ? [peer] : []),
+    costRow(`${direction}, this revision`, now),
+    costRow(`${direction}, former processor`, former),
+    { what: '… this revision ÷ former', ...ratioOf(now, former), goal: { atMost: 0.6 } },
   ];
+}
+
+function besidePeer(variant: string, now: readonly Round[], peer: readonly Round[]): readonly Figure[] {
+  const what = `inbound, AuthBridge, ${variant}`;
+  if (peer.length === 0) return [{ what, value: Number.NaN, unit: '', note: 'not measured' }];
+  return [costRow(what, peer), { what: '… AuthBridge ÷ this revision', ...ratioOf(peer, now), goal: { atLeast: 3 } }];
 }
