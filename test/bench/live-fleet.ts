@@ -2,6 +2,7 @@
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { setPriority } from 'node:os';
 import path from 'node:path';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
@@ -56,6 +57,8 @@ export function startSidecars(directories: readonly string[]) {
       execArgv: [],
     }),
   );
+  // Pods have cores of their own. Ten processes of this priority weigh as much as the operator, so their retries do not starve it.
+  for (const { pid } of children) if (pid !== undefined) setPriority(pid, 10);
 
   /** Seconds from the end of `cause`, which runs once every process knows what to wait for, until the last has it. */
   async function timed(orderFor: (index: number) => Order, cause?: () => Promise<unknown>): Promise<number> {

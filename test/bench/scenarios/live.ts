@@ -28,15 +28,16 @@ interface Stage {
   readonly sidecars: Sidecars;
   readonly admissions: Admissions;
   readonly goals: { readonly change: number; readonly back: number };
+  /** How many are timed. */
+  readonly changes: number;
 }
 
 const podsEach = 10;
-const changes = 5;
 
-export const measureLive = (world: World) => measure(world, 1_000, { change: 2, back: 10 });
-export const measureLiveLarge = (world: World) => measure(world, 10_000, { change: 10, back: 60 });
+export const measureLive = (world: World) => measure(world, 1_000, { change: 2, back: 10 }, 5);
+export const measureLiveLarge = (world: World) => measure(world, 10_000, { change: 10, back: 60 }, 3);
 
-async function measure(world: World, full: number, goals: Stage['goals']): Promise<Finding> {
+async function measure(world: World, full: number, goals: Stage['goals'], changes: number): Promise<Finding> {
   const count = world.size(full);
   const fleet = planFleet('live', count / podsEach);
   world.say(`live: two replicas, ${count} pods`);
@@ -54,11 +55,12 @@ async function measure(world: World, full: number, goals: Stage['goals']): Promi
   const admissions = await admissionsOn(bed, fleet);
   await bed.audit.untilQuiet(Date.now(), 2_000);
 
-  world.say('live: a bare server, then the operator');
+  world.say('live: the pods connect to a bare server');
   const bare = await measureBare(bed.plane.dir, count, env);
+  world.say('live: the pods connect to the operator');
   const ca = await bed.webhookAuthority();
   const sidecars = startSidecars(tokens.map((token) => writeAccess(bed.plane.dir, token, ca)));
-  const stage = { world, bed, fleet, count, holder, sidecars, admissions, goals };
+  const stage = { world, bed, fleet, count, holder, sidecars, admissions, goals, changes };
   const emptyMib = holder.usage().rssMib;
   const connecting = await sidecars.connect(port, env);
   const figures = [
@@ -75,7 +77,7 @@ async function measure(world: World, full: number, goals: Stage['goals']): Promi
   await bed.stop();
   return {
     title: `live: changes in ${count} running pods`,
-    how: `${fleet.keys.length} Deployments have ${podsEach} injected pods each in the API server, each pod with its own token. For each 1,000 of them a process runs the sidecar's stream client over TLS, with a stand-in for Envoy that answers after 0 to 30 ms; these processes share the cores with two operators, the API server and etcd. A time runs from the API server's answer to the write until the last pod has the change. The bare server is node:tls; it reviews no token and writes one document to all.`,
+    how: `${fleet.keys.length} Deployments have ${podsEach} injected pods each in the API server, each pod with its own token; one of each ten was admitted, the others are copies of it. For each 1,000 of them a process runs the sidecar's stream client over TLS, with a stand-in for Envoy that answers after 0 to 30 ms; these processes run at a low priority and share the cores with two operators, the API server and etcd. A time runs from the API server's answer to the write until the last pod has the change. The bare server is node:tls; it reviews no token and writes one document to all.`,
     figures,
   };
 }
@@ -107,7 +109,7 @@ function change({ bed, sidecars }: Stage, value: string, mute = 0): Promise<numb
 }
 
 async function ofChanges(stage: Stage, webhookPort: number, bareSeconds: number): Promise<readonly Figure[]> {
-  const { world, bed, fleet, holder, count, admissions, goals } = stage;
+  const { world, bed, fleet, holder, count, admissions, goals, changes } = stage;
   world.say('live: changes');
   const from = Date.now();
   const before = holder.usage().cpuMs;
