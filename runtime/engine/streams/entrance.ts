@@ -1,10 +1,11 @@
 /** Paces the connections of unknown clients, so that neither a herd nor clients that say nothing starve the process or each other. */
 
 import type { Socket } from 'node:net';
+import { heartbeat } from '../../encoding/line-stream.ts';
 import type { Connection } from './connection.ts';
 
 export interface EntranceLimits {
-  /** Sockets that wait unread. A further one is closed. */
+  /** Sockets that may wait unread however little `room` there is. A further one is closed. */
   readonly waiting: number;
   /** Connections that have not sent their first message. */
   readonly silent: number;
@@ -16,6 +17,8 @@ export interface EntranceLimits {
 
 export interface EntranceOptions {
   readonly limits?: Partial<EntranceLimits> | undefined;
+  /** How many more streams the memory holds. As many sockets may wait, since a client that is turned away comes again at once. */
+  readonly room: () => number;
   readonly monotonicMs: () => number;
   readonly open: (socket: Socket) => Connection;
   /** Accepts or refuses the connection. Must not reject. */
@@ -34,17 +37,25 @@ export interface Entrance {
 const defaultLimits: EntranceLimits = { waiting: 2_048, silent: 512, helloMs: 10_000, checks: 32 };
 /** A handshake takes about a millisecond of the event loop, which also answers admissions. */
 const handshakesInOneTurn = 8;
+/** Node accepts one socket in a turn, and the kernel does not tell how long the others have waited. So this many go before handshakes. */
+const arrivalsFirst = 64;
 /** A silent connection gives way to a waiting one after this long. */
-const leastHelloMs = 1_000;
+const leastHelloMs = 3_000;
+/** Without a memory limit, file descriptors would run out. */
+const mostWaiting = 16_384;
+/** Then a socket is closed unread: its client is about to give up, and a queue of such handshakes would never drain. */
+const longestWaitMs = heartbeat.client.silenceMs - 5_000;
 
-export function createEntrance({ monotonicMs, open, check, ...options }: EntranceOptions): Entrance {
+export function createEntrance({ room, monotonicMs, open, check, ...options }: EntranceOptions): Entrance {
   const limits = { ...defaultLimits, ...options.limits };
-  const waiting = new Set<Socket>();
+  /** With the time at which each came, the oldest first. */
+  const waiting = new Map<Socket, number>();
   /** With the time at which each began, the oldest first. */
   const silent = new Map<Connection, number>();
   const unchecked = new Map<Connection, unknown>();
   const checking = new Set<Connection>();
   let turn: NodeJS.Immediate | undefined;
+  const arrivals = { inThisTurn: 0, inARow: 0 };
 
   const soon = (): void => void (turn ??= setImmediate(advance));
 
@@ -59,13 +70,29 @@ export function createEntrance({ monotonicMs, open, check, ...options }: Entranc
         soon();
       });
     }
+    arrivals.inARow = arrivals.inThisTurn === 0 ? 0 : (arrivals.inARow + 1) % arrivalsFirst;
+    arrivals.inThisTurn = 0;
+    if (arrivals.inARow > 0) soon();
+    else beginHandshakes();
+  }
+
+  function beginHandshakes(): void {
+    closeStale();
     let begun = 0;
-    for (const socket of waiting) {
+    for (const socket of waiting.keys()) {
       if (begun === handshakesInOneTurn) return soon();
       if (silent.size >= limits.silent && !endOldest(leastHelloMs)) return;
       waiting.delete(socket);
       if (!socket.destroyed) begin(open(socket));
       begun += 1;
+    }
+  }
+
+  function closeStale(): void {
+    for (const [socket, sinceMs] of waiting) {
+      if (monotonicMs() - sinceMs < longestWaitMs) return;
+      waiting.delete(socket);
+      socket.destroy();
     }
   }
 
@@ -94,16 +121,18 @@ export function createEntrance({ monotonicMs, open, check, ...options }: Entranc
   return {
     enter: (socket) => {
       socket.on('error', () => socket.destroy());
-      if (waiting.size >= limits.waiting) socket.destroy();
-      else waiting.add(socket);
+      if (waiting.size >= Math.max(limits.waiting, Math.min(room(), mostWaiting))) socket.destroy();
+      else waiting.set(socket, monotonicMs());
+      arrivals.inThisTurn += 1;
       soon();
     },
     tick: () => {
       while (endOldest(limits.helloMs));
+      closeStale();
       if (waiting.size > 0) soon();
     },
     close: () => {
-      for (const socket of waiting) socket.destroy();
+      for (const socket of waiting.keys()) socket.destroy();
       for (const connection of [...silent.keys(), ...unchecked.keys(), ...checking]) connection.end();
       waiting.clear();
       unchecked.clear();

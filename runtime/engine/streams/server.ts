@@ -82,6 +82,7 @@ function serve(parts: Parts): () => void {
   const server = createServer({ pauseOnConnect: true, noDelay: true });
   const entrance = createEntrance({
     limits: parts.limits,
+    room: () => parts.mostStreams - streams.size,
     monotonicMs: () => clock.monotonicMs(),
     open: (socket) => openConnection(socket, (context ?? createSecureContext)(), clock),
     check: (connection, first) =>

@@ -169,6 +169,8 @@ function converse(address: string, { host, port, token, secureContext }: Target,
   socket.once('connect', () => expect(heartbeat.client.silenceMs));
   socket.once('secureConnect', () => {
     kind = 'failed';
+    // The wait for the handshake may have used up most of the time, and the token is still to be reviewed.
+    expect(heartbeat.client.silenceMs);
     write(lineOf({ hello: { token, release, level: sidecarLevel, has: documents.versions() } }));
   });
   socket.on('data', (piece: Buffer) => {

@@ -134,16 +134,16 @@ for (const [what, text] of excesses) {
 }
 
 test('a client that says nothing gives way to one that waits, and is cut off after ten seconds', async (t) => {
-  const { raw, clock, streams, port } = await startServer(t, { limits: { silent: 2, waiting: 1 } });
+  const { raw, clock, streams, port } = await startServer(t, { mostStreams: 1, limits: { silent: 2, waiting: 1 } });
   const [oldest, younger] = [await raw(), await raw()];
   const waiting = raw('a');
   const surplus = net.connect(port, '127.0.0.1').on('error', () => {});
   await eventually(() => surplus.resume().closed);
-  await clock.advance(1_000);
+  await clock.advance(3_000);
   await waiting;
   await eventually(() => streams.has('a') && oldest.closed);
   assert.equal(younger.closed, false);
-  await clock.advance(9_000);
+  await clock.advance(7_000);
   await eventually(() => younger.closed);
   assert.equal(streams.has('a'), true);
 });
