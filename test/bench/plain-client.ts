@@ -12,7 +12,7 @@ import { rowOf } from '../../runtime/workload/kinds.ts';
 import { workloadOf } from '../../runtime/workload/workload.ts';
 import { createBed, portOf, reach } from '../support/engine-bed.ts';
 import { tokenOf } from '../support/operator-platform.ts';
-import { allCpuSeconds, type BenchBed, untilPlaneRests } from './bed.ts';
+import { allCpuSeconds, type BenchBed, planeCpuSeconds, untilPlaneRests } from './bed.ts';
 import { createDeployments, enrol, type Fleet } from './fleet.ts';
 
 /** What the operator has written for one AgentRuntime. */
@@ -52,7 +52,7 @@ export async function enrolByPlainClient(bed: BenchBed, fleet: Fleet, sample: Sa
   const { items } = await bed.client.list(kinds.deployment);
   const deployments = new Map(items.map((deployment) => [deployment.metadata.name, deployment]));
   await untilPlaneRests(bed);
-  const [from, before] = [Date.now(), await allCpuSeconds(bed)];
+  const [from, before, planeBefore] = [Date.now(), await allCpuSeconds(bed), planeCpuSeconds(bed)];
   const lanes = Array.from({ length: width }, () => Promise.resolve());
   const events: Promise<unknown>[] = [];
   const write = async (runtime: AgentRuntime): Promise<void> => {
@@ -70,7 +70,12 @@ export async function enrolByPlainClient(bed: BenchBed, fleet: Fleet, sample: Sa
   await Promise.all(events);
   await bed.audit.untilQuiet(from);
   await plain.close();
-  return { seconds, requests: bed.audit.since(from), allCpuSeconds: (await allCpuSeconds(bed)) - before };
+  return {
+    seconds,
+    requests: bed.audit.since(from),
+    allCpuSeconds: (await allCpuSeconds(bed)) - before,
+    planeCpuSeconds: planeCpuSeconds(bed) - planeBefore,
+  };
 }
 
 /** The sample's, with the names and uids of this AgentRuntime and its Deployment. */

@@ -116,6 +116,13 @@ export async function reportEnrolment(world: World): Promise<Finding> {
       ratio: `${numberText(plain.allCpuSeconds)} s with the plain client, ${numberText(enrolled.allCpuSeconds)} s with the operator`,
     },
     {
+      what: '… the same by the CPU of the control plane alone',
+      value: plain.planeCpuSeconds / planeCpuSeconds,
+      unit: '×',
+      ratio: `${numberText(plain.planeCpuSeconds)} s with the plain client, ${numberText(planeCpuSeconds)} s with the operator`,
+      note: 'what counts where the API server has cores of its own',
+    },
+    {
       what: '… each, p50',
       value: percentile(enrolment.latencies, 0.5),
       unit: 'ms',
