@@ -2,11 +2,12 @@
 import path from 'node:path';
 
 /** Most code runs too briefly to repay the last compiler tier, and no core is free for a parallel collector. */
-export const nodeFlags = [
+export const shortRunFlags = [
   '--no-turbofan',
   '--single-threaded-gc',
   // Loading modules fills the heap at once, and growing it step by step costs a collection each time.
   '--min-semi-space-size=16',
   '--initial-old-space-size=128',
-  `--require=${path.join(import.meta.dirname, 'bundled-libraries.ts')}`,
 ];
+
+export const nodeFlags = [...shortRunFlags, `--require=${path.join(import.meta.dirname, 'bundled-libraries.ts')}`];

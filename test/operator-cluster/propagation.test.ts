@@ -106,10 +106,10 @@ describe('the proof that a change is in force', () => {
     assert.equal(code, 0);
     assert.match(out, new RegExp(`weather-0 +weather +in-force +yes +${version} +${version} `));
     await untilInForce();
-    // A machine that stalls for five seconds has made the operator report `Propagating` in between.
-    const isLate = conditionOf(stored.status, 'ConfigPropagated')?.reason === 'Propagating';
+    // If the machine has taken five seconds for all this, the operator may have reported `Propagating` in between.
+    const isLate = Date.now() - beganMs >= 5_000;
     assert.ok(isLate || stored.metadata.resourceVersion === earlier);
-    await eventually(() => assert.equal(writes().length, isLate ? 2 : 1));
+    await eventually(() => assert.ok((isLate ? [1, 2] : [1]).includes(writes().length), `${writes().length} writes`));
     const page = await (await fetch(`http://127.0.0.1:${operator.healthPort}/sidecars`)).text();
     assert.ok(page.includes(version) && !page.includes('hidden-value'), page);
   });

@@ -19,7 +19,7 @@ import { eventsOf } from '../support/events.ts';
 import { type Answering, environmentOf, type Follower, followAsPod } from '../support/followers.ts';
 import { dryRunPod, untilIdle, useOperatorBed } from '../support/operator-bed.ts';
 import { applyAll } from '../support/operator-platform.ts';
-import type { OperatorProcess } from '../support/operator-process.ts';
+import { heldClock, type OperatorProcess } from '../support/operator-process.ts';
 import { grant, isAllowed, makeServiceAccount } from '../support/service-account.ts';
 import { untilFound } from '../support/until.ts';
 import { platformConfig, putConfigMap, runtimeFor, type Written, workload } from '../support/workload-objects.ts';
@@ -87,7 +87,10 @@ describe('quarantine', () => {
 
   before(async () => {
     await putConfigMap(client, platformConfig('rollout: { paused: true }\n'));
-    operator = await bed.startWorking('first', { flags: { namespaces: namespace, 'stream-port': port } });
+    operator = await bed.startWorking('first', {
+      flags: { namespaces: namespace, 'stream-port': port },
+      env: heldClock,
+    });
     await eventually(() => client.get(kinds.serviceAccount, { namespace, name: 'default' }));
     kubeconfig = bed.kubeconfigOf(await onCall());
   });
@@ -152,6 +155,8 @@ describe('quarantine', () => {
     const ref = { kind: kinds.pod, ...keyOf(pod) };
     await client.mergePatch(ref, { metadata: { finalizers: ['example.test/held'] } });
     const closing = close('silent');
+    await eventually(async () => assert.match((await conditionOfRuntime('silent'))?.message ?? '', /^0 of 1 pods/));
+    operator.signal('SIGUSR2');
     const successor = await untilFound(async () =>
       (await podsOf('silent')).find(({ metadata }) => metadata.uid !== pod.metadata.uid),
     );

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { HealthReport } from '../../runtime/process/health.ts';
+import { shortRunFlags } from '../lab/node-flags.ts';
 import { findFreePort } from '../lab/ports.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
@@ -57,6 +58,9 @@ export interface OperatorProcessOptions {
   /** Besides PATH, HOME and Node's cache; nothing else of this process's environment is passed on. */
   readonly env?: Readonly<Record<string, string>>;
 }
+
+/** The environment of an operator whose wall clock stands still; see `held-clock.ts`. */
+export const heldClock = { NODE_OPTIONS: `--import=${import.meta.resolve('./held-clock.ts')}` };
 
 const running = new Set<ChildProcess>();
 process.on('exit', () => running.forEach((child) => child.kill('SIGKILL')));
@@ -139,7 +143,7 @@ export async function startOperatorProcess(options: OperatorProcessOptions): Pro
 /** On Linux the kernel kills it when this process ends, however that ends. */
 function spawnTied(parameters: readonly string[], { env }: OperatorProcessOptions): ChildProcess {
   const tie = process.platform === 'linux' ? ['setpriv', '--pdeathsig', 'KILL', '--'] : [];
-  const [command = '', ...rest] = [...tie, process.execPath, ...parameters];
+  const [command = '', ...rest] = [...tie, process.execPath, ...shortRunFlags, ...parameters];
   // What Node has compiled once for one of the test processes: starts take half the time.
   const { PATH = '', HOME = '', NODE_COMPILE_CACHE = '' } = process.env;
   return spawn(command, rest, {
