@@ -6,12 +6,12 @@ import { globSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, constants, setPriority } from 'node:os';
 import path from 'node:path';
 import { run } from 'node:test';
-import { setImmediate } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { bundle } from '../scripts/bundle.ts';
 import { startPool } from './lab/control-plane-pool.ts';
 import { bundleLibraries } from './lab/library-bundles.ts';
-import { nodeFlags } from './lab/node-flags.ts';
+import { nodeFlags, shortRunFlags } from './lab/node-flags.ts';
 import { makeOwnedDir } from './lab/owned-dir.ts';
 import { type Part, runAfter } from './support/after-build.ts';
 import { runWhileIdle } from './support/pool.ts';
@@ -159,7 +159,7 @@ async function bundleOperator(): Promise<void> {
   const dir = makeOwnedDir('operator');
   process.on('exit', () => rmSync(dir, { recursive: true, force: true }));
   const { file } = await bundle('runtime/operator/main.ts', path.join(dir, 'operator.mjs'));
-  execFileSync(process.execPath, [file, '--help']);
+  execFileSync(process.execPath, [...shortRunFlags, file, '--help']);
   Object.assign(process.env, { ROSSOCTL_TEST_OPERATOR: file, ROSSOCTL_TEST_IMAGES: dir });
 }
 
@@ -220,6 +220,8 @@ async function main(): Promise<void> {
   ]);
   if (!isBuilt) await runFiles(tally, processFiles.splice(0));
   await built.catch(() => undefined);
+  // Even a build with nothing to do has had no CPU so far. Taken for a real one, it would leave cores idle at the end.
+  await Promise.race([Promise.allSettled(builds.map(({ done }) => done)), sleep(10_000, undefined, { ref: false })]);
   // What is built already joins the others; what is not runs when it is.
   const early = builds.filter(({ isDone }) => isDone());
   const first = {
