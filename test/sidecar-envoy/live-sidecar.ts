@@ -1,8 +1,12 @@
 /** The whole of `envoy-proxy`, with the test in the place of the stream: documents come as messages, and outcomes go back. */
 
+import { flushCompileCache } from 'node:module';
 import type { Topic } from '../../runtime/api/sidecar-stream.ts';
 import { createLog } from '../../runtime/process/log.ts';
 import { startProxy } from '../../runtime/sidecar/proxy.ts';
+
+// The test kills this process, and Node would write its cache only at an orderly exit.
+flushCompileCache();
 
 const log = createLog({ name: 'envoy-proxy', level: 'info' });
 const proxy = await startProxy(process.env, { log, ipv6: true, memoryBytes: 0 });

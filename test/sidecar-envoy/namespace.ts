@@ -2,6 +2,7 @@
 
 import { type ChildProcess, execFile, execFileSync, type StdioOptions, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { chownSync, mkdirSync } from 'node:fs';
 import { promisify } from 'node:util';
 
 export interface Namespace {
@@ -24,6 +25,16 @@ export interface Namespace {
 
 /** Files may be in folders that only root may enter: the programs inside may still read them. */
 const read = ['--inh-caps', '+dac_read_search', '--ambient-caps', '+dac_read_search'];
+
+/** Node keeps a cache for each user, in a folder that they can write to. Without one, each start loads the compiler of TypeScript. */
+function compileCacheOf(uid: number): Readonly<Record<string, string>> {
+  const shared = process.env['NODE_COMPILE_CACHE'];
+  if (!shared) return {};
+  const own = `${shared}/user-${uid}`;
+  mkdirSync(own, { recursive: true });
+  chownSync(own, uid, -1);
+  return { NODE_COMPILE_CACHE: own };
+}
 
 /** Throws when this is not root; else a program that is missing (iptables, iproute2, util-linux) is named by its own error. */
 export async function createNamespace(): Promise<Namespace> {
@@ -62,7 +73,7 @@ export async function createNamespace(): Promise<Namespace> {
     command,
     start: (uid, program, parameters, stdio) => {
       const [first = '', ...rest] = command(uid, program, parameters);
-      return spawn(first, rest, { stdio });
+      return spawn(first, rest, { stdio, env: { ...process.env, ...compileCacheOf(uid) } });
     },
     run,
     read: async ([program = '', ...parameters], env) => {
