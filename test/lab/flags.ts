@@ -89,10 +89,8 @@ const leanFlags = [
   '--etcd-db-metric-poll-interval=0',
 ];
 
-/** Older releases reject gates that they do not know. Those that are turned off only cost CPU time here. */
+/** Older releases reject gates that they do not know. These only cost CPU time here. */
 const featureFlags = [
-  '--feature-gates=MutatingAdmissionPolicy=true',
-  '--runtime-config=admissionregistration.k8s.io/v1beta1=true',
   '--feature-gates=APIServerIdentity=false,DeclarativeValidation=false,DetectCacheInconsistency=false,SizeBasedListCostEstimate=false',
 ];
 

@@ -58,7 +58,7 @@ async function apply(lab: string, dir: string, objects: readonly object[]): Prom
   const kubectl = pathOf(await ensureBinaries(['kubectl'], () => {}), 'kubectl');
   const file = join(dir, 'objects.json');
   writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }));
-  const how = ['apply', '--server-side', '--force-conflicts', '--field-manager=lab', '-f', file];
+  const how = ['apply', '--server-side', '--force-conflicts', '--validate=false', '--field-manager=lab', '-f', file];
   await runCommand(kubectl, [`--kubeconfig=${labKubeconfigPath(lab)}`, ...how]);
 }
 

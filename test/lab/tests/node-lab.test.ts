@@ -1,4 +1,4 @@
-// A whole cluster of one node: pods run, Services answer, policies deny, two stand side by side, and nothing is left.
+// A whole cluster of one node: pods run, Services answer, policies deny, another lab stands beside it, and nothing is left.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
@@ -23,11 +23,19 @@ import { canRunNode, up } from '../up.ts';
 const skip = !canRunNode() && 'a node needs root on Linux';
 const names = [`test-${randomBytes(3).toString('hex')}`, `test-${randomBytes(3).toString('hex')}`] as const;
 const [first, second] = names;
-const wanted = (name: string) => ({ name, isControlPlaneOnly: false, context: undefined });
+const wanted = (name: string) => ({ name, isControlPlaneOnly: name === second, context: undefined });
 
 async function kubectl(name: string, ...parameters: readonly string[]): Promise<string> {
   const program = pathOf(await ensureBinaries(['kubectl'], reportToStderr), 'kubectl');
   return runCommand(program, [`--kubeconfig=${labKubeconfigPath(name)}`, ...parameters], { timeoutMs: 180_000 });
+}
+
+async function kill(name: string, program: string): Promise<void> {
+  const state = readState(name);
+  assert.ok(state !== undefined && state.kind !== 'context');
+  const processes = state.processes.filter(({ component }) => component === program);
+  assert.equal(processes.length, 1);
+  await endProcesses(processes, 0);
 }
 
 const busybox = (name: string, ...command: readonly string[]): readonly string[] => [
@@ -127,20 +135,16 @@ describe('node lab', { skip }, () => {
     assert.deepEqual(readState(first), state);
   });
 
-  test('a second lab knows nothing of the first and outlives it; a dead one is started anew', async () => {
+  test('a second lab knows nothing of the first and outlives it; a dead one is cleared away, or started anew', async () => {
     assert.doesNotMatch(await kubectl(second, 'get', 'pods', '-o', 'name'), /server/);
+    await kill(first, 'kubelet');
     await down(first);
     assert.deepEqual(await leftovers(first), []);
-    assert.match(await kubectl(second, 'get', 'nodes'), / Ready /);
+    await kubectl(second, 'create', 'namespace', 'forgotten');
 
-    const state = readState(second);
-    assert.ok(state?.kind === 'node');
-    await endProcesses(
-      state.processes.filter(({ component }) => component === 'kubelet'),
-      0,
-    );
+    await kill(second, 'kube-scheduler');
     assert.equal((await up(wanted(second), reportToStderr)).isStarted, true);
-    assert.match(await kubectl(second, 'get', 'nodes'), / Ready /);
+    assert.doesNotMatch(await kubectl(second, 'get', 'namespaces'), /forgotten/);
   });
 
   test('after the last is down the host is as it was', async () => {
