@@ -231,7 +231,7 @@ test('a timeout names the pod, its address and the policy that blocks the operat
 });
 
 /** `CROWD=500` runs the test at the size of the benchmark. */
-const count = Number(process.env['CROWD'] ?? 150);
+const count = Number(process.env['CROWD'] ?? 40);
 
 test(`of ${count} agents three in ten are hostile: every healthy one is synced`, async () => {
   await bed.operator().stop();

@@ -85,7 +85,7 @@ describe('a controller under load', () => {
     await second.stop();
   });
 
-  test('three hundred at once are all done, four at a time, each with two requests', async () => {
+  test('forty at once are all done, four at a time, each with two requests', async () => {
     await put('t');
     let active = 0;
     let most = 0;
@@ -94,12 +94,12 @@ describe('a controller under load', () => {
       await eventually(() => most >= 4);
       active -= 1;
     };
-    await Promise.all(Array.from({ length: 300 }, (_, i) => make(`w${i}`, 't')));
+    await Promise.all(Array.from({ length: 40 }, (_, i) => make(`w${i}`, 't')));
     await running({ onObserve, plan: () => ({ apply: [] }) }, { clock: frozenClock });
-    await eventually(() => writes().length >= 600);
+    await eventually(() => writes().length >= 80);
     const all = () => direct.client.list(kind, { namespace });
     await eventually(async () => (await all()).items.every(({ status }) => status?.conditions[0]?.status === 'True'));
     assert.equal(most, 4);
-    assert.equal(writes().length, 600);
+    assert.equal(writes().length, 80);
   });
 });

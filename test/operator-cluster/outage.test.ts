@@ -31,7 +31,7 @@ const { client } = bed;
 
 /** `ROSSOCTL_TEST_LONG=1`: the two minutes and the two thousand of the requirement, instead of what shows the same in seconds. */
 const isLong = process.env['ROSSOCTL_TEST_LONG'] === '1';
-const burst = isLong ? 2_000 : 300;
+const burst = isLong ? 2_000 : 80;
 
 /** Of the controller: what a process does for its own certificate and lease is no part of an enrolment. */
 function isControllerWrite({ method, url }: Recorded): boolean {

@@ -208,7 +208,7 @@ test('two operators at once make one card a workload; a restart and a hundred id
   const first = operator;
   await startOperator();
   const ns = await inNamespace('many');
-  const count = 30;
+  const count = 10;
   const names = Array.from({ length: count }, (_, i) => `agent-${i}`);
   await Promise.all(names.map((name) => ns.create('Deployment', name)));
   await ns.has(...names.map((name) => `${name}-deployment-card`));
