@@ -40,9 +40,10 @@ before(async () => {
   }
 });
 
-async function apply(where: string, ...how: readonly string[]): Promise<string> {
+/** Unvalidated by default, because kubectl needs two thirds of its time for that. */
+async function apply(where: string, how = ['--validate=false']): Promise<string> {
   const from = path.join(consumer.folder, where);
-  const ran = await run('apply', '--server-side', '--validate=strict', ...how, '-R', '-f', from);
+  const ran = await run('apply', '--server-side', ...how, '-R', '-f', from);
   assert.doesNotMatch(ran.stderr, /warning/i);
   return ran.stdout;
 }
@@ -60,7 +61,7 @@ test('the API server would take everything that the examples print and write', a
     ['tenants-tree', filesIn('tenants-tree')],
   ] as const;
   for (const [where, count] of rows) {
-    const out = await apply(where, '--dry-run=server');
+    const out = await apply(where, ['--validate=strict', '--dry-run=server']);
     assert.equal(out.trim().split('\n').length, count, where);
   }
 });

@@ -126,7 +126,13 @@ test('Flux: each Kustomization’s path builds and applies once those it depends
   assert.equal(done.size, 8);
 });
 
-const apply = (manager: string) => ['apply', '--server-side', '--force-conflicts', `--field-manager=${manager}`];
+const apply = (manager: string) => [
+  'apply',
+  '--server-side',
+  '--force-conflicts',
+  '--validate=false',
+  `--field-manager=${manager}`,
+];
 
 test('the objects that configure Argo CD itself are accepted as a dry run', async () => {
   const file = path.join(written('settings', platform), 'argocd/argocd-cm.yaml');

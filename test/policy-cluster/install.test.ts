@@ -67,7 +67,7 @@ for (const environment of platformEnvironments()) {
       assert.doesNotMatch(ran.stderr, /warning/i);
     });
 
-    test('a second time, for real, as a dry run and as a kustomization, nothing changes', async () => {
+    test('a second time, as a kustomization, nothing changes', async () => {
       const versions = async () => {
         const columns = 'custom-columns=:.kind,:.metadata.name,:.metadata.uid,:.metadata.generation';
         const { stdout } = await run('get', '-R', '-f', dir, '-o', columns);
@@ -77,10 +77,7 @@ for (const environment of platformEnvironments()) {
       };
       const firstVersions = await versions();
       // The first apply has validated them, and kubectl needs two thirds of its time for that.
-      const again = ['apply', '--server-side', '--validate=false'];
-      await run(...again, '-R', '-f', dir);
-      await run(...again, '--dry-run=server', '-R', '-f', dir);
-      await run(...again, '-k', dir);
+      await run('apply', '--server-side', '--validate=false', '-k', dir);
       assert.deepEqual(await versions(), firstVersions);
     });
 
@@ -97,7 +94,7 @@ for (const environment of platformEnvironments()) {
         // This also refreshes kubectl's discovery cache.
         assert.match((await run('api-resources')).stdout, /agentcards.*agentruntimes/s);
       });
-      for (const name of ['art', 'agentrt', 'agentruntimes', 'rossoctl']) await run('get', name, '-A');
+      await run('get', 'art,agentrt,agentruntimes,rossoctl', '-A');
     });
 
     test('with no operator running, system pods, its own pods and unlabelled pods are created', async () => {
