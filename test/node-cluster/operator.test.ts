@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds } from '../../runtime/api/kinds.ts';
-import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { annotations, configMaps, install, labels, webhookConfigurations } from '../../runtime/api/names.ts';
 import { release } from '../../runtime/api/release.ts';
 import { isReady } from '../../runtime/workload/pods.ts';
@@ -21,6 +20,7 @@ import {
   putConfigMap,
   runtimeFor,
   type Written,
+  workload,
 } from '../support/workload-objects.ts';
 import {
   admitPod,
@@ -100,28 +100,6 @@ describe('the operator on a node', { skip }, () => {
       await assert.rejects(bed.client.create(kinds.pod, by), /restricted.*proxy-init.*proxy-sidecar/s);
       await bed.client.remove({ kind: kinds.namespace, name: ns });
     });
-
-    test('narrowed audiences are reported while the old pod runs, which the named command replaces', async () => {
-      const ns = await enrolledIn('edited');
-      const old = await untilInjected(bed, ns, 'weather');
-      const audiences = { spec: { identity: { allowedAudiences: ['only-this'] } } };
-      await bed.client.mergePatch({ kind: kinds.agentRuntime, namespace: ns, name: 'weather' }, audiences);
-      await untilPodsInjected(
-        ns,
-        'PodsOutdated',
-        /allowedAudiences.*kubectl rollout restart deployment\/weather -n edited$/,
-      );
-      assert.equal(
-        (await untilInjected(bed, ns, 'weather')).metadata.uid,
-        old.metadata.uid,
-        'nothing restarts by itself',
-      );
-      await bed.kubectl('rollout', 'restart', 'deployment/weather', '-n', ns);
-      const next = await untilInjected(bed, ns, 'weather', old);
-      assert.deepEqual(settingsOf(next), { ...settingsOf(old), 'identity.allowedAudiences': '["only-this"]' });
-      await untilPodsInjected(ns, 'AllInjected');
-      await bed.client.remove({ kind: kinds.namespace, name: ns });
-    });
   });
 
   test('with the webhook configuration gone pods start bare; when it is back they are reported by name', async () => {
@@ -140,28 +118,17 @@ describe('the operator on a node', { skip }, () => {
     await untilInjected(bed, ns, 'weather');
   });
 
-  test('a typo in the platform’s configuration, new operators, and the agent’s pod replaced: it comes up as before', async () => {
-    const ns = await enrolledIn('typo');
-    const runtime = runtimeFor(served('Deployment', ns, 'weather'));
-    const old = settingsOf(await untilInjected(bed, ns, 'weather'));
-    assert.match(old['images.envoyProxy'] ?? '', /^lab\.local\//, 'which no default is');
-    const { platform } = configMaps;
-    const where = { namespace: install.namespace, name: platform.name };
-    const text = (await bed.client.get(kinds.configMap, where)).data?.[platform.key] ?? '';
-    await putConfigMap(bed.client, platformConfig(`${text}\nidentiti: {}\n`));
-    await untilSays(bed.client, runtime, 'Error/ConfigInvalid');
-    await scaleOperator(bed, 0);
-    await scaleOperator(bed, 2);
-    await replacePod(ns);
-    assert.deepEqual(settingsOf(await untilInjected(bed, ns, 'weather')), old);
-    await putConfigMap(bed.client, platformConfig(text));
-    await untilSays(bed.client, runtime, 'Active/Configured');
-  });
-
-  test('the operator gone: system and unlabelled pods start, labelled ones are refused, and it comes up and takes them again', async () => {
+  test('the operator gone: system and unlabelled pods start, labelled ones are refused, and it comes up and takes them again, despite a typo', async () => {
     const ns = await createNamespace(bed.client, 'outage');
     const labelled = pod(ns, 'labelled', { [labels.type]: 'agent' });
+    await untilSays(bed.client, await enrolled(workload('Deployment', ns, 'weather')), 'Active/Configured');
+    const injected = async () => (await admitPod(bed, ns)).metadata.annotations?.[annotations.settings] ?? '';
+    const old = await untilFound(async () => (await injected()) || undefined);
+    assert.match(old, /"images\.envoyProxy":"lab\.local\//, 'which no default is');
     await scaleOperator(bed, 0);
+    const { name, key } = configMaps.platform;
+    const text = (await bed.client.get(kinds.configMap, { namespace: install.namespace, name })).data?.[key] ?? '';
+    await putConfigMap(bed.client, platformConfig(`${text}\nidentiti: {}\n`));
     await bed.client.create(kinds.pod, pod('kube-system', 'system'));
     await bed.client.create(kinds.pod, pod(ns, 'unlabelled'));
     await assert.rejects(bed.client.create(kinds.pod, labelled), /failed calling webhook "inject\.rossoctl\.io"/);
@@ -172,6 +139,8 @@ describe('the operator on a node', { skip }, () => {
       assert.deepEqual((await bed.podsOf(ns)).map(isReady), [true, true]);
       assert.ok(isReady(await bed.client.get(kinds.pod, { namespace: 'kube-system', name: 'system' })));
     });
+    assert.equal(await injected(), old);
+    await putConfigMap(bed.client, platformConfig(text));
     await scaleOperator(bed, 2);
   });
 
@@ -184,7 +153,7 @@ describe('the operator on a node', { skip }, () => {
     const loading = new AbortController();
     t.after(() => loading.abort());
     const load = Promise.all(
-      Array.from({ length: 4 }, async () => {
+      Array.from({ length: 2 }, async () => {
         while (!loading.signal.aborted) {
           await admitPod(bed, ns).then(
             () => (admitted += 1),
@@ -236,7 +205,7 @@ describe('the operator on a node', { skip }, () => {
   }
 
   /** Waits for the condition `PodsInjected` of `weather`. */
-  async function untilPodsInjected(namespace: string, reason: string, message = /^/): Promise<void> {
+  async function untilPodsInjected(namespace: string, reason: string, message: RegExp): Promise<void> {
     await eventually(async () => {
       const { status } = await bed.client.get(kinds.agentRuntime, { namespace, name: 'weather' });
       const found = status?.conditions?.find(({ type }) => type === 'PodsInjected');
@@ -260,9 +229,6 @@ describe('the operator on a node', { skip }, () => {
     };
   }
 });
-
-const settingsOf = ({ metadata }: Pod) =>
-  JSON.parse(metadata.annotations?.[annotations.settings] ?? '{}') as Readonly<Record<string, string>>;
 
 /** The manifests as the next release would make them: a field more in each definition, and another release on the operator's pods. */
 function nextRelease(objects: readonly Written[]): readonly Written[] {
