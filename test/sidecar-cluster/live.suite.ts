@@ -5,6 +5,7 @@ import { after, before, type TestContext, test } from 'node:test';
 import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
+import type { Step } from '../../runtime/cli/why/steps.ts';
 import { restartsOf, untilInjected } from '../node-cluster/node-bed.ts';
 import { cli } from '../runtime/cli/run-cli.ts';
 import { eventually } from '../support/engine-bed.ts';
@@ -121,6 +122,25 @@ export function liveSuite(node: () => SidecarNode): void {
     await assertInForce(t, () => allow('agent', 'added'), urls.added, 200);
     await untilSays('ConfigPropagated', 'InForce');
     await succeeds('config', 'diff', pod.metadata.name ?? '');
+  });
+
+  test('why tells a refusal from the log alone and from the operator alone, and what a caller of the URL needs', async () => {
+    const { body = '' } = await bed.ask('tool', 'http://agent:8080/secret', 'no-jwt');
+    const id = (JSON.parse(body) as { request_id: string }).request_id.slice(0, 8);
+    const told =
+      /an unknown caller → live\/agent +GET \/secret +REFUSED 401 malformed .*\n.*\n  To do: Check for an opaque/;
+    await untilSucceeds(async () => {
+      const { out, err } = await rossoctl('why', id, '--operator-namespace', 'default');
+      assert.match(err, /only logs are read/);
+      assert.match(out, told);
+    });
+    await untilSucceeds(async () => {
+      const { out, err } = await rossoctl('why', id, '--since', '1s', '--json');
+      const [step, other] = (JSON.parse(out) as { steps: Step[] }).steps;
+      assert.deepEqual([err, step?.line.reason, step?.answer, other], ['', 'malformed', undefined, undefined]);
+    });
+    const { out } = await rossoctl('why', 'http://agent.live.svc:8080/');
+    assert.match(out, /is the agent live\/agent[^]*with the audience agent or added[^]*1 × malformed/);
   });
 
   test('keys that cannot be fetched are waited for: the pod keeps its settings, and says which one is at fault', async () => {

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type { Pod } from '../../api/kubernetes.ts';
 import { containers } from '../../api/names.ts';
-import { allContainers } from '../../config/injection/components.ts';
+import { containerOf } from '../../config/injection/components.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { ApiError } from '../../engine/errors.ts';
 import { sentenceOf } from '../../process/errors.ts';
@@ -79,9 +79,8 @@ function logsOf({ status }: Pod): readonly ('previous' | 'current')[] {
   return proxy.lastState?.terminated === undefined ? current : ['previous', ...current];
 }
 
-function workloadOf({ spec }: Pod): string | undefined {
-  const proxy = allContainers(spec).find(({ name }) => name === containers.envoyProxy);
-  return proxy?.env?.find(({ name }) => name === 'WORKLOAD_NAME')?.value;
+function workloadOf(pod: Pod): string | undefined {
+  return containerOf(pod, containers.envoyProxy)?.env?.find(({ name }) => name === 'WORKLOAD_NAME')?.value;
 }
 
 /** A node that stops sending must not hold up the rest. */

@@ -4,6 +4,7 @@ import { type Static, Type } from 'typebox';
 import { Check } from 'typebox/schema';
 import type { AuditLine } from '../../api/activity.ts';
 import { refusalRemedy } from '../../diagnosis/meanings/refusals.ts';
+import { pathOf } from '../../sidecar/audit/text.ts';
 
 export interface Step {
   readonly namespace: string;
@@ -59,7 +60,7 @@ type Access = Static<typeof Access>;
 export function stepsOf(lines: readonly string[], source: Source): readonly Step[] {
   const records = lines.map(parsed);
   const key = ({ direction, requestId, path }: Access | AuditLine) =>
-    `${direction} ${requestId} ${path?.slice(0, 200)}`;
+    `${direction} ${requestId} ${pathOf(path ?? '').slice(0, 200)}`;
   const ends = Map.groupBy(
     records.filter((record) => Check(Access, record)),
     key,
