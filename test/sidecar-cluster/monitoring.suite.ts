@@ -83,13 +83,13 @@ export function monitoringSuite(node: () => SidecarNode): void {
     const state = readState(bed.name);
     assert.ok(state?.kind === 'node' && state.init !== undefined);
     const enter = ['nsenter', '--target', String(state.init.pid), '--net', '--'];
-    prometheus = await startPrometheus({ place: { enter, host: bed.nodeAddress } });
+    prometheus = await startPrometheus({ seconds: 5, place: { enter, host: bed.nodeAddress } });
     await offerPods();
   });
   after(() => prometheus?.stop());
 
   test('every query of every dashboard has a result', async () => {
-    let open = dashboards.flatMap(queriesOf).filter((query) => !query.includes('rossoctl_agent_calls_total'));
+    let open = dashboards.flatMap(queriesOf);
     assert.ok(open.length > 40);
     await allow('agent', 'changed');
     await eventually(async () => {

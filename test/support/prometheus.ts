@@ -42,6 +42,8 @@ export interface Target {
 export interface PrometheusOptions {
   /** Default: those of `rules.yaml`. */
   readonly groups?: readonly object[];
+  /** Between scrapes, and the longest that one may take. Default 1. */
+  readonly seconds?: number;
   /** Runs it in another network: the command that enters it, and its address there. Default: loopback. */
   readonly place?: { readonly enter: readonly string[]; readonly host: string };
 }
@@ -61,16 +63,16 @@ interface Answer {
 export type Prometheus = Awaited<ReturnType<typeof startPrometheus>>;
 
 /**
- * It scrapes and evaluates every second, and ends with this process at the latest. Debian builds it without Kubernetes discovery, so
- * `offer` gives both jobs the targets and labels that discovery would.
+ * It ends with this process at the latest. Debian builds it without Kubernetes discovery, so `offer` gives both jobs the targets and
+ * labels that discovery would.
  */
-export async function startPrometheus({ place, ...options }: PrometheusOptions) {
+export async function startPrometheus({ place, seconds = 1, ...options }: PrometheusOptions) {
   const dir = makeOwnedDir('prometheus');
   const targets: object[] = [];
   const targetsFile = path.join(dir, 'targets.json');
   writeFileSync(targetsFile, '[]');
   const fromFile = { kubernetes_sd_configs: undefined, file_sd_configs: [{ files: [targetsFile] }] };
-  const global = { scrape_interval: '1s', evaluation_interval: '1s' };
+  const global = { scrape_interval: `${seconds}s`, evaluation_interval: `${seconds}s` };
   const config = { global, rule_files: ['rules.yaml'], scrape_configs: jobs.map((job) => ({ ...job, ...fromFile })) };
   writeFileSync(path.join(dir, 'rules.yaml'), stringify({ groups: options.groups ?? groups }));
   writeFileSync(path.join(dir, 'prometheus.yaml'), stringify(config));

@@ -81,36 +81,24 @@ testRefusedProps('AgentPlatform', platform, [
 
 test('the runbook has one entry for each alert, with its severity, its time and the four parts', () => {
   const entries = read('docs/runbook.md').split(/^### /m).slice(1);
-  const parts = ['**Users notice**', '**Look at**', '**Do**', '**Over**'];
+  const told = entries.map((entry) => {
+    const [, alert, severity = '', after = '0m'] = /^(\w+)\n\n(\w+), (?:after (\w+)|at once):/.exec(entry) ?? [];
+    return [alert, severity.toLowerCase(), after, entry.match(/(?<=^- \*\*)[\w ]+/gm)];
+  });
+  const parts = ['Users notice', 'Look at', 'Do', 'Over'];
   assert.deepEqual(
-    entries.map((entry) => [
-      /^\w+\n\n\w+, (?:after \w+|at once):/.exec(entry)?.[0],
-      parts.filter((part) => entry.includes(part)),
-    ]),
-    alerts.map(({ alert, labels, ...rule }) => [
-      `${alert}\n\n${labels.severity}, ${rule.for === '0m' ? 'at once' : `after ${rule.for}`}:`.replace(
-        /\n\n./,
-        (start) => start.toUpperCase(),
-      ),
-      parts,
-    ]),
+    told,
+    alerts.map((rule) => [rule.alert, rule.labels.severity, rule.for, parts]),
   );
 });
 
 test('every metric that an alert or a dashboard reads is one that the programs make', () => {
   const files = ['rules.yaml', 'dashboards/fleet.json', 'dashboards/agent.json', 'dashboards/operator.json'];
   const names = files.flatMap((file) => read(`monitoring/${file}`).match(/[\w:]+(?=\{install=)/g) ?? []);
-  const reference = read('docs/reference/metrics.md').replace('rossoctl_agent_calls_total', '');
+  const reference = read('docs/reference/metrics.md');
   assert.deepEqual(
     [...new Set(names)].filter((name) => !reference.includes(`\`${name.replace(/_bucket$/, '')}\``)).sort(),
-    [
-      'ALERTS',
-      'pod:rossoctl_agent:info',
-      'process_cpu_seconds_total',
-      'process_resident_memory_bytes',
-      'rossoctl_agent_calls_total',
-      'up',
-    ],
+    ['ALERTS', 'pod:rossoctl_agent:info', 'process_cpu_seconds_total', 'process_resident_memory_bytes', 'up'],
   );
 });
 
