@@ -103,3 +103,12 @@ for (const worksOn of [false, true]) {
     assert.ok(named > 50, `only ${named} parents were named`);
   });
 }
+
+test('an ended call of another trace still counts when it is no longer among the links', () => {
+  const causes = createCauses();
+  for (const cause of [c, ...Array.from({ length: 8 }, (_, at) => causeOf(`s${at}`, 'T', 'alice'))]) {
+    causes.begin(cause);
+    causes.end(cause, 0);
+  }
+  assert.equal(causes.find({ ...nothing, ...alice }).by, 'links');
+});
