@@ -64,10 +64,7 @@ export async function serveDashboard(port: number, ask: Ask): Promise<Dashboard>
   return {
     url: `${origin}/?key=${key}`,
     singleUseUrl: `${origin}/?key=${singleUseKey}`,
-    async close() {
-      server.close().closeAllConnections();
-      await once(server, 'close');
-    },
+    close: () => new Promise((resolve) => server.close(() => resolve()).closeAllConnections()),
   };
 }
 

@@ -38,9 +38,11 @@ const keyOf = ({ namespace, name }: AgentRow): string => `${namespace}/${name}`;
 function Totals({ agents }: { readonly agents: readonly AgentRow[] }) {
   const sum = (part: keyof AgentRow['pods']) => agents.reduce((all, { pods }) => all + pods[part], 0);
   const silent = sum('silent');
+  const unverified = agents.filter(({ trust }) => trust === 'not-verified').length;
   return (
     <p class="lead">
-      {count(sum('inForce'))} of {counted(sum('total'), 'pod')} with the current settings in force.
+      The current settings are in force in {count(sum('inForce'))} of {counted(sum('total'), 'pod')}.
+      {unverified > 0 && ` ${counted(unverified, 'card')} ${unverified === 1 ? 'is' : 'are'} not verified.`}
       {silent > 0 && ` The counts lack the calls of ${counted(silent, 'silent pod')}.`}
     </p>
   );
@@ -96,7 +98,7 @@ const columns: readonly Column<AgentRow>[] = [
 function Everyone({ agents, filter, onFilter }: Props & { readonly agents: readonly AgentRow[] }) {
   const words = filter.toLowerCase().split(/\s+/);
   const rows = agents.filter((agent) => {
-    const text = `${keyOf(agent)} ${agent.type} ${agent.state}`;
+    const text = `${keyOf(agent)} ${agent.type} ${agent.state} ${agent.trust}`;
     return words.every((word) => text.includes(word));
   });
   return (
@@ -108,8 +110,8 @@ function Everyone({ agents, filter, onFilter }: Props & { readonly agents: reado
         </span>
         <input
           type="search"
-          aria-label="Filter by name, type or state"
-          placeholder="Filter by name, type or state"
+          aria-label="Filter by name, state or trust"
+          placeholder="Filter by name, state or trust"
           value={filter}
           onInput={({ currentTarget }) => onFilter(currentTarget.value)}
         />
