@@ -24,6 +24,7 @@ import { applyAll, tokenOf } from '../support/operator-platform.ts';
 import { untilFound, untilSucceeds } from '../support/until.ts';
 import { runtimeFor, workload } from '../support/workload-objects.ts';
 import { exposeFleet, viewOf } from './bed.ts';
+import { assertDashboardServesTeam } from './dashboard-command.ts';
 import { object, rbac, usePeople } from './people.ts';
 import { startTwoReplicas } from './two-replicas.ts';
 
@@ -173,6 +174,9 @@ test('a person is told which Role is missing, and with the team’s two sees its
     [403, 403, 403, 404],
   );
 });
+
+test('rossoctl dashboard serves a team its page until Ctrl-C, and ends with 2 without rights or its port', async (t) =>
+  assertDashboardServesTeam(t, bed.kubeconfigOf(await tokenOf(transport, { namespace: 'team1', name: 'dev' }))));
 
 test('the Role rossoctl-fleet-all alone shows every agent', async () => {
   const lead = await person('lead');
