@@ -94,6 +94,7 @@ const slowParts = [
   },
   // The Node side of Pulumi is tested without its CLI too, so a machine that cannot build that goes without.
   { option: '--pulumi', patterns: ['test/{pulumi-cluster,compatibility/pulumi}/**/*.test.ts'], mayBeMissing: true },
+  { option: '--browser', patterns: ['test/fleet-browser/*.test.ts'], mayBeMissing: false },
 ];
 const clusterPatterns = ['test/*-cluster/**/*.test.ts', 'test/{lab,compatibility/cluster}/**/*.test.ts'];
 

@@ -1,0 +1,242 @@
+/** The fleet page in Chromium, through the server of `rossoctl dashboard` and the operator's routes. */
+
+import assert from 'node:assert/strict';
+import { after, afterEach, beforeEach, type TestContext, test } from 'node:test';
+import { AxeBuilder } from '@axe-core/playwright';
+import type { Locator } from 'playwright-core';
+import type { Viewer } from '../../runtime/fleet/viewer.ts';
+import { pageFiles } from '../../runtime/operator/page-files.ts';
+import { allowed, refusal, refused, traceId } from '../runtime/fleet/activity.ts';
+import { eventually, waitTimeoutMs } from '../support/engine-bed.ts';
+import { startChromium } from './chromium.ts';
+import { type MadeUpFleet, madeUpFleet } from './made-up-fleet.ts';
+import { manyAgents, refusedId, sampleAgents, verifiedCard } from './sample-agents.ts';
+
+const browser = await startChromium();
+after(() => browser.close());
+const context = await browser.newContext({ timezoneId: 'UTC' });
+context.setDefaultTimeout(waitTimeoutMs);
+// The page's timers run as usual, and `untilPolled` hurries them.
+await context.clock.install();
+const page = await context.newPage();
+
+const complaints: string[] = [];
+page.on('pageerror', (error) => complaints.push(String(error)));
+page.on('console', (line) => line.text().startsWith('Failed to load resource') || complaints.push(line.text()));
+beforeEach(() => page.setViewportSize({ width: 1200, height: 800 }));
+afterEach(() => assert.deepEqual(complaints.splice(0), [], 'errors and violations of the content security policy'));
+
+const sample = () => madeUpFleet(sampleAgents, 60);
+const sampleSentence = '7 agents and tools, 2 need you';
+const heading = (name: string | RegExp) => page.getByRole('heading', { level: 1, name });
+const table = (name: string) => page.getByRole('table', { name });
+const rowNames = async () => (await table('Agents and tools').locator('tbody th a').allTextContents()).join(' ');
+const focused = () => page.locator(':focus');
+const go = (fragment: string) => page.evaluate(`location.hash = ${JSON.stringify(fragment)}`);
+
+async function open(t: TestContext, fleet: MadeUpFleet, viewer?: Viewer) {
+  const dashboard = await fleet.serve(viewer);
+  t.after(() => dashboard.close());
+  await page.goto(dashboard.url);
+  await page.locator('h1').waitFor();
+  return dashboard;
+}
+
+function untilPolled(wanted: Locator): Promise<void> {
+  return eventually(async () => {
+    await context.clock.runFor(5_000);
+    assert.ok(await wanted.isVisible(), `${String(wanted)} is not there`);
+  });
+}
+
+/** All of axe's rules when wide and light; when narrow and dark, those about colour and size. */
+async function assertAccessible(screen: string): Promise<void> {
+  const looks = [
+    { width: 1200, colorScheme: 'light' },
+    { width: 320, colorScheme: 'dark' },
+  ] as const;
+  for (const { width, colorScheme } of looks) {
+    await page.setViewportSize({ width, height: 800 });
+    await page.emulateMedia({ colorScheme });
+    await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+    const axe = new AxeBuilder({ page }).setLegacyMode();
+    if (width === 320) axe.withRules(['color-contrast', 'link-in-text-block', 'target-size']);
+    else axe.options({ rules: { 'target-size': { enabled: true } } });
+    const { violations, passes } = await axe.analyze();
+    const found = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
+    assert.deepEqual(found, [], `${screen}, ${colorScheme}`);
+    assert.ok(passes.some(({ id }) => id === 'color-contrast'));
+    const overflow = await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth');
+    assert.equal(overflow, 0, `${screen} is wider than ${width} pixels`);
+  }
+  await page.emulateMedia({ colorScheme: 'light' });
+}
+
+test('its files take at most 30 KB, compressed', async () => {
+  const bytes = Object.values(await pageFiles()).reduce((sum, { gzip }) => sum + gzip.length, 0);
+  assert.ok(bytes <= 30_000, `${bytes} bytes`);
+});
+
+test('each screen says what it is for, and is accessible in light and dark, wide and at 320 pixels', async (t) => {
+  await open(t, sample());
+  assert.equal(new URL(page.url()).search, '', 'the key has left the address');
+  const screens = [
+    ['#/', sampleSentence, /billing\/invoices.*CardNotVerified.*Error since 09:38.*What to do.*1 silent/s],
+    [
+      '#/agents/travel/planner',
+      'planner',
+      /Verified: its card is signed by.*Until 14:20.*support\/triage.*travel\/weather/s,
+    ],
+    ['#/agents/support/triage', 'triage', /triage-2.*no connection.*Since 09:00.*Silent.*triage-0/s],
+    [
+      '#/refusals',
+      /^\d+ refused calls$/,
+      /api\.flights\.example.*no-route.*Add a route, .* See docs\/sidecar\.md#routes.*audience/s,
+    ],
+    [`#/requests/${refusedId}`, 'Refused on its way out of travel/planner', /403 no-route.*What to do.*User.*alice/s],
+    ['#/requests/00000000', 'No refusal is known by this id', /rossoctl why 00000000/],
+  ] as const;
+  for (const [fragment, title, text] of screens) {
+    await go(fragment);
+    await heading(title).waitFor();
+    assert.match(await page.locator('main').innerText(), text);
+    await assertAccessible(fragment);
+  }
+});
+
+test('without agents it shows the manifest of a first one', async (t) => {
+  await open(t, madeUpFleet([], 0));
+  assert.match(await page.locator('main').innerText(), /^No agents or tools yet.*kind: AgentRuntime/s);
+  await assertAccessible('empty');
+});
+
+test('the keyboard leads from the fleet to an agent, back, and to a request; the focus follows', async (t) => {
+  await open(t, sample());
+  const press = async (...keys: readonly string[]) => {
+    for (const key of keys) await page.keyboard.press(key);
+  };
+  const untilFocused = (text: string) => eventually(async () => assert.equal(await focused().textContent(), text));
+  await press('Tab', 'Enter');
+  await untilFocused(sampleSentence);
+  await press('Tab', 'Tab', 'Tab');
+  await page.keyboard.type('TRAVEL agent');
+  await eventually(async () => assert.equal(await rowNames(), 'travel/hotels travel/planner'));
+  await press('Tab', 'Tab', 'Enter');
+  await untilFocused('planner');
+  assert.equal(await page.title(), 'planner · rossoctl');
+  await page.goBack();
+  await untilFocused(sampleSentence);
+  assert.equal(await rowNames(), 'travel/hotels travel/planner', 'the filter is kept');
+
+  await page.getByLabel('Namespace').focus();
+  await press('ArrowDown');
+  await heading('2 agents and tools, 1 needs you').waitFor();
+  await press('Tab');
+  await page.keyboard.type(` ${traceId.slice(0, 8)}\n`);
+  await untilFocused('Refused on its way out of travel/planner');
+  await press('Tab');
+  assert.equal(await focused().getAttribute('href'), `https://traces.example/trace/${traceId}`);
+});
+
+test("the switch overrides the system's colours, also after a reload", async (t) => {
+  await open(t, sample());
+  const ground = () => page.evaluate('getComputedStyle(document.documentElement).backgroundColor');
+  const light = await ground();
+  await page.getByRole('button', { name: 'Dark colours', pressed: false }).click();
+  await page.getByRole('button', { name: 'Dark colours', pressed: true }).waitFor();
+  await page.reload();
+  await heading(sampleSentence).waitFor();
+  assert.notEqual(await ground(), light);
+  await page.getByRole('button', { name: 'Dark colours' }).click();
+  await eventually(async () => assert.equal(await ground(), light));
+});
+
+test('what cards and callers say stays text, however long it is', async (t) => {
+  const html = `<img src=x onerror=alert(1)><h1>${'w'.repeat(150)}</h1>`;
+  const report = () => ({
+    calls: [allowed(html, 1, 'outbound'), refused(html, 1)],
+    tools: [{ name: html, decision: 'allow' as const, count: 1 }],
+    refusals: [refusal(refusedId, { description: html, user: html, caller: html })],
+    degraded: [html],
+  });
+  await open(t, madeUpFleet([{ key: 'a/b', card: verifiedCard('a/b', html, html), report }], 1));
+  await page.setViewportSize({ width: 320, height: 800 });
+  for (const [fragment, title, times] of [
+    ['#/agents/a/b', /^b$/, 8],
+    [`#/requests/${refusedId}`, /^Refused/, 3],
+  ] as const) {
+    await go(fragment);
+    await heading(title).waitFor();
+    assert.equal((await page.locator('main').innerText()).split(html).length - 1, times);
+    assert.deepEqual([await page.locator('main img').count(), await page.locator('h1').count()], [0, 1]);
+    assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 320);
+  }
+});
+
+test('an open page keeps what it knew while there is no holder, and says when another has taken over', async (t) => {
+  const fleet = sample();
+  const dashboard = await open(t, fleet);
+  const rate = table('Agents and tools').getByRole('row', { name: 'travel/hotels' }).getByRole('cell').nth(2);
+  assert.match(await rate.innerText(), /^\d+$/);
+  fleet.loseHolder();
+  await untilPolled(page.getByText(/This is how things were at .* No replica of the operator holds the Lease/));
+  assert.match(await rate.innerText(), /^\d+$/);
+  fleet.electHolder();
+  await untilPolled(page.getByRole('status').getByText('changed its leader at 10:00'));
+  assert.equal(await rate.innerText(), '–');
+  assert.equal(await page.getByText('This is how things were').count(), 0);
+  await dashboard.close();
+  await untilPolled(page.getByText('rossoctl dashboard does not answer'));
+  await go('#/refusals');
+  await heading('The dashboard does not answer').waitFor();
+});
+
+test('it does not ask while its tab is hidden or it is paused', async (t) => {
+  await open(t, sample());
+  await page.evaluate('{ const own = fetch; window.asked = 0; window.fetch = (...args) => (asked++, own(...args)); }');
+  const askedInAMinute = async () => {
+    // Lets the page see what has changed.
+    await context.clock.runFor(1_000);
+    await page.evaluate('asked = 0');
+    await context.clock.runFor(60_000);
+    return page.evaluate<number>('asked');
+  };
+  const hide = (value: boolean) =>
+    page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${value}, configurable: true });
+      document.dispatchEvent(new Event('visibilitychange'))`);
+  const untilAsking = () => eventually(async () => assert.ok((await askedInAMinute()) > 0));
+  await untilAsking();
+  await hide(true);
+  assert.equal(await askedInAMinute(), 0);
+  await hide(false);
+  await untilAsking();
+  await page.getByRole('button', { name: 'Pause updates' }).click();
+  await page.getByText('Updates are paused').waitFor();
+  assert.equal(await askedInAMinute(), 0);
+});
+
+test('a team sees its own namespace alone, and is told which permission details need', async (t) => {
+  await open(t, sample(), { account: 'travel', home: 'travel', sees: ['travel'], details: [] });
+  assert.equal(await rowNames(), 'travel/hotels travel/planner travel/weather');
+  await page.getByText('Namespace travel').waitFor();
+  await go('#/agents/travel/planner');
+  await table('Who calls it').getByText('spiffe://cluster.local/ns/support/sa/triage').waitFor();
+  assert.equal(await table('Who calls it').getByRole('link').count(), 0);
+  assert.match(await page.locator('main').innerText(), /need the permission get agentruntimes\/activity/);
+  await go('#/agents/support/triage');
+  await heading('You may not see this').waitFor();
+});
+
+test('of 2,000 agents it draws a hundred, filters all, and shows more on request', async (t) => {
+  await open(t, madeUpFleet(manyAgents(2_000), 1));
+  const rows = page.locator('tbody tr');
+  assert.deepEqual(
+    [await page.locator('h1').innerText(), await rows.count()],
+    ['2,000 agents and tools, 20 need you', 100],
+  );
+  await page.locator('.more button').press('Enter');
+  await rows.nth(100).and(focused()).waitFor();
+  assert.equal(await rows.count(), 200);
+  await page.locator('input[type=search]').fill('agent-1999');
+  await eventually(async () => assert.equal(await rowNames(), 'team-99/agent-1999'));
+});
