@@ -21,6 +21,7 @@ import { measureGrowth } from './scenarios/growth.ts';
 import { measureIdle } from './scenarios/idle.ts';
 import { measureLarge } from './scenarios/large.ts';
 import { measureLive, measureLiveLarge } from './scenarios/live.ts';
+import { measurePage } from './scenarios/page.ts';
 import { measurePods } from './scenarios/pods.ts';
 import { measurePure } from './scenarios/pure.ts';
 import { measureReady } from './scenarios/ready.ts';
@@ -39,6 +40,7 @@ import { createWorld, type SharedWorld } from './shared-world.ts';
 const scenarios: Readonly<Record<string, (world: SharedWorld) => Promise<Finding>>> = {
   pure: measurePure,
   cli: measureCli,
+  page: measurePage,
   'sidecar-rules': measureSidecarRules,
   sidecar: measureSidecar,
   'sidecar-cpu': measureSidecarCpu,
