@@ -34,6 +34,7 @@ import { measureSidecarRules } from './scenarios/sidecar-rules.ts';
 import { measureSidecarTelemetry } from './scenarios/sidecar-telemetry.ts';
 import { measureStacks } from './scenarios/stacks.ts';
 import { measureVerification } from './scenarios/verification.ts';
+import { measureWhy } from './scenarios/why.ts';
 import { createWorld, type SharedWorld } from './shared-world.ts';
 
 /** In the order in which they run: from admission to idle they share a control plane. */
@@ -60,6 +61,7 @@ const scenarios: Readonly<Record<string, (world: SharedWorld) => Promise<Finding
   'live-10000': measureLiveLarge,
   'fleet-views': measureFleetViews,
   'fleet-pages': measureFleetPages,
+  why: measureWhy,
   cards: measureCards,
   clients: measureClients,
   'clients-outage': measureClientsOutage,
