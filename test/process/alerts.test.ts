@@ -9,7 +9,7 @@ import { stringify } from 'yaml';
 import { ensurePrometheus } from '../lab/node/debian-program.ts';
 import { reportToStderr } from '../lab/progress.ts';
 import { tempDir } from '../runtime/process/fixtures.ts';
-import { alertRules, monitoringFile } from '../support/prometheus.ts';
+import { alertRules, groups } from '../support/prometheus.ts';
 import { type Case, cases, type Inputs } from './alert-cases.ts';
 
 const promtool = await ensurePrometheus('promtool', reportToStderr);
@@ -39,9 +39,17 @@ test('every alert fires with its summary, and stays silent just short of its fau
     new Set(cases.map(({ alert }) => `Rossoctl${alert}`)),
     new Set(alertRules.map(({ alert }) => alert)),
   );
-  const file = path.join(tempDir(t), 'cases.yaml');
-  const all = { rule_files: [monitoringFile('rules.yaml')], tests: cases.flatMap(bothWays) };
-  writeFileSync(file, stringify(all, { aliasDuplicateObjects: false }));
-  const { status, stdout, stderr } = spawnSync(promtool, ['test', 'rules', file], { encoding: 'utf8' });
+  const dir = tempDir(t);
+  const write = (name: string, content: object): string => {
+    writeFileSync(path.join(dir, name), stringify(content, { aliasDuplicateObjects: false }));
+    return path.join(dir, name);
+  };
+  // Each alert in a file of its own, or promtool would evaluate all of them for every case.
+  const files = [...Map.groupBy(cases, ({ alert }) => `Rossoctl${alert}`)].map(([alert, own]) => {
+    const rules = groups.flatMap((group) => group.rules).filter((rule) => !('alert' in rule) || rule.alert === alert);
+    const ruleFile = write(`${alert}.yaml`, { groups: [{ name: alert, rules }] });
+    return write(`${alert}.test.yaml`, { rule_files: [ruleFile], tests: own.flatMap(bothWays) });
+  });
+  const { status, stdout, stderr } = spawnSync(promtool, ['test', 'rules', ...files], { encoding: 'utf8' });
   assert.equal(status, 0, stdout + stderr);
 });
