@@ -243,7 +243,7 @@ test('the account of a namespaced install sees the namespaces that it watches, a
   const own = await exposeFleet(bed, await blue.startReady('blue', { flags }), namespace);
   const { isAll, account } = await viewOf<NamespacesAnswer>(own, 'namespaces');
   assert.deepEqual([isAll, account], [true, `system:serviceaccount:${namespace}:${fleet.viewer}`]);
-  assert.deepEqual((await viewOf<AgentsAnswer>(own, 'agents')).gaps, []);
+  await eventually(async () => assert.deepEqual((await viewOf<AgentsAnswer>(own, 'agents')).gaps, []));
   assert.equal((await own.get(`${fleet.api}agents?namespace=team1`)).status, 403);
   const foreign = await openFleet(bed, { operatorNamespace: namespace, namespace: 'team1' });
   assert.equal((await foreign.get(`${fleet.api}agents`)).status, 403);

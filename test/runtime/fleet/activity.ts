@@ -5,7 +5,7 @@ import type { Activity, AuditLine, CallCount } from '../../../runtime/api/activi
 export const traceId = '0af7651916cd43dd8448eb211c80319c';
 
 export function activity(parts: Partial<Activity> = {}): Activity {
-  return { startedAt: '2026-01-02T03:00:00.000Z', calls: [], tools: [], refusals: [], degraded: [], ...parts };
+  return { startedAt: '2020-01-02T03:00:00.000Z', calls: [], tools: [], refusals: [], degraded: [], ...parts };
 }
 
 export function allowed(peer: string, count: number, direction: CallCount['direction'] = 'inbound'): CallCount {
