@@ -18,10 +18,9 @@ export type OperatorCheckId =
 
 export interface OperatorCheck extends Outcome {
   readonly id: OperatorCheckId;
+  /** Of a result about a team's pod, which only those who may see the namespace get. */
+  readonly namespace?: string;
 }
-
-/** Never rejects, and takes five seconds at most. Callers at the same time share one round. */
-export type MakeChecks = () => Promise<readonly OperatorCheck[]>;
 
 export const ok = (message: string): Outcome => ({ result: 'ok', message });
 export const warning = (message: string): Outcome => ({ result: 'warning', message });

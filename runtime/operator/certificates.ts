@@ -12,7 +12,7 @@ import type { Health } from '../process/health.ts';
 import type { Metrics } from '../process/metrics.ts';
 import type { Settings } from './settings.ts';
 
-function configurationsOf({ instance }: Settings) {
+export function configurationsOf({ instance }: Settings) {
   const { injector, validator } = webhookConfigurationsOf(instance);
   return [
     { kind: kinds.mutatingWebhookConfiguration, name: injector },

@@ -20,15 +20,10 @@ import { createRoutes, type RoutesOptions } from '../fleet/routes.ts';
 import type { Sources } from '../fleet/views/sources.ts';
 import { networkPolicies } from '../network-policy/watch.ts';
 import type { LedgerReader } from '../workload/sidecars/ledger-types.ts';
+import { type ChecksOptions, makeChecks } from './checks/checks.ts';
+import type { PodSkew } from './checks/clocks.ts';
 import type { Shared } from './controllers.ts';
 import { pageFiles } from './page-files.ts';
-
-/** The issuer's clock less the pod's, by the pod's own word. */
-export interface PodSkew {
-  readonly namespace: string;
-  readonly pod: string;
-  readonly clockSkewMs: number;
-}
 
 export interface FleetOptions extends Pick<Shared, 'settings' | 'layers' | 'watches' | 'clock' | 'log'> {
   readonly cache: Cache;
@@ -38,7 +33,7 @@ export interface FleetOptions extends Pick<Shared, 'settings' | 'layers' | 'watc
   readonly sums: SumsReader;
   readonly manager: Pick<Manager, 'health'>;
   readonly injector: Watch;
-  readonly checks?: (seen: { readonly skews: readonly PodSkew[] }) => ReturnType<RoutesOptions['checks']>;
+  readonly certificate: ChecksOptions['certificate'];
 }
 
 const firstListMs = 3_000;
@@ -72,7 +67,7 @@ export function fleetSites(options: FleetOptions): readonly Site[] {
     clock,
   });
   const access = createAccess({ reviews, clock, operatorNamespace, watched });
-  const checks = async () => (await options.checks?.({ skews: skewsOf(options.sums) })) ?? [];
+  const checks = () => makeChecks({ ...options, reader: cache }, skewsOf(options.sums));
   return [createRoutes({ access, files: pageFiles, holding, passOn, checks, clock, log })];
 }
 

@@ -61,7 +61,7 @@ export function createBundleReader(place: BundlePlace, watch: Watch<ConfigMap>, 
 
 const unavailable = (why: string): TrustBundleState => ({ kind: 'unavailable', message: sentence(why) });
 
-function bundleOf({ data = {}, binaryData = {} }: ConfigMap, key: string, where: string): TrustBundleState {
+export function bundleOf({ data = {}, binaryData = {} }: ConfigMap, key: string, where: string): TrustBundleState {
   const found = bundleText(data, key, Object.keys(binaryData));
   if ('problem' in found) return unavailable(`${where}: ${found.problem}`);
   const bundle = parseTrustBundle(found.text);

@@ -26,6 +26,14 @@ export const issuerSetting = derived(
   ({ identity }) => defaultIssuer(identity),
 );
 
+/** Where its keys are. */
+export const jwksUrlSetting = derived(
+  'JWKS_URL',
+  'identity.jwksUrl',
+  ({ identity }) => identity.jwksUrl,
+  endpoint('certs'),
+);
+
 /**
  * The settings, in the order of the environment. Lists: audiences as a JSON array (an audience may hold any character), scopes separated by
  * blanks (RFC 6749, section 3.3). What decides a pod's shape (mode, mTLS, the SPIFFE socket) is not here: it is always a literal.
@@ -34,7 +42,7 @@ export const authBridgeSettings: readonly AuthBridgeSetting[] = Object.freeze([
   setting('KEYCLOAK_URL', ['identity.url'], ({ identity }) => identity.url),
   setting('KEYCLOAK_REALM', ['identity.realm'], ({ identity }) => identity.realm),
   issuerSetting,
-  derived('JWKS_URL', 'identity.jwksUrl', ({ identity }) => identity.jwksUrl, endpoint('certs')),
+  jwksUrlSetting,
   derived('TOKEN_URL', 'tokenExchange.tokenUrl', ({ tokenExchange }) => tokenExchange.tokenUrl, endpoint('token')),
   setting('IDP_CA', ['identity.ca'], ({ identity }) => identity.ca.trim()),
   setting('CLOCK_SKEW_SECONDS', ['identity.clockSkewSeconds'], ({ identity }) => String(identity.clockSkewSeconds)),

@@ -1,0 +1,45 @@
+/** Checks that the certificate of the webhooks lasts, and that every `caBundle` trusts it. */
+
+import { failed, type Outcome, ok, warning } from '../../api/checks.ts';
+import { certificatesIn, isIssuedBy } from '../../engine/certificates/authority.ts';
+import { bundlesIn } from '../../engine/certificates/webhook-configuration.ts';
+import type { LiveReader } from '../../engine/types.ts';
+import { configurationsOf } from '../certificates.ts';
+import type { Settings } from '../settings.ts';
+
+/** The operator and cert-manager renew when a third of the lifetime is left. */
+const overdueShare = 1 / 5;
+
+interface Place {
+  readonly settings: Settings;
+  readonly live: LiveReader;
+  readonly now: Date;
+}
+
+/** A configuration that does not exist is left to `webhook-reachable`. */
+export async function webhookCertificate(pem: string, { settings, live, now }: Place): Promise<Outcome> {
+  const chain = certificatesIn(pem);
+  const [leaf] = chain;
+  const keeper =
+    settings.certificates === 'files'
+      ? 'Whoever issues the mounted certificate, such as cert-manager, renews it and fills in caBundle: see its Certificate.'
+      : 'The operator renews it and fills in caBundle: see its log, and let nothing else write that field.';
+  if (leaf === undefined) return failed(`The operator has no certificate. ${keeper}`);
+  const trusts = (bundle: string) =>
+    certificatesIn(bundle).some((authority) =>
+      chain.some((each) => each.fingerprint256 === authority.fingerprint256 || isIssuedBy(each, authority)),
+    );
+  for (const { kind, name } of configurationsOf(settings)) {
+    const found = await live.get(kind, { name });
+    if (found !== undefined && !bundlesIn(found).every(trusts)) {
+      return failed(`The caBundle of ${kind.kind} ${name} does not trust the operator's certificate. ${keeper}`);
+    }
+  }
+  const [beginMs, endMs] = [leaf.validFromDate.getTime(), leaf.validToDate.getTime()];
+  const leftMs = endMs - now.getTime();
+  const end = leaf.validToDate.toISOString().replace('.000', '');
+  if (leftMs <= 0) return failed(`The operator's certificate ended at ${end}. ${keeper}`);
+  if (leftMs < overdueShare * (endMs - beginMs))
+    return warning(`The operator's certificate ends at ${end}, and should have been renewed. ${keeper}`);
+  return ok(`The API server trusts it, and it is valid until ${end}.`);
+}

@@ -1,0 +1,87 @@
+/** Sends the platform's collector an export without spans, by the protocol that sidecars use. */
+
+import { once } from 'node:events';
+import { connect, type IncomingHttpHeaders } from 'node:http2';
+import { Client } from 'undici';
+import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
+import { compiledDefaults } from '../../config/schema/platform.ts';
+import { errorCode } from '../../process/errors.ts';
+import { type Asking, isRelative, urlOf } from './names.ts';
+
+export async function collector({ config: { trace }, unresolved, timeoutMs }: Asking): Promise<Outcome> {
+  if (trace.sampling.type === 'never') return ok('No trace is recorded, so none is needed.');
+  const { endpoint, protocol } = trace;
+  const url = urlOf(endpoint);
+  const name = unresolved.find(({ setting }) => setting === 'trace.endpoint');
+  const signal = AbortSignal.timeout(timeoutMs);
+  const whyNot = (error: unknown) => (signal.aborted ? `no answer within ${timeoutMs / 1_000} s` : failureOf(error));
+  const why = name ? `its name ${name.why}` : await exporters[protocol](url, signal).catch(whyNot);
+  if (why === undefined) return ok(`${endpoint} accepts traces by ${protocol}.`);
+  if (endpoint === compiledDefaults.trace.endpoint) {
+    return warning(
+      `No collector is at the default address ${endpoint} (${why}). For traces set trace.endpoint; to do without, trace.sampling.type: never.`,
+    );
+  }
+  if (name !== undefined) return unknown('Not checked: see dns-names.');
+  const said = `${endpoint} accepts no traces by ${protocol} from the operator (${why}).`;
+  if (isRelative(url.hostname)) return unknown(`${said} For agents that name is another host.`);
+  return failed(
+    `${said} Check the collector, trace.endpoint and trace.protocol: grpc is usually on port 4317, http on 4318.`,
+  );
+}
+
+function failureOf(error: unknown): string {
+  const code = errorCode(error) ?? '';
+  if (code === 'ECONNREFUSED') return 'it refuses connections';
+  return /^(|undefined|HPE_.*|ERR_HTTP2_.*)$/.test(code) ? 'it speaks another protocol' : code;
+}
+
+/** Each resolves to undefined if the export was accepted, else to what came back. */
+const exporters = { grpc: exportByGrpc, http: exportByHttp } as const;
+
+/** An empty message in gRPC's frame: not compressed, length 0. */
+const emptyFrame = Buffer.alloc(5);
+
+async function exportByGrpc({ origin }: URL, signal: AbortSignal): Promise<string | undefined> {
+  const session = connect(origin).on('error', () => {});
+  try {
+    await once(session, 'connect', { signal });
+    const call = session.request({
+      ':method': 'POST',
+      ':path': '/opentelemetry.proto.collector.trace.v1.TraceService/Export',
+      'content-type': 'application/grpc',
+      te: 'trailers',
+    });
+    // A refusal has its status among the headers, an answer in the trailers.
+    const said: IncomingHttpHeaders = {};
+    const note = (headers: IncomingHttpHeaders) => void Object.assign(said, headers);
+    call
+      .on('response', note)
+      .on('trailers', note)
+      .on('error', () => {})
+      .resume()
+      .end(emptyFrame);
+    await once(call, 'close', { signal });
+    const status = said['grpc-status'];
+    if (status === undefined) return 'it does not speak gRPC';
+    return status === '0' ? undefined : `gRPC status ${Number(status)}`;
+  } finally {
+    session.destroy();
+  }
+}
+
+async function exportByHttp({ origin, pathname }: URL, signal: AbortSignal): Promise<string | undefined> {
+  const client = new Client(origin);
+  const end = () => void client.destroy();
+  // A request does not follow its signal until it is connected.
+  signal.addEventListener('abort', end);
+  try {
+    const path = pathname === '/' ? '/v1/traces' : pathname;
+    const headers = { 'content-type': 'application/x-protobuf' };
+    const { statusCode, body } = await client.request({ method: 'POST', path, headers, body: '' });
+    body.on('error', () => {});
+    return statusCode < 300 ? undefined : `HTTP status ${statusCode}`;
+  } finally {
+    end();
+  }
+}

@@ -1,0 +1,31 @@
+/** Asks the API server who the operator is and what time it is: one review tells both. */
+
+import type { Client } from '../../engine/client/client.ts';
+import type { Kind, KubeObject } from '../../engine/types.ts';
+import type { Clock } from '../../process/clock.ts';
+import { type Offset, offsetOf } from './clocks.ts';
+
+interface SelfSubjectReview extends KubeObject {
+  readonly status?: { readonly userInfo?: { readonly username?: string } };
+}
+
+const reviews: Kind<SelfSubjectReview> = {
+  apiVersion: 'authentication.k8s.io/v1',
+  kind: 'SelfSubjectReview',
+  plural: 'selfsubjectreviews',
+  namespaced: false,
+};
+
+export async function reviewSelf(
+  client: Client,
+  clock: Pick<Clock, 'now'>,
+  signal: AbortSignal,
+): Promise<{ readonly account: string; readonly time: Offset | undefined }> {
+  const { apiVersion, kind } = reviews;
+  const asked = clock.now();
+  const { metadata, status } = await client.create(reviews, { apiVersion, kind, metadata: {} }, { signal });
+  return {
+    account: status?.userInfo?.username?.split(':').at(-1) ?? '',
+    time: offsetOf(Date.parse(metadata.creationTimestamp ?? ''), asked, clock.now()),
+  };
+}
