@@ -1,72 +1,37 @@
-/** `rossoctl doctor`: runs the checks in order and prints one line for each. */
+/** `rossoctl doctor`: makes the checks of its table, once or until none fails (`--wait`), and reports them. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
+import { unknown } from '../api/checks.ts';
 import { kinds } from '../api/kinds.ts';
 import { install } from '../api/names.ts';
-import { plainText } from '../encoding/plain-text.ts';
 import { liveReader } from '../engine/client/client.ts';
-import { ApiError, ApiUnreachable, isNotFound } from '../engine/errors.ts';
-import { type Arguments, givenNamespace } from './arguments.ts';
-import { agents, issuerKeys } from './checks/agents.ts';
-import { type Check, type Cluster, type Outcome, unknown } from './checks/check.ts';
-import { installRights, kubernetesVersion, spire } from './checks/cluster.ts';
-import { dns } from './checks/dns.ts';
-import { oauthClients } from './checks/oauth-clients.ts';
-import { openShift } from './checks/openshift.ts';
-import { configuration, crds, leader, operatorHealth, operatorReady } from './checks/operator.ts';
-import { webhookReachable } from './checks/webhook.ts';
+import { isNotFound } from '../engine/errors.ts';
+import { type Arguments, givenNamespace, valueOf } from './arguments.ts';
+import { askOperator } from './checks/by-operator.ts';
+import { type Cluster, notLooked } from './checks/check.ts';
+import { networkEnforced } from './checks/probe.ts';
+import { type Checked, isOperatorAway, reportLines } from './checks/report.ts';
+import { probeRow, rows } from './checks/table.ts';
 import { CliError, exitCodes } from './cli-error.ts';
-import { unreadable, withApi } from './cluster/connection.ts';
+import { type Api, unreadable, withApi } from './cluster/connection.ts';
+import { waitMsOf } from './cluster/report-flags.ts';
 import type { Terminal } from './command.ts';
 import { withProgress } from './progress.ts';
 
-/** Checks by id, ordered so that causes come before their effects. */
-type Checks = Readonly<Record<string, Check>>;
-
-const beforeInstall: Checks = {
-  'kubernetes-version': kubernetesVersion,
-  'install-rights': installRights,
-  openshift: openShift,
-  spire,
-};
-
-const installed: Checks = {
-  'kubernetes-version': kubernetesVersion,
-  crds,
-  'operator-ready': operatorReady,
-  'operator-health': operatorHealth,
-  leader,
-  'webhook-reachable': webhookReachable,
-  configuration,
-  openshift: openShift,
-  spire,
-  dns,
-  'oauth-clients': oauthClients,
-  'issuer-keys': issuerKeys,
-  agents,
-};
-
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
-  const [unexpected] = given.positionals;
-  if (unexpected !== undefined) throw new CliError(`unexpected argument ${unexpected}; doctor takes flags only`);
-  const namespace = givenNamespace(given);
-  const operatorNamespace = givenNamespace(given, 'operator-namespace') ?? install.namespace;
-  const isJson = given.switches.has('json');
-  const checks: ({ readonly id: string } & Outcome)[] = [];
-  await withApi(given, async (api) => {
+  const options = optionsOf(given);
+  const checks = await withApi(given, async (api) => {
     const version = await withProgress(terminal, 'reaching the cluster', versionOf(api));
-    const where = { reader: liveReader(api.client), namespace };
-    const cluster = { ...api, ...where, version, operatorNamespace, runtimes: runtimesOnce(where) };
-    for (const [id, check] of Object.entries(given.switches.has('before-install') ? beforeInstall : installed)) {
-      const { result, message } = await withProgress(terminal, `checking ${id}`, outcomeOf(check, cluster));
-      checks.push({ id, result, message });
-      if (!isJson) terminal.out(`${result.padEnd(7)}  ${id.padEnd(18)}  ${plainText(message, 2_000)}\n`);
-    }
+    const look = () => clusterOf(api, version, options);
+    const found = await untilSound(look, options, terminal);
+    return options.probe === undefined ? found : [...found, await probed(look(), options.probe, terminal)];
   });
-  if (isJson) terminal.out(`${JSON.stringify({ checks }, undefined, 2)}\n`);
+  if (given.switches.has('json')) {
+    const shown = checks.map(({ id, group, result, message }) => ({ id, group, result, message }));
+    terminal.out(`${JSON.stringify({ checks: shown, operatorAway: isOperatorAway(checks) }, undefined, 2)}\n`);
+  } else terminal.out(`${reportLines(checks, given.switches.has('verbose')).join('\n')}\n`);
   if (checks.some(({ result }) => result === 'failed')) return exitCodes.denied;
-  if (
-    checks.every(({ id, result }) => result === 'unknown' || ['kubernetes-version', 'openshift', 'dns'].includes(id))
-  ) {
+  if (checks.every(({ result, isIncidental }) => result === 'unknown' || isIncidental)) {
     throw new CliError(
       'nothing of the platform could be checked; give -n with your namespace, or ask an administrator',
     );
@@ -74,17 +39,25 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   return exitCodes.ok;
 }
 
-function runtimesOnce({ reader, namespace }: Pick<Cluster, 'reader' | 'namespace'>): Cluster['runtimes'] {
-  let listed: ReturnType<Cluster['runtimes']> | undefined;
-  return () =>
-    (listed ??= reader.list(kinds.agentRuntime, { namespace }).catch((error: unknown) => {
-      if (isNotFound(error)) return [];
-      throw error;
-    }));
+type Options = ReturnType<typeof optionsOf>;
+
+function optionsOf(given: Arguments) {
+  const [unexpected] = given.positionals;
+  if (unexpected !== undefined) throw new CliError(`unexpected argument ${unexpected}; doctor takes flags only`);
+  const [probed, image] = [givenNamespace(given, 'probe'), valueOf(given, 'probe-image')];
+  if (probed === undefined && image !== undefined)
+    throw new CliError('--probe-image says nothing without --probe NAMESPACE');
+  return {
+    namespace: givenNamespace(given),
+    operatorNamespace: givenNamespace(given, 'operator-namespace') ?? install.namespace,
+    isBeforeInstall: given.switches.has('before-install'),
+    waitMs: waitMsOf(given, 's') ?? 0,
+    probe: probed === undefined ? undefined : { namespace: probed, image },
+  };
 }
 
 /** Every user may read it, so a failure means that nothing can be checked. */
-async function versionOf({ transport }: Pick<Cluster, 'transport'>): Promise<string> {
+async function versionOf({ transport }: Api): Promise<string> {
   try {
     const answer = (await transport.request({ method: 'GET', path: '/version' })) as { readonly gitVersion?: string };
     return answer.gitVersion ?? '';
@@ -93,11 +66,88 @@ async function versionOf({ transport }: Pick<Cluster, 'transport'>): Promise<str
   }
 }
 
-async function outcomeOf(check: Check, cluster: Cluster): Promise<Outcome> {
+function clusterOf(api: Api, version: string, { namespace, operatorNamespace }: Options): Cluster {
+  const place = { ...api, reader: liveReader(api.client), version, namespace, operatorNamespace };
+  const runtimes = () =>
+    place.reader.list(kinds.agentRuntime, { namespace }).catch((error: unknown) => {
+      if (isNotFound(error)) return [];
+      throw error;
+    });
+  return { ...place, runtimes: once(runtimes), operatorFindings: once(() => askOperator(place)) };
+}
+
+function once<T>(read: () => Promise<T>): () => Promise<T> {
+  let reading: Promise<T> | undefined;
+  return () => (reading ??= read());
+}
+
+/** Each round lists objects, so rounds become rarer. */
+const pauseMs = { first: 1_000, longest: 10_000 } as const;
+
+async function untilSound(look: () => Cluster, options: Options, terminal: Terminal): Promise<readonly Checked[]> {
+  const endMs = performance.now() + options.waitMs;
+  const running = new Set<string>();
+  let awaited: readonly string[] = [];
+  const rounds = async () => {
+    for (let ms: number = pauseMs.first; ; ms = Math.min(1.5 * ms, pauseMs.longest)) {
+      const checks = await round(look(), options, running);
+      awaited = checks.filter(({ result, isPending }) => result === 'failed' || isPending).map(({ id }) => id);
+      const leftMs = endMs - performance.now();
+      if (awaited.length === 0 || leftMs <= 0) return checks;
+      await sleep(Math.min(ms, leftMs));
+    }
+  };
+  const howFar = () =>
+    awaited.length > 0
+      ? `waiting for ${awaited.join(', ')}`
+      : `checking, ${running.size} left: ${[...running].join(', ')}`;
+  return withProgress(terminal, howFar, rounds());
+}
+
+/** All at once, so that it takes as long as the slowest. `running` holds the ids of those that are not done. */
+async function round(
+  cluster: Cluster,
+  { isBeforeInstall }: Options,
+  running: Set<string>,
+): Promise<readonly Checked[]> {
+  const looks = rows.map(async (row): Promise<readonly Checked[]> => {
+    const look = isBeforeInstall ? row.lookBeforeInstall : row.look;
+    if (look === undefined) return [];
+    running.add(row.id);
+    const finding = await look(cluster).catch(notLooked);
+    running.delete(row.id);
+    return [{ ...row, ...finding }];
+  });
+  const checks = (await Promise.all(looks)).flat();
+  if (!isOperatorAway(checks)) return checks;
+  const unvouched = unknown('Not checked: no operator is at work.');
+  return checks.map((check) => {
+    const isEffect = check.source === 'status' ? check.result === 'ok' : check.source === 'operator' && check.isPending;
+    return isEffect ? { ...check, ...unvouched } : check;
+  });
+}
+
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/** A signal ends the process only once the probe has removed its objects. `npx` sends Ctrl-C twice, so a second one must not hurry it. */
+async function probed(cluster: Cluster, where: NonNullable<Options['probe']>, terminal: Terminal): Promise<Checked> {
+  const interrupted = new AbortController();
+  const interrupt = (signal: NodeJS.Signals) => interrupted.abort(signal);
+  for (const signal of signals) process.on(signal, interrupt);
+  let step = 'reading the cluster';
+  const probing = networkEnforced(cluster, {
+    ...where,
+    signal: interrupted.signal,
+    onStep: (doing) => (step = doing),
+    onLeft: (line) => terminal.err(line),
+  });
   try {
-    return await check(cluster);
-  } catch (error) {
-    if (error instanceof ApiError || error instanceof ApiUnreachable) return unknown(error.message);
-    throw error;
+    return {
+      ...probeRow,
+      ...(await withProgress(terminal, () => `probing the network, ${step}`, probing.catch(notLooked))),
+    };
+  } finally {
+    for (const signal of signals) process.off(signal, interrupt);
+    if (interrupted.signal.aborted) process.kill(process.pid, String(interrupted.signal.reason));
   }
 }

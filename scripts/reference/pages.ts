@@ -1,5 +1,6 @@
 /** Every page of the reference, each made by a file of its own. */
 
+import { checksPage } from './checks.ts';
 import { cliPage } from './cli.ts';
 import { conditionsPage } from './conditions.ts';
 import { constructsPage } from './constructs.ts';
@@ -25,5 +26,6 @@ function readPages(sources: Sources) {
     metrics: metricsPage(sources),
     conditions: conditionsPage(),
     refusals: refusalsPage(),
+    checks: checksPage(),
   };
 }

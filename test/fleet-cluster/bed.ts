@@ -19,11 +19,11 @@ import { untilSucceeds } from '../support/until.ts';
  */
 export async function exposeFleet(
   api: Api,
-  { name, webhookPort }: Pick<OperatorProcess, 'name' | 'webhookPort'>,
+  { name, webhookPort, healthPort }: Pick<OperatorProcess, 'name' | 'webhookPort' | 'healthPort'>,
   namespace: string = install.namespace,
 ): Promise<FleetClient> {
   const metadata = { namespace, name, labels: operatorPodLabels };
-  const containers = [{ name: 'operator', image: 'none' }];
+  const containers = [{ name: 'operator', image: 'none', ports: [{ name: 'health', containerPort: healthPort }] }];
   const pod = await untilSucceeds(() =>
     api.client.create(kinds.pod, { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers } }),
   );

@@ -76,7 +76,8 @@ describe('on OpenShift', { timeout: 600_000 }, () => {
       const { status } = await bed.client.get(kinds.agentRuntime, { namespace, name });
       assert.match(JSON.stringify(status), words);
     });
-  const doctor = async () => (await cli(['doctor', '--before-install', '--kubeconfig', bed.plane.kubeconfigPath])).out;
+  const doctor = async () =>
+    (await cli(['doctor', '--before-install', '--verbose', '--kubeconfig', bed.plane.kubeconfigPath])).out;
   const tried = (spec: PodSpec, namespace = bound) => {
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace, name: 'tried' }, spec };
     return bed.client.create<Pod>(kinds.pod, pod, { dryRun: true, retries: 0 });

@@ -8,12 +8,11 @@ import { annotations, configMaps, install, labels, webhookConfigurations } from 
 import { release } from '../../runtime/api/release.ts';
 import { isReady } from '../../runtime/workload/pods.ts';
 import { canRunNode } from '../lab/up.ts';
-import { cli } from '../runtime/cli/run-cli.ts';
 import { runCronJob } from '../support/cron-run.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { untilSays } from '../support/enrolments.ts';
 import { applyAll, kindOf } from '../support/operator-platform.ts';
-import { untilFound, untilSucceeds } from '../support/until.ts';
+import { untilFound } from '../support/until.ts';
 import {
   createNamespace,
   platformConfig,
@@ -22,6 +21,7 @@ import {
   type Written,
   workload,
 } from '../support/workload-objects.ts';
+import { findsNewInstallSound, namesUnknownHost, probesNetwork, untilDoctorSays } from './doctoring.ts';
 import {
   admitPod,
   isInjected,
@@ -51,19 +51,10 @@ describe('the operator on a node', { skip }, () => {
     return runtime;
   }
 
-  /** Waits until these checks of `rossoctl doctor` have these results. */
-  async function untilDoctorSays(results: Readonly<Record<string, string>>, exitCode: number): Promise<void> {
-    await untilSucceeds(async () => {
-      const { code, out } = await cli(['doctor', '--kubeconfig', bed.kubeconfig]);
-      for (const [id, result] of Object.entries(results)) assert.match(out, new RegExp(`^${result} +${id} `, 'm'));
-      assert.equal(code, exitCode, out);
-    });
-  }
+  test('doctor finds a new install sound, and vouches for nothing that only an agent can show', () =>
+    findsNewInstallSound(bed));
 
-  test('doctor finds a new install sound, and vouches for nothing that only an agent can show', async () => {
-    const sound = ['crds', 'operator-ready', 'operator-health', 'leader', 'webhook-reachable', 'configuration'];
-    await untilDoctorSays({ ...Object.fromEntries(sound.map((id) => [id, 'ok'])), 'issuer-keys': 'unknown' }, 0);
-  });
+  test("doctor names a host that the cluster's DNS does not know", () => namesUnknownHost(bed));
 
   describe('in namespaces of their own', { concurrency: true }, () => {
     test('two replicas run from the image, neither restarted; every kind is enrolled and its pods run injected', async () => {
@@ -107,7 +98,7 @@ describe('the operator on a node', { skip }, () => {
     await bed.client.remove({ kind: kinds.mutatingWebhookConfiguration, name: webhookConfigurations.injector });
     await eventually(async () => assert.equal(isInjected(await admitPod(bed, ns)), false));
     const bare = await replacePod(ns);
-    await untilDoctorSays({ 'operator-health': 'failed', 'webhook-reachable': 'failed', agents: 'failed' }, 1);
+    await untilDoctorSays(bed, { 'operator-health': 'failed', 'webhook-reachable': 'failed', agents: 'failed' }, 1);
     await applyAll(
       bed.client,
       bed.objects.filter(({ kind }) => kind === 'MutatingWebhookConfiguration'),
@@ -132,7 +123,7 @@ describe('the operator on a node', { skip }, () => {
     await bed.client.create(kinds.pod, pod('kube-system', 'system'));
     await bed.client.create(kinds.pod, pod(ns, 'unlabelled'));
     await assert.rejects(bed.client.create(kinds.pod, labelled), /failed calling webhook "inject\.rossoctl\.io"/);
-    await untilDoctorSays({ crds: 'ok', 'operator-ready': 'failed', 'webhook-reachable': 'failed' }, 1);
+    await untilDoctorSays(bed, { crds: 'ok', 'operator-ready': 'failed', 'webhook-reachable': 'failed' }, 1);
     await scaleOperator(bed, 1);
     await eventually(() => bed.client.create(kinds.pod, labelled));
     await eventually(async () => {
@@ -187,6 +178,10 @@ describe('the operator on a node', { skip }, () => {
     await untilOperatorRuns(bed, 2);
     await uninstalled(bed, await enrolledIn('freed'));
   });
+
+  // Last, because it takes the network's enforcement away.
+  test("doctor's probe tells a network that enforces policies from one that does not, and leaves nothing", (t) =>
+    probesNetwork(bed, t));
 
   /** A namespace with one workload, enrolled and injected. */
   async function enrolledIn(prefix: string, name = 'weather'): Promise<string> {

@@ -2,10 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { test } from 'node:test';
+import { once } from 'node:events';
+import { describe, test } from 'node:test';
+import type { Outcome } from '../../runtime/api/checks.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { install } from '../../runtime/api/names.ts';
-import type { Outcome } from '../../runtime/cli/checks/check.ts';
 import { cli } from '../runtime/cli/run-cli.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { untilSays } from '../support/enrolments.ts';
@@ -13,10 +14,15 @@ import { eventsOf } from '../support/events.ts';
 import { startFaultProxy } from '../support/fault-proxy.ts';
 import { useOperatorBed } from '../support/operator-bed.ts';
 import { applyAll, platformObjects, tokenOf } from '../support/operator-platform.ts';
-import { platformConfig, putConfigMap, runtimeFor, workload } from '../support/workload-objects.ts';
+import { createNamespace, platformConfig, putConfigMap, runtimeFor, workload } from '../support/workload-objects.ts';
+import { trustBundle } from './doctor-bed.ts';
+import { faultsOneByOne } from './doctor-faults.ts';
 import { enrol, stored } from './objects.ts';
 
-const bed = await useOperatorBed('doctor', { without: ['CustomResourceDefinition', 'MutatingWebhookConfiguration'] });
+const bed = await useOperatorBed('doctor', {
+  platform: { verification: { requireSignature: true, trustBundle } },
+  without: ['CustomResourceDefinition', 'MutatingWebhookConfiguration'],
+});
 const { client } = bed;
 
 const rossoctl = (...argv: readonly string[]) => cli([...argv, '--kubeconfig', bed.plane.kubeconfigPath]);
@@ -34,7 +40,7 @@ test('before an install an administrator may go on, with a warning that SPIRE is
   assert.equal(code, 0);
   assert.match(
     out,
-    /^ok +kubernetes-version .*\nok +install-rights .*\nok +openshift .*not OpenShift.*\nwarning +spire .*csi\.spiffe\.io.*\n$/,
+    /^ok +cluster +kubernetes-version, install-rights, openshift\nunknown +clocks .*\nwarning +spire .*csi\.spiffe\.io.*\n$/,
   );
   assert.match(await checked('crds'), /^failed: The CRD agent\w+\.agent\.rossoctl\.dev does not exist/);
   assert.match(await checked('webhook-reachable'), /^failed: .*is not registered/);
@@ -49,7 +55,11 @@ test('an account without rights may not install; what it may not look at is unkn
   assert.match(early.out, /^failed +install-rights +You may not create namespaces, customresourcedefinitions/m);
   const { code, out } = await cli(['doctor', '--kubeconfig', kubeconfig]);
   assert.equal(code, 2, out);
-  assert.match(out, /^unknown +leader .*cannot get resource "leases"/m);
+  assert.match(out, /^unknown +leader +Not checked: you may not get leases in namespace rossoctl-system\.$/m);
+  assert.match(
+    out,
+    /^unknown +rights, .* you may not get a token of ServiceAccount rossoctl-system\/rossoctl-fleet-viewer/m,
+  );
 });
 
 test('an operator that has ended fails doctor and status, and shows in status -w', async (t) => {
@@ -138,3 +148,28 @@ test('a typo in the configuration is named with its line', async () => {
   await putConfigMap(client, platformConfig('identity:\n  realn: ours\n'));
   assert.match(await checked('configuration'), /^failed: .*line 2: identity\.realn: unknown key; did you mean realm/);
 });
+
+test('the probe passes Pod Security restricted, and removes its pod on Ctrl-C', async (t) => {
+  await putConfigMap(client, platformConfig('{}\n'));
+  const namespace = await createNamespace(client, 'probed', { 'pod-security.kubernetes.io/enforce': 'restricted' });
+  await eventually(() => client.get(kinds.serviceAccount, { namespace, name: 'default' }));
+  const argv = ['doctor', '--before-install', '--probe', namespace, '--kubeconfig', bed.plane.kubeconfigPath];
+  const probing = spawn(process.execPath, ['bin/rossoctl.js', ...argv]);
+  t.after(() => probing.kill());
+  let told = '';
+  probing.stderr.setEncoding('utf8').on('data', (text: string) => (told += text));
+  const pods = async () => (await client.list(kinds.pod, { namespace })).items.length;
+  await eventually(async () => assert.equal(await pods(), 1));
+  await eventually(() => assert.match(told, /^probing the network, .* … \d+ s$/m));
+  probing.kill('SIGINT');
+  assert.deepEqual(await once(probing, 'exit'), [null, 'SIGINT']);
+  assert.equal(await pods(), 0);
+
+  const spec = { podSelector: {}, ingress: [{}] };
+  await applyAll(client, [
+    { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { namespace, name: 'open' }, spec },
+  ]);
+  assert.match((await cli(argv)).out, /^unknown +network-enforced +NetworkPolicy probed\/open would apply/m);
+});
+
+describe('faults, one by one', () => faultsOneByOne(bed));

@@ -76,7 +76,7 @@ export function rolloutSuite(node: () => SidecarNode): void {
     ];
     assert.deepEqual([await statuses(urls.none), await statuses(urls.token)], [[401], [200]]);
     await untilHealthy('True OAuthClientMissing');
-    await untilSucceeds(async () => assert.match((await rossoctl('doctor')).out, /^ok +issuer-keys/m));
+    await untilSucceeds(async () => assert.match((await rossoctl('doctor', '--verbose')).out, /^ok +pods-injected/m));
   });
 
   test('a rollout loses no call', async (t) => {

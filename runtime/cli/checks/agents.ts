@@ -1,49 +1,48 @@
 /** The checks that rely on running agents, through the conditions of their AgentRuntimes. */
 
+import { failed, ok, unknown, warning } from '../../api/checks.ts';
+import { conditionOf } from '../../api/conditions.ts';
 import { states } from '../../diagnosis/agent-state.ts';
 import { agentStates } from '../../diagnosis/agent-states.ts';
+import { ifForbidden } from '../cluster/connection.ts';
 import { listView } from '../cluster/status-read.ts';
 import { summary } from '../cluster/status-view.ts';
-import { type Cluster, failed, type Outcome, ok, unknown, warning } from './check.ts';
+import { byOperator } from './by-operator.ts';
+import { type Check, type Cluster, type Finding, worstOf } from './check.ts';
+import { conditionsOf, worstCondition } from './conditions.ts';
 
-/** Only the pods' view of the identity provider matters, so the CLI does not contact it. */
-export async function issuerKeys(cluster: Cluster): Promise<Outcome> {
-  const { seen, missing } = await byCondition(cluster, 'TokensReady', {
-    seen: ['TokensChecked', 'OAuthClientMissing', 'NoAudience', 'IssuerMismatch', 'OAuthClientRefused'],
-    missing: 'IssuerKeysMissing',
-  });
-  if (missing !== undefined) return failed(missing);
-  return seen ? ok("Running agents have the issuer's keys.") : unknown('No agent has reported on them yet.');
+/** Pods keep the keys through an outage, so only the operator's look shows that they can be had now. */
+export async function issuerKeys(cluster: Cluster): Promise<Finding> {
+  const [now, runtimes] = await Promise.all([
+    byOperator('issuer-keys')(cluster),
+    cluster.runtimes().catch(ifForbidden([])),
+  ]);
+  const lacking = conditionsOf(runtimes, ['TokensReady']).find(({ reason }) => reason === 'IssuerKeysMissing');
+  return lacking === undefined ? now : worstOf([now, failed(`AgentRuntime ${lacking.of}: ${lacking.message}`)]);
+}
+
+export const podsInjected: Check = (cluster) => allHave(cluster, 'PodsInjected', 'No pod lacks its sidecars.');
+
+export const inForce: Check = (cluster) =>
+  allHave(cluster, 'ConfigPropagated', 'Every sidecar has the settings that it was sent.');
+
+const none = 'There are no AgentRuntimes.';
+
+async function allHave(cluster: Cluster, type: string, fine: string): Promise<Finding> {
+  const runtimes = await cluster.runtimes();
+  if (runtimes.length === 0) return unknown(none);
+  // A workload that needs no pods would be awaited for ever.
+  const running = runtimes.filter(({ status }) => conditionOf(status, 'Healthy')?.reason !== 'NoPods');
+  const all = conditionsOf(running, [type]);
+  return worstCondition(all) ?? (all.length === 0 ? unknown('No agent has reported on its pods.') : ok(fine));
 }
 
 const byState = { error: failed, waiting: unknown, warning, ok } as const;
 
-export async function agents(cluster: Cluster): Promise<Outcome> {
-  if ((await cluster.runtimes()).length === 0) return unknown('There are no AgentRuntimes.');
+export async function agents(cluster: Cluster): Promise<Finding> {
+  if ((await cluster.runtimes()).length === 0) return unknown(none);
   const all = agentStates(await listView(cluster), new Date());
   const worst = states.find((state) => all.some((agent) => agent.state === state)) ?? 'ok';
-  return byState[worst](`${summary(all)}.${worst === 'ok' ? '' : ' See why: rossoctl status'}`);
-}
-
-/** The condition reasons that prove a pod has something, and the one that says it is missing. */
-interface Reasons {
-  readonly seen: readonly string[];
-  readonly missing: string;
-}
-
-/** Whether any agent has it, and the message of the first that has not. */
-export async function byCondition(
-  cluster: Cluster,
-  type: string,
-  reasons: Reasons,
-): Promise<{ readonly seen: boolean; readonly missing: string | undefined }> {
-  const all = (await cluster.runtimes()).flatMap(({ metadata: { namespace, name }, status }) =>
-    (status?.conditions ?? [])
-      .filter((condition) => condition.type === type)
-      .map(({ reason, message }) => ({ reason, message: `AgentRuntime ${namespace}/${name}: ${message}` })),
-  );
-  return {
-    seen: all.some(({ reason }) => reasons.seen.includes(reason)),
-    missing: all.find(({ reason }) => reason === reasons.missing)?.message,
-  };
+  const message = `${summary(all)}.${worst === 'ok' ? '' : ' See why: rossoctl status'}`;
+  return { ...byState[worst](message), isPending: worst === 'waiting' };
 }

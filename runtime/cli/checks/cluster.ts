@@ -1,12 +1,14 @@
 /** The checks of the cluster's prerequisites, which can run before the platform is installed. */
 
+import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import { spiffeCsiDriver } from '../../config/injection/components.ts';
+import { isAllowed } from '../../engine/client/access-review.ts';
 import { firstWithNativeSidecars, leastMinor, minorOf } from '../../operator/server-version.ts';
 import { readPlatformSettings } from '../cluster/configuration.ts';
 import { ifForbidden } from '../cluster/connection.ts';
-import { byCondition } from './agents.ts';
-import { type Cluster, failed, type Outcome, ok, unknown, warning } from './check.ts';
+import type { Cluster } from './check.ts';
+import { conditionsOf } from './conditions.ts';
 
 /** Kubelets may be this many minor releases older than the API server. */
 const skew = 3;
@@ -27,31 +29,39 @@ export async function kubernetesVersion({ version, reader }: Pick<Cluster, 'vers
   );
 }
 
-/** The cluster-wide resources of an install, by API group. */
-const created = {
-  '': ['namespaces'],
-  'apiextensions.k8s.io': ['customresourcedefinitions'],
-  'rbac.authorization.k8s.io': ['clusterroles', 'clusterrolebindings'],
-  'flowcontrol.apiserver.k8s.io': ['flowschemas'],
-  'admissionregistration.k8s.io': [
-    'mutatingwebhookconfigurations',
-    'validatingwebhookconfigurations',
-    'validatingadmissionpolicies',
-    'validatingadmissionpolicybindings',
-  ],
+/** The resources of a default install, by API group. */
+export const installed = {
+  clusterWide: {
+    '': ['namespaces'],
+    'apiextensions.k8s.io': ['customresourcedefinitions'],
+    'rbac.authorization.k8s.io': ['clusterroles', 'clusterrolebindings'],
+    'flowcontrol.apiserver.k8s.io': ['flowschemas'],
+    'admissionregistration.k8s.io': [
+      'mutatingwebhookconfigurations',
+      'validatingwebhookconfigurations',
+      'validatingadmissionpolicies',
+      'validatingadmissionpolicybindings',
+    ],
+  },
+  namespaced: {
+    '': ['configmaps', 'serviceaccounts', 'services'],
+    apps: ['deployments'],
+    policy: ['poddisruptionbudgets'],
+    'rbac.authorization.k8s.io': ['roles', 'rolebindings'],
+  },
 };
 
-export async function installRights({ transport }: Cluster): Promise<Outcome> {
-  const reviews = Object.entries(created).flatMap(([group, resources]) =>
-    resources.map(async (resource) => {
-      const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
-      const body = { spec: { resourceAttributes: { verb: 'create', group, resource } } };
-      const review = await transport.request({ method: 'POST', path, body });
-      return (review as { readonly status: { readonly allowed: boolean } }).status.allowed ? [] : [resource];
-    }),
-  );
-  const denied = (await Promise.all(reviews)).flat();
-  if (denied.length === 0) return ok('You may create the cluster-wide kinds of an install.');
+export async function installRights({ client, operatorNamespace }: Cluster): Promise<Outcome> {
+  const deniedOf = (groups: Readonly<Record<string, readonly string[]>>, namespace?: string) =>
+    Object.entries(groups).flatMap(([group, resources]) =>
+      resources.map(async (resource) =>
+        (await isAllowed(client, { verb: 'create', group, resource, namespace })) ? [] : [resource],
+      ),
+    );
+  const denied = (
+    await Promise.all([...deniedOf(installed.clusterWide), ...deniedOf(installed.namespaced, operatorNamespace)])
+  ).flat();
+  if (denied.length === 0) return ok('You may create each kind of an install.');
   return failed(`You may not create ${denied.join(', ')}. Install as a cluster administrator.`);
 }
 
@@ -66,11 +76,9 @@ export async function spire(cluster: Cluster): Promise<Outcome> {
       `The cluster has no CSI driver ${name}, so pods get no SPIFFE identity. Tokens are checked without one; for mutual TLS and signed cards, install SPIRE with its CSI driver.`,
     );
   }
-  const { seen, missing } = await byCondition(cluster, 'SpiffeReady', {
-    seen: ['SpiffeAvailable'],
-    missing: 'IdentityMissing',
-  });
-  if (missing !== undefined) return warning(missing);
-  if (seen) return ok('Running agents have their SPIFFE identity.');
+  const all = conditionsOf(await cluster.runtimes(), ['SpiffeReady']);
+  const lacking = all.find(({ reason }) => reason === 'IdentityMissing');
+  if (lacking !== undefined) return warning(`AgentRuntime ${lacking.of}: ${lacking.message}`);
+  if (all.some(({ reason }) => reason === 'SpiffeAvailable')) return ok('Running agents have their SPIFFE identity.');
   return unknown(`${needsDriver ? `The CSI driver ${name} is there. ` : ''}No agent has reported an identity yet.`);
 }

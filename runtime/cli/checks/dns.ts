@@ -1,5 +1,6 @@
 /** Checks that the agents' NetworkPolicies let them reach the cluster's DNS. */
 
+import { type Outcome, ok, unknown, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import { labels, policyType } from '../../api/names.ts';
 import type { DnsProfile } from '../../config/schema/network-policy.ts';
@@ -7,17 +8,16 @@ import { dnsPodLabels } from '../../network-policy/dns.ts';
 import { isRunning } from '../../workload/pods.ts';
 import { selectorText } from '../../workload/selector.ts';
 import { readPlatformSettings } from '../cluster/configuration.ts';
-import { type Cluster, type Outcome, ok, unknown, warning } from './check.ts';
+import type { Cluster } from './check.ts';
 
 const setting = 'networkPolicy.dns';
 const noNames = 'so restricted agents resolve no name';
 
 /** Judges by the DNS pods that run. No pod shows that GKE uses Cloud DNS. */
-export async function dns({ reader, namespace, operatorNamespace }: Cluster): Promise<Outcome> {
-  const ours = { namespace, labels: `${labels.policyType}=${policyType}` };
-  if ((await reader.list(kinds.networkPolicy, ours)).length === 0) {
+export async function dns(cluster: Cluster): Promise<Outcome> {
+  const { reader, operatorNamespace } = cluster;
+  if (!(await hasOwnPolicies(cluster)))
     return ok('No agent has a NetworkPolicy of the operator, so none restricts DNS.');
-  }
   const { profile, peers } = (await readPlatformSettings(reader, operatorNamespace)).config.networkPolicy.dns;
   if (peers.length > 0)
     return unknown(`${setting}.peers is set. Resolve a name in a restricted agent's pod to try it.`);
@@ -43,6 +43,11 @@ export async function dns({ reader, namespace, operatorNamespace }: Cluster): Pr
   return warning(
     `The cluster has no DNS pods that a profile knows, as on EKS Auto Mode, ${noNames}. Add the nameserver of a pod's /etc/resolv.conf to ${setting}.peers.`,
   );
+}
+
+export async function hasOwnPolicies({ client, namespace }: Cluster): Promise<boolean> {
+  const ours = { namespace, labels: `${labels.policyType}=${policyType}`, metadataOnly: true };
+  return (await client.list(kinds.networkPolicy, ours)).items.length > 0;
 }
 
 /** The narrowest first. */

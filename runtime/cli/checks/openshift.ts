@@ -1,5 +1,6 @@
 /** Says whether the cluster is OpenShift, and what agents need there. */
 
+import { type Outcome, ok, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import { proxyInitScc } from '../../api/names.ts';
 import { spiffeCsiDriver } from '../../config/injection/components.ts';
@@ -7,7 +8,7 @@ import { csiLabelCommand, csiProfileLabel } from '../../config/injection/csi-dri
 import { isNotFound } from '../../engine/errors.ts';
 import type { Kind } from '../../engine/types.ts';
 import { readPlatformSettings } from '../cluster/configuration.ts';
-import { type Cluster, type Outcome, ok, warning } from './check.ts';
+import type { Cluster } from './check.ts';
 
 const sccKind: Kind = {
   apiVersion: 'security.openshift.io/v1',

@@ -1,6 +1,7 @@
 /** Checks of the operator: its CRDs, its pods and what they report, its Lease and its configuration. */
 
 import { sentence, worstOfPods } from '../../agent-runtime/conditions/pods-ready.ts';
+import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
 import { crdManifest, crdSources } from '../../api/crds.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { Pod } from '../../api/kubernetes.ts';
@@ -16,7 +17,7 @@ import { isReady, isRunning } from '../../workload/pods.ts';
 import { selectorText } from '../../workload/selector.ts';
 import { readPlatformConfigMaps } from '../cluster/configuration.ts';
 import { isHeld } from '../cluster/lease.ts';
-import { type Cluster, failed, type Outcome, ok, unknown, warning } from './check.ts';
+import type { Cluster } from './check.ts';
 
 export async function crds({ reader }: Cluster): Promise<Outcome> {
   for (const known of crdSources.map(crdManifest)) {
@@ -24,7 +25,9 @@ export async function crds({ reader }: Cluster): Promise<Outcome> {
     const live = await reader.get(kinds.customResourceDefinition, { name });
     if (live === undefined) return failed(`The CRD ${name} does not exist. Install the platform: docs/install.md`);
     if (crdObstacle(known, { spec: {}, ...live }) !== undefined) {
-      return warning(`The CRD ${name} is older than this command line (${release}). To upgrade: docs/upgrade.md`);
+      return warning(
+        `The CRD ${name} is older than this command line (${release}). Apply the CRDs and then the other manifests of that release with kubectl apply --server-side: docs/upgrade.md`,
+      );
     }
   }
   return ok('The CRDs of AgentRuntime and AgentCard are installed.');

@@ -1,16 +1,21 @@
 /** Checks that the API server reaches the injection webhook, by creating a pod as a dry run. */
 
+import { failed, type Outcome, ok, unknown } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { Pod, WebhookEntry } from '../../api/kubernetes.ts';
 import { labels, webhooks } from '../../api/names.ts';
 import { webhookFailureOf } from '../../api/webhook-failure.ts';
 import { ApiError } from '../../engine/errors.ts';
+import { systemClock } from '../../process/clock.ts';
+import { createDeadline } from '../../process/deadline.ts';
+import { untilAborted } from '../../process/until-aborted.ts';
 import { isReady } from '../../workload/pods.ts';
 import { selects } from '../../workload/selector.ts';
 import { ifForbidden } from '../cluster/connection.ts';
 import { reportedWebhookFailure } from '../cluster/lease.ts';
-import { type Cluster, failed, type Outcome, ok, unknown } from './check.ts';
+import type { Cluster } from './check.ts';
 import { operatorPods } from './operator.ts';
+import { restricted } from './probe-objects.ts';
 
 export async function webhookReachable(cluster: Cluster): Promise<Outcome> {
   const { name } = webhooks.inject;
@@ -38,8 +43,21 @@ export async function webhookReachable(cluster: Cluster): Promise<Outcome> {
       ? failed(reported.message)
       : unknown(`No namespace matches the webhook's selector yet: ${selector}`);
   }
+  return dryRun(namespace, cluster);
+}
+
+/** The API server waits ten seconds for a webhook behind a firewall. If the operator has found that already, this is enough. */
+const patienceMs = 5_000;
+
+async function dryRun(namespace: string, cluster: Cluster): Promise<Outcome> {
+  const trial = cluster.client.create(kinds.pod, trialPod(namespace), { dryRun: true, retries: 0 });
+  const patience = createDeadline(systemClock, undefined, patienceMs);
   try {
-    await cluster.client.create(kinds.pod, trialPod(namespace), { dryRun: true, retries: 0 });
+    if ((await untilAborted(trial, patience.signal).finally(() => patience.end())) === undefined) {
+      const reported = await reportedWebhookFailure(cluster.reader, cluster.operatorNamespace);
+      if (reported !== undefined) return failed(reported.message);
+    }
+    await trial;
     return ok(`The API server reaches it (a dry run of a pod in namespace ${namespace}).`);
   } catch (error) {
     const failure = error instanceof ApiError ? webhookFailureOf(error.message) : undefined;
@@ -67,18 +85,11 @@ async function namespaceFor(hook: WebhookEntry, { reader, namespace }: Cluster):
     ?.name;
 }
 
-/** Passes Pod Security "restricted". */
 function trialPod(namespace: string): Pod {
-  const securityContext = {
-    runAsNonRoot: true,
-    allowPrivilegeEscalation: false,
-    capabilities: { drop: ['ALL'] },
-    seccompProfile: { type: 'RuntimeDefault' },
-  } as const;
   return {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { namespace, generateName: 'rossoctl-doctor-', labels: { [labels.type]: 'agent' } },
-    spec: { containers: [{ name: 'dry-run', image: 'dry-run.invalid/never-pulled:1', securityContext }] },
+    spec: { containers: [{ name: 'dry-run', image: 'dry-run.invalid/never-pulled:1', securityContext: restricted }] },
   };
 }

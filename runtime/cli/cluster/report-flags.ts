@@ -29,9 +29,10 @@ export function textIn(form: Form, report: object): string {
 
 const longestWaitMs = 86_400_000;
 
-export function waitMsOf(given: Arguments): number | undefined {
+/** `unit` is that of a plain number. Without it one is refused. */
+export function waitMsOf(given: Arguments, unit = ''): number | undefined {
   const wait = valueOf(given, 'wait');
-  const waitMs = wait === undefined ? undefined : parseDuration(wait);
+  const waitMs = wait === undefined ? undefined : parseDuration(wait.replace(/^\d+$/, `$&${unit}`));
   if (wait !== undefined && (waitMs === undefined || waitMs > longestWaitMs)) {
     throw new CliError(`--wait: ${JSON.stringify(wait)} is no duration of up to 24h, such as 90s or 5m`);
   }

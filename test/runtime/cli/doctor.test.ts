@@ -2,8 +2,11 @@
 
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
+import { installed } from '../../../runtime/cli/checks/cluster.ts';
+import { kindOf, platformObjects } from '../../support/operator-platform.ts';
 import { condition, runtime } from '../diagnosis/objects.ts';
 import { fakeCluster, listOf } from './api-server.ts';
+import { assertUsageError, cli } from './run-cli.ts';
 
 const replica = {
   metadata: { name: 'newer', namespace: 'rossoctl-system' },
@@ -72,7 +75,7 @@ for (const [gitVersion, kubelets, says] of versions) {
       if (path === '/version') return [200, { gitVersion }];
       return path === '/api/v1/nodes' && nodes.length > 0 ? [200, listOf(nodes)] : [403, {}];
     });
-    assert.match((await run('doctor')).out, says);
+    assert.match((await run('doctor', '--verbose')).out, says);
   });
 }
 
@@ -106,13 +109,13 @@ for (const [what, pods, settings, says] of resolvers) {
   test(`DNS by ${what}, with the settings ${settings}`, async (t) => {
     const networkpolicies = [{ metadata: { name: 'weather-signature-policy' } }];
     const run = await clusterWith(t, `networkPolicy: {dns: ${settings}}`, { networkpolicies, ...pods });
-    assert.match((await run('doctor')).out.match(/^\w+ +dns .*/m)?.[0] ?? '', says);
+    assert.match((await run('doctor', '--verbose')).out.match(/^\w+ +dns .*/m)?.[0] ?? '', says);
   });
 }
 
 test('on OpenShift, a platform in mode proxy-sidecar is not asked for an SCC', async (t) => {
   const run = await clusterWith(t, 'authBridge: {mode: proxy-sidecar}', { securitycontextconstraints: [] });
-  assert.match((await run('doctor')).out, /^ok +openshift +The cluster is OpenShift/m);
+  assert.match((await run('doctor', '--verbose')).out, /^ok +openshift +The cluster is OpenShift/m);
 });
 
 const client = (status: 'True' | 'False' | 'Unknown', reason: string) =>
@@ -148,6 +151,61 @@ for (const [what, conditions, says] of clients) {
   test(`OAuth clients: ${what}`, async (t) => {
     const agentruntimes = conditions.map((each, at) => runtime(`a${at}`, { conditions: [each] }));
     const run = await clusterWith(t, '{}', { agentruntimes: [...agentruntimes, runtime('new', undefined)] });
-    assert.match((await run('doctor')).out.match(/^\w+ +oauth-clients .*/m)?.[0] ?? '', says);
+    assert.match((await run('doctor', '--verbose')).out.match(/^\w+ +oauth-clients .*/m)?.[0] ?? '', says);
   });
 }
+
+test('before an install, the right to create each kind of its manifests is asked for', () => {
+  const asked = new Set(Object.values(installed).flatMap((groups) => Object.values(groups).flat()));
+  const held = platformObjects({}, 443).map((object) => kindOf(object).plural);
+  assert.deepEqual(asked, new Set([...held, 'deployments', 'poddisruptionbudgets']));
+});
+
+const labelled: readonly (readonly [metadata: object, says: RegExp])[] = [
+  [
+    { labels: { 'rossoctl.io/default': 'true' } },
+    /^warning .*team1\/own has the label rossoctl\.io\/default: "true", so/,
+  ],
+  [{ labels: { 'rosoctl.io/defaults': 'true' } }, /^warning/],
+  [{ labels: { 'rossoctl.dev/defaults': 'true' } }, /^warning/],
+  [{ labels: { 'rossoctl.io/defaults': 'True' } }, /^warning .*: "True", so/],
+  [{ annotations: { 'rossoctl.io/defaults': 'true' } }, /^warning .*as an annotation/],
+  [{ labels: { 'rossoctl.io/defaults': 'false' } }, /^ok/],
+  [{ labels: { 'rossoctl.io/instance': 'blue', 'example.io/defaults': 'true' } }, /^ok/],
+];
+for (const [metadata, says] of labelled) {
+  test(`a ConfigMap with ${JSON.stringify(metadata)}`, async (t) => {
+    const run = await clusterWith(t, '{}', {
+      configmaps: [{ metadata: { namespace: 'team1', name: 'own', ...metadata } }],
+    });
+    assert.match((await run('doctor', '--verbose')).out.match(/^\w+ +namespace-defaults .*/m)?.[0] ?? '', says);
+  });
+}
+
+test('keys that agents fetched earlier do not vouch for an issuer that nobody has asked now', async (t) => {
+  const agentruntimes = [runtime('a', { conditions: [condition('TokensReady', 'True', 'TokensChecked', 'Fine.')] })];
+  const { out } = await (await clusterWith(t, '{}', { agentruntimes }))('doctor');
+  assert.match(out, /^unknown +.*issuer, issuer-keys.* the operator could not be asked: .*fleet: false/m);
+});
+
+test('wrong flags are refused before the cluster is read', async () => {
+  assertUsageError(await cli(['doctor', '--wait', 'soon']), /--wait: "soon" is no duration/);
+  assertUsageError(await cli(['doctor', '--probe', 'Team 1']), /--probe: "Team 1" is no name of a namespace/);
+  assertUsageError(await cli(['doctor', '--probe-image', 'node']), /says nothing without --probe/);
+});
+
+test('--wait goes on while a pod is awaited, but not for a workload that needs none', async (t) => {
+  const awaited = condition('PodsInjected', 'Unknown', 'PodsAwaited', 'Soon.');
+  const idle = runtime('idle', { conditions: [awaited, condition('Healthy', 'Unknown', 'NoPods', 'None.')] });
+  let lists = 0;
+  const run = await fakeCluster(t, (path) => {
+    if (path === '/version') return [200, { gitVersion: 'v1.34.3' }];
+    if (!path.endsWith('/agentruntimes')) return [403, {}];
+    lists += 1;
+    const injected = lists <= 2 ? awaited : condition('PodsInjected', 'True', 'AllInjected', 'All.');
+    return [200, listOf([idle, runtime('starting', { conditions: [injected] })])];
+  });
+  const { code, out } = await run('doctor', '--wait', '1h');
+  assert.match(out, /^ok +workloads +pods-injected/m);
+  assert.equal(code, 0);
+});

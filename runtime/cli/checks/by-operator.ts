@@ -1,0 +1,54 @@
+/** Asks the operator for the checks that it makes, through the fleet's routes. */
+
+import { type OperatorCheck, type OperatorCheckId, unknown } from '../../api/checks.ts';
+import type { ChecksAnswer } from '../../api/fleet.ts';
+import { systemClock } from '../../process/clock.ts';
+import { createDeadline } from '../../process/deadline.ts';
+import { untilAborted } from '../../process/until-aborted.ts';
+import { CliError } from '../cli-error.ts';
+import { openFleet } from '../fleet/client.ts';
+import { type Check, type Cluster, type OperatorFindings, worstOf } from './check.ts';
+
+/** A round of the operator takes 5.5 s at most. */
+const answerMs = 7_000;
+
+type Place = Pick<Cluster, 'client' | 'transport' | 'namespace' | 'operatorNamespace'>;
+
+export async function askOperator(place: Place): Promise<OperatorFindings> {
+  const { namespace, operatorNamespace } = place;
+  try {
+    const fleet = await openFleet(place, { namespace, operatorNamespace });
+    const deadline = createDeadline(systemClock, undefined, answerMs);
+    const asking = fleet.json<ChecksAnswer<OperatorCheck>>('checks');
+    const answer = await untilAborted(asking, deadline.signal).finally(() => deadline.end());
+    if (answer === undefined) return unasked(`no answer within ${answerMs / 1_000} s`, true);
+    if (!('value' in answer)) return unasked(answer.message, true);
+    return {
+      checks: answer.value.checks.filter((each) => (each.namespace ?? namespace) === (namespace ?? each.namespace)),
+    };
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return unasked(error.message.replace(/\. See why: rossoctl doctor$/, ''), error.message.includes('no answer'));
+  }
+}
+
+function unasked(why: string, isPending: boolean): OperatorFindings {
+  return {
+    unasked: {
+      ...unknown(`Not checked, since the operator could not be asked: ${why.replaceAll('\n', '. ')}`),
+      isPending,
+    },
+  };
+}
+
+/** Of a fault in many namespaces, the first are named. */
+const mostNamed = 3;
+
+export function byOperator(id: OperatorCheckId): Check {
+  return async ({ operatorFindings }) => {
+    const found = await operatorFindings();
+    if ('unasked' in found) return found.unasked;
+    const own = found.checks.filter((each) => each.id === id).slice(0, mostNamed + 1);
+    return own.length === 0 ? unknown("Not checked: the operator's release does not make this check.") : worstOf(own);
+  };
+}

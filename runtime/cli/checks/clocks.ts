@@ -1,0 +1,41 @@
+/** Compares the clocks of nodes with the API server's, and adds what the operator knows of the issuer and of pods. */
+
+import { type Outcome, ok, unknown, warning } from '../../api/checks.ts';
+import { kinds } from '../../api/kinds.ts';
+import type { Lease } from '../../api/kubernetes.ts';
+import { skewText, toleratedSkewMs } from '../../operator/checks/clocks.ts';
+import { readPlatformSettings } from '../cluster/configuration.ts';
+import { byOperator } from './by-operator.ts';
+import { type Cluster, type Finding, notLooked, worstOf } from './check.ts';
+
+export async function clocks(cluster: Cluster): Promise<Finding> {
+  const [nodes, others] = await Promise.all([nodeClocks(cluster).catch(notLooked), byOperator('clocks')(cluster)]);
+  return worstOf([nodes, others]);
+}
+
+export async function nodeClocks({ reader, operatorNamespace }: Cluster): Promise<Outcome> {
+  const [leases, { config }] = await Promise.all([
+    reader.list(kinds.lease, { namespace: 'kube-node-lease' }),
+    readPlatformSettings(reader, operatorNamespace),
+  ]);
+  const measured = leases
+    .map((lease) => ({ node: lease.metadata.name, ms: skewOf(lease) }))
+    .filter(({ ms }) => !Number.isNaN(ms));
+  if (measured.length === 0) return unknown('No node has a Lease that tells its time.');
+  const [worst, ...more] = measured
+    .filter(({ ms }) => Math.abs(ms) > toleratedSkewMs(config))
+    .sort((a, b) => Math.abs(b.ms) - Math.abs(a.ms));
+  if (worst === undefined) return ok("The nodes' clocks agree with the API server's.");
+  const others = more.length === 0 ? '' : `, and ${more.length} more are off`;
+  return warning(
+    `The clock of node ${worst.node} is ${skewText(worst.ms)} the API server's${others}. Agents there may refuse valid tokens and certificates. Synchronize the clocks by NTP.`,
+  );
+}
+
+/** The kubelet writes its time into the Lease, and the API server notes its own for that write. So a node that is down shows no skew. */
+function skewOf({ metadata, spec }: Lease): number {
+  const write = metadata.managedFields?.find(({ fieldsV1 }) =>
+    JSON.stringify(fieldsV1 ?? '').includes('"f:renewTime"'),
+  );
+  return Date.parse(spec?.renewTime ?? '') - Date.parse(write?.time ?? '');
+}

@@ -1,0 +1,135 @@
+/** Tries whether the cluster's network enforces NetworkPolicies, with two pods and a policy that it removes again. */
+
+import { randomBytes } from 'node:crypto';
+import { failed, type Outcome, ok, unknown } from '../../api/checks.ts';
+import { kinds } from '../../api/kinds.ts';
+import type { Pod } from '../../api/kubernetes.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { ApiError, isNotFound } from '../../engine/errors.ts';
+import type { Kind, KubeObject, ObjectRef } from '../../engine/types.ts';
+import { pause, systemClock } from '../../process/clock.ts';
+import { sentenceOf } from '../../process/errors.ts';
+import { isReady } from '../../workload/pods.ts';
+import { selects } from '../../workload/selector.ts';
+import { readPlatformSettings } from '../cluster/configuration.ts';
+import type { Cluster } from './check.ts';
+import { closingPolicy, type ProbeObjects, probeLabels, probePod } from './probe-objects.ts';
+
+export interface Probe {
+  readonly namespace: string;
+  /** Default: the sidecars' image. */
+  readonly image: string | undefined;
+  /** Ends the probe early. It still removes its objects. */
+  readonly signal: AbortSignal;
+  readonly onStep: (doing: string) => void;
+  /** Of an object that could not be removed. */
+  readonly onLeft: (line: string) => void;
+}
+
+const limitsMs = { start: 120_000, change: 30_000 } as const;
+const pollMs = 500;
+
+export async function networkEnforced(cluster: Cluster, probe: Probe): Promise<Outcome> {
+  const { client, reader, operatorNamespace } = cluster;
+  const { namespace, image } = probe;
+  const { images } = (await readPlatformSettings(reader, operatorNamespace)).config;
+  const objects = {
+    namespace,
+    name: `rossoctl-probe-${randomBytes(3).toString('hex')}`,
+    images: { ...images, sidecar: image ?? images.sidecar },
+  };
+  const other = (await reader.list(kinds.networkPolicy, { namespace })).find(({ spec }) =>
+    (['server', 'client'] as const).some((role) => selects(spec?.podSelector ?? {}, probeLabels(objects, role))),
+  );
+  if (other !== undefined) {
+    return unknown(
+      `NetworkPolicy ${namespace}/${other.metadata.name} would apply to the probe's pods too. Name a namespace without such a policy.`,
+    );
+  }
+  const made: ObjectRef[] = [];
+  // Noted first and never cancelled: a request without an answer may still have made the object.
+  const create = <T extends KubeObject>(kind: Kind<T>, object: T) => {
+    probe.signal.throwIfAborted();
+    made.push({ kind, namespace, name: object.metadata.name ?? '' });
+    return client.create(kind, object).catch((error: unknown) => {
+      if (error instanceof ApiError && error.status < 500) made.pop();
+      throw error;
+    });
+  };
+  try {
+    return await tried({ ...cluster, create, objects, probe });
+  } finally {
+    probe.onStep('removing the pods');
+    await Promise.all(made.map((ref) => client.remove(ref).catch((error: unknown) => reportLeft(ref, error, probe))));
+  }
+}
+
+function reportLeft({ kind, namespace, name }: ObjectRef, error: unknown, { onLeft }: Probe): void {
+  if (isNotFound(error)) return;
+  onLeft(
+    `${kind.kind} ${namespace}/${name} is left: ${sentenceOf(error)}. Remove it: kubectl delete ${kind.plural} ${name} -n ${namespace}`,
+  );
+}
+
+interface Trial extends Pick<Cluster, 'client'> {
+  readonly create: <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<T>;
+  readonly objects: ProbeObjects;
+  readonly probe: Probe;
+}
+
+/** The client pod is ready while it reaches the server. The connection must also come back, or something else has cut it. */
+async function tried(trial: Trial): Promise<Outcome> {
+  const { client, create, objects, probe } = trial;
+  probe.onStep('1 of 4: starting a server');
+  const server = await until(await create(kinds.pod, probePod(objects)), true, limitsMs.start, trial);
+  if (!isReady(server)) return unready(server, 'does not answer');
+  probe.onStep('2 of 4: starting a client');
+  const caller = await until(await create(kinds.pod, probePod(objects, server)), true, limitsMs.start, trial);
+  if (!isReady(caller)) return unready(caller, 'does not reach the other pod even without a policy');
+  probe.onStep('3 of 4: closing the server by a NetworkPolicy');
+  const policy = await create(kinds.networkPolicy, closingPolicy(objects, server));
+  if (isReady(await until(caller, false, limitsMs.change, trial))) {
+    return failed(
+      `A pod was still reached ${limitsMs.change / 1_000} s after a NetworkPolicy closed it. The network plug-in enforces no policies, so networkPolicies.enforce closes nothing. Turn on its enforcement, or use one that has it.`,
+    );
+  }
+  probe.onStep('4 of 4: opening it again');
+  await client.remove({ kind: kinds.networkPolicy, namespace: objects.namespace, name: policy.metadata.name ?? '' });
+  if (isReady(await until(caller, true, limitsMs.change, trial))) {
+    return ok(`A NetworkPolicy closed a pod in namespace ${objects.namespace}, and its removal opened it.`);
+  }
+  return unknown('The connection ended, but did not come back without the policy. Try again.');
+}
+
+/** The pod as it is when its readiness is as wanted, it cannot start, or the time is up. */
+async function until(
+  { metadata: { namespace, name = '' } }: Pod,
+  wanted: boolean,
+  limitMs: number,
+  { client, probe }: Trial,
+) {
+  const endMs = systemClock.monotonicMs() + limitMs;
+  for (;;) {
+    const isLast = systemClock.monotonicMs() >= endMs;
+    const pod = await client.get(kinds.pod, { namespace, name }, { signal: probe.signal });
+    if (isReady(pod) === wanted || isLast || isHopeless(pod)) return pod;
+    await pause(systemClock, pollMs, probe.signal);
+  }
+}
+
+function isHopeless({ status }: Pod): boolean {
+  const reason = status?.containerStatuses?.[0]?.state?.waiting?.reason ?? '';
+  return status?.phase === 'Failed' || /BackOff|Never|Invalid|ConfigError/.test(reason);
+}
+
+function unready({ spec, status }: Pod, ifRunning: string): Outcome {
+  const { running, waiting, terminated } = status?.containerStatuses?.[0]?.state ?? {};
+  if (running !== undefined) return unknown(`The probe's pod ${ifRunning}.`);
+  const cause = waiting ?? terminated;
+  const why = cause ??
+    status?.conditions?.find((each) => each.status === 'False') ?? { reason: 'no node has started it' };
+  const said = plainText([why.reason, 'message' in why && why.message].filter(Boolean).join(': '), 300);
+  const hint =
+    cause === undefined ? '' : ` It runs node in ${spec.containers[0]?.image}; name another image with --probe-image.`;
+  return unknown(`The probe's pod does not run (${said}).${hint}`);
+}

@@ -1,0 +1,238 @@
+/** Every check of `rossoctl doctor`, causes before their effects. docs/reference/checks.md is made from it. */
+
+import { agents, inForce, issuerKeys, podsInjected } from './agents.ts';
+import { byOperator } from './by-operator.ts';
+import type { Check } from './check.ts';
+import { clocks, nodeClocks } from './clocks.ts';
+import { installRights, kubernetesVersion, spire } from './cluster.ts';
+import { dns } from './dns.ts';
+import { monitoring } from './monitoring.ts';
+import { namespaceDefaults } from './namespace-defaults.ts';
+import { oauthClients } from './oauth-clients.ts';
+import { openShift } from './openshift.ts';
+import { configuration, crds, leader, operatorHealth, operatorReady } from './operator.ts';
+import { webhookReachable } from './webhook.ts';
+
+export interface Row {
+  readonly id: string;
+  readonly group: 'cluster' | 'operator' | 'settings' | 'identity' | 'network' | 'telemetry' | 'workloads';
+  /** `operator`: made by the operator. `status`: read from what it wrote into AgentRuntimes. Default: with the user's rights. */
+  readonly source?: 'operator' | 'status';
+  /** Of an installed platform. */
+  readonly look?: Check;
+  readonly lookBeforeInstall?: Check;
+  /** It can be ok although nothing of the platform was seen. */
+  readonly isIncidental?: true;
+  /** For the reference. */
+  readonly looksAt: string;
+  readonly remedy: string;
+}
+
+/** Made only with `--probe`, after the others. */
+export const probeRow: Row = {
+  id: 'network-enforced',
+  group: 'network',
+  looksAt: 'Only with `--probe`: whether a NetworkPolicy cuts the connection between two pods within 30 s.',
+  remedy: 'Use a network plug-in that enforces policies. Without one, `networkPolicies.enforce` closes nothing.',
+};
+
+export const rows: readonly Row[] = [
+  {
+    id: 'kubernetes-version',
+    group: 'cluster',
+    look: kubernetesVersion,
+    lookBeforeInstall: kubernetesVersion,
+    isIncidental: true,
+    looksAt: 'The versions of the API server and of kubelets.',
+    remedy: 'Upgrade the cluster, or keep agents off the named nodes.',
+  },
+  {
+    id: 'install-rights',
+    group: 'cluster',
+    lookBeforeInstall: installRights,
+    looksAt: 'Whether you may create each kind that the manifests hold.',
+    remedy: 'Install as a cluster administrator.',
+  },
+  {
+    id: 'openshift',
+    group: 'cluster',
+    look: openShift,
+    lookBeforeInstall: openShift,
+    isIncidental: true,
+    looksAt: "On OpenShift: the SCC for `proxy-init`, and the label of SPIRE's CSI driver.",
+    remedy: 'Set `proxyInitScc.namespaces`, or run the named command.',
+  },
+  {
+    id: 'clocks',
+    group: 'cluster',
+    look: clocks,
+    lookBeforeInstall: nodeClocks,
+    isIncidental: true,
+    looksAt:
+      "Nodes against the API server, by their Leases. If the issuer sends a `Date` header, which Keycloak itself does not: also the issuer against the API server, and agents' pods against their issuer. `identity.clockSkewSeconds` is tolerated, and 10 s at least.",
+    remedy: 'Synchronize the named node or server by NTP.',
+  },
+  {
+    id: 'crds',
+    group: 'operator',
+    look: crds,
+    looksAt: 'Whether the CRDs exist and have every field of this release.',
+    remedy: 'Apply the CRDs of this release.',
+  },
+  {
+    id: 'operator-ready',
+    group: 'operator',
+    look: operatorReady,
+    looksAt: "The operator's pods.",
+    remedy: 'Mend the named reason, such as an image that cannot be pulled.',
+  },
+  {
+    id: 'operator-health',
+    group: 'operator',
+    look: operatorHealth,
+    looksAt: '`/readyz?verbose` of each replica.',
+    remedy: 'Do what the named check of the replica says.',
+  },
+  {
+    id: 'leader',
+    group: 'operator',
+    look: leader,
+    looksAt: "Whether a replica holds the operator's Lease.",
+    remedy: 'A ready replica takes it: see `operator-ready`.',
+  },
+  {
+    id: 'rights',
+    group: 'operator',
+    source: 'operator',
+    look: byOperator('rights'),
+    looksAt: "Each permission that the operator declares, except that to write agents' Secrets.",
+    remedy: 'Apply the named role and its binding again.',
+  },
+  {
+    id: 'webhook-certificate',
+    group: 'operator',
+    source: 'operator',
+    look: byOperator('webhook-certificate'),
+    looksAt: 'The end of the serving certificate, and whether each `caBundle` trusts it.',
+    remedy: 'Look at who renews it: the operator, or the issuer of a mounted certificate.',
+  },
+  {
+    id: 'webhook-reachable',
+    group: 'operator',
+    look: webhookReachable,
+    looksAt: "A dry run of an agent's pod: the API server must bring the webhook's answer.",
+    remedy: 'Open the webhook port to the API server, or set `webhookPort` or `hostNetwork`.',
+  },
+  {
+    id: 'configuration',
+    group: 'settings',
+    look: configuration,
+    looksAt: "The ConfigMaps with the platform's configuration and feature gates.",
+    remedy: 'Correct the named line.',
+  },
+  {
+    id: 'namespace-defaults',
+    group: 'settings',
+    look: namespaceDefaults,
+    looksAt: 'ConfigMaps with a label or annotation that is nearly `rossoctl.io/defaults: "true"`.',
+    remedy: 'Correct the label.',
+  },
+  {
+    id: 'dns-names',
+    group: 'network',
+    source: 'operator',
+    look: byOperator('dns-names'),
+    looksAt: 'The host names in `identity.url`, `identity.jwksUrl`, `tokenExchange.tokenUrl` and `trace.endpoint`.',
+    remedy: "Correct the named setting, or the cluster's DNS.",
+  },
+  {
+    id: 'dns',
+    group: 'network',
+    look: dns,
+    isIncidental: true,
+    looksAt: "Whether the agents' NetworkPolicies admit the DNS pods that run.",
+    remedy: 'Set `networkPolicy.dns` as named.',
+  },
+  {
+    id: 'issuer',
+    group: 'identity',
+    source: 'operator',
+    look: byOperator('issuer'),
+    looksAt: 'The discovery document at `identity.url`. A default address that does not resolve is a warning.',
+    remedy: 'Start the provider, or correct the named one of `identity.url`, `realm`, `issuer` and `ca`.',
+  },
+  {
+    id: 'issuer-keys',
+    group: 'identity',
+    source: 'operator',
+    look: issuerKeys,
+    looksAt: "The issuer's keys, where sidecars fetch them; and the condition `TokensReady`.",
+    remedy: 'Correct `identity.jwksUrl`, or let agents reach the provider.',
+  },
+  {
+    id: 'oauth-clients',
+    group: 'identity',
+    source: 'status',
+    look: oauthClients,
+    looksAt: 'The conditions `ClientRegistered` and `AudiencesGranted`.',
+    remedy: 'Do what the named reason says: `rossoctl help REASON`.',
+  },
+  {
+    id: 'spire',
+    group: 'identity',
+    source: 'status',
+    look: spire,
+    lookBeforeInstall: spire,
+    looksAt: "SPIRE's CSI driver, and the condition `SpiffeReady`.",
+    remedy: 'Install SPIRE with its CSI driver, or register the named workload.',
+  },
+  {
+    id: 'trust-bundle',
+    group: 'identity',
+    source: 'operator',
+    look: byOperator('trust-bundle'),
+    looksAt: 'Where signatures of cards are verified: the ConfigMap of the trust bundle, its key and its certificates.',
+    remedy: 'Install SPIRE, or set `verification.trustBundle`.',
+  },
+  {
+    id: 'collector',
+    group: 'telemetry',
+    source: 'operator',
+    look: byOperator('collector'),
+    looksAt: 'An export without spans to `trace.endpoint`. No collector at the default address is a warning.',
+    remedy: 'Correct `trace.endpoint` or `trace.protocol`, or set `trace.sampling.type: never`.',
+  },
+  {
+    id: 'monitoring',
+    group: 'telemetry',
+    look: monitoring,
+    isIncidental: true,
+    looksAt:
+      "Where PodMonitors are served: whether the platform has its own, and the agents' NetworkPolicies admit a scraper.",
+    remedy: 'Set `monitoring.prometheusOperator` or `monitoring.scrapers`.',
+  },
+  {
+    id: 'pods-injected',
+    group: 'workloads',
+    source: 'status',
+    look: podsInjected,
+    looksAt: 'The condition `PodsInjected`: whether every pod has its sidecars.',
+    remedy: 'Replace the named pods, or mend what refuses new ones.',
+  },
+  {
+    id: 'in-force',
+    group: 'workloads',
+    source: 'status',
+    look: inForce,
+    looksAt: 'The condition `ConfigPropagated`: whether every sidecar has the current settings.',
+    remedy: 'See each pod with `rossoctl proxy-status`.',
+  },
+  {
+    id: 'agents',
+    group: 'workloads',
+    source: 'status',
+    look: agents,
+    looksAt: 'The state of each AgentRuntime. It sums up, so it also shows the faults that other checks name.',
+    remedy: 'See why with `rossoctl status`.',
+  },
+];

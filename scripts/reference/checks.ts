@@ -1,0 +1,32 @@
+/** The reference of `rossoctl doctor`'s checks, from their table. */
+
+import { probeRow, type Row, rows } from '../../runtime/cli/checks/table.ts';
+import { code, pageText, sentence, table } from './markdown.ts';
+
+const intro = `What \`rossoctl doctor\` looks at. [Check an installation](../observability.md#check-an-installation) says how to use it.
+
+Checks by *you* use your own permissions. Those by the *operator* are made in its pod, with the platform's configuration alone: an address
+that a namespace or an AgentRuntime sets is never called. They take the right to [see the fleet](../observability.md#see-the-fleet), and are
+\`unknown\` with \`fleet: false\`.`;
+
+export function checksPage(): string {
+  const groups = [...Map.groupBy([...rows, probeRow], ({ group }) => group)];
+  const parts = groups.flatMap(([group, own]) => [
+    `## ${sentence(group).slice(0, -1)}`,
+    table(
+      ['check', 'by', 'looks at', 'if it is not ok'],
+      own.map((row) => [
+        code(row.id),
+        row.source === 'operator' ? 'operator' : 'you',
+        `${row.looksAt}${when(row)}`,
+        row.remedy,
+      ]),
+    ),
+  ]);
+  return pageText({ title: 'Checks', intro, parts });
+}
+
+function when({ look, lookBeforeInstall }: Row): string {
+  if (lookBeforeInstall === undefined) return '';
+  return ` ${look === undefined ? 'Only' : 'Also'} with \`--before-install\`.`;
+}
