@@ -106,7 +106,10 @@ export async function reportEnrolment(world: World): Promise<Finding> {
       what: '… as fast as a plain client that sends the same writes',
       value: plain.seconds / enrolment.seconds,
       unit: '×',
-      goal: { atLeast: 1, why: 'the operator watches and decides on the cores that the API server needs' },
+      goal: {
+        atLeast: 1,
+        why: 'both runs are bound by CPU, so what the operator needs to watch and decide adds to the time; with the same writes, 1 is the ceiling',
+      },
       ratio: `the plain client: ${numberText(plain.seconds)} s in this run, ${breakdown(ofFleet(fleet, plain.requests), count)}`,
     },
     {
