@@ -28,7 +28,8 @@ export interface Finding {
 }
 
 export function isMet({ value, goal }: Figure): boolean {
-  const { atMost = Infinity, atLeast = -Infinity } = goal ?? {};
+  if (goal === undefined) return true;
+  const { atMost = Infinity, atLeast = -Infinity } = goal;
   return value <= atMost && value >= atLeast;
 }
 
