@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { type Clues, createCauses } from '../../../../runtime/sidecar/trace/causes.ts';
+import { type Clues, createCauses, type Join } from '../../../../runtime/sidecar/trace/causes.ts';
 import { type Cause, rememberedMs } from '../../../../runtime/sidecar/trace/ended-calls.ts';
 
 function causeOf(spanId: string, traceId: string, tokenDigest: string, begunMs = 0): Cause {
@@ -59,6 +59,12 @@ const steps = fc.array(
 
 type Steps = typeof steps extends fc.Arbitrary<infer T> ? T : never;
 
+function assertTrue(join: Join, cause: Cause): void {
+  assert.equal(join.parent ?? cause.context, cause.context, 'a false parent');
+  assert.equal(join.trace?.traceId ?? cause.context.traceId, cause.context.traceId, 'a false trace');
+  assert.equal(join.requestId ?? cause.requestId, cause.requestId, 'a false request id');
+}
+
 /** Plays an agent whose true causes are known, with so little memory that it overflows. Returns how many parents were named. */
 function play(all: Steps, worksOn: boolean): number {
   const causes = createCauses(2);
@@ -84,9 +90,7 @@ function play(all: Steps, worksOn: boolean): number {
     }
     const requestId = sendsId ? cause.requestId : undefined;
     const join = causes.find({ context: undefined, requestId, tokenDigest: cause.tokenDigest, begunMs: nowMs });
-    assert.equal(join.parent ?? cause.context, cause.context, 'a false parent');
-    assert.equal(join.trace?.traceId ?? cause.context.traceId, cause.context.traceId, 'a false trace');
-    assert.equal(join.requestId ?? cause.requestId, cause.requestId, 'a false request id');
+    assertTrue(join, cause);
     if (join.by === 'token') named += 1;
   }
   return named;
