@@ -1,9 +1,9 @@
-/** The only file that uses OpenTelemetry's SDK: its spans, its batches, and OTLP by gRPC or HTTP. */
+/** The only file that uses OpenTelemetry's SDK: its batches, and OTLP by gRPC or HTTP. */
 
-import { type HrTime, ROOT_CONTEXT, SpanKind, SpanStatusCode, TraceFlags, trace } from '@opentelemetry/api';
+import { type HrTime, SpanKind, SpanStatusCode, TraceFlags } from '@opentelemetry/api';
 import { ExportResultCode } from '@opentelemetry/core';
-import { resourceFromAttributes } from '@opentelemetry/resources';
-import { AlwaysOnSampler, BatchSpanProcessor, type SpanExporter, TracerProvider } from '@opentelemetry/sdk-trace';
+import { type Resource, resourceFromAttributes } from '@opentelemetry/resources';
+import { BatchSpanProcessor, type ReadableSpan, type SpanExporter } from '@opentelemetry/sdk-trace';
 import { type Attributes, schemaUrl } from './attributes.ts';
 import type { Span } from './span.ts';
 import type { SpanContext } from './traceparent.ts';
@@ -34,6 +34,7 @@ const batchSize = 64;
 export async function openClient(options: ClientOptions): Promise<Client> {
   const { onExported, timing } = options;
   const otlp = await exporterOf(options);
+  const resource = resourceFromAttributes(options.resource);
   let isAbandoned = false;
   const exporter: SpanExporter = {
     export: (spans, done) => {
@@ -61,7 +62,7 @@ export async function openClient(options: ClientOptions): Promise<Client> {
       .then(() => otlp.shutdown())
       .catch(ignore);
   return {
-    add: recorder(batches, options.resource),
+    add: (span) => batches.onEnd(readable(span, resource)),
     close,
     abandon: () => {
       isAbandoned = true;
@@ -84,30 +85,32 @@ async function exporterOf({ endpoint, protocol, timing }: ClientOptions): Promis
   return new OTLPTraceExporter({ url: url.href, timeoutMillis });
 }
 
-/** Sampling is over by now, and the SDK is given the ids that the call has carried. */
-function recorder(batches: BatchSpanProcessor, resource: Attributes): Client['add'] {
-  let ids = { traceId: '', spanId: '' };
-  const tracer = new TracerProvider({
-    resource: resourceFromAttributes(resource),
-    sampler: new AlwaysOnSampler(),
-    idGenerator: { generateTraceId: () => ids.traceId, generateSpanId: () => ids.spanId },
-    spanProcessors: [batches],
-  }).getTracer('rossoctl-sidecar', undefined, { schemaUrl });
-  return ({ name, isServer, context, parent, links, attributes, begunAtMs, tookMs, hasFailed }) => {
-    ids = context;
-    const span = tracer.startSpan(
-      name,
-      {
-        kind: isServer ? SpanKind.SERVER : SpanKind.CLIENT,
-        links: links.map((link) => ({ context: sdkContext(link) })),
-        startTime: hrTime(begunAtMs),
-      },
-      parent === undefined ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, sdkContext(parent, isServer)),
-    );
-    // Attributes that are given at the start are checked and copied twice.
-    for (const key in attributes) if (attributes[key] !== undefined) span.setAttribute(key, attributes[key]);
-    if (hasFailed) span.setStatus({ code: SpanStatusCode.ERROR });
-    span.end(hrTime(begunAtMs + tookMs));
+const instrumentationScope = { name: 'rossoctl-sidecar', schemaUrl };
+
+/** The SDK's tracer is left out: ids and sampling are settled by now, and it would check and copy every attribute. */
+function readable(span: Span, resource: Resource): ReadableSpan {
+  const { name, isServer, context, parent, links, begunAtMs, tookMs, hasFailed } = span;
+  const own = sdkContext(context);
+  const attributes: Attributes = {};
+  for (const key in span.attributes) if (span.attributes[key] !== undefined) attributes[key] = span.attributes[key];
+  return {
+    name,
+    kind: isServer ? SpanKind.SERVER : SpanKind.CLIENT,
+    spanContext: () => own,
+    parentSpanContext: parent && sdkContext(parent, isServer),
+    links: links.map((link) => ({ context: sdkContext(link) })),
+    startTime: hrTime(begunAtMs),
+    endTime: hrTime(begunAtMs + tookMs),
+    duration: hrTime(tookMs),
+    ended: true,
+    status: { code: hasFailed ? SpanStatusCode.ERROR : SpanStatusCode.UNSET },
+    attributes,
+    events: [],
+    resource,
+    instrumentationScope,
+    droppedAttributesCount: 0,
+    droppedEventsCount: 0,
+    droppedLinksCount: 0,
   };
 }
 
