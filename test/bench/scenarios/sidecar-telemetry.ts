@@ -52,7 +52,7 @@ export async function measureSidecarTelemetry(world: World): Promise<Finding> {
   }
   return {
     title,
-    how: `Four pods as in "sidecar: CPU of a call" take turns for ${count} rounds of inbound calls with a token that was verified before. One records nothing. The others write audit lines and export spans by gRPC: to a real Jaeger with the default settings, the same with every call sampled and no limit, and to a collector that takes connections and never answers. Times and rates are medians of the rounds. The sidecars run from their sources, where loading the SDK takes more memory than in the image's bundle.`,
+    how: `Four pods as in "sidecar: CPU of a call" take turns for ${count} rounds of inbound calls with a token that was verified before. One records nothing. The others write audit lines and export spans by gRPC: to a real Jaeger with the default settings, the same with every call sampled and no limit, and to a collector that takes connections and never answers. Times and rates are medians of the rounds. The sidecars run from their sources, not from the image's bundle.`,
     figures: figuresOf({ off, usual, always, hangs }),
   };
 }
