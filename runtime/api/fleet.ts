@@ -68,7 +68,7 @@ export interface AgentRow extends AgentKey, Tally {
 
 /** `agents?namespace=`. */
 export interface AgentsAnswer extends Stamp {
-  /** "48 agents and tools, 3 need you". An agent needs somebody unless its state is `ok`. */
+  /** "48 agents and tools, 3 need you, 1 is waiting". An agent needs somebody in the states `error` and `warning`. */
   readonly sentence: string;
   /** By state, the troubled first; then by namespace and name. Rows in state `ok` have no troubles here. */
   readonly agents: readonly AgentRow[];

@@ -6,6 +6,7 @@ import { AxeBuilder } from '@axe-core/playwright';
 import type { Locator } from 'playwright-core';
 import type { Viewer } from '../../runtime/fleet/viewer.ts';
 import { pageFiles } from '../../runtime/operator/page-files.ts';
+import { condition } from '../runtime/diagnosis/objects.ts';
 import { allowed, refusal, refused, traceId } from '../runtime/fleet/activity.ts';
 import { eventually, waitTimeoutMs } from '../support/engine-bed.ts';
 import { startChromium } from './chromium.ts';
@@ -108,6 +109,13 @@ test('without agents it shows the manifest of a first one', async (t) => {
   await open(t, madeUpFleet([], 0));
   assert.match(await page.locator('main').innerText(), /^No agents or tools yet.*kind: AgentRuntime/s);
   await assertAccessible('empty');
+});
+
+test('an agent that is only waiting, as in every rollout, is not said to need anybody', async (t) => {
+  const conditions = [condition('PodsReady', 'Unknown', 'PodsStarting', 'Pods are being started.')];
+  await open(t, madeUpFleet([{ key: 'a/b', conditions }, { key: 'a/c' }], 1));
+  const headings = await page.locator('h1, h2').allTextContents();
+  assert.deepEqual(headings, ['2 agents and tools, 1 is waiting', 'Waiting', 'Agents and tools']);
 });
 
 test('the keyboard leads from the fleet to an agent, back, and to a request; the focus follows', async (t) => {

@@ -25,7 +25,8 @@ export function FleetScreen(props: Props) {
           {gaps.map((gap) => (
             <Notice level="warning">{gap}</Notice>
           ))}
-          <Troubled agents={agents.filter(({ state }) => state !== 'ok')} />
+          <Troubled title="Needs you" agents={agents.filter(({ state }) => state === 'error' || state === 'warning')} />
+          <Troubled title="Waiting" agents={agents.filter(({ state }) => state === 'waiting')} />
           {agents.length > 0 ? <Everyone agents={agents} {...props} /> : <FirstAgent namespace={namespace} />}
         </>
       )}
@@ -50,10 +51,10 @@ function Totals({ agents }: { readonly agents: readonly AgentRow[] }) {
 
 const mostTroubled = 5;
 
-function Troubled({ agents }: { readonly agents: readonly AgentRow[] }) {
+function Troubled({ title, agents }: { readonly title: string; readonly agents: readonly AgentRow[] }) {
   if (agents.length === 0) return null;
   return (
-    <Section title="Needs you">
+    <Section title={title}>
       <ul class="card items">
         {agents.slice(0, mostTroubled).map((agent) => {
           const [first, ...others] = agent.troubles;
@@ -61,7 +62,7 @@ function Troubled({ agents }: { readonly agents: readonly AgentRow[] }) {
         })}
       </ul>
       {agents.length > mostTroubled && (
-        <p class="quiet">{count(agents.length - mostTroubled)} more are at the top of the table.</p>
+        <p class="quiet">{count(agents.length - mostTroubled)} more in the table below.</p>
       )}
     </Section>
   );

@@ -55,6 +55,7 @@ function sentenceOf([first, ...more]: readonly Hop[]): string {
 
 function Step({ agent, pod, line, remedy }: Hop) {
   const [isIn, own] = [line.direction === 'inbound', <AgentLink agent={agent} />];
+  const caller = line.caller ? <Peer name={line.caller} /> : <i>a caller without proof</i>;
   const call = [line.method, `${line.host ?? ''}${line.path ?? ''}`].join(' ').trim();
   const tool = [line.mcpMethod, line.mcpName].join(' ').trim();
   return (
@@ -63,7 +64,7 @@ function Step({ agent, pod, line, remedy }: Hop) {
       <div>
         <p class="line">
           <span>
-            From {isIn ? <Peer name={line.caller ?? ''} /> : own} to {isIn ? own : <Peer name={line.target} />}
+            From {isIn ? caller : own} to {isIn ? own : <Peer name={line.target} />}
           </span>
           <code>
             {line.status} {line.reason}

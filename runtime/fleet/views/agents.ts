@@ -73,15 +73,19 @@ function withRemedy(trouble: Trouble): FleetTrouble {
 /** `rows` are sorted by namespace and name. */
 export function agentsView(rows: readonly AgentRow[], gaps: readonly string[]): Omit<AgentsAnswer, keyof Stamp> {
   const byState = Map.groupBy(rows, ({ state }) => state);
-  const troubled = rows.length - (byState.get('ok')?.length ?? 0);
+  const waiting = byState.get('waiting')?.length ?? 0;
+  const troubled = rows.length - waiting - (byState.get('ok')?.length ?? 0);
   const agents = states
     .flatMap((state) => byState.get(state) ?? [])
     .map((row) => (row.state === 'ok' ? { ...row, troubles: [] } : row));
-  return { sentence: sentenceOf(rows.length, troubled), agents, gaps };
+  return { sentence: sentenceOf(rows.length, troubled, waiting), agents, gaps };
 }
 
-function sentenceOf(all: number, troubled: number): string {
+function sentenceOf(all: number, troubled: number, waiting: number): string {
   if (all === 0) return 'No agents or tools yet';
   const counted = all === 1 ? '1 agent or tool' : `${all.toLocaleString('en')} agents and tools`;
-  return `${counted}, ${troubled === 0 ? 'none' : troubled.toLocaleString('en')} ${troubled > 1 ? 'need' : 'needs'} you`;
+  const needing = `${troubled === 0 ? 'none' : troubled.toLocaleString('en')} ${troubled > 1 ? 'need' : 'needs'} you`;
+  if (waiting === 0) return `${counted}, ${needing}`;
+  const awaited = `${waiting.toLocaleString('en')} ${waiting > 1 ? 'are' : 'is'} waiting`;
+  return troubled === 0 ? `${counted}, ${awaited}` : `${counted}, ${needing}, ${awaited}`;
 }
