@@ -47,16 +47,20 @@ export interface ClusterView {
 
 /** Sorted by namespace and name. */
 export function agentStates(view: ClusterView, now: Date): readonly AgentState[] {
-  const pods = podsByRuntime(view);
+  return view.runtimes
+    .map(agentJudge(view, podsByRuntime(view), now))
+    .sort((a, b) => (`${a.namespace}/${a.name}` < `${b.namespace}/${b.name}` ? -1 : 1));
+}
+
+/** Judges the AgentRuntimes of the view one by one. */
+export function agentJudge(view: ClusterView, pods: ReturnType<typeof podsByRuntime>, now: Date) {
   const workloads = countsByTarget(view);
   const byNamespace = Map.groupBy(view.policies ?? [], ({ metadata }) => metadata.namespace);
-  return view.runtimes
-    .map((runtime) => {
-      const target = workloads.get(keyOf(runtime.metadata.namespace, runtime.spec.targetRef));
-      const policies = byNamespace.get(runtime.metadata.namespace) ?? [];
-      return agentState(runtime, { pods: pods.get(runtime) ?? [], target, policies, now });
-    })
-    .sort((a, b) => (`${a.namespace}/${a.name}` < `${b.namespace}/${b.name}` ? -1 : 1));
+  return (runtime: AgentRuntime): AgentState => {
+    const target = workloads.get(keyOf(runtime.metadata.namespace, runtime.spec.targetRef));
+    const policies = byNamespace.get(runtime.metadata.namespace) ?? [];
+    return agentState(runtime, { pods: pods.get(runtime) ?? [], target, policies, now });
+  };
 }
 
 interface Around {

@@ -7,7 +7,7 @@ import { readNamespace } from './read.ts';
 import type { Route } from './route.ts';
 import { covers, type Scope, type Viewer } from './viewer.ts';
 import { agentView } from './views/agent.ts';
-import { agentRows, agentsView } from './views/agents.ts';
+import { agentsView, rowMaker } from './views/agents.ts';
 import { byCount, refusalGroups, requestView } from './views/refusals.ts';
 import type { Sources } from './views/sources.ts';
 
@@ -53,19 +53,24 @@ function withAgents({ reader }: Sources): readonly string[] {
 
 async function agents(scope: Scope, { sources, breathe }: Answering) {
   const all = scope === 'all' && sources.watched.length > 0 ? sources.watched : scope;
-  const rows: (readonly AgentRow[])[] = [];
+  const rows: AgentRow[] = [];
   const unread: { readonly kind: string; readonly namespace: string }[] = [];
   for (const namespace of all === 'all' ? withAgents(sources) : all.toSorted()) {
     const view = readNamespace(sources, namespace);
-    rows.push(agentRows(view, sources));
     unread.push(...view.unread.map((kind) => ({ kind, namespace })));
-    await breathe();
+    const rowOf = rowMaker(view, sources);
+    for (const runtime of view.runtimes.toSorted((a, b) =>
+      (a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1,
+    )) {
+      await breathe();
+      rows.push(rowOf(runtime));
+    }
   }
   const gaps = [...Map.groupBy(unread, ({ kind }) => kind)].map(([kind, [first, ...more]]) => {
     const where = `namespace ${first?.namespace}${more.length === 0 ? '' : ` and ${more.length} more`}`;
     return `The operator cannot read ${kind} in ${where}, so agents or troubles may be missing. See why: rossoctl doctor`;
   });
-  return agentsView(rows.flat(), gaps);
+  return agentsView(rows, gaps);
 }
 
 async function refusals(scope: Scope, { details }: Viewer, { sources, breathe }: Answering) {

@@ -8,7 +8,7 @@ export interface Turns {
   readonly breathe: () => Promise<void>;
 }
 
-const longestWorkMs = 3;
+const longestWorkMs = 2;
 const restFactor = 3;
 /** What looks like longer work is a stalled machine. */
 const longestRestMs = 500;

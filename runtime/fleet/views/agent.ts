@@ -11,7 +11,7 @@ import { readNamespace } from '../read.ts';
 import type { AgentSums } from '../reports/agent-sums.ts';
 import type { Counted } from '../reports/report.ts';
 import { covers, type Viewer } from '../viewer.ts';
-import { agentRows, isSilent } from './agents.ts';
+import { isSilent, rowMaker } from './agents.ts';
 import { callerFinder, type FindAgent, hostFinder } from './neighbours.ts';
 import { refusalGroups } from './refusals.ts';
 import type { Sources } from './sources.ts';
@@ -33,16 +33,15 @@ const podMessages: Readonly<Record<SidecarState, string>> = {
 
 /** Undefined if there is no such AgentRuntime. The caller has checked that the viewer sees its namespace. */
 export function agentView(key: AgentKey, viewer: Viewer, sources: Sources): Omit<AgentAnswer, keyof Stamp> | undefined {
-  const all = readNamespace(sources, key.namespace);
-  const view = { ...all, runtimes: all.runtimes.filter(({ metadata }) => metadata.name === key.name) };
-  const [[runtime], [agent]] = [view.runtimes, agentRows(view, sources)];
-  if (runtime === undefined || agent === undefined) return undefined;
+  const view = readNamespace(sources, key.namespace);
+  const runtime = view.runtimes.find(({ metadata }) => metadata.name === key.name);
+  if (runtime === undefined) return undefined;
   const { spec, status } = runtime;
   const card = cardOf(sources, runtime);
   const sums = sources.sums.of(key);
   const hasDetails = covers(viewer.details, key.namespace);
   return {
-    agent,
+    agent: rowMaker(view, sources)(runtime),
     target: { kind: spec.targetRef.kind, name: spec.targetRef.name },
     trust: trustOf(card, sources),
     ...cardTexts(card),

@@ -5,7 +5,7 @@ import type { AgentRow, AgentsAnswer, FleetTrouble, Stamp } from '../../api/flee
 import type { Pod } from '../../api/kubernetes.ts';
 import { containers } from '../../api/names.ts';
 import { states, type Trouble } from '../../diagnosis/agent-state.ts';
-import { agentStates, type ClusterView, podsByRuntime } from '../../diagnosis/agent-states.ts';
+import { agentJudge, type ClusterView, podsByRuntime } from '../../diagnosis/agent-states.ts';
 import { agentRuntimeMeanings } from '../../diagnosis/meanings/agent-runtime.ts';
 import type { ConditionMeaning } from '../../diagnosis/meanings/meanings.ts';
 import { truncated } from '../../encoding/plain-text.ts';
@@ -23,16 +23,15 @@ const remedies = new Map(
 );
 const longestMessage = 1_000;
 
-/** `view` is of one namespace. Sorted by name. */
-export function agentRows(view: ClusterView, sources: Sources): readonly AgentRow[] {
+/** Makes the rows of the view's AgentRuntimes one by one. */
+export function rowMaker(view: ClusterView, sources: Sources): (runtime: AgentRuntime) => AgentRow {
   const { sums, clock } = sources;
   const pods = podsByRuntime(view);
-  const byName = new Map(view.runtimes.map((runtime) => [runtime.metadata.name, runtime]));
-  const nowMs = clock.monotonicMs();
-  return agentStates(view, clock.now()).map(({ namespace, name, type, state, pods: numbers, troubles }) => {
-    const runtime = byName.get(name) as AgentRuntime;
+  const judge = agentJudge(view, pods, clock.now());
+  return (runtime) => {
+    const { namespace, name, type, state, pods: numbers, troubles } = judge(runtime);
     const own = sums.of({ namespace, name });
-    const rate = own?.perMinute(nowMs);
+    const rate = own?.perMinute(clock.monotonicMs());
     return {
       namespace,
       name,
@@ -49,7 +48,7 @@ export function agentRows(view: ClusterView, sources: Sources): readonly AgentRo
       },
       troubles: troubles.map(withRemedy),
     };
-  });
+  };
 }
 
 /** A sidecar without calls sends nothing, so one that has reported once is silent only without its stream. */
