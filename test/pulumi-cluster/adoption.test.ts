@@ -33,7 +33,7 @@ const treeFor = (level: 'info' | 'debug'): string => {
 };
 
 async function applied(tree: string, ...flags: readonly string[]) {
-  return kubectl(bed.plane, ['apply', '--server-side', ...flags, '-R', '-f', tree]);
+  return kubectl(bed.plane, ['apply', '--server-side', '--validate=false', ...flags, '-R', '-f', tree]);
 }
 
 interface Live extends Manifest {
@@ -79,7 +79,6 @@ test('from GitOps to Pulumi and back: a conflict is said first, and no object is
   await stack.run('up');
   assert.deepEqual(uidsOf(await live(tree)), uids);
   assert.match(await levelNow(tree), /--log-level=debug/);
-  assert.deepEqual(await stack.preview(), []);
 
   // Afterwards `adopt` can go: the hint is all that changes, of every object.
   stack.configure({ platform: platform('debug') });

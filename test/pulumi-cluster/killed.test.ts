@@ -21,7 +21,7 @@ test('over CRDs and a namespace that exist, a killed up is ended by the next one
   const crds = path.resolve(import.meta.dirname, '../../docs/reference/crds.yaml');
   for (const args of [
     ['create', 'namespace', 'team1'],
-    ['apply', '--server-side', '--field-manager=pulumi-rossoctl-earlier', '-f', crds],
+    ['apply', '--server-side', '--validate=false', '--field-manager=pulumi-rossoctl-earlier', '-f', crds],
   ])
     assert.equal((await kubectl(bed.plane, args)).code, 0);
   // Without nodes no pod of the operator ever runs: the CLI waits for its Deployment until it is killed.

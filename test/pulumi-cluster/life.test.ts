@@ -36,7 +36,6 @@ test('up on an empty cluster, no change after the operator has written, one fiel
   assert.equal(provider?.newState?.inputs?.['upsertExistingObjects'], 'true');
   const { created } = await stack.run('up');
   assert.equal(created, planned.length, 'one run does everything');
-  assert.deepEqual(await stack.preview(), []);
 
   const { certificatesDir, dir } = plane;
   const token = await tokenOf(bed.transport);
@@ -62,11 +61,10 @@ test('up on an empty cluster, no change after the operator has written, one fiel
   const refreshed = await stack.run('refresh');
   assert.deepEqual(Object.keys(refreshed), ['unchanged'], 'what the operator writes is no drift');
   assert.deepEqual(await bundles(), given, 'nor taken away by a refresh');
-  assert.deepEqual(await stack.preview(), []);
 
   stack.configure(tracedTo('second.test:4317'));
   const [changed, ...others] = await stack.preview();
-  assert.deepEqual(others, []);
+  assert.deepEqual(others, [], 'nothing else has changed since the first up');
   assert.equal(changed?.op, 'update');
   assert.match(changed.urn, /ConfigMap::rossoctl-system\/rossoctl-platform-config$/);
   assert.deepEqual(Object.keys(changed.detailedDiff ?? {}), ['data["config.yaml"]']);

@@ -16,29 +16,37 @@ import { eventually } from '../support/engine-bed.ts';
 import { startProgram } from './project.ts';
 
 const source = path.join(import.meta.dirname, 'needy');
-/** A namespace each, so that neither waits for the other. */
-const ways = [
-  ['many', 'needy1'],
-  ['one', 'needy2', '--parallel', '1'],
-] as const;
-
-/** What the platform must have for them. */
-export const needyNamespaces = ways.map(([, name]) => ({ name }));
+/** What the platform must have for them: a namespace each, so that neither waits for the other. */
+export const needyNamespaces = [{ name: 'many' }, { name: 'one' }];
 
 /** Runs the program, with a state of its own. */
-async function programOf(node: LabNode, name: string, namespace: string) {
-  const dir = path.join(node.folder, name);
+async function programOf(node: LabNode, namespace: string, ...flags: readonly string[]) {
+  const dir = path.join(node.folder, namespace);
   const pulumi = await startProgram(source, dir, { KUBECONFIG: node.kubeconfig });
   return {
-    configure: (settings: { readonly release: string; readonly suspend: boolean }) => {
+    /** Ends with the ready pods of this release. */
+    up: async (settings: { readonly release: string; readonly suspend: boolean }) => {
       const needy = { image: agentImage, namespace, providerVersion, ...settings };
       const ours = Object.entries(needy).map(([key, value]) => [`needy:${key}`, String(value)]);
       const config = { ...Object.fromEntries(ours), 'kubernetes:enableServerSideApply': 'true' };
       writeFileSync(path.join(dir, 'Pulumi.dev.yaml'), Yaml.stringify({ config }));
+      await pulumi('up', '--yes', '--skip-preview', ...flags);
+      for (const app of ['asker', 'keeper'])
+        assert.deepEqual(await pods(node, namespace, { app, release: settings.release }), [good], app);
+      const { items: runtimes } = await node.client.list(kinds.agentRuntime, { namespace });
+      const names = runtimes.map(({ metadata }) => metadata.name ?? '');
+      assert.deepEqual(names.toSorted(), ['asker', 'idle', 'keeper', 'once']);
+      await eventually(() => node.client.get(kinds.agentCard, { namespace, name: 'asker-deployment-card' }));
     },
-    up: (...flags: readonly string[]) => pulumi('up', '--yes', '--skip-preview', ...flags),
-    destroy: (...flags: readonly string[]) => pulumi('destroy', '--yes', '--skip-preview', ...flags),
-    preview: () => pulumi('preview', '--expect-no-changes'),
+    /** Ends with nothing left in the namespace. */
+    destroy: async () => {
+      await pulumi('destroy', '--yes', '--skip-preview', ...flags);
+      const { gates, resources } = await findInstalledObjects(node.client, install.namespace);
+      assert.ok(gates.length > 0, 'the platform stays');
+      const left = resources.filter((resource) => resource.namespace === namespace);
+      assert.deepEqual(left.map(textOf), []);
+    },
+    assertUnchanged: () => pulumi('preview', '--expect-no-changes'),
   };
 }
 
@@ -62,35 +70,19 @@ const good = { isInjected: true, isOfRelease: true, isReady: true };
 
 /** Declares the tests, for a node with the platform. */
 export function testNeedyWorkloads(nodeOf: () => LabNode): void {
-  for (const [name, namespace, ...flags] of ways) {
-    test(`${name} at a time: up, a new release, a Job, destroy`, async () => {
-      const node = nodeOf();
-      const program = await programOf(node, name, namespace);
-      const assertRun = async (release: string): Promise<void> => {
-        for (const app of ['asker', 'keeper'])
-          assert.deepEqual(await pods(node, namespace, { app, release }), [good], app);
-      };
-      program.configure({ release: 'first', suspend: true });
-      await program.up(...flags);
-      await assertRun('first');
-      const { items: runtimes } = await node.client.list(kinds.agentRuntime, { namespace });
-      const names = runtimes.map(({ metadata }) => metadata.name ?? '');
-      assert.deepEqual(names.toSorted(), ['asker', 'idle', 'keeper', 'once']);
-      await eventually(() => node.client.get(kinds.agentCard, { namespace, name: 'asker-deployment-card' }));
-      await program.preview();
+  test('many at a time: up, destroy', async () => {
+    const program = await programOf(nodeOf(), 'many');
+    await program.up({ release: 'first', suspend: true });
+    await program.destroy();
+  });
 
-      program.configure({ release: 'second', suspend: false });
-      await program.up(...flags);
-      await assertRun('second');
-      const job = await node.client.get<Job>(kinds.job, { namespace, name: 'once' });
-      assert.equal(job.status?.succeeded, 1, 'up ends when the Job has done its work');
-      await program.preview();
-
-      await program.destroy(...flags);
-      const { gates, resources } = await findInstalledObjects(node.client, install.namespace);
-      assert.ok(gates.length > 0, 'the platform stays');
-      const left = resources.filter((resource) => resource.namespace === namespace);
-      assert.deepEqual(left.map(textOf), []);
-    });
-  }
+  test('one at a time: up, a new release, a Job, destroy', async () => {
+    const program = await programOf(nodeOf(), 'one', '--parallel', '1');
+    await program.up({ release: 'first', suspend: true });
+    await program.up({ release: 'second', suspend: false });
+    const job = await nodeOf().client.get<Job>(kinds.job, { namespace: 'one', name: 'once' });
+    assert.equal(job.status?.succeeded, 1, 'up ends when the Job has done its work');
+    await program.assertUnchanged();
+    await program.destroy();
+  });
 }

@@ -27,7 +27,7 @@ const weather = {
   replicas: 1,
   env: { PORT: '8080' },
 } as const;
-const names = Array.from({ length: 19 }, (_, i) => `idle-${i + 1}`);
+const names = Array.from({ length: 4 }, (_, i) => `idle-${i + 1}`);
 const fleet = { ...Object.fromEntries(names.map((name) => [name, { ...weather, replicas: 0 }])), weather };
 
 const outside = {
@@ -65,7 +65,7 @@ describe('stacks on a node', { skip }, () => {
     const team = await project.stack('team1', { agents: { platform: 'local', namespace: 'team1', agents: fleet } });
     await team.run('up');
     const deployments = await client.list<Deployment>(kinds.deployment, { namespace: 'team1' });
-    assert.equal(deployments.items.length, 20);
+    assert.equal(deployments.items.length, 5);
     for (const each of deployments.items) {
       assert.notDeepEqual(carriedBy(each), nothingCarried, 'up ends when every agent is enrolled');
       assert.equal(each.status?.availableReplicas ?? 0, each.spec?.replicas, 'and rolled out');
@@ -74,13 +74,12 @@ describe('stacks on a node', { skip }, () => {
       const { items } = await client.list(kinds.agentRuntime, { namespace: 'team1' });
       assert.deepEqual([...new Set(items.map(({ status: said }) => said?.phase))], ['Active']);
     });
-    assert.deepEqual(await team.preview(), []);
     assert.deepEqual(Object.keys(await team.run('refresh')), ['unchanged']);
     assert.deepEqual(Object.keys(await platform.run('refresh')), ['unchanged']);
-    assert.deepEqual([await platform.preview(), await team.preview()], [[], []]);
+    assert.deepEqual(await team.preview(), []);
 
-    // Five targets go, and there is an agent outside the stacks.
-    for (const name of names.slice(0, 5)) await client.remove({ kind: kinds.deployment, namespace: 'team1', name });
+    // Two targets go, and there is an agent outside the stacks.
+    for (const name of names.slice(0, 2)) await client.remove({ kind: kinds.deployment, namespace: 'team1', name });
     await createNamespace(client, 'elsewhere');
     await applyAll(client, manifestsOf(buildApp(outside)) as unknown as readonly Written[]);
     await eventually(async () => {

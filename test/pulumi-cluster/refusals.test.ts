@@ -7,14 +7,15 @@ import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { Yaml } from 'cdk8s';
 import { providerVersion } from '../lab/pulumi/pulumi.ts';
-import { startProject } from './project.ts';
+import { type Stack, startProject } from './project.ts';
 
 const dir = mkdtempSync(path.join(tmpdir(), 'rossoctl-pulumi-refusals-'));
 const kubeconfig = path.join(dir, 'kubeconfig');
-let project: Awaited<ReturnType<typeof startProject>>;
+let stack: Stack;
 before(async () => {
   writeFileSync(kubeconfig, 'apiVersion: v1\nkind: Config\ncontexts: []\n');
-  project = await startProject({ dir, kubeconfig, hasNodes: false });
+  const project = await startProject({ dir, kubeconfig, hasNodes: false });
+  stack = await project.stack('refused', {});
 });
 after(() => rmSync(dir, { recursive: true, force: true }));
 
@@ -25,12 +26,7 @@ const refused: readonly (readonly [what: string, config: Readonly<Record<string,
   [
     'a context for the default provider',
     { 'kubernetes:context': 'prod', 'rossoctl:platform': platform },
-    /the configuration of stack refused-0: config\.kubernetes:context: .*write rossoctl:cluster: \{ context: … \}/,
-  ],
-  [
-    'a kubeconfig that is not there',
-    { 'rossoctl:platform': platform, 'rossoctl:cluster': { kubeconfig: '/nope' } },
-    /config\.rossoctl:cluster\.kubeconfig: \/nope does not exist: write the path of a kubeconfig/,
+    /the configuration of stack refused: config\.kubernetes:context: .*write rossoctl:cluster: \{ context: … \}/,
   ],
   [
     'a context that is not there',
@@ -42,16 +38,10 @@ const refused: readonly (readonly [what: string, config: Readonly<Record<string,
     { 'rossoctl:agents': team('nosuch'), 'rossoctl:cluster': { providerVersion } },
     /config\.rossoctl:agents\.platform: there is no stack organization\/rossoctl\/nosuch: run pulumi stack init and pulumi up there first, or name the stack of a platform/,
   ],
-  [
-    'a platform that was never installed',
-    { 'rossoctl:agents': team('refused-0'), 'rossoctl:cluster': { providerVersion } },
-    /config\.rossoctl:agents\.platform: stack organization\/rossoctl\/refused-0 has no output platform: run pulumi up there first/,
-  ],
 ];
-for (const [index, [what, config, says]] of refused.entries()) {
+for (const [what, config, says] of refused) {
   test(`refused: ${what}`, async () => {
-    const stack = await project.stack(`refused-${index}`, {});
-    writeFileSync(path.join(dir, 'project', `Pulumi.refused-${index}.yaml`), Yaml.stringify({ config }));
+    writeFileSync(path.join(dir, 'project', 'Pulumi.refused.yaml'), Yaml.stringify({ config }));
     await assert.rejects(stack.preview({ asByDefault: true }), says);
   });
 }

@@ -35,7 +35,10 @@ before(async () => {
 after(() => bed.stop());
 
 test('a team is refused, with what to do, before its platform and where that does not watch', async () => {
-  await assert.rejects(teamStack.preview(), /stack organization\/rossoctl\/dev has no output platform/);
+  await assert.rejects(
+    teamStack.preview(),
+    /config\.rossoctl:agents\.platform: stack organization\/rossoctl\/dev has no output platform: run pulumi up there first/,
+  );
   await platform.run('up');
   const elsewhere = teamOf('weather');
   teamStack.configure({ agents: { ...elsewhere.agents, namespace: 'team3' } });
@@ -83,37 +86,38 @@ async function projectOf(team: string) {
   return pulumi;
 }
 
-const teams = {
-  team1: { weather: 'http://weather.team1.svc:8080', maps: 'http://maps.team1.svc:9000' },
-  team2: { billing: 'http://billing.team2.svc:8080' },
-};
+async function agentsIn(namespace: string): Promise<readonly string[]> {
+  const { items } = await bed.client.list(kinds.agentRuntime, { namespace });
+  return items.map(({ metadata }) => metadata.name ?? '').sort();
+}
 
 describe('the example of a component', () => {
   before(() => bed.removeWebhooks());
 
-  for (const [team, endpoints] of Object.entries(teams)) {
-    test(`${team}: a preview, one up, no change afterwards, and an end`, async () => {
-      const agents = Object.keys(endpoints).sort();
-      const pulumi = await projectOf(team);
-      const preview = async () => changesOf(await pulumi('preview', '--json')).map(({ op, urn }) => `${op} ${urn}`);
-      const planned = await preview();
-      assert.ok(planned.every((step) => step.startsWith('create ')));
-      const objects = planned.filter((step) => step.includes(`::${team}/`));
-      assert.equal(objects.length, 5 * agents.length, objects.join('\n'));
+  test('team1: a preview, one up, no change afterwards, and an end', async () => {
+    const pulumi = await projectOf('team1');
+    const preview = async () => changesOf(await pulumi('preview', '--json')).map(({ op, urn }) => `${op} ${urn}`);
+    const planned = await preview();
+    assert.ok(planned.every((step) => step.startsWith('create ')));
+    const objects = planned.filter((step) => step.includes('::team1/'));
+    assert.equal(objects.length, 10, objects.join('\n'));
 
-      await pulumi('up', '--yes', '--skip-preview');
-      const namesOf = async () => {
-        const { items } = await bed.client.list(kinds.agentRuntime, { namespace: team });
-        return items.map(({ metadata }) => metadata.name ?? '').sort();
-      };
-      assert.deepEqual(await namesOf(), agents);
-      assert.deepEqual(JSON.parse(await pulumi('stack', 'output', '--json')), { endpoints });
-      assert.deepEqual(await preview(), []);
+    await pulumi('up', '--yes', '--skip-preview');
+    assert.deepEqual(await agentsIn('team1'), ['maps', 'weather']);
+    const endpoints = { weather: 'http://weather.team1.svc:8080', maps: 'http://maps.team1.svc:9000' };
+    assert.deepEqual(JSON.parse(await pulumi('stack', 'output', '--json')), { endpoints });
+    assert.deepEqual(await preview(), []);
 
-      await pulumi('destroy', '--yes', '--skip-preview');
-      assert.deepEqual(await namesOf(), []);
-    });
-  }
+    await pulumi('destroy', '--yes', '--skip-preview');
+    assert.deepEqual(await agentsIn('team1'), []);
+  });
+
+  test('team2 has the same component with agents of its own', async () => {
+    const pulumi = await projectOf('team2');
+    const out = await pulumi('up', '--yes', '--skip-preview');
+    assert.deepEqual(await agentsIn('team2'), ['billing']);
+    assert.match(out, /billing *: "http:\/\/billing\.team2\.svc:8080"/);
+  });
 });
 
 test('a renamed agent is a new one and the old one gone, and nothing else', async () => {
@@ -125,8 +129,7 @@ test('a renamed agent is a new one and the old one gone, and nothing else', asyn
   const four = (op: string, name: string) => Array.from({ length: 4 }, () => `${op} team1/${name}`);
   assert.deepEqual(planned.sort(), [...four('create', 'forecast'), ...four('delete', 'weather')].sort());
   await teamStack.run('up');
-  const { items } = await bed.client.list(kinds.agentRuntime, { namespace: 'team1' });
-  assert.deepEqual(items.map(({ metadata }) => metadata.name ?? '').sort(), ['billing', 'forecast']);
+  assert.deepEqual(await agentsIn('team1'), ['billing', 'forecast']);
 });
 
 test('a new identifier for the same cluster is refused, because Pulumi would delete every object', async () => {

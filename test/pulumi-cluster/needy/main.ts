@@ -21,12 +21,15 @@ const props = {
 /** Ready once the sidecar answers, which is in the pod's network. */
 function needy(chart: Chart, name: string, kind: 'Deployment' | 'StatefulSet'): void {
   const { workload } = new Agent(chart, name, { ...props, kind, card: true });
-  const readinessProbe = {
+  // Unlike a readiness probe, it starts no more processes once it has passed.
+  const startupProbe = {
     exec: { command: ['wget', '-q', '-O', '-', `http://127.0.0.1:${healthPort}/readyz`] },
     periodSeconds: 1,
+    failureThreshold: 600,
   };
   workload.addJsonPatch(
-    JsonPatch.replace('/spec/template/spec/containers/0/readinessProbe', readinessProbe),
+    JsonPatch.remove('/spec/template/spec/containers/0/readinessProbe'),
+    JsonPatch.add('/spec/template/spec/containers/0/startupProbe', startupProbe),
     // The image does not end when it is asked to.
     JsonPatch.add('/spec/template/spec/terminationGracePeriodSeconds', 1),
   );
