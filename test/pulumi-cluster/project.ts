@@ -5,6 +5,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFi
 import path from 'node:path';
 import { Yaml } from 'cdk8s';
 import { type Pulumi, preparePulumi, providerVersion } from '../lab/pulumi/pulumi.ts';
+import { secretsProviderFlag } from '../lab/pulumi/vault.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 
@@ -70,7 +71,7 @@ export async function startProject({ dir, kubeconfig, hasNodes }: ProjectOptions
           Yaml.stringify({ config: Object.fromEntries(config) }),
         );
       };
-      await run('stack', 'init', name);
+      await run('stack', 'init', name, secretsProviderFlag);
       configure(configuration);
       return {
         configure,
@@ -111,7 +112,7 @@ export async function startProgram(source: string, dir: string, env: Readonly<Re
   // Pulumi asks the project whether its program is an ES module.
   writeFileSync(path.join(dir, 'package.json'), '{"type":"module"}\n');
   const pulumi = await preparePulumi({ project: dir, dir, env });
-  await outputOf(pulumi, 'stack', 'init', 'dev');
+  await outputOf(pulumi, 'stack', 'init', 'dev', secretsProviderFlag);
   return (...parameters: readonly string[]) => outputOf(pulumi, ...parameters, '--stack', 'dev');
 }
 

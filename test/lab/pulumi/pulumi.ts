@@ -7,6 +7,7 @@ import path from 'node:path';
 import { pulumiBinaries, pulumiKubernetesVersion } from '../binaries.ts';
 import { ensureBinaries, pathOf } from '../build.ts';
 import { reportToStderr } from '../progress.ts';
+import { startVault } from './vault.ts';
 
 const host = path.join(import.meta.dirname, 'language-host.ts');
 
@@ -38,7 +39,7 @@ export interface PulumiOptions {
 const thrifty = {
   // Otherwise the CLI writes the whole state before and after every step.
   PULUMI_SKIP_CHECKPOINTS: 'true',
-  // Tests rewrite a stack's settings without its salt, and a new salt means one more slow key derivation.
+  // Tests rewrite a stack's settings without its secrets provider.
   PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER: 'true',
   GOMAXPROCS: process.env['GOMAXPROCS'] ?? '',
   // As many steps at a time as by default, which would follow GOMAXPROCS.
@@ -48,7 +49,7 @@ const thrifty = {
 /** Builds CLI and provider when they are not there yet, which takes a quarter of an hour. */
 export async function preparePulumi({ project, dir, env = {} }: PulumiOptions): Promise<Pulumi> {
   const { program, environment } = await pulumiIn(dir);
-  const how = { cwd: project, env: { ...environment, ...thrifty, NO_COLOR: '1', ...env } };
+  const how = { cwd: project, env: { ...environment, ...thrifty, ...(await startVault()), NO_COLOR: '1', ...env } };
   return {
     run: (...parameters) => runCli(program, parameters, how),
     runUntil: (signal, ...parameters) => runCli(program, parameters, { ...how, signal }),
