@@ -154,7 +154,7 @@ const grants = `${whereRegistered('AudiencesGranted')} and spec.identity.callers
 
 const remedies = {
   audience: ({ audience }: TokenSpec) =>
-    `the identity provider knows no audience ${JSON.stringify(audience)} that this agent's client may ask for: check audience and scopes of the route, and the client's scopes (tokenExchange.audience applies if no route has the host exactly as it was called); ${grants}`,
+    `the identity provider knows no audience ${JSON.stringify(audience)} that this agent's client may ask for: check audience and scopes of the route, and the client's scopes; ${grants}`,
   otherAudience: ({ audience }: TokenSpec) =>
     `the identity provider gives a token that is not for the audience ${JSON.stringify(audience)}: put the client scope that adds it in scopes of the route, or name only scopes if the host checks no audience; ${grants}`,
   disabled: ({ audience }: TokenSpec) =>

@@ -178,7 +178,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
     reasons: {
       SpiffeAvailable: 'Every pod that reported has its identity.',
       IdentityMissing:
-        'The pod that the message names has no SVID, or an expired one; the message quotes its sidecar. [What to do](../reference/sidecar.md#degraded-checks).',
+        'The pod that the message names has no SVID, or an expired one; the message quotes its sidecar. Check the SPIRE agent and the pod’s entry, as for [the check `spiffe-identity`](../reference/sidecar.md#degraded-checks).',
       SidecarsSilent: sidecarsSilent,
       SpiffeUnavailable:
         'The cluster has no CSI driver `csi.spiffe.io`. Install SPIRE with it, or set the feature gate `spiffeHelper: false`. Pods start without identity, unless `mtlsMode: strict`.',
@@ -199,7 +199,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       TokensChecked:
         "They have the issuer's keys and their OAuth client. A wrong issuer shows only once a token has come, and a wrong secret or an unknown client at the first exchange. Where the operator registers clients, `AudiencesGranted` says whether the targets allow that exchange in `spec.identity.callers`.",
       IssuerKeysMissing:
-        "The issuer's keys never came, or are too old: every call with a token is answered 503. The message has the address that was asked, and why it gave none. [What to do](../reference/sidecar.md#degraded-checks).",
+        "The issuer's keys never came, or are too old: every call with a token is answered 503. The message has the address that was asked, and why it gave none. Check that the identity provider runs, and its address, as for [the check `issuer-keys`](../reference/sidecar.md#degraded-checks).",
       IssuerMismatch:
         "No token has passed yet, and one was refused for its `iss` alone, though the issuer's keys signed it. That is usual where callers reach Keycloak under another address than pods do: set `identity.issuer`.",
       OAuthClientRefused:

@@ -21,7 +21,8 @@ export const inboundRemedies: Meanings<InboundRefusal> = {
   'not-yet-valid': 'Check the clocks of the nodes and of Keycloak.',
   'token-use': 'Send the access token.',
   bound: 'Turn off DPoP or certificate binding for the client.',
-  audience: "Check the agent's [audiences](../sidecar.md#audiences) and the mapper in Keycloak.",
+  audience:
+    "If an agent called, correct the `audience` of its [route](../sidecar.md#routes) to this one. For another caller, check its mapper in Keycloak and this agent's [audiences](../sidecar.md#audiences).",
   path: 'Remove ambiguous encodings from the path.',
   'mtls-required': 'Turn on [mutual TLS](../sidecar.md#mutual-tls) for the caller, or use `permissive` here.',
   'no-audience': 'Set an [audience](../sidecar.md#audiences).',
@@ -40,7 +41,7 @@ export const outboundRemedies: Meanings<OutboundRefusal> = {
     'Check that the session is active, and that Keycloak has [a fixed hostname](../sidecar.md#identity-provider).',
   forbidden: "Check that the token's audience includes the agent's client, the user's consent, and Keycloak's events.",
   misconfigured:
-    "Where the operator registers clients, see the AgentRuntime's condition `AudiencesGranted`. Otherwise check that the client has token exchange turned on, and that the audience is a client of the realm.",
+    'Check that a [route](../sidecar.md#routes) has this host. Where the operator registers clients, the condition `AudiencesGranted` then says whether its audience is granted. Otherwise check that the client has token exchange turned on, and that the audience is a client of the realm.',
   unavailable: "Check Keycloak and the agent's [client credentials](../sidecar.md#client-credentials).",
   itself: 'Send no token on calls within the pod.',
   loop: "In mode `proxy-sidecar`: call the application's port.",

@@ -1,5 +1,7 @@
 /** What to do, in the words of the reference. Of its Markdown, code stays code, and the pages that it links to are named at the end. */
 
+import { pageOf } from '../../api/manual.ts';
+
 const link = /\[([^\]]+)\]\(([^)]+)\)/g;
 
 export function Remedy({ text }: { readonly text: string | undefined }) {
@@ -12,9 +14,4 @@ export function Remedy({ text }: { readonly text: string | undefined }) {
       {pages.length > 0 && ` See ${pages.join(' and ')}.`}
     </p>
   );
-}
-
-/** Links are relative to the reference. */
-function pageOf(to: string): string {
-  return to.includes('://') ? to : `docs/reference/${to}`.replace('reference/../', '');
 }

@@ -15,9 +15,10 @@ export function RequestScreen({ id }: { readonly id: string }) {
     <div class="blank">
       <h1>No refusal is known by this id</h1>
       <p>
-        Sidecars report their newest refusals every 30 seconds, and this page keeps asking for <code>{id}</code>.
+        This page keeps asking for <code>{id}</code>. A report holds a pod's 12 newest refusals, so in a flood most are
+        missing here.
       </p>
-      <p>Allowed calls and older refusals are in the pods' logs, which {why} reads.</p>
+      <p>Allowed calls and all refusals are in the pods' logs, which {why} reads.</p>
     </div>
   );
   return (

@@ -24,6 +24,8 @@ export interface Report {
 }
 
 const longestText = 256;
+/** It ends with the remedy. */
+const longestDescription = 512;
 const highestCount = 1e12;
 /** The texts of a line that it may lack. */
 const optionalTexts = 'rule description user caller client method host path mcpMethod mcpName mcpVersion traceId'.split(
@@ -82,7 +84,9 @@ function refusalOf(line: JsonRecord): readonly AuditLine[] {
   const [target, requestId] = [textOf(line['target']), textOf(line['requestId'])];
   if (direction === undefined || reason === undefined || atMs === undefined) return [];
   if (line['decision'] !== 'refuse' || target === undefined || requestId === undefined) return [];
-  const texts = optionalTexts.map((name) => [name, textOf(line[name])] as const);
+  const texts = optionalTexts.map(
+    (name) => [name, textOf(line[name], name === 'description' ? longestDescription : longestText)] as const,
+  );
   return [
     {
       log: 'audit',
@@ -116,7 +120,7 @@ function timeOf(value: unknown): number | undefined {
   return Number.isNaN(atMs) ? undefined : atMs;
 }
 
-function textOf(value: unknown): string | undefined {
+function textOf(value: unknown, longest = longestText): string | undefined {
   if (typeof value !== 'string') return undefined;
-  return value.length <= longestText && /^[ -~]*$/.test(value) ? value : plainText(value, longestText);
+  return value.length <= longest && /^[ -~]*$/.test(value) ? value : plainText(value, longest);
 }

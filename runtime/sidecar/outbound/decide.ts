@@ -122,7 +122,15 @@ function unrouted(options: OutboundOptions, call: Call): Decision | Promise<Deci
   const { fallback, clock } = options;
   if (fallback === undefined || !isService(authority.host)) return outboundRefusal('no-route');
   if (subject.expiresAtMs <= clock.now().getTime()) return outboundRefusal('expired');
-  return exchanged(options, call, fallback, 'default');
+  return andThen(exchanged(options, call, fallback, 'default'), (decision) => withoutRoute(decision, fallback));
+}
+
+/** Nobody may have chosen the default audience, so the missing route is the first thing to tell. */
+function withoutRoute(decision: Decision, { audience }: TokenTarget): Decision {
+  if (decision.kind !== 'refuse' || !decision.description.includes(`audience ${JSON.stringify(audience)}`))
+    return decision;
+  const description = `no route has this host as it was called: add one to tokenExchange.routes, with the CLIENT-ID that rossoctl status shows for its agent as audience. The default, tokenExchange.audience, fails: ${decision.description}`;
+  return { ...decision, description };
 }
 
 function routed(options: OutboundOptions, call: Call, route: Route): Decision | Promise<Decision> {

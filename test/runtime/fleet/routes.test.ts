@@ -119,7 +119,7 @@ test('refusals are grouped by reason and target, the most frequent first, with i
     );
   assert.deepEqual(await groups('all'), [
     '9 denied team1/weather>billing denied-id Check the',
-    '5 audience often,rare>team1/weather newest-id Check the',
+    '5 audience often,rare>team1/weather newest-id If an age',
     '2 internal_error >team1/weather undefined Report it',
   ]);
   assert.doesNotMatch((await groups('counts')).join(), /-id/);

@@ -147,6 +147,16 @@ for (const [what, spec, expected] of rows) {
   });
 }
 
+test('if the default audience gets no token, the refusal begins with the missing route', async () => {
+  const said = async (authority: string, description: string) => {
+    const decision = await bed({}, { kind: 'misconfigured', code: '', description }).ask({ ...withToken, authority });
+    return decision.kind === 'refuse' ? decision.description : '';
+  };
+  const [unknown, refused] = ['there is no audience "downstream"', 'the secret is refused'];
+  assert.match(await said('other:8080', unknown), /^no route has this host .*tokenExchange\.routes.*"downstream"$/);
+  assert.deepEqual([await said('other:8080', refused), await said('tool-x', unknown)], [refused, unknown]);
+});
+
 test('the default token also goes only to the host’s address', async () => {
   const decision = await bed().ask({
     ...withToken,

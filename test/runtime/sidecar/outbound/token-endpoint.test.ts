@@ -152,7 +152,7 @@ for (const [what, reply, expected] of rows) {
 test('what is misconfigured is named', () => {
   const description = (reply: IdpAnswer, of = spec) =>
     (outcomeOf(reply, of) as { readonly description: string }).description;
-  assert.match(description(error(400, 'invalid_target')), /"tool-x".*tokenExchange\.audience/);
+  assert.match(description(error(400, 'invalid_target')), /"tool-x".*audience and scopes of the route/);
   assert.match(description(error(400, 'invalid_scope')), /"tool-aud".*tokenExchange\.scopes/);
   assert.match(description(error(401, 'invalid_client')), /client-secret\.txt/);
   assert.match(description(answer('', 404)), /TOKEN_URL/);
