@@ -1,7 +1,6 @@
 /** Runs the real Keycloak and SPIRE that the lab's pods need. Both run on this machine, outside the cluster. */
 
 import { ensureLabKeycloak } from '../../test/lab/keycloak/lab-keycloak.ts';
-import { endBeside } from '../../test/lab/owner.ts';
 import type { Report } from '../../test/lab/progress.ts';
 import { endSpireOfLab, type SpiffePlace, startSpireOfLab } from '../../test/lab/spire/lab-spire.ts';
 import { type DemoRealm, prepareRealm } from './realm.ts';
@@ -21,7 +20,7 @@ export interface Starting {
   readonly report: Report;
 }
 
-/** Starts both in parallel, reusing a running Keycloak. They run until `endServers` or until the lab is removed. */
+/** Starts both in parallel, reusing a running Keycloak. They run until the lab is removed. */
 export async function startBeside({ lab, withSpire, report }: Starting): Promise<Beside> {
   const [realm, spiffe] = await Promise.all([
     ensureLabKeycloak(lab, report).then((admin) => prepareRealm(lab, admin)),
@@ -34,9 +33,4 @@ async function startSpire(lab: string, report: Report): Promise<SpiffePlace> {
   // Rotated at half its lifetime, so that the demo can show the rotation.
   const assistant = { namespace, account: 'assistant', group: users.assistant, seconds: 90 };
   return (await startSpireOfLab(lab, report, [assistant])).place;
-}
-
-/** Stops both. Keycloak's data is kept for the next start. */
-export async function endServers(lab: string): Promise<void> {
-  await Promise.all([endBeside(lab, ['keycloak']), endSpireOfLab(lab)]);
 }

@@ -10,10 +10,11 @@ import { areBuilt } from '../../test/lab/build.ts';
 import { labKubeconfigPath } from '../../test/lab/locations.ts';
 import { ensureBusybox } from '../../test/lab/node/debian-program.ts';
 import { ensureNeeds, secondsFor } from '../../test/lab/preparation.ts';
+import { endSpireOfLab } from '../../test/lab/spire/lab-spire.ts';
 import { canRunNode } from '../../test/lab/up.ts';
 import { providerUrl } from '../../test/support/identity-provider.ts';
 import type { Authority } from '../../test/support/svid.ts';
-import { type Beside, endServers, startBeside } from './beside.ts';
+import { type Beside, startBeside } from './beside.ts';
 import { publishBundle } from './cards.ts';
 import { type Cluster, connect, DemoFailure, labCommand, runScript, withProgress } from './cluster.ts';
 import { writeAgentImage } from './images.ts';
@@ -32,7 +33,7 @@ Exit code 1: something was not as expected.
 
 A real Keycloak runs beside the lab, and a real SPIRE if it is built. With --context neither runs, and the calls are skipped.
 
-  --keep           leave both running; the first time this builds SPIRE, which takes minutes
+  --keep           leave SPIRE running, like Keycloak; the first time this builds it, which takes minutes
   --lab NAME       name of the lab (default demo)
   --only-platform  bring up the lab with the platform, Keycloak and SPIRE, leave them running, and stop there
   --only-images    bring up the lab, load the images of operator, sidecar and agent, and stop there
@@ -121,7 +122,7 @@ async function install(cluster: Cluster, authority: Authority, options: Omit<Pla
 async function leaveUsable(cluster: Cluster, beside: Beside | undefined): Promise<void> {
   tell.step('The platform is ready for your agents: card signatures are verified and reported, but not enforced');
   const isOver = beside !== undefined && !values.keep;
-  if (isOver) await endServers(beside.lab);
+  if (isOver) await endSpireOfLab(beside.lab);
   const spiffe = isOver ? 'none' : beside?.spiffe;
   await applyPlatform(cluster, { image: values.image, spiffe, hasKeycloak: beside !== undefined, areEnforced: false });
 }
@@ -157,15 +158,13 @@ async function runDemo(cluster: Cluster): Promise<void> {
 }
 
 function showNextSteps(lab: string, beside: Beside | undefined): void {
-  const isOver = !values.keep && !values['only-platform'];
-  const servers = beside?.spiffe === undefined ? 'Keycloak' : 'Keycloak and SPIRE';
-  const besides = beside === undefined ? '' : isOver ? `; ${servers} beside it ended` : `, with ${servers} beside it`;
-  tell.step(`Done. The cluster is still up${besides}`);
+  const hasSpire = beside?.spiffe !== undefined && (values.keep || values['only-platform']);
+  const servers = hasSpire ? 'Keycloak and SPIRE' : 'Keycloak';
+  tell.step(`Done. The cluster is still up${beside === undefined ? '' : `, with ${servers} beside it`}`);
   if (beside !== undefined) {
     tell.say('an agent of your own, from its program to its first answer:  docs/first-agent.md');
-    const starts = isOver ? ' (starts Keycloak again, which a new agent needs for its client)' : '';
     tell.say(`the traces of its calls (run it once before them, to start Jaeger):  ${labCommand(lab, 'trace')}`);
-    tell.say(`a token for an agent${starts}:  ${labCommand(lab, 'token')} CLIENT-ID`);
+    tell.say(`a token for an agent:  ${labCommand(lab, 'token')} CLIENT-ID`);
   }
   tell.say(`look around:  ${labCommand(lab, 'kubectl')} get agentruntimes,agentcards,networkpolicies,pods -A`);
   const rossoctl = `KUBECONFIG=${path.relative(process.cwd(), labKubeconfigPath(lab))} npx rossoctl`;

@@ -48,10 +48,7 @@ const expected: readonly (readonly [what: string, text: RegExp])[] = [
   ['another team is untouched', /weather +changed .* in force.*\n +billing +untouched/],
   ['the identity was replaced', /Meanwhile the identity has been replaced/],
   ['the Deployment is as it was', /byte for byte/],
-  [
-    'the end, and how many steps there were',
-    /\n24 of 24\. Done\. The cluster is still up; Keycloak and SPIRE beside it ended/,
-  ],
+  ['the end, and how many steps there were', /\n24 of 24\. Done\. The cluster is still up, with Keycloak beside it/],
 ];
 
 export function demoSuite(checkout: string): void {
@@ -73,10 +70,9 @@ export function demoSuite(checkout: string): void {
     assert.deepEqual(ways, ['closed', 'open', 'closed', 'open']);
   });
 
-  test('a token is to be had afterwards: Keycloak starts again, and knows whom it knew', async () => {
+  test('Keycloak stays, and a token is to be had afterwards', async () => {
     const { besideLab } = (await import(path.join(checkout, 'test/lab/owner.ts'))) as typeof Owner;
     const { labToken } = (await import(path.join(checkout, 'test/lab/keycloak/lab-keycloak.ts'))) as typeof LabKeycloak;
-    assert.deepEqual(besideLab(lab), []);
     const [, claims = ''] = (await labToken(lab, assistant, () => {})).split('.');
     const { aud, iss } = JSON.parse(String(Buffer.from(claims, 'base64url'))) as Readonly<Record<string, unknown>>;
     assert.equal(iss, 'http://keycloak.idp.svc:8080/realms/agents');
@@ -85,6 +81,11 @@ export function demoSuite(checkout: string): void {
       besideLab(lab).map(({ component }) => component),
       ['keycloak'],
     );
+  });
+
+  test('no agent needs anybody afterwards', async () => {
+    const status = ['bin/rossoctl.js', 'status', '--wait', '2m', '--strict', '--kubeconfig', `.lab/${lab}/kubeconfig`];
+    assert.match(await runToEnd(process.execPath, status, { cwd: checkout }), /assistant .* ok/);
   });
 
   test('no temporary file is left', () => assert.deepEqual(readdirSync(work), []));
