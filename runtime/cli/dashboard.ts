@@ -1,10 +1,12 @@
 /** `rossoctl dashboard`: serves the operator's fleet page on loopback, until the user ends it. */
 
 import type { NamespacesAnswer } from '../api/fleet.ts';
+import { liveReader } from '../engine/client/client.ts';
 import { errorCode, sentenceOf } from '../process/errors.ts';
 import { type Arguments, givenNamespace, valueOf } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
 import { type Api, unreadable, withApi } from './cluster/connection.ts';
+import { refuseUnknownNamespace } from './cluster/status-read.ts';
 import type { Terminal } from './command.ts';
 import { openBrowser } from './dashboard/browser.ts';
 import { usualPort } from './dashboard/port.ts';
@@ -45,6 +47,11 @@ function chosenPort(given: Arguments): number | undefined {
 
 /** Fails now, in the terminal, for whatever will not pass by itself. */
 async function reach(api: Api, choice: FleetChoice): Promise<FleetClient> {
+  if (choice.namespace !== undefined) {
+    await refuseUnknownNamespace(liveReader(api.client), choice.namespace).catch((error: unknown) => {
+      throw unreadable(error, choice.namespace);
+    });
+  }
   const fleet = await openFleet(api, choice).catch((error: unknown) => {
     throw unreadable(error, choice.namespace);
   });

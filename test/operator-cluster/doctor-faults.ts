@@ -134,6 +134,11 @@ export async function faultsOneByOne(bed: OperatorBed): Promise<void> {
       { 'namespace-defaults': /^warning: ConfigMap default\/own has the label rossoctl\.io\/defualts/ },
     ],
     [
+      "a namespace's defaults have a misspelt key",
+      () => added(namespaceDefaults('default', 'identity: { bypasPaths: [] }')),
+      { 'namespace-defaults': /^failed: ConfigMap default\/.*bypasPaths/ },
+    ],
+    [
       'a CRD is older',
       async () => {
         const field = '/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/conditions';

@@ -1,14 +1,34 @@
-/** Finds ConfigMaps that look like a namespace's defaults but do not count, because their label is not quite right. */
+/** Finds defaults of namespaces that are invalid, or that do not count because their label is not quite right. */
 
-import { type Outcome, ok, warning } from '../../api/checks.ts';
+import { failed, type Outcome, ok, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import { labels } from '../../api/names.ts';
+import { layersOf } from '../../config/namespace-layers.ts';
 import { suggestion } from '../../config/suggest.ts';
 import { eachPage } from '../../engine/client/client.ts';
 import type { ObjectMeta } from '../../engine/types.ts';
+import { readPlatformConfigMaps } from '../cluster/configuration.ts';
 import type { Cluster } from './check.ts';
 
-export async function namespaceDefaults({ client, namespace }: Cluster): Promise<Outcome> {
+export async function namespaceDefaults(cluster: Cluster): Promise<Outcome> {
+  const [problem, ...further] = await invalidDefaults(cluster);
+  if (problem === undefined) return misspeltLabels(cluster);
+  return failed(`${problem.message}${further.length === 0 ? '' : `; and ${further.length} more`}`);
+}
+
+async function invalidDefaults({ reader, namespace: only, operatorNamespace }: Cluster) {
+  const [labelled, platform] = await Promise.all([
+    reader.list(kinds.configMap, { namespace: only, labels: `${labels.defaults}=true` }),
+    readPlatformConfigMaps(reader, operatorNamespace),
+  ]);
+  return [...Map.groupBy(labelled, ({ metadata }) => metadata.namespace ?? '')]
+    .flatMap(
+      ([namespace, own]) => layersOf({ operatorNamespace, namespace, configMaps: [...platform, ...own] }).problems,
+    )
+    .filter(({ source }) => source.layer === 'namespace');
+}
+
+async function misspeltLabels({ client, namespace }: Cluster): Promise<Outcome> {
   const found: string[] = [];
   const where = { namespace, labels: `${labels.defaults}!=true`, metadataOnly: true };
   await eachPage(client, kinds.configMap, where, {
@@ -16,7 +36,8 @@ export async function namespaceDefaults({ client, namespace }: Cluster): Promise
     take: (page) => void found.push(...page.flatMap(({ metadata }) => mistakeOf(metadata))),
   });
   const [first, ...more] = found;
-  if (first === undefined) return ok(`No ConfigMap has a misspelt label ${labels.defaults}.`);
+  if (first === undefined)
+    return ok(`The defaults of namespaces are valid, and no ConfigMap has a misspelt label ${labels.defaults}.`);
   const others = more.length === 0 ? '' : ` ${more.length} more have such a mistake.`;
   return warning(`${first}, so it sets no defaults. The label is ${labels.defaults}: "true".${others}`);
 }

@@ -134,8 +134,9 @@ export const rows: readonly Row[] = [
     id: 'namespace-defaults',
     group: 'settings',
     look: namespaceDefaults,
-    looksAt: 'ConfigMaps with a label or annotation that is nearly `rossoctl.io/defaults: "true"`.',
-    remedy: 'Correct the label.',
+    looksAt:
+      'The defaults of namespaces, and ConfigMaps with a label or annotation that is nearly `rossoctl.io/defaults: "true"`.',
+    remedy: 'Correct the named line, or the label.',
   },
   {
     id: 'dns-names',

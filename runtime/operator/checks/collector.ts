@@ -17,7 +17,10 @@ export async function collector({ config: { trace }, unresolved, timeoutMs }: As
   const whyNot = (error: unknown) => (signal.aborted ? `no answer within ${timeoutMs / 1_000} s` : failureOf(error));
   const why = name ? `its name ${name.why}` : await exporters[protocol](url, signal).catch(whyNot);
   if (why === undefined) return ok(`${endpoint} accepts traces by ${protocol}.`);
-  if (endpoint === compiledDefaults.trace.endpoint) {
+  if (
+    endpoint === compiledDefaults.trace.endpoint &&
+    (name !== undefined || protocol === compiledDefaults.trace.protocol)
+  ) {
     return warning(
       `No collector is at the default address ${endpoint} (${why}). For traces set trace.endpoint; to do without, trace.sampling.type: never.`,
     );
