@@ -4,7 +4,7 @@ import { availableParallelism, cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Each may hold a cluster in memory, and all may stop waiting at once. */
-const most = 10;
+const most = 8;
 const least = Math.min(most, availableParallelism());
 
 /** Starts the jobs in order: one a core, and another whenever a tenth of a core has been idle. */

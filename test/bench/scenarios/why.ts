@@ -60,13 +60,14 @@ async function createPods(client: Client, names: readonly string[], { address, p
   const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { namespace: 'default', name: 'default' } };
   await client.create(kinds.serviceAccount, account);
   const proxy = { name: containers.envoyProxy, image: 'none' };
+  const spec = { nodeName: 'node', containers: [proxy] };
   await inParallel(names, 8, async (name) => {
     const metadata = { namespace: 'default', name, labels: { [labels.type]: 'agent' } };
     await client.create(kinds.pod, {
       apiVersion: 'v1',
       kind: 'Pod',
       metadata,
-      spec: { nodeName: 'node', containers: [proxy] },
+      spec,
     });
     const containerStatuses = [{ ...proxy, imageID: '', ready: true, restartCount: 0, state: { running: {} } }];
     await client.mergePatch(
