@@ -3,7 +3,7 @@
 import { sha256Hex } from '../../encoding/digest.ts';
 import type { Json, JsonObject } from '../../encoding/strict-json.ts';
 import type { Bearer } from '../decision.ts';
-import { cleanText } from './text.ts';
+import { cleanText, copyOf } from './text.ts';
 
 /** Called once a token; the caches keep the result. */
 export function bearerOf(claims: JsonObject): Bearer {
@@ -25,8 +25,7 @@ function isClientsOwn({ sub, azp, client_id: clientId, preferred_username: name,
   return sub === client || (sid === undefined && name === `service-account-${client.toLowerCase()}`);
 }
 
-/** A copy, since a part of a string keeps all of the claims in memory. */
 function textOf(claim: Json | undefined): string | undefined {
   const text = typeof claim === 'string' ? cleanText(claim) : '';
-  return text === '' ? undefined : Buffer.from(text).toString();
+  return text === '' ? undefined : copyOf(text);
 }

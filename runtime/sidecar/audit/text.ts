@@ -16,13 +16,19 @@ export function cleanText(text: string): string {
   return plain.includes('eyJ') ? plain.replaceAll(jwt, '[token]') : plain;
 }
 
+/** A copy for keeping: a part of a string keeps all of that string in memory. */
+export function copyOf(part: string): string {
+  return Buffer.from(part).toString();
+}
+
 /** Without query, fragment and parameters, such as `;jsessionid=`. */
 export function pathOf(sent: string): string {
   const end = sent.search(/[?#;]/);
-  return cleanText(end === -1 ? sent : sent.slice(0, end));
+  return cleanText(end === -1 ? sent : copyOf(sent.slice(0, end)));
 }
 
 /** Host and port, without a user and password before them. */
 export function hostOf(authority: string): string {
-  return pathOf(authority.slice(authority.lastIndexOf('@') + 1));
+  const at = authority.lastIndexOf('@');
+  return pathOf(at === -1 ? authority : copyOf(authority.slice(at + 1)));
 }

@@ -1,6 +1,7 @@
 /** The ids that a decided request is known by, and the headers that carry them on. */
 
 import type { RandomIds } from '../../process/random-ids.ts';
+import { copyOf } from '../audit/text.ts';
 import type { RequestHead } from '../decision.ts';
 
 export interface Stamp {
@@ -23,8 +24,9 @@ export const stampSize = { count: 2, bytes: 160 } as const;
 
 /** The id that came with a request, unless it is unfit for a log. */
 export function sentRequestId({ values }: RequestHead): string | undefined {
-  const id = values(requestIdHeader)[0]?.slice(0, requestIdLength);
-  return id !== undefined && /^[!-~]+$/.test(id) ? id : undefined;
+  const [sent = ''] = values(requestIdHeader);
+  const id = sent.length > requestIdLength ? copyOf(sent.slice(0, requestIdLength)) : sent;
+  return /^[!-~]+$/.test(id) ? id : undefined;
 }
 
 /** For a request that is not traced: it goes on as it is. */

@@ -1,5 +1,7 @@
 /** The header `traceparent` of W3C Trace Context. */
 
+import { copyOf } from '../audit/text.ts';
+
 export interface SpanContext {
   /** 32 hex digits. */
   readonly traceId: string;
@@ -21,8 +23,7 @@ export function contextOf(values: readonly string[]): SpanContext | undefined {
   const [text] = values;
   if (text === undefined || values.length > 1 || !form.test(text)) return undefined;
   const flags = Number.parseInt(text.slice(53, traceparentLength), 16);
-  // A part of a long string would keep all of it in memory.
-  const own = text.length === traceparentLength ? text : Buffer.from(text).toString('latin1', 0, traceparentLength);
+  const own = text.length === traceparentLength ? text : copyOf(text.slice(0, traceparentLength));
   return { traceId: own.slice(3, 35), spanId: own.slice(36, 52), isSampled: flags % 2 === 1, isRandom: flags % 4 > 1 };
 }
 
