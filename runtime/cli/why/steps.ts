@@ -92,11 +92,13 @@ function lineOf(
   { agent }: Source,
 ): AuditLine {
   const reason = /^rossoctl_(\w+)$/.exec(details)?.[1]?.replaceAll('_', '-');
+  // The sidecar also answers one request itself that it does not refuse.
+  const isRefused = reason !== undefined && reason !== 'resource-metadata';
   const [caller, target] = direction === 'inbound' ? [peer, agent] : [agent, authority ?? ''];
   return {
     log: 'audit',
     time,
-    ...(reason === undefined ? { decision: 'allow', reason: '' } : { decision: 'refuse', reason, status }),
+    ...(isRefused ? { decision: 'refuse', reason, status } : { decision: 'allow', reason: reason ?? '' }),
     direction,
     ...(caller === undefined ? {} : { caller }),
     target,

@@ -35,19 +35,22 @@ function cellsOf(step: Step): readonly string[] {
   return [time.slice(11, 23), `${from} → ${target}`, call.trim(), outcomeOf(step), where];
 }
 
+/** By the destination, or by the sidecar in its place. */
+const isAnswered = (details: string): boolean => details === 'via_upstream' || details === 'rossoctl_resource_metadata';
+
 function outcomeOf({ line, answer }: Step): string {
   const sum = line.count === undefined ? '' : ` (newest of ${line.count})`;
   if (line.decision === 'refuse') return `REFUSED ${line.status ?? ''} ${line.reason}${sum}`;
   const allowed = line.reason === '' ? 'allowed' : `allowed (${line.reason})`;
   if (answer === undefined) return `${allowed}${sum}`;
-  return answer.details === 'via_upstream'
+  return isAnswered(answer.details)
     ? `${allowed}, answered ${answer.status}`
     : `${allowed}, FAILED ${answer.status || 'without an answer'}`;
 }
 
 function adviceOf({ line, answer, remedy }: Step): readonly string[] {
   if (line.decision === 'refuse') return advice('  ', line.description, remedy);
-  if (answer === undefined || answer.details === 'via_upstream') return [];
+  if (answer === undefined || isAnswered(answer.details)) return [];
   return [`  Envoy says ${answer.details}. See "Proxy errors" in docs/reference/sidecar.md.`];
 }
 

@@ -126,6 +126,12 @@ test('a call that was let through and then failed says so; a restarted container
   assert.match(err, /1 of 2 logs could not be read, such as that of team1\/other-abc-1: .*no way/);
 });
 
+test("the sidecar's answer where to log in is neither a refusal nor a failure", async (t) => {
+  const answered = access(100, { status: 200, details: 'rossoctl_resource_metadata' });
+  const { out } = await (await cluster(t, { logs: { weather: [answered] } }))('why', requestId);
+  assert.match(out, /allowed \(resource-metadata\), answered 200 .*\n$/);
+});
+
 test('what a caller wrote cannot steer the terminal', async (t) => {
   const text = 'x\u001b[2J\r\n\u202e';
   const run = await cluster(t, {
