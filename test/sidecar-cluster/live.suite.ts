@@ -139,8 +139,10 @@ export function liveSuite(node: () => SidecarNode): void {
       const [step, other] = (JSON.parse(out) as { steps: Step[] }).steps;
       assert.deepEqual([err, step?.line.reason, step?.answer, other], ['', 'malformed', undefined, undefined]);
     });
-    const { out } = await rossoctl('why', 'http://agent.live.svc:8080/');
-    assert.match(out, /is the agent live\/agent[^]*with the audience agent or added[^]*1 × malformed/);
+    await untilSucceeds(async () => {
+      const { out } = await rossoctl('why', 'http://agent.live.svc:8080/');
+      assert.match(out, /is the agent live\/agent[^]*with the audience agent or added[^]*1 × malformed/);
+    });
   });
 
   test('keys that cannot be fetched are waited for: the pod keeps its settings, and says which one is at fault', async () => {
