@@ -19,6 +19,7 @@ import type { SumsReader } from '../fleet/reports/sums.ts';
 import { createRoutes, type RoutesOptions } from '../fleet/routes.ts';
 import type { Sources } from '../fleet/views/sources.ts';
 import { networkPolicies } from '../network-policy/watch.ts';
+import { hostAndPort } from '../polling/failure.ts';
 import type { LedgerReader } from '../workload/sidecars/ledger-types.ts';
 import { type ChecksOptions, makeChecks } from './checks/checks.ts';
 import type { PodSkew } from './checks/clocks.ts';
@@ -73,7 +74,7 @@ export function fleetSites(options: FleetOptions): readonly Site[] {
 
 /** Where other replicas reach this one's webhooks, if that is known. */
 export function replicaAddress({ podIp, webhookPort }: FleetOptions['settings']): string | undefined {
-  return podIp === '' ? undefined : `${podIp.includes(':') ? `[${podIp}]` : podIp}:${webhookPort}`;
+  return podIp === '' ? undefined : hostAndPort({ address: podIp, port: webhookPort });
 }
 
 function skewsOf(sums: SumsReader): readonly PodSkew[] {

@@ -1,9 +1,9 @@
 /** Builds the fleet page from its sources. In the operator's bundle `scripts/bundle.ts` replaces this module by its result. */
 
-import { createHash } from 'node:crypto';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { type PageFileName, type PageFiles, pageFileTypes } from '../api/fleet-page.ts';
+import { sha256Hex } from '../encoding/digest.ts';
 
 /** The same sources give the same bytes. */
 export async function pageFiles(): Promise<PageFiles> {
@@ -21,7 +21,7 @@ export async function pageFiles(): Promise<PageFiles> {
   });
   const files = outputFiles.map(({ path: file, contents }) => {
     const name = path.basename(file) as PageFileName;
-    const etag = `"${createHash('sha256').update(contents).digest('hex').slice(0, 16)}"`;
+    const etag = `"${sha256Hex(contents).slice(0, 16)}"`;
     return [name, { type: pageFileTypes[name], gzip: gzipSync(contents, { level: 9 }), etag }];
   });
   return Object.fromEntries(files) as PageFiles;

@@ -4,6 +4,7 @@ import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { AgentRow, AgentsAnswer, FleetTrouble, Stamp } from '../../api/fleet.ts';
 import type { Pod } from '../../api/kubernetes.ts';
 import { containers } from '../../api/names.ts';
+import { containerOf } from '../../config/injection/components.ts';
 import { states, type Trouble } from '../../diagnosis/agent-state.ts';
 import { agentJudge, type ClusterView, podsByRuntime } from '../../diagnosis/agent-states.ts';
 import { agentRuntimeMeanings } from '../../diagnosis/meanings/agent-runtime.ts';
@@ -53,13 +54,8 @@ export function rowMaker(view: ClusterView, sources: Sources): (runtime: AgentRu
 
 /** A sidecar without calls sends nothing, so one that has reported once is silent only without its stream. */
 export function isSilent(pod: Pod, { sums, ledger }: Sources): boolean {
-  const {
-    metadata: { uid = '' },
-    spec,
-  } = pod;
-  const hasProxy = [...(spec.initContainers ?? []), ...spec.containers].some(
-    ({ name }) => name === containers.envoyProxy,
-  );
+  const { uid = '' } = pod.metadata;
+  const hasProxy = containerOf(pod, containers.envoyProxy) !== undefined;
   return hasProxy && isRunning(pod) && (ledger.of(uid)?.isConnected !== true || sums.pod(uid) === undefined);
 }
 
