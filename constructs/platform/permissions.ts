@@ -7,7 +7,7 @@ import type { AgentPlatformProps } from '../agent-platform-props.ts';
 import { registrationUse } from './oauth-clients.ts';
 import { trustBundleOf } from './verification.ts';
 
-/** Access to the certificate Secret, the trust bundle and NetworkPolicies is granted only if the install uses them. */
+/** The rights of an optional feature are granted only if the install uses it. */
 export function allPermissions(props: Partial<AgentPlatformProps>): readonly Permission[] {
   const { deploymentName = install.deployment, instance, certificates = 'self-managed', verification = {} } = props;
   return permissionsFor({
