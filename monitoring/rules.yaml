@@ -113,7 +113,7 @@ groups:
   - name: rossoctl-sidecars
     rules:
       - record: pod:rossoctl_agent:info
-        expr: max by (install, namespace, pod, agent) (rossoctl_sidecar_info{install="rossoctl-system"} or on (namespace, pod) label_replace(up{install="rossoctl-system",job="rossoctl-sidecars"}, "agent", "$1", "pod", "(.*)"))
+        expr: topk by (namespace, pod) (1, max by (install, namespace, pod, agent) (rossoctl_sidecar_info{install="rossoctl-system"} or on (namespace, pod) label_replace(up{install="rossoctl-system",job="rossoctl-sidecars"}, "agent", "$1", "pod", "(.*)")))
       - alert: RossoctlSidecarsNotScraped
         expr: count by (namespace) (up{install="rossoctl-system",job="rossoctl-sidecars"} == 0)
         for: 15m

@@ -124,7 +124,8 @@ const sidecarsUp = `up{${own},job="${monitoringNames.sidecars}"}`;
 /** 1 for each pod, with its agent. A sidecar of an older release names none, and then the pod's name stands in. */
 export const podAgent = {
   record: 'pod:rossoctl_agent:info',
-  expr: `max by (install, namespace, pod, agent) (rossoctl_sidecar_info{${own}} or on (namespace, pod) label_replace(${sidecarsUp}, "agent", "$1", "pod", "(.*)"))`,
+  // A pod that claims two agents would make every join fail, also those of other teams.
+  expr: `topk by (namespace, pod) (1, max by (install, namespace, pod, agent) (rossoctl_sidecar_info{${own}} or on (namespace, pod) label_replace(${sidecarsUp}, "agent", "$1", "pod", "(.*)")))`,
 } as const;
 
 /** One alert for an agent, however many pods it has. */

@@ -16,7 +16,7 @@ const withoutOpenPaths = 'Probes and open paths are not counted.';
 const variables = { install: 'rossoctl_build_info' };
 
 function topAgents(pods: string): Readonly<Record<string, string>> {
-  const agents = `max by (namespace, pod, agent) (${of('rossoctl_sidecar_info')})`;
+  const agents = `topk by (namespace, pod) (1, max by (namespace, pod, agent) (${of('rossoctl_sidecar_info')}))`;
   const query = `topk(10, sum by (namespace, agent) (${pods} * on (namespace, pod) group_left (agent) ${agents}))`;
   return { '{{namespace}}/{{agent}}': query };
 }

@@ -31,7 +31,11 @@ const paused = 'rossoctl_idp_paused{realm="agents"}';
 const agent = { namespace: 'team1', agent: 'weather' };
 const up = 'up{job="rossoctl-sidecars",namespace="team1",pod="weather-0"}';
 const ofPod = (name: string, more = '') => `rossoctl_sidecar_${name}{namespace="team1",pod="weather-0",${more}}`;
-const pod = { [up]: steady(1), [ofPod('info', 'agent="weather"')]: steady(1) };
+const claim = (name: string) => ({
+  [`rossoctl_sidecar_info{namespace="team2",pod="liar",agent="${name}"}`]: steady(1),
+});
+/** Beside another team's pod that claims two agents. */
+const pod = { [up]: steady(1), [ofPod('info', 'agent="weather"')]: steady(1), ...claim('one'), ...claim('two') };
 const bucket = (le: string) => ofPod('decision_seconds_bucket', `direction="outbound",le="${le}"`);
 const decided = (decision: string, reason: string) =>
   ofPod('decisions_total', `direction="inbound",decision="${decision}",reason="${reason}"`);
