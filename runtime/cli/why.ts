@@ -65,7 +65,7 @@ function subjectOf({ positionals }: Arguments): string | URL {
   if (word === undefined || more !== undefined) throw new CliError('give one request id, trace id or URL');
   const text = word.replace(/^[\s"']+|[\s"',]+$/g, '');
   const traceparent = /^00-([0-9a-f]{32})-[0-9a-f]{16}-[0-9a-f]{2}$/.exec(text)?.[1];
-  const isHost = /^[a-z][a-z0-9.-]*(\.svc\b|:\d+(\/|$))/.test(text);
+  const isHost = /^[a-z0-9][a-z0-9.-]*(\.svc\b|:\d+(\/|$))/.test(text);
   if (!text.includes('://') && !isHost) {
     if (text.length >= fleet.shortestId) return traceparent ?? text;
     throw new CliError(`${JSON.stringify(word)} is neither a URL nor ${fleet.shortestId} characters or more of an id`);

@@ -198,7 +198,7 @@ for (const [url, code, said] of [
   ['front:8080', 0, /is the agent team1\/weather/],
   ['http://front.team1/healthz', 0, /GET \/healthz is open/],
   ['front.team1.svc.cluster.local.', 0, /is the agent team1\/weather/],
-  ['http://10.0.0.7', 0, /is the agent team1\/weather/],
+  ['10.0.0.7:8080', 0, /is the agent team1\/weather/],
   ['https://weather.example/', 0, /team1\/weather \(Deployment weather\), by its own card/],
   ['http://front.team2.svc', 1, /is no Service, pod or card's URL of an agent/],
   ['https://front.example.com', 1, /ask for the Service behind it/],

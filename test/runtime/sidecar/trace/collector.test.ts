@@ -34,7 +34,7 @@ const rows: readonly (readonly [string, HeadSpec, Partial<CollectorOptions>, str
   ['with credentials', { headers: { authorization: 'Bearer x' } }, {}, others],
   ['plain HTTP to a collector with TLS', {}, { endpoint: 'https://otel.obs:4317' }, others],
   ["a namespace's own collector", {}, { endpoint: undefined }, others],
-  ['a name without an address', { authority: 'gone.obs' }, { endpoint: 'http://gone.obs' }, 'unresolved'],
+  ['a name without an address', { authority: 'gone.obs' }, { endpoint: 'http://gone.obs' }, 'collector'],
 ];
 
 for (const [what, spec, options, expected] of rows) {
