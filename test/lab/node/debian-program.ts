@@ -5,6 +5,7 @@ import { cacheDir } from '../../../scripts/cache-dir.ts';
 import { LabError } from '../lab-error.ts';
 import { type Report, timed } from '../progress.ts';
 import { runCommand } from '../run-command.ts';
+import { withApt } from './packages.ts';
 
 interface DebianProgram {
   readonly debianPackage: string;
@@ -35,7 +36,7 @@ async function ensureProgram({ debianPackage, anyOf }: DebianProgram, report: Re
     mkdirSync(join(cacheDir(), name), { recursive: true });
     const workDir = mkdtempSync(join(cacheDir(), name, 'fetch-'));
     try {
-      await download(workDir, debianPackage);
+      await download(workDir, debianPackage, report);
       const archive = readdirSync(workDir).find((file) => file.endsWith('.deb'));
       if (archive === undefined) throw new LabError(`apt-get download left no ${debianPackage} package`);
       await runCommand('dpkg-deb', ['-x', join(workDir, archive), join(workDir, 'content')]);
@@ -51,12 +52,14 @@ async function ensureProgram({ debianPackage, anyOf }: DebianProgram, report: Re
 }
 
 // The package lists may be absent or name a release that is no longer served.
-async function download(workDir: string, debianPackage: string): Promise<void> {
+async function download(workDir: string, debianPackage: string, report: Report): Promise<void> {
   const parameters = ['download', '-q', debianPackage];
   try {
     await runCommand('apt-get', parameters, { cwd: workDir });
   } catch {
-    await runCommand('apt-get', ['update', '-q']);
-    await runCommand('apt-get', parameters, { cwd: workDir });
+    await withApt(report, async () => {
+      await runCommand('apt-get', ['update', '-q']);
+      await runCommand('apt-get', parameters, { cwd: workDir });
+    });
   }
 }

@@ -37,8 +37,12 @@ export async function ensureNodePackages(report: Report): Promise<void> {
 
 /** `missing` is asked when it is this process's turn. */
 export async function installPackages(missing: () => readonly string[], report: Report): Promise<void> {
-  const waiting = () => report('waiting for another process that installs packages');
-  await exclusively('packages of a node', waiting, () => install(missing(), report));
+  await withApt(report, () => install(missing(), report));
+}
+
+/** `apt-get update` and `install` fail while another of them runs. */
+export function withApt<T>(report: Report, use: () => Promise<T>): Promise<T> {
+  return exclusively('packages of a node', () => report('waiting for another process that installs packages'), use);
 }
 
 /** Whether nothing would be installed. */
