@@ -70,7 +70,7 @@ export async function measureSidecarCpu(world: World): Promise<Finding> {
       : `AuthBridge, the public data plane in Go (rossoctl/cortex, commit ${commitOf(authBridge)}), takes its turns in two more such pods, behind the same Envoy and listener. It runs \`jwt-validation\` with a local key set, records sessions as by default, and logs errors only. It verifies the signature for each call. Its chart has Envoy send it the headers of the response too.`;
   return {
     title,
-    how: `Two pods as in "sidecar: calls through Envoy", each with its sidecar in a process of its own that has the image's Node flags: this revision, and ${formerRevision}, whose processor used \`node:http2\` and the generated codec. They take turns for ${ours.length} rounds of 1.5 s with ${connections} connections, so other work on the machine slows all. The token was verified, or exchanged, before. ${peer}`,
+    how: `Two pods as in "sidecar: calls through Envoy", each with its sidecar in a process of its own that has the image's Node flags: this revision, and ${formerRevision}, whose processor used \`node:http2\` and the generated codec. They take turns for ${ours.length} rounds of 1.5 s with ${connections} connections, so other work on the machine slows all. The token was verified, or exchanged, before. Our sidecar writes no audit line and no span here; "sidecar: spans and audit lines" has what they add. ${peer}`,
     figures: [
       ...compared('inbound', ours, before),
       ...peerVariants.flatMap(({ name }, at) => besidePeer(name, ours, theirs[at] ?? [])),

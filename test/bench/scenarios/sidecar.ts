@@ -168,7 +168,7 @@ export async function measureSidecar(world: World): Promise<Finding> {
   await end();
   return {
     title,
-    how: `The Envoy that is injected, in a network namespace like a pod's, its traffic captured. Discovery, processor and rules are in this process; caller, application, tool and token endpoint are one process each, on the same cores. ${concurrencies.join(', ')} connections, each one call after another for ${world.size(40) / 10} s after a second of warming up; no access log; the rules and the token are those of "sidecar: rules". "Direct" is the same call past Envoy; "rules off" is Envoy with the same listeners, asking nobody. The last row of each kind has a signature verified, or a token exchanged by HTTP, for every call: the dearest there is.`,
+    how: `The Envoy that is injected, in a network namespace like a pod's, its traffic captured. Discovery, processor and rules are in this process; caller, application, tool and token endpoint are one process each, on the same cores. ${concurrencies.join(', ')} connections, each one call after another for ${world.size(40) / 10} s after a second of warming up; no access log, audit line or span; the rules and the token are those of "sidecar: rules". "Direct" is the same call past Envoy; "rules off" is Envoy with the same listeners, asking nobody. The last row of each kind has a signature verified, or a token exchanged by HTTP, for every call: the dearest there is.`,
     figures,
   };
 }
