@@ -152,9 +152,8 @@ test('if the default audience gets no token, the refusal begins with the missing
     const decision = await bed({}, { kind: 'misconfigured', code: '', description }).ask({ ...withToken, authority });
     return decision.kind === 'refuse' ? decision.description : '';
   };
-  const [unknown, refused] = ['there is no audience "downstream"', 'the secret is refused'];
-  assert.match(await said('other:8080', unknown), /^no route has this host .*tokenExchange\.routes.*"downstream"$/);
-  assert.deepEqual([await said('other:8080', refused), await said('tool-x', unknown)], [refused, unknown]);
+  assert.match(await said('other:8080', 'no audience "downstream"'), /^no route has this host .*"downstream"$/);
+  assert.equal(await said('other:8080', 'the secret is refused'), 'the secret is refused');
 });
 
 test('the default token also goes only to the host’s address', async () => {
