@@ -14,8 +14,8 @@ import { untilSucceeds } from '../support/until.ts';
 import { namespaceDefaults, putConfigMap, runtimeFor } from '../support/workload-objects.ts';
 import { bedIn, type SidecarBed, type SidecarNode, startIssuerAndTool } from './bed.ts';
 import { deployment, service } from './objects.ts';
-import { agent, steadyCaller } from './programs.ts';
-import { callsTo, untilAnswered } from './steady-calls.ts';
+import { agent } from './programs.ts';
+import { callerOf, callsTo, untilAnswered } from './steady-calls.ts';
 
 const namespace = 'live';
 const urlOf = (path: string) => `http://agent.${namespace}.svc.cluster.local.:8080/${path}`;
@@ -59,13 +59,11 @@ export function liveSuite(node: () => SidecarNode): void {
     bed = await bedIn(node(), namespace);
     const tokenFor = await startIssuerAndTool(bed);
     token = await tokenFor('agent');
-    const CALLS = JSON.stringify({ [urls.kept]: token, [urls.opened]: '', [urls.added]: await tokenFor('added') });
+    const tokens = { [urls.kept]: token, [urls.opened]: '', [urls.added]: await tokenFor('added') };
     await allow('agent');
     await applyAll(bed.client, [own, service(namespace, 'agent')]);
     pod = await bed.untilInjected('agent');
-    await applyAll(bed.client, [
-      deployment({ namespace, name: 'caller', program: ['-e', steadyCaller], env: { CALLS } }),
-    ]);
+    await applyAll(bed.client, [callerOf(namespace, tokens)]);
     await untilAnswered(bed, urls.kept, 200);
     await succeeds('proxy-status', '--wait');
   });

@@ -15,6 +15,7 @@ export interface App {
   /** Its check alone, without timing. */
   readonly readinessProbe?: object;
   readonly volumeMounts?: readonly object[];
+  readonly resources?: object;
   /** More labels of the pod. */
   readonly labels?: Readonly<Record<string, string>>;
   /** More of the pod's spec. */
@@ -23,7 +24,7 @@ export interface App {
 
 /** One pod that runs a program in the container `app`, which may serve at port 8080. */
 export function deployment({ namespace, name, program, env = {}, ...more }: App): Written {
-  const { readinessProbe, volumeMounts, labels, pod } = more;
+  const { readinessProbe, volumeMounts, resources, labels, pod } = more;
   const app = {
     name: 'app',
     image: sidecarImage,
@@ -40,6 +41,7 @@ export function deployment({ namespace, name, program, env = {}, ...more }: App)
     },
     readinessProbe: readinessProbe && { ...readinessProbe, ...patientProbe },
     volumeMounts,
+    resources,
   };
   return {
     apiVersion: 'apps/v1',

@@ -87,13 +87,28 @@ export function slowAgent(seconds: number): string {
   }).listen(8080), ${seconds * 1000});`;
 }
 
-/** Calls each URL of the JSON object CALLS with its token five times a second, keeping its connections, and prints each result as a line of JSON. */
+/**
+ * Calls each URL of the JSON object CALLS with its token five times a second, keeping its connections, and prints each result as a line of
+ * JSON. While it is stalled it cannot see that an idle connection was closed, so then, and only then, it repeats a call that found one so.
+ */
 export const steadyCaller = `
+let [tickMs, stallEndMs] = [Date.now(), 0];
+function tick() {
+  if (Date.now() - tickMs > 1000) stallEndMs = Date.now();
+  tickMs = Date.now();
+}
 for (const [url, token] of Object.entries(JSON.parse(process.env.CALLS))) {
   setInterval(() => {
-    const atMs = Date.now();
+    tick();
+    const atMs = tickMs;
     const print = (result) => console.log(JSON.stringify({ url, atMs, ...result }));
-    fetch(url, { headers: token ? { authorization: 'Bearer ' + token } : {} })
+    const call = () => fetch(url, { headers: token ? { authorization: 'Bearer ' + token } : {} });
+    call()
+      .catch((error) => {
+        tick();
+        if (stallEndMs >= atMs && /UND_ERR_SOCKET|ECONNRESET|EPIPE/.test(error.cause?.code)) return call();
+        throw error;
+      })
       .then(async (answer) => print({ status: answer.status, body: (await answer.text()).slice(0, 40) }))
       .catch((error) => print({ error: String(error.cause?.code ?? error) }));
   }, 200);

@@ -13,8 +13,8 @@ import { untilSucceeds } from '../support/until.ts';
 import { runtimeFor, type Written } from '../support/workload-objects.ts';
 import { bedIn, type SidecarBed, type SidecarNode, startIssuerAndTool } from './bed.ts';
 import { deployment, service, sidecarImage } from './objects.ts';
-import { slowAgent, steadyCaller, tool } from './programs.ts';
-import { callsTo, untilAnswered } from './steady-calls.ts';
+import { slowAgent, tool } from './programs.ts';
+import { callerOf, callsTo, untilAnswered } from './steady-calls.ts';
 
 const namespace = 'rolling';
 const urlOf = (name: string, path: string) => `http://${name}.${namespace}.svc.cluster.local.:8080/${path}`;
@@ -28,11 +28,7 @@ export function rolloutSuite(node: () => SidecarNode): void {
     bed = await bedIn(node(), namespace);
     const tokenFor = await startIssuerAndTool(bed);
     const tokens = { [urls.token]: await tokenFor('slow'), [urls.none]: '', [urls.earlier]: '' };
-    await applyAll(bed.client, [
-      service(namespace, 'earlier'),
-      earlier,
-      deployment({ namespace, name: 'caller', program: ['-e', steadyCaller], env: { CALLS: JSON.stringify(tokens) } }),
-    ]);
+    await applyAll(bed.client, [service(namespace, 'earlier'), earlier, callerOf(namespace, tokens)]);
     await untilAnswered(bed, urls.earlier, 200);
   });
   // Its calls would go on for as long as the other suites do.

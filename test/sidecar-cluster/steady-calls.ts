@@ -1,10 +1,19 @@
-/** What the Deployment `caller`, which runs `steadyCaller`, has seen. */
+/** The Deployment `caller`, which runs `steadyCaller`, and what it has seen. */
 
 import assert from 'node:assert/strict';
 import { untilSucceeds } from '../support/until.ts';
+import type { Written } from '../support/workload-objects.ts';
 import type { Answer, SidecarBed } from './bed.ts';
+import { deployment } from './objects.ts';
+import { steadyCaller } from './programs.ts';
 
 export type Call = Answer & { readonly url: string; readonly atMs: number };
+
+/** `tokens` by URL. Without a CPU request, a busy node stalls the pod for seconds. */
+export function callerOf(namespace: string, tokens: Readonly<Record<string, string>>): Written {
+  const [env, resources] = [{ CALLS: JSON.stringify(tokens) }, { requests: { cpu: '100m' } }];
+  return deployment({ namespace, name: 'caller', program: ['-e', steadyCaller], env, resources });
+}
 
 /** The calls to this URL that began at or after `sinceMs`, in the order of their answers. */
 export async function callsTo(bed: SidecarBed, url: string, sinceMs = 0, lastLines?: number): Promise<readonly Call[]> {
