@@ -47,13 +47,18 @@ const unitPatterns = [
   'test/{runtime,constructs,stacks,scripts,examples}/**/*.test.ts',
   'test/compatibility/*.test.ts',
 ];
+/** Files with a node or a busy Keycloak. */
+const heavy = [
+  'sidecar-cluster/sidecar',
+  'identity-cluster/identity',
+  'examples-cluster/newcomer',
+  'pulumi-cluster/platform',
+  'node-cluster/operator',
+  'node-cluster/network-policies',
+];
 /** Files that take longest, or mostly wait: begun first, in this order, so that no core waits for them at the end. */
 const longest = [
-  'examples-cluster/newcomer',
-  'identity-cluster/identity',
-  'pulumi-cluster/platform',
-  'sidecar-cluster/sidecar',
-  'node-cluster/operator',
+  ...heavy,
   'operator-cluster/leader',
   'spire-cluster/workload-identity',
   'policy-cluster/install',
@@ -61,7 +66,6 @@ const longest = [
   'engine-cluster/engine',
   'operator-cluster/chaos',
   'operator-cluster/settings',
-  'node-cluster/network-policies',
   'pulumi-cluster/teams',
   'operator-cluster/outage',
   'compatibility/cluster/objects',
@@ -135,7 +139,10 @@ async function runUnit(tally: Tally): Promise<void> {
 /** Each file is a run of its own, so that it is reported as it goes and a hanging one hides no other. */
 function runFiles(tally: Tally, chosen: readonly string[]): Promise<void> {
   const how = { cwd: root, execArgv: nodeFlags, timeout: 15 * 60_000 };
-  return runWhileIdle(chosen.map((file) => () => tally.follow(run({ files: [file], ...how }))));
+  const isHeavy = (file: string) => heavy.some((each) => file === `test/${each}.test.ts`);
+  return runWhileIdle(
+    chosen.map((file) => ({ run: () => tally.follow(run({ files: [file], ...how })), isHeavy: isHeavy(file) })),
+  );
 }
 
 /** Builds what cluster tests need; on a new machine this takes minutes, so it starts before the pure tests. */

@@ -5,8 +5,8 @@ import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from './engine-bed.ts';
 
-/** On a stalled machine Keycloak misses the sidecar's deadline. That is no refusal. */
-const timedOut = /does not answer within/;
+/** On a stalled machine Keycloak or DNS misses the sidecar's deadline. That is no refusal. */
+const timedOut = /does not answer within|host_unknown/;
 
 /** `call` throws if it is refused. */
 export function constantCalls(t: TestContext, call: () => Promise<unknown>, pauseMs = 100) {

@@ -7,18 +7,33 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const most = 8;
 const least = Math.min(most, availableParallelism());
 
-/** Starts the jobs in order: one a core, and another whenever a tenth of a core has been idle. */
-export async function runWhileIdle(jobs: readonly (() => Promise<void>)[]): Promise<void> {
-  const running = new Set<Promise<void>>();
-  for (const job of jobs) {
+export interface Job {
+  readonly run: () => Promise<void>;
+  /** It waits at first and takes a core later. More of these than cores would stall each other's pods for seconds. */
+  readonly isHeavy?: boolean;
+}
+
+/** Starts the jobs in order: one a core, and another whenever a tenth of a core has been idle. A heavy one waits for its turn. */
+export async function runWhileIdle(jobs: readonly Job[]): Promise<void> {
+  const waiting = new Set(jobs);
+  const running = new Map<Job, Promise<unknown>>();
+  while (waiting.size > 0) {
     while (running.size >= least) {
-      const idle = await Promise.race([idleCores(), ...running]);
+      const idle = await Promise.race([idleCores(), ...running.values()]);
       if (typeof idle === 'number' && idle > 1 / 10 && running.size < most) break;
     }
-    const done: Promise<void> = job().finally(() => running.delete(done));
-    running.add(done);
+    const hasRoom = [...running.keys()].filter(({ isHeavy }) => isHeavy).length < least;
+    const job = [...waiting].find(({ isHeavy }) => hasRoom || isHeavy !== true);
+    if (job === undefined) await Promise.race(running.values());
+    else {
+      waiting.delete(job);
+      running.set(
+        job,
+        job.run().finally(() => running.delete(job)),
+      );
+    }
   }
-  await Promise.all(running);
+  await Promise.all(running.values());
 }
 
 /** Over the next half second. Builds in the background have a low priority, and count as idle time. */
