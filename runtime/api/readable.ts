@@ -11,3 +11,9 @@ export function readable<T>(read: () => T): Readable<T> {
     return { unreadable: error.message };
   }
 }
+
+/** Undefined also if the namespace is not watched or may not be read. */
+export function known<T>(read: () => T): T | undefined {
+  const result = readable(read);
+  return 'value' in result ? result.value : undefined;
+}

@@ -3,7 +3,7 @@
 import { kinds } from '../api/kinds.ts';
 import type { ConfigMap } from '../api/kubernetes.ts';
 import { configMaps, labels } from '../api/names.ts';
-import { readable } from '../api/readable.ts';
+import { known } from '../api/readable.ts';
 import { withoutUndefined } from '../encoding/json.ts';
 import { createLru } from '../encoding/lru.ts';
 import type { Live, Reader, Watch } from '../engine/types.ts';
@@ -115,12 +115,6 @@ function storedIn({ watches, operatorNamespace }: LayerReaderOptions, reader: Re
     platform: known(() => reader.get(watches.kept, { namespace: operatorNamespace, name: lastGood.name })),
     namespace: known(() => reader.get(authBridgeConfigMaps, { namespace, name: authBridge.name }) ?? 'none'),
   };
-}
-
-/** Undefined if the cache cannot read the object. There is no fallback then. */
-function known<T>(read: () => T): T | undefined {
-  const result = readable(read);
-  return 'value' in result ? result.value : undefined;
 }
 
 function find(options: LayerReaderOptions, reader: Reader, namespace: string): FoundSources {

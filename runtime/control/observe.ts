@@ -3,7 +3,7 @@
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { kinds } from '../api/kinds.ts';
 import type { Pod } from '../api/kubernetes.ts';
-import { readable } from '../api/readable.ts';
+import { known } from '../api/readable.ts';
 import { sidecarLevel, type Topic, type TopicBodies, versionOf } from '../api/sidecar-stream.ts';
 import { wantedSettingsIn } from '../config/injection/wanted-settings.ts';
 import type { ConfigWatches, LayerReader } from '../config/read.ts';
@@ -73,10 +73,4 @@ function quarantineDocument(reader: Reader, watches: ConfigWatches, runtime: Age
   if (quarantine.kind !== 'closed') return quarantine.kind === 'open' ? open : undefined;
   const body = { reason: quarantine.reason };
   return { version: versionOf(body), body };
-}
-
-/** Undefined also if the namespace is not watched or may not be read. */
-function known<T>(read: () => T): T | undefined {
-  const result = readable(read);
-  return 'value' in result ? result.value : undefined;
 }

@@ -42,9 +42,3 @@ export function readNamespace({ reader, policies }: Reading, namespace: string):
 export function hasTarget(runtime: AgentRuntime): boolean {
   return targetOf(runtime) !== undefined;
 }
-
-/** Undefined also if the namespace is not watched or may not be read. */
-export function known<T>(read: () => T): T | undefined {
-  const result = readable(read);
-  return 'value' in result ? result.value : undefined;
-}

@@ -2,10 +2,11 @@
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { AgentKey } from '../../api/fleet.ts';
+import { known } from '../../api/readable.ts';
 import { podsByRuntime } from '../../diagnosis/agent-states.ts';
 import { selects } from '../../workload/selector.ts';
 import { agentRuntimes, services } from '../../workload/watches.ts';
-import { hasTarget, known, readNamespace } from '../read.ts';
+import { hasTarget, readNamespace } from '../read.ts';
 import { covers, type Scope } from '../viewer.ts';
 import type { Sources } from './sources.ts';
 

@@ -4,10 +4,10 @@ import type { AgentCard } from '../../api/agent-card.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { conditionOf, conditionReason } from '../../api/conditions.ts';
 import type { Trust } from '../../api/fleet.ts';
+import { known } from '../../api/readable.ts';
 import { agentCardMeanings } from '../../diagnosis/meanings/agent-card.ts';
 import { signatureMeanings } from '../../diagnosis/meanings/signatures.ts';
 import { cardsOf, firstCard } from '../../workload/cards/agent-cards.ts';
-import { known } from '../read.ts';
 import type { Sources } from './sources.ts';
 
 const remedies = new Map([
