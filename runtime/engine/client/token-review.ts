@@ -10,6 +10,11 @@ export interface TokenUser {
   readonly extra?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
+/** Undefined unless the user is a ServiceAccount. */
+export function accountNamespace({ username = '' }: TokenUser): string | undefined {
+  return /^system:serviceaccount:([^:]+):[^:]+$/.exec(username)?.[1];
+}
+
 interface TokenReview extends KubeObject {
   readonly spec: { readonly token: string; readonly audiences: readonly string[] };
   readonly status?: {

@@ -1,7 +1,7 @@
 /** Asks the API server which pod a ServiceAccount token was made for. */
 
 import type { Client } from '../client/client.ts';
-import { reviewUser } from '../client/token-review.ts';
+import { accountNamespace, reviewUser } from '../client/token-review.ts';
 import type { StreamPod } from '../types.ts';
 
 /** Resolves to the pod, or to why the token names none. Throws if the API server gives no verdict. */
@@ -14,8 +14,8 @@ export async function reviewToken(
   if (user === undefined) {
     return { why: `the token is not valid for audience ${audience}, has expired, or its pod is gone` };
   }
-  const { username = '', extra = {} } = user;
-  const [, namespace] = /^system:serviceaccount:([^:]+):[^:]+$/.exec(username) ?? [];
+  const { extra = {} } = user;
+  const namespace = accountNamespace(user);
   const [name] = extra['authentication.kubernetes.io/pod-name'] ?? [];
   const [uid] = extra['authentication.kubernetes.io/pod-uid'] ?? [];
   if (namespace === undefined || name === undefined || uid === undefined) {

@@ -4,7 +4,7 @@ import type { FleetError } from '../../api/fleet.ts';
 import { fleet, fleetAudience } from '../../api/fleet-access.ts';
 import { sha256Hex } from '../../encoding/digest.ts';
 import { createLru } from '../../encoding/lru.ts';
-import type { TokenUser } from '../../engine/client/token-review.ts';
+import { accountNamespace, type TokenUser } from '../../engine/client/token-review.ts';
 import type { Clock } from '../../engine/types.ts';
 import { createMemo } from '../memo.ts';
 import type { Scope, Viewer } from '../viewer.ts';
@@ -79,7 +79,7 @@ function createAllowance(clock: AccessOptions['clock']): (address: string) => bo
 async function viewerOf(user: TokenUser, options: AccessOptions): Promise<Viewer | FleetError> {
   const { reviews, operatorNamespace, watched } = options;
   const { username: account = '' } = user;
-  const [, home = ''] = /^system:serviceaccount:([^:]+):[^:]+$/.exec(account) ?? [];
+  const home = accountNamespace(user) ?? '';
   const isWatched = home !== '' && (watched.length === 0 || watched.includes(home));
   const candidates = home === operatorNamespace ? watched : isWatched ? [home] : [];
   const scopeOf = async (right: 'sees' | 'details'): Promise<Scope> => {
