@@ -6,7 +6,7 @@ import path from 'node:path';
 import test from 'node:test';
 
 const root = path.resolve(import.meta.dirname, '..');
-const sources = globSync('{runtime,constructs,stacks,scripts,bin,examples}/**/*.{ts,tsx}', { cwd: root }).sort();
+const sources = globSync('{runtime,constructs,stacks,images,pulumi,scripts,bin,examples}/**/*.{ts,tsx}', { cwd: root }).sort();
 
 /** Features never import each other: they meet in the Kubernetes API. */
 const features = [
@@ -58,6 +58,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   'runtime/fleet': [...shared, 'runtime/diagnosis', 'runtime/engine'],
   'runtime/permissions.ts': ['runtime'],
   'runtime/cli': ['runtime'],
+  'runtime/cli/commands.ts': ['runtime', 'stacks/commands/help.ts'],
   'runtime/operator': ['runtime'],
   constructs: [
     'imports',
@@ -68,9 +69,11 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'runtime/engine/types.ts',
     'runtime/permissions.ts',
   ],
-  stacks: ['constructs', 'imports', 'runtime/api', 'runtime/config', 'runtime/encoding', 'runtime/workload'],
-  scripts: ['runtime', 'constructs', 'stacks'],
-  examples: ['constructs', 'runtime', 'stacks', 'test/lab', 'test/support', 'scripts'],
+  images: ['runtime/api', 'runtime/config', 'runtime/encoding', 'runtime/process'],
+  stacks: ['constructs', 'images', 'imports', 'runtime'],
+  pulumi: ['constructs', 'images', 'imports', 'runtime', 'stacks'],
+  scripts: ['runtime', 'constructs', 'images', 'pulumi', 'stacks'],
+  examples: ['constructs', 'images', 'pulumi', 'runtime', 'stacks', 'test/lab', 'test/support', 'scripts'],
   bin: ['runtime/cli'],
 };
 
@@ -200,7 +203,7 @@ test('every suite is imported by a test file of its folder', () => {
 
 test('the maps of sources and tests name only paths that exist', () => {
   const maps = {
-    'ARCHITECTURE.md': /`((?:runtime|constructs|stacks|docs|test)\/[\w./-]+)`/g,
+    'ARCHITECTURE.md': /`((?:runtime|constructs|stacks|images|pulumi|docs|test)\/[\w./-]+)`/g,
     'test/README.md': /`([\w-]+\/[\w./-]*)`/g,
   };
   const missing = Object.entries(maps).flatMap(([page, pattern]) =>
