@@ -37,7 +37,7 @@ export interface AgentProps extends Scheduling {
   readonly port?: number;
   /**
    * Port of the pod that the Service leads to. In mode `proxy-sidecar`, only calls to the platform's `proxy.inboundPort` need a token.
-   * @default `port`; 15124 for an `Agent` with `runtime.authBridgeMode: 'proxy-sidecar'`. A team's stack also follows its platform's mode and port
+   * @default `port`; the proxy's port if `runtime`, the namespace's defaults or the app's platform set the mode `proxy-sidecar`
    */
   readonly targetPort?: number;
   /**

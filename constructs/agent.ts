@@ -1,8 +1,9 @@
 /** The `Agent` and `Tool` constructs: a workload with its Service, ServiceAccount, AgentRuntime and optional AgentCard. */
 
-import { ApiObject, type ApiObjectMetadata, Chart, JsonPatch } from 'cdk8s';
+import { ApiObject, type ApiObjectMetadata, Chart, JsonPatch, Lazy } from 'cdk8s';
 import { Construct } from 'constructs';
 import { withoutUndefined } from '../runtime/encoding/json.ts';
+import { clientIdOf, serviceUrl } from './addresses.ts';
 import { AgentCard } from './agent-card.ts';
 import type { AgentProps, AgentWorkloadProps } from './agent-props.ts';
 import { AgentRuntime } from './agent-runtime.ts';
@@ -13,20 +14,24 @@ import {
   agentAccount,
   agentAnnotations,
   agentLabels,
-  agentServiceSpec,
+  agentSelector,
   type NamedAgentProps,
   protocolLabels,
   serviceSpec,
-  targetPortOf,
 } from './agent-workload.ts';
 import { chosenNamespaceViolations } from './chosen-namespace.ts';
+import { clientIdReader } from './client-id.ts';
+import { enrolledPods, proxyPortOf } from './enrolled-pods.ts';
 import { readGivenWorkload } from './given-workload.ts';
+import { recordAt, recordOf, textOf, valuesAt } from './pods-in-object.ts';
 import { refusal, refuse } from './props/refusal.ts';
 
 const shapes = {
   agent: { defaultProtocols: ['a2a'], portName: 'a2a', hasProxy: true },
   tool: { defaultProtocols: [], portName: 'http', hasProxy: false },
 } as const satisfies Readonly<Record<string, AgentShape>>;
+
+const defaultPort = 8080;
 
 type EnrolledType = keyof typeof shapes;
 type Parts = Pick<EnrolledWorkload, 'name' | 'namespace' | 'workload' | 'service' | 'serviceAccountName'>;
@@ -47,6 +52,7 @@ abstract class EnrolledWorkload extends Construct {
   readonly card: AgentCard | undefined;
   /** The pods' ServiceAccount, which determines their SPIFFE ID. */
   readonly serviceAccountName: string;
+  readonly #clientId: () => string;
 
   protected constructor(scope: Construct, id: string, type: EnrolledType, given: AgentProps | AgentWorkloadProps) {
     super(scope, id);
@@ -61,10 +67,49 @@ abstract class EnrolledWorkload extends Construct {
     this.runtime = new AgentRuntime(this, 'runtime', { name: this.name, ...props.runtime, target, type });
     const { card = false } = props;
     this.card = card === false ? undefined : new AgentCard(this, 'card', { ...(card === true ? {} : card), target });
+    this.#clientId = clientIdReader(this, () => derivedClientId(this));
+  }
+
+  /** The URL at which other pods call it, for example `http://weather.team1.svc:8080`. Without a namespace, the host is the Service's name alone. */
+  get url(): string {
+    const ports = valuesAt({ path: '', value: this.service.toJson() }, 'spec.ports.*').map(({ value }) =>
+      recordOf(value),
+    );
+    const named = (wanted: string) => ports.find(({ name }) => name === wanted);
+    const port = (named('a2a') ?? named('http') ?? ports[0])?.['port'];
+    if (typeof port !== 'number')
+      throw refusal(this, [{ path: 'url', message: 'its Service has no port; add one before you read url' }]);
+    return serviceUrl({ name: this.service.name, namespace: this.namespace, port });
+  }
+
+  /**
+   * Its OAuth client ID, which is also the audience of tokens for it. The form follows `identity.clientAuth` of the app's
+   * `AgentPlatform` or `ExternalPlatform` and of the namespace's defaults. If you read it before the platform is created, you get a
+   * placeholder that synthesis replaces in the app's objects. Synthesis fails if the app then has no platform.
+   */
+  get clientId(): string {
+    if (this.namespace !== undefined) return this.#clientId();
+    throw refusal(this, [
+      { path: 'clientId', message: 'contains the namespace; set namespace, or give the chart one' },
+    ]);
   }
 }
 
-function fromImage(scope: Construct, type: EnrolledType, { name: own, ...rest }: AgentProps): Parts {
+/** Undefined while the app has no platform. */
+function derivedClientId({ runtime, workload, namespace = '' }: EnrolledWorkload): string | undefined {
+  const pods = enrolledPods(runtime, workload);
+  if (pods.gates === undefined) return undefined;
+  const pod = recordAt(pods.template, ['spec']);
+  const serviceAccount = textOf(pod['serviceAccountName']) ?? textOf(pod['serviceAccount']);
+  return clientIdOf(pods, { namespace, name: workload.name, serviceAccount });
+}
+
+/** The Service's target port. It is decided at synthesis, when the platform and the namespace's defaults are known. */
+function targetPort(owner: EnrolledWorkload, asked: number | undefined, application: unknown): unknown {
+  return asked ?? Lazy.any({ produce: () => proxyPortOf(enrolledPods(owner.runtime, owner.workload)) ?? application });
+}
+
+function fromImage(scope: EnrolledWorkload, type: EnrolledType, { name: own, ...rest }: AgentProps): Parts {
   const props: NamedAgentProps = { ...rest, name: own ?? scope.node.id };
   refuse(scope, agentViolations(props, { type, hasOwnName: own !== undefined }));
   refuse(scope, chosenNamespaceViolations(scope, props.namespace));
@@ -74,11 +119,13 @@ function fromImage(scope: Construct, type: EnrolledType, { name: own, ...rest }:
   const labels = agentLabels(props, shape);
   const workload = new AgentWorkload(scope, { ...key, labels, annotations: agentAnnotations(props) }, props, shape);
   workload.addDependency(...account);
-  const service = newService(scope, { ...key, labels }, agentServiceSpec(props, shape));
+  const leadsTo = targetPort(scope, props.targetPort, shape.portName);
+  const spec = serviceSpec(agentSelector(props), props.port ?? defaultPort, leadsTo, shape);
+  const service = newService(scope, { ...key, labels }, spec);
   return { ...key, workload, service, serviceAccountName: agentAccount(props) };
 }
 
-function aroundWorkload(scope: Construct, type: EnrolledType, props: AgentWorkloadProps): Parts {
+function aroundWorkload(scope: EnrolledWorkload, type: EnrolledType, props: AgentWorkloadProps): Parts {
   const given = readGivenWorkload(props, type);
   if ('violations' in given) throw refusal(scope, given.violations);
   const { object: workload, name, selector, port } = given;
@@ -94,7 +141,7 @@ function aroundWorkload(scope: Construct, type: EnrolledType, props: AgentWorklo
     workload.addDependency(newAccount(scope, key));
     workload.addJsonPatch(JsonPatch.add('/spec/template/spec/serviceAccountName', name));
   }
-  const spec = serviceSpec(selector, port, targetPortOf(props, shape) ?? port, shape);
+  const spec = serviceSpec(selector, port, targetPort(scope, props.targetPort, port), shape);
   const service = given.service ?? newService(scope, { ...key, labels }, spec);
   return { ...key, workload, service, serviceAccountName: given.serviceAccountName ?? name };
 }

@@ -14,8 +14,14 @@ export interface ClientSubject {
   readonly serviceAccount: string | undefined;
 }
 
+/** The settings that decide the form of a client's ID. */
+interface NamingSettings {
+  readonly identity: Pick<PlatformConfig['identity'], 'clientAuth'>;
+  readonly spiffe: Pick<PlatformConfig['spiffe'], 'trustDomain'>;
+}
+
 /** What the pods prove to be. It is also the client's ID, unless an existing client with another ID was adopted. */
-export function clientIdentity({ identity, spiffe }: PlatformConfig, subject: ClientSubject): string {
+export function clientIdentity({ identity, spiffe }: NamingSettings, subject: ClientSubject): string {
   const { namespace, name, serviceAccount } = subject;
   if (identity.clientAuth === 'client-secret') return `${namespace}/${name}`;
   if (identity.clientAuth === 'spiffe') return spiffeId(spiffe.trustDomain, namespace, serviceAccount);

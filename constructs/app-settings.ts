@@ -1,0 +1,59 @@
+/** Finds the settings that an app gives the workloads of a namespace, through its platform and its namespace defaults. */
+
+import type { IConstruct } from 'constructs';
+import { type FeatureGates, gateDefaults } from '../runtime/config/schema/feature-gates.ts';
+import { compiledDefaults, type PartialConfig, type PlatformConfig } from '../runtime/config/schema/platform.ts';
+import { member } from '../runtime/encoding/json.ts';
+import type { NamespaceDefaults } from './namespace-defaults.ts';
+import { defined } from './props/refusal.ts';
+import { registerSubject, sameTarget, subjectOf } from './same-target.ts';
+
+/** What a platform tells the workloads of its app. */
+export interface PlatformDeclaration {
+  readonly config?: PartialConfig | undefined;
+  readonly featureGates?: Partial<FeatureGates> | undefined;
+  /** The defaults of namespaces that are set outside this app. */
+  readonly namespaceDefaults?: Readonly<Record<string, PartialConfig>> | undefined;
+  watches(namespace: string): boolean;
+}
+
+const declarations = new WeakMap<IConstruct, PlatformDeclaration>();
+const platformSubject = subjectOf('platform', undefined);
+
+/** Makes a platform's settings known to the workloads of its app, whether they are created before or after it. */
+export function declarePlatform(platform: IConstruct, declaration: PlatformDeclaration): void {
+  declarations.set(platform, declaration);
+  registerSubject(platform, platformSubject);
+}
+
+/** The settings on which the objects of a workload depend. */
+export interface AppSettings {
+  /** Undefined if the app has no platform for the namespace. */
+  readonly gates: FeatureGates | undefined;
+  readonly mode: PlatformConfig['authBridge']['mode'];
+  readonly inboundPort: number;
+  readonly clientAuth: PlatformConfig['identity']['clientAuth'];
+  readonly trustDomain: string;
+}
+
+/**
+ * The settings in a namespace according to the constructs that the app has so far. `own` holds a workload's overrides. The
+ * layers have not been validated yet, so they may have any shape.
+ */
+export function appSettings(scope: IConstruct, namespace: string | undefined, own: unknown): AppSettings {
+  const platform = sameTarget(scope, platformSubject)
+    .map((each) => declarations.get(each))
+    .find((each) => each?.watches(namespace ?? ''));
+  const [defaults] = sameTarget(scope, subjectOf('NamespaceDefaults', namespace)) as readonly NamespaceDefaults[];
+  const inNamespace = defaults?.config ?? member(platform?.namespaceDefaults, namespace ?? '');
+  const layers = [own, inNamespace, platform?.config, compiledDefaults];
+  const setting = (...path: readonly string[]) =>
+    layers.map((layer) => member(layer, ...path)).find((value) => value !== undefined);
+  return {
+    gates: platform && { ...gateDefaults, ...(defined(platform.featureGates) as Partial<FeatureGates>) },
+    mode: setting('authBridge', 'mode') as AppSettings['mode'],
+    inboundPort: setting('proxy', 'inboundPort') as number,
+    clientAuth: setting('identity', 'clientAuth') as AppSettings['clientAuth'],
+    trustDomain: setting('spiffe', 'trustDomain') as string,
+  };
+}
