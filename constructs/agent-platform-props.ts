@@ -2,9 +2,11 @@
 
 import type { FeatureGates } from '../runtime/config/schema/feature-gates.ts';
 import type { PartialConfig } from '../runtime/config/schema/platform.ts';
+import type { KeycloakProps } from './keycloak/props.ts';
 import type { MonitoringProps } from './monitoring/monitoring.ts';
 import type { CertificateSource } from './platform/certificates.ts';
 import type { FleetProps } from './platform/fleet.ts';
+import type { PlatformImages } from './platform/images.ts';
 import type { OperatorAccount } from './platform/installs.ts';
 import type { OAuthClientProps } from './platform/oauth-clients.ts';
 import type { ProxyInitSccProps } from './platform/proxy-init-scc.ts';
@@ -53,8 +55,19 @@ export interface LeaderElectionProps {
 
 /** Props of `AgentPlatform`. */
 export interface AgentPlatformProps extends Scheduling {
-  /** Image of the operator. In production, pin it by digest: `registry/rossoctl@sha256:…`. */
+  /** Image of the operator; may be left out if `images` is set. In production, pin it by digest: `registry/rossoctl@sha256:…`. */
   readonly image: string;
+  /**
+   * The images of the operator and of the injected containers in one setting: a registry, or two references.
+   * @default `image`, and those of `config.images`
+   */
+  readonly images?: PlatformImages;
+  /**
+   * Installs Keycloak in the operator's namespace, prepares a realm and connects the platform to it. `true` is the form
+   * for development, with an embedded database on a volume.
+   * @default false: `config.identity` names your own identity provider
+   */
+  readonly keycloak?: KeycloakProps | boolean;
   /**
    * When the kubelet pulls the image.
    * @default 'IfNotPresent'
@@ -248,4 +261,15 @@ export interface AgentPlatformProps extends Scheduling {
    * @default no ConfigMap
    */
   readonly featureGates?: Partial<FeatureGates>;
+}
+
+/** Props of an `AgentPlatform` that takes the operator's image from `images`. */
+export interface AgentPlatformImagesProps extends Omit<AgentPlatformProps, 'image'> {
+  /**
+   * Image of the operator, instead of the one that `images` names.
+   * @default that of `images`
+   */
+  readonly image?: string;
+  /** The images of the operator and of the injected containers: a registry, or two references. */
+  readonly images: PlatformImages;
 }

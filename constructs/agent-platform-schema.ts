@@ -5,8 +5,10 @@ import { oneOf } from '../runtime/api/schema.ts';
 import { Image } from '../runtime/config/schema/platform.ts';
 import type { Violation } from '../runtime/config/violation.ts';
 import type { AgentPlatformProps } from './agent-platform-props.ts';
+import { KeycloakSchema } from './keycloak/props.ts';
 import { MonitoringSchema } from './monitoring/monitoring.ts';
 import { Fleet } from './platform/fleet.ts';
+import { PlatformImagesSchema } from './platform/images.ts';
 import { installSchemas } from './platform/installs.ts';
 import { LeaderElection } from './platform/leader-election.ts';
 import { networkSchemas, networkViolations } from './platform/network.ts';
@@ -23,6 +25,8 @@ const optional = Type.Optional;
 /** All props except `watch`, `config` and `featureGates`, which are validated separately. */
 export const platformPropSchemas = {
   image: Image,
+  images: optional(PlatformImagesSchema),
+  keycloak: optional(KeycloakSchema),
   imagePullPolicy: optional(ImagePullPolicy),
   imagePullSecrets: optional(Type.Array(ObjectName, { maxItems: 16 })),
   namespace: optional(NamespaceName),
@@ -62,6 +66,9 @@ export const AgentPlatformSchema = Type.Object({
   config: optional(Type.Unsafe<unknown>({ type: 'object' })),
   featureGates: optional(Type.Unsafe<unknown>({ type: 'object' })),
 });
+
+/** The same for props that have `images`. */
+export const AgentPlatformImagesSchema = Type.Object({ ...AgentPlatformSchema.properties, image: optional(Image) });
 
 /** Checks where the operator's pods run and listen. Expects schema-valid props. */
 export function operatorPodViolations(props: Omit<Partial<AgentPlatformProps>, 'image'>): readonly Violation[] {

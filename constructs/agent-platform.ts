@@ -3,19 +3,22 @@
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { install, nameOfInstance } from '../runtime/api/names.ts';
+import type { FeatureGates } from '../runtime/config/schema/feature-gates.ts';
+import type { PartialConfig } from '../runtime/config/schema/platform.ts';
 import { CardStatusProtection } from './admission-policies/card-status-protection.ts';
 import { DryRunOnly } from './admission-policies/dry-run-only.ts';
 import { LabelProtection } from './admission-policies/label-protection.ts';
 import { operatorLimits } from './admission-policies/operator-limits.ts';
 import { SignatureProtection } from './admission-policies/signature-protection.ts';
-import type { AgentPlatformProps } from './agent-platform-props.ts';
-import { AgentPlatformSchema, operatorPodViolations } from './agent-platform-schema.ts';
+import type { AgentPlatformImagesProps, AgentPlatformProps } from './agent-platform-props.ts';
+import { AgentPlatformImagesSchema, AgentPlatformSchema, operatorPodViolations } from './agent-platform-schema.ts';
 import { refuseCollisions } from './collisions.ts';
 import { configWithScrapers, MonitoringObjects, monitoringViolations } from './monitoring/monitoring.ts';
 import { CertManagerCertificate } from './platform/certificates.ts';
 import { CustomResourceDefinitions } from './platform/crds.ts';
 import { OperatorDeployment } from './platform/deployment.ts';
 import { DeveloperRoles } from './platform/developer-roles.ts';
+import { effectiveProps, identityOf } from './platform/effective-props.ts';
 import { FleetAccess } from './platform/fleet.ts';
 import { type Install, installConflicts, installViolations } from './platform/installs.ts';
 import { leaderElectionFlags, leaderElectionViolations } from './platform/leader-election.ts';
@@ -39,7 +42,7 @@ import {
 import { OperatorWebhooks } from './platform/webhooks.ts';
 import { proxyUserTaken, strictWithoutIdentity, unservedConstructs } from './platform-checks.ts';
 import { unsetImage } from './props/prop-schemas.ts';
-import { below, propViolations, refuse } from './props/refusal.ts';
+import { below, propViolations, refusal, refuse } from './props/refusal.ts';
 import { resourceViolations } from './props/resource-quantities.ts';
 import { strictViolations } from './props/strict-mtls.ts';
 
@@ -61,6 +64,14 @@ export class AgentPlatform extends Construct {
    * this install. Empty for the only install of a cluster.
    */
   readonly shared: readonly Construct[];
+  /** The `iss` claim of the tokens that agents accept. */
+  readonly issuer: string;
+  /** The identity provider's token endpoint, as pods reach it. */
+  readonly tokenUrl: string;
+  /** The prop `config`, with what `images` and `keycloak` add to it. Defaults are not filled in. */
+  readonly config: PartialConfig;
+  /** The prop `featureGates`. Defaults are not filled in. */
+  readonly featureGates: Partial<FeatureGates>;
   readonly #watched: WatchedNamespaces;
   readonly #install: Install;
   readonly #rbac: OperatorRbac;
@@ -71,9 +82,12 @@ export class AgentPlatform extends Construct {
    * is invalid; if a second platform in the app lacks its own instance and namespaces; if agents, cards or defaults are
    * in the operator's namespace or in an unwatched one; or if an agent runs as the proxy's user.
    */
-  constructor(scope: Construct, id: string, props: AgentPlatformProps) {
+  constructor(scope: Construct, id: string, given: AgentPlatformProps | AgentPlatformImagesProps) {
     super(scope, id);
-    refuse(this, propViolations(AgentPlatformSchema, props));
+    const props = completed(this, given);
+    this.config = props.config ?? {};
+    this.featureGates = props.featureGates ?? {};
+    ({ issuer: this.issuer, tokenUrl: this.tokenUrl } = identityOf(props));
     this.namespace = props.namespace ?? install.namespace;
     const watch = props.watch ?? { kind: 'cluster' };
     refuse(this, [
@@ -251,6 +265,17 @@ export class AgentPlatform extends Construct {
       annotations: certificate?.injectCaAnnotations,
     });
   }
+}
+
+/** Checks the props against their schema, and fills in what `images` and `keycloak` imply. */
+function completed(platform: Construct, given: AgentPlatformProps | AgentPlatformImagesProps): AgentPlatformProps {
+  refuse(
+    platform,
+    propViolations(given?.images === undefined ? AgentPlatformSchema : AgentPlatformImagesSchema, given),
+  );
+  const { image, ...others } = effectiveProps(given);
+  if (image !== undefined) return { ...others, image };
+  throw refusal(platform, [{ path: 'images', message: 'names no image of the operator; set registry or operator' }]);
 }
 
 function isOneOfSeveral({ instance, operators = [] }: AgentPlatformProps): boolean {

@@ -1,0 +1,93 @@
+/** The prop `keycloak` with its defaults filled in, and the configuration that connects the platform to that Keycloak. */
+
+import { bundledKeycloak } from '../../runtime/api/bundled-keycloak.ts';
+import { install } from '../../runtime/api/names.ts';
+import { type RegistrarText, realmKey, realmUrl } from '../../runtime/config/schema/oauth-clients.ts';
+import type { PartialConfig } from '../../runtime/config/schema/platform.ts';
+import { type KeycloakProps, keycloakImage } from './props.ts';
+
+/** The props of the platform that concern its Keycloak. */
+export interface KeycloakOwner {
+  readonly keycloak?: KeycloakProps | boolean | undefined;
+  readonly namespace?: string | undefined;
+  readonly config?: PartialConfig | undefined;
+}
+
+export interface KeycloakSettings extends KeycloakProps {
+  readonly form: 'development' | 'production';
+  readonly namespace: string;
+  readonly image: string;
+  readonly realm: string;
+  readonly caller: boolean;
+  /** Where pods reach Keycloak. */
+  readonly url: string;
+  /** The base of the issuer's URL. */
+  readonly publicUrl: string;
+}
+
+/** Undefined if the platform installs no Keycloak. */
+export function keycloakOf({ keycloak, namespace = install.namespace }: KeycloakOwner): KeycloakSettings | undefined {
+  if (keycloak === undefined || keycloak === false) return undefined;
+  const props = keycloak === true ? {} : keycloak;
+  const form = props.database === undefined ? 'development' : 'production';
+  return {
+    ...props,
+    form,
+    namespace,
+    image: props.image ?? keycloakImage,
+    realm: props.realm ?? 'rossoctl',
+    caller: props.caller ?? form === 'development',
+    ...addressesOf(props, namespace),
+  };
+}
+
+function addressesOf({ hostname, reachedBy }: KeycloakProps, namespace: string): { url: string; publicUrl: string } {
+  const { name, ports } = bundledKeycloak;
+  const service = `${name}.${namespace}.svc`;
+  if (hostname === undefined) {
+    const url = `http://${service}:${ports.http}`;
+    return { url, publicUrl: url };
+  }
+  // Keycloak leaves the default port out of its issuer.
+  const publicUrl = `https://${hostname.replace(/:443$/, '')}`;
+  return { url: reachedBy === 'service' ? `https://${service}:${ports.https}` : publicUrl, publicUrl };
+}
+
+/** Adds the identity provider and its registrar to `config`. Applying it to its own result changes nothing. */
+export function configWithKeycloak(config: PartialConfig, keycloak: KeycloakSettings): PartialConfig {
+  const { url, publicUrl, realm, ca } = keycloak;
+  const { identity = {}, oauthClients = {} } = config;
+  return {
+    ...config,
+    identity: {
+      ...identity,
+      url,
+      realm,
+      clientAuth: identity.clientAuth ?? 'service-account',
+      ...(publicUrl !== url && { issuer: realmUrl({ url: publicUrl, realm }) }),
+      ...(ca !== undefined && { ca: withAuthority(identity.ca ?? '', ca) }),
+    },
+    oauthClients: { ...oauthClients, registrars: withRegistrar(oauthClients.registrars ?? [], keycloak) },
+  };
+}
+
+function withAuthority(others: string, ca: string): string {
+  const own = `${ca.replaceAll(/[\r\uFEFF]/g, '').trim()}\n`;
+  return others.includes(own) ? others : `${others.trim()}\n${own}`.trimStart();
+}
+
+/** A registrar that the user lists for the same realm is kept, with its further clients. */
+function withRegistrar(listed: readonly RegistrarText[], { url, realm, caller }: KeycloakSettings): RegistrarText[] {
+  const isOwn = (row: RegistrarText): boolean => isRegistrarOf(row, { url, realm });
+  const rows = listed.some(isOwn) ? listed : [{ url, realm }, ...listed];
+  return rows.map((row) =>
+    caller && isOwn(row)
+      ? { ...row, userClients: [...new Set([...(row.userClients ?? []), bundledKeycloak.caller])] }
+      : row,
+  );
+}
+
+/** Accepts a row that has not been validated yet. */
+export function isRegistrarOf(row: RegistrarText, realm: Pick<KeycloakSettings, 'url' | 'realm'>): boolean {
+  return typeof row?.url === 'string' && realmKey(row) === realmKey(realm);
+}

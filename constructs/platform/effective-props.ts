@@ -1,0 +1,50 @@
+/** The platform's props as `images` and `keycloak` complete them, and the identity provider that results. */
+
+import { defaultIssuer, realmUrl } from '../../runtime/config/schema/oauth-clients.ts';
+import { compiledDefaults, type PartialConfig, type PlatformConfig } from '../../runtime/config/schema/platform.ts';
+import { configWithKeycloak, type KeycloakOwner, keycloakOf } from '../keycloak/settings.ts';
+import { configWithSidecar, imagesOf, type PlatformImages } from './images.ts';
+
+/** The props that imply others, and those that they imply. */
+export interface ImplyingProps extends KeycloakOwner {
+  readonly image?: string | undefined;
+  readonly images?: PlatformImages | undefined;
+}
+
+/**
+ * Fills in `image` and `config`; neither prop implies a feature gate. Without the two props nothing changes, and
+ * neither does a second application. Expects schema-valid props.
+ */
+export function effectiveProps<Props extends ImplyingProps>(
+  props: Props,
+): Props & { readonly image?: string; readonly config?: PartialConfig } {
+  const { operator, sidecar } = imagesOf(props.images);
+  const keycloak = keycloakOf(props);
+  const image = props.image ?? operator;
+  const withSidecar = sidecar === undefined ? props.config : configWithSidecar(props.config ?? {}, sidecar);
+  const config = keycloak === undefined ? withSidecar : configWithKeycloak(withSidecar ?? {}, keycloak);
+  return { ...props, ...(image !== undefined && { image }), ...(config !== undefined && { config }) };
+}
+
+/** How callers and agents use the platform's identity provider. A namespace's defaults may name another. */
+export interface PlatformIdentity {
+  /** The `iss` claim of the tokens that agents accept. */
+  readonly issuer: string;
+  /** The token endpoint, as pods reach it. Empty for a provider `oidc` without `tokenExchange.tokenUrl`. */
+  readonly tokenUrl: string;
+  /** How agents log in, which decides the form of their client IDs. */
+  readonly clientAuth: PlatformConfig['identity']['clientAuth'];
+}
+
+/** Takes the props as given, or the effective ones. */
+export function identityOf(props: ImplyingProps): PlatformIdentity {
+  const { identity = {}, tokenExchange = {} } = effectiveProps(props).config ?? {};
+  const defaults = compiledDefaults.identity;
+  const { provider = defaults.provider, url = defaults.url, realm = defaults.realm } = identity;
+  const derivedTokenUrl = provider === 'oidc' ? '' : `${realmUrl({ url, realm })}/protocol/openid-connect/token`;
+  return {
+    issuer: identity.issuer || defaultIssuer({ provider, url, realm }),
+    tokenUrl: tokenExchange.tokenUrl || derivedTokenUrl,
+    clientAuth: identity.clientAuth ?? defaults.clientAuth,
+  };
+}
