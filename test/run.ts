@@ -27,15 +27,18 @@ const usage = `usage: npm test -- [--unit | --cluster] [--times] [FILE…]
   FILE…       only these files
 `;
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: {
-    unit: { type: 'boolean' },
-    cluster: { type: 'boolean' },
-    times: { type: 'boolean' },
-    help: { type: 'boolean', short: 'h' },
-  },
-});
+const { values, positionals } = readCommandLine();
+
+function readCommandLine() {
+  const flag = { type: 'boolean' } as const;
+  try {
+    const options = { unit: flag, cluster: flag, times: flag, help: { ...flag, short: 'h' } };
+    return parseArgs({ allowPositionals: true, options });
+  } catch (error) {
+    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n\n${usage}`);
+    return process.exit(2);
+  }
+}
 
 /** Programs and servers of ours as they run, without a cluster. */
 const processPatterns = ['test/process/*.test.ts', 'test/sidecar-{capture,envoy}/**/*.test.ts'];

@@ -1,34 +1,12 @@
 // Makes sure the programs a node consists of are installed, through Debian's packages where there are some.
 import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
+// The launcher reads the same list. Each entry is a name on the PATH, or absolute paths of which one must exist.
+import nodePrograms from '../../../scripts/launch/node-programs.json' with { type: 'json' };
 import { exclusively } from '../exclusive.ts';
 import { LabError } from '../lab-error.ts';
 import { type Report, timed } from '../progress.ts';
 import { runCommand } from '../run-command.ts';
-
-interface NodeProgram {
-  /** Looked up on the PATH, or an absolute path of which one must exist. */
-  readonly anyOf: readonly string[];
-  readonly debianPackage: string;
-}
-
-const program = (name: string, debianPackage: string = name): NodeProgram => ({ anyOf: [name], debianPackage });
-
-/** Folders distributions put the CNI plugins in. */
-const cniPluginDirs = ['/usr/lib/cni', '/opt/cni/bin', '/usr/libexec/cni'];
-
-const nodePrograms: readonly NodeProgram[] = [
-  program('containerd'),
-  program('runc'),
-  { anyOf: cniPluginDirs.map((dir) => join(dir, 'ptp')), debianPackage: 'containernetworking-plugins' },
-  program('iptables'),
-  program('conntrack'),
-  program('nft', 'nftables'),
-  program('socat'),
-  program('ip', 'iproute2'),
-  program('unshare', 'util-linux'),
-  program('mount'),
-];
 
 /** Installs the missing packages with apt-get, for one process at a time; elsewhere than on Debian says which programs to install. */
 export async function ensureNodePackages(report: Report): Promise<void> {
@@ -72,9 +50,10 @@ async function install(packages: readonly string[], report: Report): Promise<voi
 
 /** The folder of the CNI plugins. */
 export function findCniPluginDir(): string {
-  const dir = cniPluginDirs.find((candidate) => existsSync(join(candidate, 'ptp')));
-  if (dir === undefined) throw new LabError(`the CNI plugin ptp is in none of ${cniPluginDirs.join(', ')}`);
-  return dir;
+  const places = nodePrograms.flatMap(({ anyOf }) => anyOf).filter((file) => file.endsWith('/ptp'));
+  const found = places.find(isInstalled);
+  if (found === undefined) throw new LabError(`the CNI plugin ptp is at none of ${places.join(', ')}`);
+  return dirname(found);
 }
 
 const isInstalled = (name: string): boolean => installedProgram(name) !== undefined;
