@@ -1,9 +1,9 @@
 /** Bundles the command line `rossoctl`: Node loads a few files in a tenth of the time that its thousand modules take. */
 
 import { readFileSync } from 'node:fs';
-import { isBuiltin } from 'node:module';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
+import { importedBy } from './package/inlined.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
 const program = 'runtime/cli/run.ts';
@@ -54,12 +54,11 @@ export function bundleCli(entryNames: 'run' | 'run-[hash]'): CliBundle {
   const outputs = Object.entries(metafile.outputs);
   const [entry] = outputs.find(([, { entryPoint }]) => entryPoint === program) ?? [];
   if (entry === undefined) throw new Error(`esbuild names no output for ${program}`);
-  const imported = outputs.flatMap(([, { imports }]) => imports.filter(({ external }) => external));
   return {
     files: new Map(outputFiles.map(({ path: file, contents }) => [path.basename(file), contents])),
     entry: path.basename(entry),
     inputs: Object.keys(metafile.inputs),
     inlined,
-    imported: [...new Set(imported.map(({ path: name }) => name))].filter((name) => !isBuiltin(name)).sort(),
+    imported: importedBy(metafile),
   };
 }

@@ -29,7 +29,7 @@ async function becomePackage() {
   if (major < 22 || (major === 22 && minor < 18))
     throw new Error(`rossoctl: compiling the package needs Node 22.18 or newer (this is ${process.versions.node})`);
   const { writePackage } = await import('./package.ts');
-  writePackage(fileURLToPath(root));
+  await writePackage(fileURLToPath(root));
 }
 
 await scripts[process.env['npm_lifecycle_event'] ?? '']?.();

@@ -1,5 +1,7 @@
 /** Derives the npm package's manifest from the checkout's. */
 
+import { codeFolder, commandFolder, copied, programsFolder } from './package/locations.ts';
+
 /** What is read of the checkout's `package.json`. */
 export interface CheckoutManifest {
   readonly name: string;
@@ -16,10 +18,8 @@ export interface CheckoutManifest {
 /** The minimum version for the package, set by the HTTP client. The checkout needs less, because it brings its own Node. */
 export const neededNode = '22.19.0';
 
-/** Where the compiled code is in the package. */
-export const codeFolder = 'dist/js';
-/** Where the command line is; it reads its version two folders above. */
-export const commandFolder = 'dist/command';
+/** The output of this compressor is part of every image's digest, so another release of it could change them. */
+const exact: readonly string[] = ['fflate'];
 
 /**
  * Builds the package's `package.json`. The `imported` packages become caret dependencies unless they are peers. Throws
@@ -40,15 +40,15 @@ export function packageManifest(
     type: 'module',
     engines: { node: `>=${neededNode}` },
     bin,
-    files: [codeFolder, commandFolder, 'monitoring'],
+    files: [codeFolder, commandFolder, programsFolder, ...copied],
     // For tools that do not read `exports`.
-    main: compiled(main).default,
-    types: compiled(main).types,
+    main: compiled(main).default.default,
+    types: compiled(main).default.types,
     typesVersions: {
       '*': Object.fromEntries(
         Object.entries(checkout.exports)
           .filter(([path]) => path !== '.')
-          .map(([path, source]) => [path.slice(2), [compiled(source).types]]),
+          .map(([path, source]) => [path.slice(2), [compiled(source).default.types]]),
       ),
     },
     exports: {
@@ -58,17 +58,25 @@ export function packageManifest(
     dependencies: Object.fromEntries(
       imported
         .filter((each) => peerDependencies[each] === undefined)
-        .map((each) => [each, `^${releaseOf(each, checkout.dependencies)}`]),
+        .map((each) => [each, `${exact.includes(each) ? '' : '^'}${releaseOf(each, checkout.dependencies)}`]),
     ),
     peerDependencies,
     peerDependenciesMeta,
   };
 }
 
-function compiled(source: string): { readonly types: string; readonly default: string } {
+interface Target {
+  readonly types: string;
+  readonly default: string;
+}
+
+function compiled(source: string): { readonly import: Target; readonly default: Target } {
   if (!source.endsWith('.ts')) throw new Error(`package.json exports ${source}, which is no TypeScript`);
   const file = source.replace(/^\.\/(.*)ts$/, `./${codeFolder}/$1`);
-  return { types: `${file}d.ts`, default: `${file}js` };
+  return {
+    import: { types: `${file}d.mts`, default: `${file}mjs` },
+    default: { types: `${file}d.ts`, default: `${file}js` },
+  };
 }
 
 function releaseOf(name: string, dependencies: CheckoutManifest['dependencies']): string {
@@ -76,17 +84,4 @@ function releaseOf(name: string, dependencies: CheckoutManifest['dependencies'])
   if (release === undefined)
     throw new Error(`the compiled code imports ${name}, which is no dependency in package.json`);
   return release;
-}
-
-const importPattern = /\b(?:from|import) '([^']+)'|\bimport\(['"]([^'"]+)['"]\)/g;
-
-/** Names of the packages that JavaScript or declarations import, sorted; neither Node's own modules nor files. */
-export function importedPackages(texts: readonly string[]): readonly string[] {
-  const specifiers = texts.flatMap((text) =>
-    [...text.matchAll(importPattern)].map(([, fixed, dynamic]) => fixed ?? dynamic ?? ''),
-  );
-  const packages = specifiers
-    .filter((specifier) => !specifier.startsWith('.') && !specifier.startsWith('node:'))
-    .flatMap((specifier) => /^(?:@[^/]+\/)?[^/]+/.exec(specifier)?.[0] ?? []);
-  return [...new Set(packages)].sort();
 }

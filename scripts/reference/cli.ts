@@ -31,7 +31,7 @@ export async function cliPage(): Promise<string> {
       ].join('\n'),
       optionTable(),
       '## npm scripts',
-      'In a checkout, after `npm ci --ignore-scripts`. Flags come after `--`: `npm run synth -- --env production`.',
+      'In a checkout. Each installs the dependencies first if they are missing. Flags come after `--`: `npm run synth -- --env production`.',
       ...(await scriptParts()),
     ],
   });
@@ -71,7 +71,7 @@ function programs(): readonly (readonly [name: string, file: string])[] {
     readonly scripts: Readonly<Record<string, string>>;
   };
   return Object.entries(scripts).flatMap(([name, command]) => {
-    const file = /^node (?:--\S+ )*(\S+\.ts)$/.exec(command)?.[1];
+    const file = /^node (?:scripts\/launch\.js )?(?:--\S+ )*(\S+\.ts)$/.exec(command)?.[1];
     return file === undefined ? [] : [[name, file] as const];
   });
 }

@@ -47,6 +47,8 @@ export function constructsPage(declarations: readonly Declaration[], pulumi: rea
     parts: [
       '## Classes',
       ...of('class').flatMap(classParts),
+      '## Functions',
+      ...of('function').flatMap(typeParts),
       '## Props and other interfaces',
       ...of('interface').flatMap(interfaceParts),
       '## Types',

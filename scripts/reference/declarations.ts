@@ -1,8 +1,9 @@
 /** Extracts a file's exported declarations and their doc comments for a reference page. */
 
-import type { ModifiersBase, Node } from 'typescript/unstable/ast';
+import type { FunctionDeclaration, MethodDeclaration, ModifiersBase, Node } from 'typescript/unstable/ast';
 import {
   isConstructorDeclaration,
+  isFunctionDeclaration,
   isGetAccessorDeclaration,
   isMethodDeclaration,
   isPropertyDeclaration,
@@ -27,12 +28,12 @@ export interface Member {
   readonly isFromSchema: boolean;
 }
 
-/** A class, an interface or a type. */
+/** A class, a function, an interface or a type. */
 export interface Declaration {
   readonly name: string;
-  readonly kind: 'class' | 'interface' | 'type';
+  readonly kind: 'class' | 'function' | 'interface' | 'type';
   readonly text: string;
-  /** The definition of a union type. */
+  /** The definition of a union type, or the signature of a function. */
   readonly definition: string | undefined;
   readonly members: readonly Member[];
 }
@@ -53,19 +54,21 @@ function declaration({ checker }: Sources, name: string, symbol: Named): Declara
     kind,
     text: checker.getDocumentationCommentOfSymbol(symbol),
     definition: definitionOf(symbol),
-    members: kind === 'type' ? [] : members.flatMap((each) => memberOf(checker, each)),
+    members: kind === 'type' || kind === 'function' ? [] : members.flatMap((each) => memberOf(checker, each)),
   };
 }
 
 function kindOf({ flags }: Named): Declaration['kind'] {
   if ((flags & SymbolFlags.Class) !== 0) return 'class';
+  if ((flags & SymbolFlags.Function) !== 0) return 'function';
   return (flags & SymbolFlags.Interface) === 0 ? 'type' : 'interface';
 }
 
 function definitionOf({ declarations }: Named): string | undefined {
-  const alias = declarations
-    .map((handle) => handle.resolve())
-    .find((node) => node !== undefined && isTypeAliasDeclaration(node));
+  const nodes = declarations.flatMap((handle) => handle.resolve() ?? []);
+  const declared = nodes.find(isFunctionDeclaration);
+  if (declared !== undefined) return `${declared.name?.getText()}${signatureOf(declared)}`;
+  const alias = nodes.find(isTypeAliasDeclaration);
   return alias !== undefined && isUnionTypeNode(alias.type) ? oneLine(alias.type) : undefined;
 }
 
@@ -95,10 +98,13 @@ function memberOf(checker: Checker, symbol: Named): readonly Member[] {
 function writtenType(node: Node, file: string): string | undefined {
   if (file.includes('/imports/')) return undefined;
   if (isConstructorDeclaration(node)) return `(${node.parameters.map(oneLine).join(', ')})`;
-  if (isMethodDeclaration(node))
-    return `(${node.parameters.map(oneLine).join(', ')})${node.type === undefined ? '' : `: ${oneLine(node.type)}`}`;
+  if (isMethodDeclaration(node)) return signatureOf(node);
   const isTyped = isPropertyDeclaration(node) || isPropertySignatureDeclaration(node) || isGetAccessorDeclaration(node);
   return isTyped && node.type !== undefined ? oneLine(node.type) : undefined;
+}
+
+function signatureOf({ parameters, type }: FunctionDeclaration | MethodDeclaration): string {
+  return `(${parameters.map(oneLine).join(', ')})${type === undefined ? '' : `: ${oneLine(type)}`}`;
 }
 
 /** Without the comments in it. */

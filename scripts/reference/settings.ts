@@ -92,7 +92,7 @@ function memberAt(declarations: readonly Declaration[], name: string | undefined
   const [first = '', ...rest] = path.split('.');
   const member = declarations.find((each) => each.name === name)?.members.find((each) => each.name === first);
   if (member === undefined || rest.length === 0) return member;
-  return memberAt(declarations, member.type.replace(' | false', ''), rest.join('.'));
+  return memberAt(declarations, member.type.replace(/ \| (false|boolean)$/, ''), rest.join('.'));
 }
 
 const isPlatformOnly = (path: string) => platformOnly.some((own) => path === own || path.startsWith(`${own}.`));

@@ -22,7 +22,8 @@ const root = path.resolve(import.meta.dirname, '../..');
 const checkout = mkdtempSync(path.join(tmpdir(), 'rossoctl-checkout-'));
 after(() => rmSync(checkout, { recursive: true, force: true }));
 before(async () => {
-  for (const each of ['bin', 'runtime', 'scripts/bundle-cli.ts', 'package.json', 'tsconfig.json'])
+  const folders = ['bin', 'constructs', 'images', 'imports', 'monitoring', 'runtime', 'scripts', 'stacks'];
+  for (const each of [...folders, 'package.json', 'tsconfig.json'])
     cpSync(path.join(root, each), path.join(checkout, each), { recursive: true });
   symlinkSync(path.join(root, 'node_modules'), path.join(checkout, 'node_modules'));
   // A bundle is kept only if its sources are older than 20 ms.

@@ -1,44 +1,27 @@
 /** The npm package as a consumer has it: unpacked from its tarball in a folder outside of the checkout, beside the packages it asks for. */
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
-import {
-  globSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after } from 'node:test';
-import { makePackage } from '../../scripts/package.ts';
 import { manifestsOf, streamOf } from '../../stacks/tree.ts';
 import { exampleApp } from '../constructs/documented-example.ts';
+import { askedFor, installPacked, packed } from '../support/packed.ts';
 import { shownTexts } from './hover.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const work = mkdtempSync(path.join(tmpdir(), 'rossoctl-package-'));
 after(() => rmSync(work, { recursive: true, force: true }));
 
-const made = makePackage(path.join(work, 'made'));
+const made = packed();
 const names = (section: string) => Object.keys((made.manifest[section] ?? {}) as object);
 
 /** A folder of a consumer: the tarball, and symbolic links to what it asks for. */
-function consumer(name: string, packages = [...names('dependencies'), ...names('peerDependencies')]): string {
+function consumer(name: string, packages?: readonly string[]): string {
   const folder = path.join(work, name);
-  const modules = path.join(folder, 'node_modules');
-  mkdirSync(modules, { recursive: true });
-  for (const each of packages) {
-    const link = path.join(modules, each);
-    mkdirSync(path.dirname(link), { recursive: true });
-    symlinkSync(path.join(root, 'node_modules', each), link);
-  }
-  execFileSync('tar', ['-xzf', made.tarball, '-C', modules]);
-  renameSync(path.join(modules, 'package'), path.join(modules, 'rossoctl'));
+  installPacked(folder, packages);
   writeFileSync(path.join(folder, 'package.json'), '{"type":"module"}\n');
   return folder;
 }
@@ -141,7 +124,8 @@ test('the editor explains every prop of every construct, and every setting in th
 
 test('constructs use nothing that Node 20 does not have', () => {
   const config = {
-    extends: path.join(root, 'tsconfig.package.json'),
+    extends: path.join(root, 'tsconfig.json'),
+    include: [],
     compilerOptions: {
       noEmit: true,
       rootDir: root,
@@ -172,12 +156,12 @@ test('everything that is exported can be imported', () => {
 
 test('without Pulumi and cdk8s-plus, which are optional, constructs and settings still work', () => {
   const optional = names('peerDependenciesMeta');
-  const needed = [...names('dependencies'), ...names('peerDependencies')].filter((name) => !optional.includes(name));
+  const needed = askedFor(made).filter((name) => !optional.includes(name));
   const folder = consumer('optional', needed);
   const code = `import { Agent } from 'rossoctl'; import { treeOf } from 'rossoctl/stacks/tree'; process.stdout.write(typeof Agent + typeof treeOf)`;
   assert.equal(run(folder, '--input-type=module', '-e', code).stdout, 'functionfunction');
   const { stderr } = run(folder, '--input-type=module', '-e', "import 'rossoctl/stacks/kubernetes-app'");
-  assert.match(stderr, /Cannot find package '@pulumi\/pulumi'/);
+  assert.match(stderr, /Cannot find module '@pulumi\/pulumi'/);
 });
 
 test('the command line says its version and works offline, without any package beside it', () => {
@@ -202,7 +186,9 @@ test('the package holds code, declarations, monitoring and its licence, and no s
   for (const file of ['LICENSE', 'monitoring/rules.yaml']) assert.ok(listed.includes(file), file);
   const strange = listed.filter(
     (file) =>
-      !/\.(js|d\.ts|md)$|^(LICENSE|package\.json)$|^(dist\/js\/)?monitoring\//.test(file) || /(^|\/)test\//.test(file),
+      !/\.(m?js|d\.m?ts|md)$|^(LICENSE|(dist\/js\/)?package\.json)$|^(monitoring|stacks\/template|dist\/programs)\//.test(
+        file,
+      ) || /(^|\/)test\//.test(file),
   );
   assert.deepEqual(strange, []);
   const naming = listed.filter((file) => readFileSync(path.join(made.folder, file), 'utf8').includes(root));

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { importedPackages, neededNode, packageManifest } from '../../scripts/package-manifest.ts';
+import { neededNode, packageManifest } from '../../scripts/package-manifest.ts';
 
 const checkout = {
   name: 'x',
@@ -28,7 +28,7 @@ test('it asks for the Node that its most demanding dependency asks for, and for 
   const { engines } = packageManifest(checkout, ['yaml', 'undici']);
   assert.deepEqual(engines, { node: `>=${neededNode}` });
   const modules = path.resolve(import.meta.dirname, '../../node_modules');
-  const asked = ['prom-client', 'typebox', 'undici', 'yaml'].map((name) => {
+  const asked = ['esbuild', 'fflate', 'prom-client', 'undici', 'yaml'].map((name) => {
     const manifest = JSON.parse(readFileSync(path.join(modules, name, 'package.json'), 'utf8')) as {
       readonly engines?: { readonly node?: string };
     };
@@ -41,8 +41,14 @@ test('it asks for the Node that its most demanding dependency asks for, and for 
 test('what is exported is compiled, with its declarations first', () => {
   const { exports, main, types } = packageManifest(checkout, []);
   assert.deepEqual(exports, {
-    '.': { types: './dist/js/a/index.d.ts', default: './dist/js/a/index.js' },
-    './b': { types: './dist/js/b.d.ts', default: './dist/js/b.js' },
+    '.': {
+      import: { types: './dist/js/a/index.d.mts', default: './dist/js/a/index.mjs' },
+      default: { types: './dist/js/a/index.d.ts', default: './dist/js/a/index.js' },
+    },
+    './b': {
+      import: { types: './dist/js/b.d.mts', default: './dist/js/b.mjs' },
+      default: { types: './dist/js/b.d.ts', default: './dist/js/b.js' },
+    },
     './package.json': './package.json',
   });
   assert.deepEqual([main, types], ['./dist/js/a/index.js', './dist/js/a/index.d.ts']);
@@ -59,11 +65,7 @@ test('an export that cannot be compiled is refused', () => {
   );
 });
 
-test('imports are found in code and in declarations, in every form', () => {
-  const texts = [
-    "import { a } from 'typebox/value';\nimport fs from 'node:fs';\nimport './b.js';",
-    "export { c } from '@pulumi/pulumi/x';\nconst d = await import('undici');",
-    'import \'side-effects\';\nexport declare const e: import("yaml").Document;',
-  ];
-  assert.deepEqual(importedPackages(texts), ['@pulumi/pulumi', 'side-effects', 'typebox', 'undici', 'yaml']);
+test('the compressor keeps its exact release, because image digests depend on it', () => {
+  const { dependencies } = packageManifest({ ...checkout, dependencies: { fflate: '0.8.4' } }, ['fflate']);
+  assert.deepEqual(dependencies, { fflate: '0.8.4' });
 });

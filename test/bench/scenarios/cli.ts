@@ -60,7 +60,7 @@ export async function measureCli(world: World): Promise<Finding> {
   world.say('cli: one call after another');
   const folder = mkdtempSync(path.join(tmpdir(), 'rossoctl-bench-cli-'));
   ends(async () => rmSync(folder, { recursive: true, force: true }));
-  const { folder: unpacked } = makePackage(path.join(folder, 'made'));
+  const { folder: unpacked } = await makePackage(path.join(folder, 'made'));
   const programs = { checkout: root, package: unpacked };
   const rounds = world.size(20);
   const empty = cpuOf(['-e', '0'], rounds);
