@@ -1,18 +1,30 @@
 /** The facts about a platform that a team's stack needs, and the checks of its agents against them. */
 
+import type { ExternalPlatformProps } from '../constructs/external-platform.ts';
+import { keycloakOf } from '../constructs/keycloak/settings.ts';
+import { identityOf, type PlatformIdentity } from '../constructs/platform/effective-props.ts';
 import { agentNamespaceViolations } from '../constructs/platform/watched-namespaces.ts';
 import { textOf, valuesAt } from '../constructs/pods-in-object.ts';
 import { lacksIdentity } from '../constructs/props/strict-mtls.ts';
 import { install } from '../runtime/api/names.ts';
 import { gateDefaults } from '../runtime/config/schema/feature-gates.ts';
-import { compiledDefaults } from '../runtime/config/schema/platform.ts';
+import { compiledDefaults, type PartialConfig } from '../runtime/config/schema/platform.ts';
 import type { Violation } from '../runtime/config/violation.ts';
+import { withoutUndefined } from '../runtime/encoding/json.ts';
 import { pinningProblem } from './image-pinning.ts';
 import { workloadsIn } from './settings-rules.ts';
 import type { AgentsSettings, PlatformSettings } from './settings-schema.ts';
 
-/** The output `platform` of a platform's stack. */
-export interface PlatformFacts {
+/** The settings that decide the form of a client ID. */
+export interface ClientIdFacts {
+  /** How agents log in to the identity provider. */
+  readonly clientAuth?: PlatformIdentity['clientAuth'];
+  /** The SPIFFE trust domain. */
+  readonly trustDomain?: string;
+}
+
+/** The output `platform` of a platform's stack. A stack that an earlier release deployed lacks some of the optional facts. */
+export interface PlatformFacts extends ClientIdFacts {
   readonly environment: string;
   /** Namespace of the operator. */
   readonly namespace: string;
@@ -43,6 +55,16 @@ export interface PlatformFacts {
     /** The only namespaces that admit an agent which sets no mode. Absent if the settings do not tell. */
     readonly defaultModeIn?: readonly string[];
   };
+  /** The `iss` claim of the tokens that agents accept. */
+  readonly issuer?: string;
+  /** The identity provider's token endpoint, as pods reach it. */
+  readonly tokenUrl?: string;
+  /** The namespaces whose defaults change the form of client IDs. */
+  readonly clientIdsIn?: Readonly<Record<string, ClientIdFacts>>;
+  /** Present if the platform installs its own Keycloak. */
+  readonly keycloak?: 'development' | 'production';
+  /** Whether the operator removes the scheduling gate that keeps an unprotected pod from starting. */
+  readonly removesGate?: boolean;
 }
 
 /** Derives the facts from a platform's settings. */
@@ -59,8 +81,59 @@ export function platformFacts(environment: string, settings: PlatformSettings): 
   };
   const withoutIdentity = (['agent', 'tool'] as const).filter((type) => lacksIdentity(settings.featureGates, type));
   const strict = withoutIdentity.length === 0 ? {} : { refusesStrict: withoutIdentity };
-  const always = { environment, namespace, requireImageDigest, injects, namespaces: names };
-  return { ...always, ...watched, ...strict, ...proxyFacts(settings), ...openShiftFacts(settings) };
+  const always = { environment, namespace, requireImageDigest, injects, namespaces: names, removesGate: true };
+  const others = { ...proxyFacts(settings), ...openShiftFacts(settings), ...identityFacts(settings) };
+  return { ...always, ...watched, ...strict, ...others };
+}
+
+function identityFacts(settings: PlatformSettings): Partial<PlatformFacts> {
+  const { config, namespaces = [] } = settings;
+  const overrides = namespaces
+    .map(({ name, defaults }) => {
+      const own = { clientAuth: defaults?.identity?.clientAuth, trustDomain: defaults?.spiffe?.trustDomain };
+      return [name, withoutUndefined(own)] as const;
+    })
+    .filter(([, own]) => Object.keys(own).length > 0);
+  return {
+    ...identityOf(settings),
+    trustDomain: config?.spiffe?.trustDomain ?? compiledDefaults.spiffe.trustDomain,
+    ...(overrides.length > 0 && { clientIdsIn: Object.fromEntries(overrides) }),
+    ...withoutUndefined({ keycloak: keycloakOf(settings)?.form }),
+  };
+}
+
+/**
+ * The props of an `ExternalPlatform` that stands for this platform in a team's app. If the facts lack `clientAuth`,
+ * the client IDs that the app derives are those of the default setting, and may be wrong.
+ */
+export function externalPlatformProps(facts: PlatformFacts): ExternalPlatformProps {
+  const { injects, proxy, clientIdsIn = {} } = facts;
+  const { otherModeIn = [] } = proxy ?? {};
+  const otherMode = proxy?.mode === 'proxy-sidecar' ? 'envoy-sidecar' : 'proxy-sidecar';
+  const defaultsOf = (name: string): PartialConfig => ({
+    ...clientIdConfig(Object.hasOwn(clientIdsIn, name) ? clientIdsIn[name] : {}),
+    ...(otherModeIn.includes(name) && { authBridge: { mode: otherMode } }),
+  });
+  // The first release exported no `proxy` at all, so only newer facts say by its absence that the proxy is off.
+  const envoyProxy = proxy !== undefined || facts.clientAuth === undefined;
+  const mode = proxy?.mode as typeof otherMode;
+  return {
+    featureGates: { globalEnabled: injects.agent, injectTools: injects.tool, envoyProxy },
+    config: {
+      ...clientIdConfig(facts),
+      ...(proxy !== undefined && { authBridge: { mode }, proxy: { inboundPort: proxy.inboundPort } }),
+    },
+    namespaceDefaults: Object.fromEntries(
+      [...otherModeIn, ...Object.keys(clientIdsIn)].map((name) => [name, defaultsOf(name)]),
+    ),
+  };
+}
+
+function clientIdConfig({ clientAuth, trustDomain }: ClientIdFacts = {}): PartialConfig {
+  return {
+    ...(clientAuth !== undefined && { identity: { clientAuth } }),
+    ...(trustDomain !== undefined && { spiffe: { trustDomain } }),
+  };
 }
 
 function proxyFacts({ config, featureGates, namespaces = [] }: PlatformSettings): Pick<PlatformFacts, 'proxy'> {

@@ -1,6 +1,7 @@
 /** The platform that a team's stack refers to. */
 
 import { getOrganization, getProject, runtime } from '@pulumi/pulumi';
+import { member } from '../runtime/encoding/json.ts';
 import type { PlatformFacts } from './platform-facts.ts';
 import { SettingsError } from './settings.ts';
 
@@ -12,7 +13,9 @@ import { SettingsError } from './settings.ts';
 export async function referencedPlatform(name: string): Promise<PlatformFacts> {
   const full = qualified(name);
   const { platform } = await outputsOf(full);
-  if (isFacts(platform)) return known(platform);
+  // A program may export the component `Platform` itself, which has the facts as a member.
+  const facts = [platform, member(platform, 'facts')].find(isFacts);
+  if (facts !== undefined) return known(facts);
   throw new SettingsError(
     `stack ${full} has no output platform: run pulumi up there first, or name the stack of a platform`,
   );
