@@ -1,6 +1,7 @@
 // What the Pulumi CLI starts to run a program in Node: tells where it listens, and starts the SDK's own runner for each run.
-import { spawn } from 'node:child_process';
-import { flushCompileCache } from 'node:module';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { createRequire, flushCompileCache } from 'node:module';
+import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import grpc, { type ServerUnaryCall, type sendUnaryData, type UntypedServiceImplementation } from '@grpc/grpc-js';
 import service from '@pulumi/pulumi/proto/language_grpc_pb.js';
@@ -14,13 +15,32 @@ flushCompileCache();
 const engine = process.argv.at(-1) ?? '';
 /** The exit code of the SDK's runner when it has logged the error itself. */
 const exitAfterLogging = 32;
-const runner = [
+const runnerFlags = [
   ...nodeFlags,
   // The SDK sets it later. Given here, it gets the program a compile cache of its own; it would spoil that of the tests.
   '--allow-natives-syntax',
   `--require=${fileURLToPath(import.meta.resolve('./without-source-maps.ts'))}`,
-  fileURLToPath(import.meta.resolve('@pulumi/pulumi/cmd/run/index.js')),
 ];
+const runnerModule = '@pulumi/pulumi/cmd/run/index.js';
+
+/**
+ * The arguments of Node for the runner of the project's own SDK. A project without one links to this checkout's
+ * sources. Only the checkout's SDK gets the flags that save time, because they swap in the checkout's libraries.
+ */
+function runnerFor(programDirectory: string): readonly string[] {
+  const ofCheckout = fileURLToPath(import.meta.resolve(runnerModule));
+  const require = createRequire(path.join(programDirectory, 'index.js'));
+  try {
+    const own = require.resolve(runnerModule);
+    return own === ofCheckout ? [...runnerFlags, own] : [own];
+  } catch {
+    return [...runnerFlags, ofCheckout];
+  }
+}
+
+const running = new Set<ChildProcess>();
+// A program that waits for agents would outlive a CLI that was killed.
+process.on('exit', () => running.forEach((child) => child.kill('SIGKILL')));
 
 function run({ request }: ServerUnaryCall<RunRequest, RunResponse>, answer: sendUnaryData<RunResponse>): void {
   const info = request.getInfo();
@@ -36,18 +56,23 @@ function run({ request }: ServerUnaryCall<RunRequest, RunResponse>, answer: send
     'dry-run': request.getDryrun() ? 'true' : '',
   };
   const flags = Object.entries(options).flatMap(([name, value]) => (value === '' ? [] : [`--${name}=${value}`]));
-  const child = spawn(process.execPath, [...runner, ...flags, info?.getEntryPoint() ?? '.'], {
-    cwd: info?.getProgramDirectory() ?? request.getPwd(),
+  const cwd = info?.getProgramDirectory() ?? request.getPwd();
+  // As in Pulumi's own host, ts-node is on unless `runtime.options.typescript` of Pulumi.yaml turns it off.
+  const { typescript = true } = info?.getOptions()?.toJavaScript() ?? {};
+  const child = spawn(process.execPath, [...runnerFor(cwd), ...flags, info?.getEntryPoint() ?? '.'], {
+    cwd,
     env: {
       ...process.env,
       PULUMI_CONFIG: JSON.stringify(Object.fromEntries(request.getConfigMap().entries())),
       PULUMI_CONFIG_SECRET_KEYS: JSON.stringify(request.getConfigsecretkeysList()),
-      PULUMI_NODEJS_TYPESCRIPT: 'false',
+      PULUMI_NODEJS_TYPESCRIPT: String(typescript !== false),
     },
     stdio: ['ignore', 'inherit', 'inherit'],
   });
+  running.add(child);
   child.once('error', (error) => answer(error));
   child.once('exit', (code, signal) => {
+    running.delete(child);
     const response = new messages.RunResponse();
     if (code === exitAfterLogging) response.setBail(true);
     else if (code !== 0) response.setError(`the program ended with ${signal ?? `exit code ${code}`}`);
