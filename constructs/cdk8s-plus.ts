@@ -1,148 +1,45 @@
-/** An agent's workload and Service as constructs of cdk8s-plus. Only this file imports that optional package. */
+/** An agent's workload and Service as constructs of cdk8s-plus, in whichever release the project uses. */
 
-import { ApiObject, JsonPatch } from 'cdk8s';
-import * as kplus from 'cdk8s-plus-28';
+import type * as Plus from 'cdk8s-plus-28';
 import type { Agent, Tool } from './agent.ts';
-import { type AgentWorkload, containerName } from './agent-workload.ts';
-import { listOf, type PlainObject, recordAt, recordOf, valuesAt } from './pods-in-object.ts';
+import { serviceClass, workloadClass } from './plus/classes.ts';
+import { type InstalledRelease, installedRelease } from './plus/installed.ts';
+import type { PlusClass, PlusClasses, PlusRelease, ServiceOf, WorkloadOf } from './plus/types.ts';
 
-/** The fields of a workload or a Service that are read here. */
-interface Spec {
-  readonly replicas?: number;
-  readonly selector: { readonly matchLabels: Record<string, string> };
-  readonly template: { readonly spec: { readonly containers: readonly { readonly image: string }[] } };
-  readonly type?: kplus.ServiceType;
-  readonly ports?: readonly { readonly port: number }[];
+/** By the release's `Deployment`, because each file that imports a release may get another object for the module. */
+const built = new WeakMap<object, object>();
+
+/**
+ * `PlusWorkload` and `PlusService` on the given release, for a project that has installed several:
+ * `const { PlusService } = plusFor(kplus)`. A release gives the same classes at each call.
+ */
+export function plusFor<Release extends PlusRelease>(release: Release): PlusClasses<Release> {
+  if (typeof release?.Deployment !== 'function')
+    throw new Error("plusFor needs a whole release of cdk8s-plus: import * as kplus from 'cdk8s-plus-33'");
+  const kplus = release as unknown as typeof Plus;
+  if (!built.has(kplus.Deployment))
+    built.set(kplus.Deployment, { PlusWorkload: workloadClass(kplus), PlusService: serviceClass(kplus) });
+  return built.get(kplus.Deployment) as PlusClasses<Release>;
 }
 
-type Port = Omit<kplus.ContainerPort, 'number'> & { readonly containerPort: number };
+/** Stands in for both classes if no known release is installed, so that `plusFor` can still be imported. */
+function Missing(): void {}
+Missing.of = ({ node }: Agent | Tool): never => {
+  throw new Error(
+    `[${node.path}] no release of cdk8s-plus from 28 to 37 is installed: run npm install cdk8s-plus-33, or give yours to plusFor`,
+  );
+};
 
-const specOf = (object: ApiObject) => (object.toJson() as { readonly spec: Spec }).spec;
-
-/** Takes the object that cdk8s-plus has made out of the app, and puts the agent's in its place. */
-function replaceObject(resource: kplus.Resource, object: ApiObject): ApiObject {
-  const unused = ApiObject.of(resource);
-  resource.node.tryRemoveChild(unused.node.id);
-  resource.node.defaultChild = object;
-  return unused;
-}
+const release = installedRelease() as InstalledRelease | undefined;
+const installed = release === undefined ? { PlusWorkload: Missing, PlusService: Missing } : plusFor(release);
 
 /**
  * The Deployment or StatefulSet of an `Agent` or `Tool`, for whatever takes a workload of cdk8s-plus. What you add to it
  * is merged into `agent.workload`; the defaults of cdk8s-plus are not.
  */
-export class PlusWorkload extends kplus.Deployment {
-  /** The same construct at each call. Throws if the agent was given its workload. */
-  static of(agent: Agent | Tool): PlusWorkload {
-    const known = agent.node.tryFindChild('plus-workload');
-    if (known instanceof PlusWorkload) return known;
-    // `instanceof` is true of every ApiObject.
-    if ('merge' in agent.workload) return new PlusWorkload(agent, agent.workload as AgentWorkload);
-    throw new Error(`[${agent.node.path}] was given its workload: use that construct`);
-  }
-
-  protected override readonly apiObject: ApiObject;
-  /** The agent's container, to which mounts, variables and ports can be added. */
-  readonly container: kplus.Container;
-  /** The pods' ServiceAccount. */
-  override readonly serviceAccount: kplus.IServiceAccount;
-
-  private constructor(agent: Agent | Tool, workload: AgentWorkload) {
-    const { replicas, selector, template } = specOf(workload);
-    super(agent, 'plus-workload', { select: false, ...(replicas === undefined ? {} : { replicas }) });
-    const { serviceAccountName, namespace: namespaceName } = agent;
-    const options = namespaceName === undefined ? {} : { namespaceName };
-    this.serviceAccount = kplus.ServiceAccount.fromServiceAccountName(this, 'account', serviceAccountName, options);
-    const unused = replaceObject(this, workload);
-    this.apiObject = workload;
-    super.select(kplus.LabelSelector.of({ labels: selector.matchLabels }));
-    const ports = valuesAt({ path: '', value: template.spec.containers[0] }, 'ports.*');
-    this.container = this.addContainer({
-      name: containerName,
-      image: template.spec.containers[0]?.image ?? '',
-      ports: ports.map(({ value }) => value as Port).map(({ containerPort: number, ...port }) => ({ ...port, number })),
-    });
-    workload.merge(() => additionsIn(recordAt(unused.toJson(), ['spec', 'template'])));
-  }
-
-  /** Selects the pods by the agent's name. */
-  override toPodSelectorConfig(): kplus.PodSelectorConfig {
-    return { ...super.toPodSelectorConfig(), labelSelector: kplus.LabelSelector.of({ labels: this.matchLabels }) };
-  }
-
-  /** A new Ingress gets the agent's namespace, like the new Service. cdk8s-plus would put it in the chart's. */
-  override exposeViaIngress(path: string, options: kplus.ExposeDeploymentViaIngressOptions = {}): kplus.Ingress {
-    const ingress = super.exposeViaIngress(path, options);
-    const { namespace } = this.metadata;
-    if (options.ingress === undefined && namespace !== undefined)
-      ApiObject.of(ingress).addJsonPatch(JsonPatch.add('/metadata/namespace', namespace));
-    return ingress;
-  }
-
-  /** Throws, because Kubernetes refuses to change a selector. */
-  override select(): never {
-    throw new Error(`[${this.node.path}] the pods are selected by the agent's name; add labels with podMetadata`);
-  }
-}
-
-const only = (object: PlainObject, keys: readonly string[]) =>
-  Object.fromEntries(keys.map((key) => [key, object[key]]));
-
-/** The parts of a template that the methods of cdk8s-plus can add to. */
-function additionsIn(template: PlainObject): PlainObject {
-  const { [kplus.Pod.ADDRESS_LABEL]: _, ...labels } = recordAt(template, ['metadata', 'labels']);
-  const spec = recordAt(template, ['spec']);
-  const [own, ...others] = listOf(spec['containers']);
-  return {
-    metadata: { ...recordAt(template, ['metadata']), labels },
-    spec: {
-      ...only(spec, ['affinity', 'dnsConfig', 'hostAliases', 'initContainers', 'nodeName', 'tolerations', 'volumes']),
-      containers: [only(recordOf(own), ['name', 'env', 'envFrom', 'ports', 'volumeMounts']), ...others],
-    },
-  };
-}
+export const PlusWorkload: PlusClass<PlusWorkload> = installed.PlusWorkload;
+export type PlusWorkload = WorkloadOf<InstalledRelease>;
 
 /** The Service of an `Agent` or `Tool`, for whatever takes a Service of cdk8s-plus. Its changes go to `agent.service`. */
-export class PlusService extends kplus.Service {
-  /** The same construct at each call. */
-  static of(agent: Agent | Tool): PlusService {
-    const known = agent.node.tryFindChild('plus-service');
-    return known instanceof PlusService ? known : new PlusService(agent);
-  }
-
-  protected override readonly apiObject: ApiObject;
-
-  private constructor(agent: Agent | Tool) {
-    const { type = kplus.ServiceType.CLUSTER_IP, ports = [] } = specOf(agent.service);
-    super(agent, 'plus-service', { type });
-    replaceObject(this, agent.service);
-    this.apiObject = agent.service;
-    for (const { port } of ports) super.bind(port);
-  }
-
-  /** Adds a port. It needs a name, because the Service has one already. */
-  override bind(port: number, options: kplus.ServiceBindOptions = {}): void {
-    if (options.name === undefined) throw new Error(`[${this.node.path}] port ${port} needs a name: set name`);
-    super.bind(port, options);
-    this.apiObject.addJsonPatch(JsonPatch.add('/spec/ports/-', { ...options, port }));
-  }
-
-  /** Throws, because the Service would then select other pods than the agent's. */
-  override select(): never {
-    throw new Error(`[${this.node.path}] selects the agent's pods; narrow that with selectLabel`);
-  }
-
-  /** Narrows the selector. */
-  override selectLabel(key: string, value: string): void {
-    this.apiObject.addJsonPatch(JsonPatch.add(`/spec/selector/${key.replaceAll('/', '~1')}`, value));
-  }
-
-  /** A new Ingress gets the Service's name and namespace. cdk8s-plus would put it in the chart's namespace. */
-  override exposeViaIngress(path: string, options: kplus.ExposeServiceViaIngressOptions = {}): kplus.Ingress {
-    const { name, metadata } = this;
-    const own = () =>
-      (this.node.tryFindChild('Ingress') as kplus.Ingress | undefined) ??
-      new kplus.Ingress(this, 'Ingress', { metadata: { name, namespace: metadata.namespace } });
-    return super.exposeViaIngress(path, { ...options, ingress: options.ingress ?? own() });
-  }
-}
+export const PlusService: PlusClass<PlusService> = installed.PlusService;
+export type PlusService = ServiceOf<InstalledRelease>;

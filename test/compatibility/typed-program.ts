@@ -1,6 +1,8 @@
 /** How programs of each release use the exported types. Nothing runs this: `npm run check` fails if it no longer compiles. */
 
 import type { Chart } from 'cdk8s';
+import * as kplus from 'cdk8s-plus-28';
+import { PlusService, PlusWorkload } from '../../constructs/cdk8s-plus.ts';
 import {
   Agent,
   type AgentProps,
@@ -48,4 +50,16 @@ export function extendsTheProps(chart: Chart, either: AgentProps | AgentWorkload
   }
   new TeamAgent('a', { image: 'a:1', team: 'one' });
   new Agent(chart, 'b', either);
+}
+
+export function usesRelease28(chart: Chart, agent: Agent, unknown: unknown): readonly unknown[] {
+  const workload: PlusWorkload = PlusWorkload.of(agent);
+  const service: PlusService = PlusService.of(agent);
+  const plain: [kplus.Deployment, kplus.Service] = [workload, service];
+  const parts: [kplus.Container, kplus.IServiceAccount] = [workload.container, workload.serviceAccount];
+  const ingress: kplus.Ingress = service.exposeViaIngress('/a');
+  new kplus.HorizontalPodAutoscaler(chart, 'scale', { target: workload, maxReplicas: 5 });
+  // @ts-expect-error -- the types are those of the release, not `any`
+  workload.container.mount(1);
+  return [plain, parts, ingress, unknown instanceof PlusWorkload ? unknown.container.name : undefined];
 }

@@ -4,8 +4,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ApiObject, type Chart, Size } from 'cdk8s';
 import * as kplus from 'cdk8s-plus-28';
-import { PlusService, PlusWorkload } from '../../constructs/cdk8s-plus.ts';
+import * as kplus33 from 'cdk8s-plus-33';
+import { PlusService, PlusWorkload, plusFor } from '../../constructs/cdk8s-plus.ts';
 import { Agent, type AgentProps, type AgentWorkloadProps, Tool } from '../../constructs/index.ts';
+import { plusPackages } from '../../constructs/plus/installed.ts';
+import manifest from '../../package.json' with { type: 'json' };
 import { one, type Synthesized, synthesized } from './synthesized.ts';
 
 const metadata = { name: 'billing', namespace: 'team1' };
@@ -193,4 +196,24 @@ test('what could not take effect is refused', () => {
   assert.throws(() => weather((agent) => PlusService.of(agent).bind(1)), /port 1 needs a name/);
   const given = (chart: Chart) => PlusWorkload.of(new Agent(chart, 'a', { workload: deployment(chart) }));
   assert.throws(() => synthesized(given), /was given its workload: use that construct/);
+});
+
+test('plusFor builds on the release that it is given, and release 28 is preferred where several are installed', () => {
+  const current = plusFor(kplus33);
+  const objects = synthesized((chart) => {
+    const agent = new Agent(chart, 'weather', { image: 'w:1', namespace: 'team1' });
+    const target = current.PlusWorkload.of(agent);
+    assert.ok(target instanceof kplus33.Deployment && target instanceof current.PlusWorkload);
+    new kplus33.HorizontalPodAutoscaler(chart, 'scale', { target, maxReplicas: 5 });
+    current.PlusService.of(agent).exposeViaIngress('/weather');
+  });
+  assert.equal(one(objects, 'HorizontalPodAutoscaler')['spec'].scaleTargetRef.name, 'weather');
+  assert.equal(one(objects, 'Ingress')['spec'].rules[0].http.paths[0].backend.service.name, 'weather');
+  assert.equal(plusFor({ ...kplus }).PlusWorkload, PlusWorkload);
+  assert.throws(() => plusFor(kplus.Deployment as never), /needs a whole release/);
+});
+
+test('every release that is looked for is an optional peer', () => {
+  const optional = Object.keys(manifest.peerDependenciesMeta).filter((name) => name.startsWith('cdk8s-plus'));
+  assert.deepEqual(plusPackages.toSorted(), optional.toSorted());
 });

@@ -1,0 +1,32 @@
+/** The types of `rossoctl/cdk8s-plus` for any release of cdk8s-plus. They take the release as a parameter, so none has to be imported. */
+
+import type { Agent, Tool } from '../agent.ts';
+
+/** A release of cdk8s-plus, as `import * as kplus from 'cdk8s-plus-33'` gives it. */
+export interface PlusRelease {
+  readonly Container: { readonly prototype: object };
+  readonly Deployment: { readonly prototype: { readonly serviceAccount?: unknown } };
+  readonly Service: { readonly prototype: object };
+}
+
+/** A class whose instances come only from `of`. */
+export interface PlusClass<Instance> extends Function {
+  readonly prototype: Instance;
+  /** The same construct at each call. `PlusWorkload.of` throws if the agent was given its workload. */
+  of(agent: Agent | Tool): Instance;
+}
+
+export type WorkloadOf<Release extends PlusRelease> = Release['Deployment']['prototype'] & {
+  /** The agent's container, to which mounts, variables and ports can be added. */
+  readonly container: Release['Container']['prototype'];
+  /** The pods' ServiceAccount. */
+  readonly serviceAccount: NonNullable<Release['Deployment']['prototype']['serviceAccount']>;
+};
+
+export type ServiceOf<Release extends PlusRelease> = Release['Service']['prototype'];
+
+/** `PlusWorkload` and `PlusService` for one release. */
+export interface PlusClasses<Release extends PlusRelease> {
+  readonly PlusWorkload: PlusClass<WorkloadOf<Release>>;
+  readonly PlusService: PlusClass<ServiceOf<Release>>;
+}
