@@ -13,6 +13,8 @@ import { NamespaceName, ObjectName } from './props/prop-schemas.ts';
 import type { ReadonlyDeep } from './props/readonly-deep.ts';
 import { defined, propViolations, refuse } from './props/refusal.ts';
 import { targetedSchema, targetedViolations } from './props/targeted-props.ts';
+import { protectionWarnings } from './protection-warnings.ts';
+import { addWarnings } from './warnings.ts';
 import { namespaceFor, objectOf, validateTarget, type WorkloadTarget } from './workload-target.ts';
 
 /** A reference to an AgentRuntime, defined in this app or elsewhere. */
@@ -89,6 +91,7 @@ export class AgentRuntime extends Construct implements IAgentRuntime {
     this.namespace = this.apiObject.metadata.namespace;
     if (workload !== undefined) putFirst(this.apiObject, workload);
     validateTarget(this, this.apiObject, target);
+    addWarnings(this, (pass) => protectionWarnings(this, workload, pass));
   }
 }
 

@@ -14,6 +14,7 @@ export interface PlatformDeclaration {
   readonly featureGates?: Partial<FeatureGates> | undefined;
   /** The defaults of namespaces that are set outside this app. */
   readonly namespaceDefaults?: Readonly<Record<string, PartialConfig>> | undefined;
+  readonly requireNamespaceLabel?: boolean | undefined;
   watches(namespace: string): boolean;
 }
 
@@ -30,6 +31,7 @@ export function declarePlatform(platform: IConstruct, declaration: PlatformDecla
 export interface AppSettings {
   /** Undefined if the app has no platform for the namespace. */
   readonly gates: FeatureGates | undefined;
+  readonly requiresNamespaceLabel: boolean;
   readonly mode: PlatformConfig['authBridge']['mode'];
   readonly inboundPort: number;
   readonly clientAuth: PlatformConfig['identity']['clientAuth'];
@@ -51,6 +53,7 @@ export function appSettings(scope: IConstruct, namespace: string | undefined, ow
     layers.map((layer) => member(layer, ...path)).find((value) => value !== undefined);
   return {
     gates: platform && { ...gateDefaults, ...(defined(platform.featureGates) as Partial<FeatureGates>) },
+    requiresNamespaceLabel: platform?.requireNamespaceLabel === true,
     mode: setting('authBridge', 'mode') as AppSettings['mode'],
     inboundPort: setting('proxy', 'inboundPort') as number,
     clientAuth: setting('identity', 'clientAuth') as AppSettings['clientAuth'],

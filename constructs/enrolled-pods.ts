@@ -1,11 +1,17 @@
 /** Predicts from an app's constructs whether the pods of an enrolled workload get the proxy, and in which mode. */
 
 import type { ApiObject } from 'cdk8s';
+import type { IConstruct } from 'constructs';
 import type { AgentRuntimeSpec } from '../runtime/api/agent-runtime.ts';
-import { labels } from '../runtime/api/names.ts';
-import type { AgentRuntime } from './agent-runtime.ts';
+import { optsOut as labelsOptOut } from '../runtime/config/injection/missing-proxy.ts';
 import { type AppSettings, appSettings } from './app-settings.ts';
 import { type PlainObject, recordAt } from './pods-in-object.ts';
+
+/** What is needed of the construct `AgentRuntime`. */
+export interface RuntimeConstruct extends IConstruct {
+  readonly namespace: string | undefined;
+  readonly apiObject: ApiObject;
+}
 
 export interface EnrolledPods extends AppSettings {
   readonly spec: AgentRuntimeSpec;
@@ -16,13 +22,12 @@ export interface EnrolledPods extends AppSettings {
 }
 
 /** Reads the objects and not the props, so that JSON patches count. */
-export function enrolledPods(runtime: AgentRuntime, workload: ApiObject | undefined): EnrolledPods {
+export function enrolledPods(runtime: RuntimeConstruct, workload: ApiObject | undefined): EnrolledPods {
   const { spec } = runtime.apiObject.toJson() as { readonly spec: AgentRuntimeSpec };
   const own = { authBridge: { mode: spec.authBridgeMode }, spiffe: spec.identity?.spiffe };
   const above = workload?.kind === 'CronJob' ? ['spec', 'jobTemplate'] : [];
   const template = recordAt(workload?.toJson(), [...above, 'spec', 'template']);
-  const podLabels = recordAt(template, ['metadata', 'labels']);
-  const optsOut = podLabels[labels.inject] === 'disabled' || podLabels[labels.envoyProxyInject] === 'false';
+  const optsOut = labelsOptOut(recordAt(template, ['metadata', 'labels']));
   return { ...appSettings(runtime, runtime.namespace, own), spec, template, optsOut };
 }
 

@@ -10,7 +10,8 @@ export interface SynthesisWarning {
   readonly message: string;
 }
 
-type Finder = () => readonly string[];
+/** `pass` is the same object for all finders of one search, so it can be the key of a cache. */
+type Finder = (pass: object) => readonly string[];
 
 const finders = new WeakMap<IConstruct, readonly Finder[]>();
 /** For each app, the warnings that were already printed or taken. */
@@ -40,11 +41,12 @@ export function addWarnings(construct: IConstruct, find: Finder): void {
  */
 export function takeWarnings(scope: IConstruct): readonly SynthesisWarning[] {
   const seen = reported.get(scope.node.root) ?? new Set();
+  const pass = {};
   const found = scope.node
     .findAll()
     .flatMap((construct) =>
       (finders.get(construct) ?? []).flatMap((find) =>
-        find().map((message) => ({ path: construct.node.path, message })),
+        find(pass).map((message) => ({ path: construct.node.path, message })),
       ),
     );
   const fresh = new Map(

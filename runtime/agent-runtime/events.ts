@@ -41,6 +41,8 @@ const rows: readonly Row[] = [
     reason: 'SkillAnnotationParseError',
   },
   { type: 'PodsInjected', reasons: ['PodsWithoutSidecars'], action: 'SweepPods' },
+  { type: 'Protected', reasons: ['ProxyMissing'], action: 'CheckProtection' },
+  { type: 'ServiceReady', reasons: ['ProxyBypassed'], action: 'CheckProtection' },
   { type: 'ConfigPropagated', reasons: ['Refused', 'Waiting', 'Disconnected'], action: 'PropagateConfig' },
   { type: 'SpiffeReady', reasons: ['SpiffeUnavailable'], action: 'ResolveIdentity', onlyLater: true },
   { type: 'Quarantined', reasons: ['Closed'], action: 'Quarantine', reason: 'Quarantined' },

@@ -146,6 +146,8 @@ export interface ClusterState extends Facts {
   readonly operatorCa?: string | undefined;
   /** The target's AgentCard with the highest precedence, if cards can be read. */
   readonly card: AgentCard | undefined;
+  /** The Services that select the target's pods; absent if Services cannot be read. */
+  readonly services?: readonly Service[];
   /** The Service that has the target's name. */
   readonly sameNameService?: Service | undefined;
   /** Why the API server cannot call the webhooks, if that is known. */
@@ -157,8 +159,6 @@ export interface ClusterState extends Facts {
 /** The cached objects that `PodFacts` are made from. */
 export interface PodObjects {
   readonly runningPods: readonly Pod[];
-  /** The Services that select them; absent if Services cannot be read. */
-  readonly services?: readonly Service[];
 }
 
 /** What the dry run of a new pod means for the step. There is none if the step simply goes ahead. */

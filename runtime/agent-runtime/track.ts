@@ -75,10 +75,8 @@ export async function track(cached: ClusterState & PodObjects, asking: Asking, t
   return { step, observed: { ...state, ...tracked } };
 }
 
-function withPods(
-  { runningPods, services, ...state }: ClusterState & PodObjects,
-  tracker: Tracker,
-): ClusterState & RunningPods {
+function withPods({ runningPods, ...state }: ClusterState & PodObjects, tracker: Tracker): ClusterState & RunningPods {
+  const { services } = state;
   const key = keyOf(state.runtime);
   const pods = runningPods.map((pod) => ({
     ...podFactsWithStream(pod, state, tracker.ledger),

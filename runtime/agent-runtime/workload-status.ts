@@ -10,7 +10,8 @@ import { configPropagated } from './conditions/config-propagated.ts';
 import { networkOpen } from './conditions/network-open.ts';
 import { type Previous, soonest, summarizeInjection } from './conditions/pods-injected.ts';
 import { readiness } from './conditions/pods-ready.ts';
-import { proxyBypassed, serviceReady } from './conditions/service-ready.ts';
+import { proxyBypassed, proxyMissing } from './conditions/protected.ts';
+import { serviceReady } from './conditions/service-ready.ts';
 import { skillsResolved } from './conditions/skills-resolved.ts';
 import { spiffeReady } from './conditions/spiffe-ready.ts';
 import { tokensReady } from './conditions/tokens-ready.ts';
@@ -111,10 +112,8 @@ interface ConfiguredInput {
   readonly before: AgentRuntimeStatus;
 }
 
-function configuredPart(
-  { hasCsiDriver, csiRefusal, runtime, pods, sameNameService }: Observed,
-  { workload, effective, off, before }: ConfiguredInput,
-): Part {
+function configuredPart(observed: Observed, { workload, effective, off, before }: ConfiguredInput): Part {
+  const { hasCsiDriver, csiRefusal, runtime, pods, sameNameService, services = [] } = observed;
   const injected = pods.filter(({ isInjected }) => isInjected);
   const facts = { workload, effective, off, pods: injected, isLasting: workload.row.restartsPods };
   const id = spiffeReady({ ...facts, hasCsiDriver, csiRefusal, previous: conditionOf(before, 'SpiffeReady') });
@@ -124,9 +123,9 @@ function configuredPart(
   const isServed = workload.row.restartsPods && tokens !== undefined && capture === undefined;
   const previous = conditionOf(before, 'ServiceReady');
   const service = isServed ? serviceReady({ workload, pods: injected, sameNameService, previous }) : undefined;
-  const bypassed =
-    capture?.reason === 'ExplicitProxy' ? proxyBypassed(injected, effective.config.proxy.inboundPort) : undefined;
-  const conditions = [id.condition, id.strict, tokens, capture, service ?? bypassed].filter(
+  const bypassed = capture?.reason === 'ExplicitProxy' ? proxyBypassed(workload, services, effective) : undefined;
+  const missing = proxyMissing(observed, workload, effective);
+  const conditions = [id.condition, id.strict, tokens, capture, missing, service ?? bypassed].filter(
     (condition) => condition !== undefined,
   );
   if (!effective.gates.skillDiscovery) return { conditions, status: { identity: id.identity } };
@@ -144,6 +143,7 @@ const configurationConditions: readonly string[] = [
   'TokensReady',
   'SkillsResolved',
   'TrafficCaptured',
+  'Protected',
   'ServiceReady',
 ];
 

@@ -108,7 +108,16 @@ export const agentRuntimeReasons = {
   IstioMeshEnrolled: ['NamespaceLabeled', 'LabelsMissing', 'OptedOut', 'SidecarMode'],
   /** Present only where traffic is not redirected. */
   TrafficCaptured: ['ExplicitProxy', 'ProxyOff'],
-  SpiffeReady: ['SpiffeAvailable', 'SpiffeUnavailable', 'SpiffeDisabled', 'IdentityMissing', 'SidecarsSilent'],
+  /** Present only where a workload asks for protection and its pods get no proxy. */
+  Protected: ['ProxyMissing'],
+  SpiffeReady: [
+    'SpiffeAvailable',
+    'SpiffeUnavailable',
+    'SpiffeDisabled',
+    'SpiffeNotUsed',
+    'IdentityMissing',
+    'SidecarsSilent',
+  ],
   /** Present only while strict mutual TLS cannot work. */
   StrictMutualTLS: ['IdentityRequired'],
   /** Present only where pods get the proxy. */

@@ -57,8 +57,11 @@ function unobserved(what: string): Trouble {
 }
 
 /** Hides waiting conditions during a rollout and for a workload without pods, where they add nothing. */
-function isShown(condition: Condition, { isRolling, isIdle }: Seen): boolean {
+function isShown(condition: Condition, { runtime, isRolling, isIdle }: Seen): boolean {
   if (condition.type === 'Healthy' || isOfPods(condition)) return false;
+  // `Protected` says the same, and also what to do.
+  const isProxyOff = condition.reason === 'InjectionOff' || condition.reason === 'ProxyOff';
+  if (isProxyOff && conditionOf(runtime.status, 'Protected') !== undefined) return false;
   return !((isRolling || isIdle) && condition.status === 'Unknown' && severityOf(condition) === 'waiting');
 }
 

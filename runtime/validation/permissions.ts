@@ -23,13 +23,13 @@ export const permissions: readonly Permission[] = [
     resources: ['deployments', 'statefulsets', 'daemonsets'],
     verbs: ['get'],
     scope: 'watched',
-    why: 'Deleting an AgentRuntime returns a warning about its workload, if there is one.',
+    why: 'Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.',
   },
   {
     apiGroup: 'batch',
     resources: ['cronjobs'],
     verbs: ['get'],
     scope: 'watched',
-    why: 'Deleting an AgentRuntime returns a warning about its workload, if there is one.',
+    why: 'Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.',
   },
 ];

@@ -9,6 +9,7 @@ import type { AdmissionDecision, AdmissionRequest, LiveReader, Webhook } from '.
 import { targetOf } from '../workload/cards/agent-cards.ts';
 import { rowOf } from '../workload/kinds.ts';
 import { winnerOf } from '../workload/precedence.ts';
+import { type ProtectionSources, runtimeWarnings } from './protection/gather.ts';
 import { agentCardRules, agentRuntimeRules, type Targeted, type ValidationRules } from './rules.ts';
 
 export interface ValidatorOptions {
@@ -17,10 +18,32 @@ export interface ValidatorOptions {
   readonly operatorNamespace: string;
 }
 
-/** Refuses a second AgentRuntime for a workload, and one in a namespace where no pod is ever injected. */
-export function createAgentRuntimeValidator(options: ValidatorOptions): Webhook<AgentRuntime> {
-  return validator(agentRuntimeRules, options);
+/**
+ * Refuses a second AgentRuntime for a workload, and one in a namespace where no pod is ever injected. Given `settings`, it also
+ * warns if the workload would not get the protection that it asks for.
+ */
+export function createAgentRuntimeValidator(
+  options: ValidatorOptions,
+  settings?: ProtectionSources,
+): Webhook<AgentRuntime> {
+  const plain = validator(agentRuntimeRules, options);
+  if (settings === undefined) return plain;
+  return {
+    ...plain,
+    review: async (request) => {
+      const decision = await plain.review(request);
+      const { object, namespace } = request;
+      if (object === undefined || decision.kind !== 'allow' || !acceptedSpec.includes(decision.reason)) return decision;
+      return {
+        ...decision,
+        warnings: [...(decision.warnings ?? []), ...(await runtimeWarnings(object, namespace, settings))],
+      };
+    },
+  };
 }
+
+/** The reasons with which a new or changed spec is admitted. */
+const acceptedSpec: readonly string[] = ['TargetUnchanged', 'TargetFree'];
 
 /**
  * Refuses a second AgentCard for a workload, one in a system namespace, and a sync period out of bounds. A generated card never

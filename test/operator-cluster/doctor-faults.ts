@@ -36,7 +36,7 @@ export async function faultsOneByOne(bed: OperatorBed): Promise<void> {
           'unknown oauth-clients',
           'unknown spire',
           'ok telemetry collector, monitoring',
-          'unknown pods-injected, in-force, agents',
+          'unknown pods-injected, protected, in-force, agents',
           '',
         ],
       );
@@ -124,7 +124,15 @@ export async function faultsOneByOne(bed: OperatorBed): Promise<void> {
           /^failed: The caBundle of ValidatingWebhookConfiguration rossoctl-validator .*cert-manager/,
       },
     ],
-    ["SPIRE's driver is gone", () => removed(driver), { spire: /^warning: .*no CSI driver/ }],
+    [
+      "SPIRE's driver is gone, and a setting asks for it",
+      async () => {
+        await configure('default', 'spiffe: {trustDomain: prod.example}');
+        const restore = await removed(driver);
+        return () => configure().then(restore);
+      },
+      { spire: /^warning: .*no CSI driver.*spiffe\.trustDomain asks/ },
+    ],
     [
       "the label of a namespace's defaults is misspelt",
       () =>

@@ -28,7 +28,6 @@ const byReason: Readonly<Record<string, Severity | 'none'>> = {
   OpenedByOthers: 'warning',
   PolicyHindered: 'warning',
   OtherPortClosed: 'warning',
-  ProxyBypassed: 'warning',
   InjectionOff: 'warning',
   ProxyOff: 'warning',
   LabelsMissing: 'warning',
@@ -40,6 +39,7 @@ const byReason: Readonly<Record<string, Severity | 'none'>> = {
   ExplicitProxy: 'note',
   PortsUnknown: 'note',
   SpiffeDisabled: 'none',
+  SpiffeNotUsed: 'none',
   RealmNotServed: 'none',
   NotManaged: 'none',
   // Routes are shared by a namespace, so this agent may never use the one at fault. If it does, its refused calls are the trouble.
@@ -68,6 +68,7 @@ export function severityOf({ type, status, reason }: DesiredCondition): Severity
 const tieBreakOrder: readonly string[] = [
   'Quarantined',
   'Ready',
+  'Protected',
   'PodsReady',
   'StrictMutualTLS',
   'PodsInjected',

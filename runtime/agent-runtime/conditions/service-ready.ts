@@ -2,7 +2,6 @@
 
 import { type DesiredCondition, runtimeCondition } from '../../api/conditions.ts';
 import type { Service } from '../../api/kubernetes.ts';
-import { proxyPortName } from '../../api/names.ts';
 import type { ServiceTarget } from '../../workload/services.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { PodFacts } from '../observed.ts';
@@ -64,16 +63,6 @@ function whyClosed({ closed, listening, loopback }: Ports): string {
   const leads = closed.slice(0, 3).map(({ service, port }) => `Service ${service} leads to port ${port}`);
   const step = listening.length === 0 ? listenEverywhere : "Set the Service's targetPort to the application's port.";
   return `${leads.join(', ')} and ${listensOn(listening)}. ${step} An application that is still starting needs a readinessProbe.`;
-}
-
-/** For mode `proxy-sidecar`, where only calls to the proxy's own port need a token. Undefined if every Service of the pods leads there. */
-export function proxyBypassed(pods: readonly PodFacts[], proxyPort: number): DesiredCondition | undefined {
-  const targets = pods.flatMap((pod) => pod.targets ?? []);
-  const checked = targets.filter(({ port }) => port === proxyPort || port === proxyPortName);
-  const first = targets.find(({ service }) => !checked.some((each) => each.service === service));
-  if (first === undefined) return undefined;
-  const message = `Callers need no token: Service ${first.service} leads to port ${first.port}, and mode proxy-sidecar checks tokens only at port ${proxyPort}. Set targetPort: ${proxyPort} on the Service.`;
-  return condition('False', 'ProxyBypassed', message);
 }
 
 function unselected({ workload: { ref, templateLabels }, sameNameService }: ServiceInput): DesiredCondition {

@@ -5,6 +5,8 @@ import { type DesiredCondition, runtimeCondition } from '../../api/conditions.ts
 import { labels, spiffeId } from '../../api/names.ts';
 import { componentsOf } from '../../config/injection/components.ts';
 import { strictConflict } from '../../config/injection/conflicts.ts';
+import { settingOf } from '../../config/injection/pod-settings.ts';
+import { spiffeDemand } from '../../config/injection/spiffe-demand.ts';
 import type { Effective } from '../../config/layers.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { type SidecarEvidence, sidecarCondition } from '../sidecar-health/messages.ts';
@@ -30,7 +32,7 @@ export interface Spiffe {
 const condition = runtimeCondition('SpiffeReady');
 
 /** Reasons for which new pods get no identity. */
-const off: readonly string[] = ['SpiffeDisabled', 'SpiffeUnavailable'];
+const off: readonly string[] = ['SpiffeDisabled', 'SpiffeUnavailable', 'SpiffeNotUsed'];
 
 /** Uses the template's ServiceAccount, so the SPIFFE ID matches the one that the webhook derives from the pod. */
 export function spiffeReady(input: SpiffeInput): Spiffe {
@@ -60,19 +62,33 @@ const identityRequired: DesiredCondition = {
 };
 
 function identityState(input: SpiffeInput): DesiredCondition {
-  const { workload, effective, off: why, hasCsiDriver, csiRefusal } = input;
-  const { spiffe: settings, mtls } = effective.config;
+  const { workload, effective, off: why, hasCsiDriver } = input;
   const disabled = disabledBy(workload, effective, why);
   if (disabled !== undefined) return condition('False', 'SpiffeDisabled', disabled);
-  if (settings.volume === 'csi' && !hasCsiDriver) {
-    const consequence =
-      mtls.mode === 'strict' ? 'With mtlsMode strict new pods are refused.' : 'New pods start without an identity.';
-    if (csiRefusal !== undefined) return condition('False', 'SpiffeUnavailable', `${consequence} ${csiRefusal}`);
-    const without = mtls.mode === 'strict' ? '' : ' To do without SPIRE, set the feature gate spiffeHelper: false.';
-    const message = `The cluster has no CSI driver csi.spiffe.io. ${consequence} Install SPIRE with its CSI driver. If SPIRE runs without one, set spiffe.volume: hostPath.${without}`;
-    return condition('False', 'SpiffeUnavailable', message);
-  }
+  if (effective.config.spiffe.volume === 'csi' && !hasCsiDriver) return withoutDriver(input);
   return sidecarCondition(condition('True', 'SpiffeAvailable', 'Running pods have their SPIFFE identity.'), input);
+}
+
+/** SPIRE is optional. Its absence is a fault only if a setting asks for it, or if running pods were given an identity. */
+function withoutDriver({ workload, effective, csiRefusal, pods }: SpiffeInput): DesiredCondition {
+  const isStrict = effective.config.mtls.mode === 'strict';
+  const consequence = isStrict ? 'With mtlsMode strict new pods are refused' : 'New pods start without an identity';
+  if (csiRefusal !== undefined) return condition('False', 'SpiffeUnavailable', `${consequence}. ${csiRefusal}`);
+  const demand = spiffeDemand(effective, workload.templateLabels);
+  const hadIdentity = pods.some(
+    ({ settings }) => settings !== undefined && settingOf(settings, 'SPIFFE identity') === 'true',
+  );
+  if (demand === undefined && !hadIdentity) {
+    return condition(
+      'False',
+      'SpiffeNotUsed',
+      'No setting needs a SPIFFE identity, and the cluster does not provide one.',
+    );
+  }
+  const asked = demand === undefined || isStrict ? '' : `, although ${demand} asks for one`;
+  const without = isStrict ? '' : ' To do without SPIRE, set the feature gate spiffeHelper: false.';
+  const message = `The cluster has no CSI driver csi.spiffe.io. ${consequence}${asked}. Install SPIRE with its CSI driver. If SPIRE runs without one, set spiffe.volume: hostPath.${without}`;
+  return condition('False', 'SpiffeUnavailable', message);
 }
 
 function disabledBy(workload: Workload, { gates }: Effective, off: string | undefined): string | undefined {

@@ -31,6 +31,17 @@ export const podsInjected: Check = (cluster) => allHave(cluster, 'PodsInjected',
 export const inForce: Check = (cluster) =>
   allHave(cluster, 'ConfigPropagated', 'Every sidecar has the settings that it was sent.');
 
+export async function protectedAsAsked(cluster: Cluster): Promise<Finding> {
+  const runtimes = await cluster.runtimes();
+  if (runtimes.length === 0) return unknown(none);
+  const open = conditionsOf(runtimes, ['Protected', 'ServiceReady']).filter(
+    ({ type, reason }) => type === 'Protected' || reason === 'ProxyBypassed',
+  );
+  return (
+    worstCondition(open) ?? ok('No workload that asks for protection lacks its proxy, and no Service leads past one.')
+  );
+}
+
 const none = 'There are no AgentRuntimes.';
 
 async function allHave(cluster: Cluster, type: string, fine: string): Promise<Finding> {

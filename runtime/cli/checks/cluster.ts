@@ -3,6 +3,7 @@
 import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import { spiffeCsiDriver } from '../../config/injection/components.ts';
+import { spiffeDemand, spiffeNeed } from '../../config/injection/spiffe-demand.ts';
 import { isAllowed } from '../../engine/client/access-review.ts';
 import { firstWithNativeSidecars, leastMinor, minorOf } from '../../operator/server-version.ts';
 import { readPlatformSettings } from '../cluster/configuration.ts';
@@ -51,7 +52,10 @@ export const installed = {
   },
 };
 
-export async function installRights({ client, operatorNamespace }: Cluster): Promise<Outcome> {
+export async function installRights({
+  client,
+  operatorNamespace,
+}: Pick<Cluster, 'client' | 'operatorNamespace'>): Promise<Outcome> {
   const deniedOf = (groups: Readonly<Record<string, readonly string[]>>, namespace?: string) =>
     Object.entries(groups).flatMap(([group, resources]) =>
       resources.map(async (resource) =>
@@ -67,13 +71,16 @@ export async function installRights({ client, operatorNamespace }: Cluster): Pro
 
 export async function spire(cluster: Cluster): Promise<Outcome> {
   const { reader, operatorNamespace } = cluster;
-  const { config, gates } = await readPlatformSettings(reader, operatorNamespace);
-  if (!gates.spiffeHelper) return warning('The feature gate spiffeHelper is false, so pods get no SPIFFE identity.');
+  const settings = await readPlatformSettings(reader, operatorNamespace);
+  if (!settings.gates.spiffeHelper) return withoutSpire('The feature gate spiffeHelper is false', spiffeNeed(settings));
   const name = spiffeCsiDriver;
-  const needsDriver = config.spiffe.volume === 'csi';
+  const needsDriver = settings.config.spiffe.volume === 'csi';
   if (needsDriver && (await reader.get(kinds.csiDriver, { name })) === undefined) {
-    return warning(
-      `The cluster has no CSI driver ${name}, so pods get no SPIFFE identity. Tokens are checked without one; for mutual TLS and signed cards, install SPIRE with its CSI driver.`,
+    const all = conditionsOf(await cluster.runtimes(), ['SpiffeReady']);
+    const asking = all.find(({ reason }) => reason === 'SpiffeUnavailable');
+    return withoutSpire(
+      `The cluster has no CSI driver ${name}`,
+      spiffeDemand(settings) ?? (asking && `AgentRuntime ${asking.of}`),
     );
   }
   const all = conditionsOf(await cluster.runtimes(), ['SpiffeReady']);
@@ -81,4 +88,13 @@ export async function spire(cluster: Cluster): Promise<Outcome> {
   if (lacking !== undefined) return warning(`AgentRuntime ${lacking.of}: ${lacking.message}`);
   if (all.some(({ reason }) => reason === 'SpiffeAvailable')) return ok('Running agents have their SPIFFE identity.');
   return unknown(`${needsDriver ? `The CSI driver ${name} is there. ` : ''}No agent has reported an identity yet.`);
+}
+
+/** `asking` names what asks for an identity, if anything does. */
+function withoutSpire(cause: string, asking: string | undefined): Outcome {
+  const lack = `${cause}, so pods get no SPIFFE identity`;
+  if (asking === undefined) return ok(`${lack}. No setting needs one; mutual TLS and signed cards would.`);
+  return warning(
+    `${lack}, although ${asking} asks for one. Install SPIRE with its CSI driver and leave the feature gate spiffeHelper on, or remove that setting.`,
+  );
 }

@@ -1,6 +1,6 @@
 /** Every check of `rossoctl doctor`, causes before their effects. docs/reference/checks.md is made from it. */
 
-import { agents, inForce, issuerKeys, podsInjected } from './agents.ts';
+import { agents, inForce, issuerKeys, podsInjected, protectedAsAsked } from './agents.ts';
 import { byOperator } from './by-operator.ts';
 import type { Check } from './check.ts';
 import { clocks, nodeClocks } from './clocks.ts';
@@ -185,7 +185,8 @@ export const rows: readonly Row[] = [
     source: 'status',
     look: spire,
     lookBeforeInstall: spire,
-    looksAt: "SPIRE's CSI driver, and the condition `SpiffeReady`.",
+    looksAt:
+      "SPIRE's CSI driver, and the condition `SpiffeReady`. A missing driver is a warning only if a setting asks for an identity.",
     remedy: 'Install SPIRE with its CSI driver, or register the named workload.',
   },
   {
@@ -201,7 +202,8 @@ export const rows: readonly Row[] = [
     group: 'telemetry',
     source: 'operator',
     look: byOperator('collector'),
-    looksAt: 'An export without spans to `trace.endpoint`. No collector at the default address is a warning.',
+    looksAt:
+      'An export without spans to `trace.endpoint`. If no `trace` setting is changed, the cluster need not have a collector.',
     remedy: 'Correct `trace.endpoint` or `trace.protocol`, or set `trace.sampling.type: never`.',
   },
   {
@@ -220,6 +222,15 @@ export const rows: readonly Row[] = [
     look: podsInjected,
     looksAt: 'The condition `PodsInjected`: whether every pod has its sidecars.',
     remedy: 'Replace the named pods, or mend what refuses new ones.',
+  },
+  {
+    id: 'protected',
+    group: 'workloads',
+    source: 'status',
+    look: protectedAsAsked,
+    looksAt:
+      'Whether a workload that asks for protection lacks its proxy (`ProxyMissing`), or has a Service that leads past it (`ProxyBypassed`).',
+    remedy: 'Turn on the named gate, label the namespace, or correct the Service.',
   },
   {
     id: 'in-force',

@@ -13,6 +13,7 @@ import { type Cluster, keyOf, readCluster, serviceOf } from './cluster.ts';
 import { findRefusals, type Refusals } from './refusals.ts';
 import { askOperator } from './sources.ts';
 import type { AgentName } from './subject.ts';
+import { uncheckedBecause } from './unchecked.ts';
 
 /** By the configuration as it is stored. */
 export interface Needs {
@@ -31,8 +32,8 @@ export interface Addressed extends Refusals {
   readonly agent: Omit<AgentState, 'troubles'> & { readonly troubles: readonly FleetTrouble[] };
   /** Only its own card says that it is at this URL. */
   readonly isByCard: boolean;
-  /** Or why the configuration cannot be read. */
-  readonly needs: Needs | { readonly unknown: string };
+  /** Or why the configuration cannot be read. `unchecked` says why callers are not asked for any of it. */
+  readonly needs: (Needs | { readonly unknown: string }) & { readonly unchecked?: string };
 }
 
 /** Finds more than one agent if a Service selects the pods of several, or if a short name fits in several namespaces. */
@@ -44,7 +45,7 @@ export async function findAddress(asking: Asking, url: URL): Promise<readonly Ad
   const served = agentsAt(cluster, url.hostname, namespace);
   // What a card says is the agent's own word, so a Service comes first.
   const found = served.length > 0 ? served : agentsByCard(cluster, url.hostname, namespace);
-  return describeAll(asking, cluster, found, { path: url.pathname, isByCard: served.length === 0 });
+  return describeAll(asking, cluster, found, { url, isByCard: served.length === 0 });
 }
 
 /** By the name of the AgentRuntime, else of its workload, else of its Service. `names` has all agents, for a suggestion. */
@@ -57,7 +58,7 @@ export async function findNamed(asking: Asking, { name, namespace = asking.names
     agentsAt(cluster, name, namespace),
   ].find((runtimes) => runtimes.length > 0);
   return {
-    agents: await describeAll(asking, cluster, found ?? [], { path: undefined, isByCard: false }),
+    agents: await describeAll(asking, cluster, found ?? [], { url: undefined, isByCard: false }),
     names: cluster.runtimes.map(keyOf),
   };
 }
@@ -94,8 +95,7 @@ function agentsByCard(cluster: Cluster, host: string, namespace: string | undefi
 }
 
 interface Asked {
-  /** Of the URL. */
-  readonly path: string | undefined;
+  readonly url: URL | undefined;
   readonly isByCard: boolean;
 }
 
@@ -111,7 +111,8 @@ async function describeAll(asking: Asking, cluster: Cluster, runtimes: readonly 
     // Only the operator knows whether calls succeed.
     const agent =
       answer === undefined ? state : { ...state, state: answer.agent.state, troubles: answer.agent.troubles };
-    const needs = needsOf(cluster, runtime, state, asked.path);
+    const unchecked = uncheckedBecause(cluster, runtime, state, asked.url);
+    const needs = { ...needsOf(cluster, runtime, state, asked.url?.pathname), ...(unchecked && { unchecked }) };
     all.push({ agent, isByCard: asked.isByCard, needs, ...(await findRefusals(there, cluster, runtime, answer)) });
   }
   return all;

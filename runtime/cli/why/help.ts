@@ -26,7 +26,7 @@ error says what could not be asked.
 
 For scripts, --json prints {"steps": [{namespace, pod, line, answer, remedy}], "traceUrl"} for an ID, where line is an audit line and answer
 has the status that the caller got. For a name or URL it prints {"agents": [{agent, isByCard, needs, refusals, ownCalls, onTheWay, gaps}]};
-agent is as in rossoctl status, and gaps says what was not searched.
+agent is as in rossoctl status, gaps says what was not searched, and needs.unchecked says why callers need no token, if so.
 
 Exit code: 0 told, 1 nothing is known, 2 wrong usage, or neither the operator nor a log can be read.`,
   argument: 'ID',

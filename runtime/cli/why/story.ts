@@ -109,6 +109,7 @@ export function addressStory(url: URL | undefined, addressed: Addressed): readon
 }
 
 function needsLines(url: URL | undefined, needs: Addressed['needs'], isRegistered: boolean): readonly string[] {
+  if (needs.unchecked !== undefined) return [`Callers need no token: ${needs.unchecked}.`];
   if ('unknown' in needs) return [`What a caller needs is not known: ${needs.unknown}`];
   const open = [...(needs.isOpen ? ['GET'] : []), ...(needs.isOpenForPost ? ['POST'] : [])];
   const own = isRegistered

@@ -24,3 +24,15 @@ function portList(text: string | undefined): { readonly ports: readonly number[]
   if (bad.length > 0) return { ports: [], bad };
   return { ports: [...new Set(named.map(Number))].sort((a, b) => a - b), bad };
 }
+
+/** At which ports a pod's proxy asks callers for a token, in the form that `uncheckedPorts` takes. */
+export function proxySetup(
+  mode: string,
+  inboundPort: number,
+  podAnnotations: Readonly<Record<string, string>> | undefined,
+) {
+  return {
+    explicitPort: mode === 'proxy-sidecar' ? inboundPort : undefined,
+    excluded: portList(podAnnotations?.[annotations.inboundPortsExclude]).ports,
+  };
+}

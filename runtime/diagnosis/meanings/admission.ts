@@ -78,7 +78,8 @@ export const refusedResourceMeanings: Meanings<string> = {
 
 /** Why the validating webhooks admit a resource. */
 export const passedResourceMeanings: Meanings<string> = {
-  NotChecked: 'A deletion is never refused; a warning may say what becomes of the workload.',
+  NotChecked:
+    'A deletion is never refused; a warning may say what becomes of the workload. Nor is a Service or a workload, about which `protection.rossoctl.io` warns if callers would need no token.',
   BeingDeleted: 'The object is being deleted, which nothing holds up.',
   SpecUnchanged: 'Only metadata or status change.',
   TargetUnchanged: 'The target stays what it was.',

@@ -126,7 +126,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
     reasons: {
       PortOpen: 'Every Service that selects the pods leads to an open port.',
       ProxyBypassed:
-        'In mode `proxy-sidecar`, no Service leads to the proxy, so callers need no token. Set `targetPort` to the port that the message names.',
+        'In mode `proxy-sidecar`, a Service leads to the application and not to the proxy, so its callers need no token. Set `targetPort` to the port that the message names. If the port is meant to be open, list it in the pod annotation `rossoctl.io/inbound-ports-exclude`.',
       OtherPortClosed:
         'One Service works, and another leads to a closed port. Correct or delete the one that the message names.',
       PortClosed:
@@ -172,6 +172,13 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
         'The gate or label that the message names turns the proxy off: anybody who reaches a pod is served, without a token.',
     },
   },
+  Protected: {
+    about: 'Whether a workload that asks for protection gets it. Present only where it is `False`.',
+    reasons: {
+      ProxyMissing:
+        'Anybody who reaches a pod is served, without a token. Either the AgentRuntime sets `identity`, `authBridgeMode` or `mtlsMode: strict` while a feature gate such as `injectTools` is off, or the namespace lacks the label that the platform requires. Turn on what the message names. If the workload is meant to be open, label its pod template `rossoctl.io/inject: disabled`.',
+    },
+  },
   SpiffeReady: {
     about:
       'Whether running pods have their SPIFFE identity, as their sidecars say. `status.identity` says which one new pods get.',
@@ -181,8 +188,10 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
         'The pod that the message names has no SVID, or an expired one; the message quotes its sidecar. Check the SPIRE agent and the pod’s entry, as for [the check `spiffe-identity`](../reference/sidecar.md#degraded-checks).',
       SidecarsSilent: sidecarsSilent,
       SpiffeUnavailable:
-        'The cluster has no CSI driver `csi.spiffe.io`. Install SPIRE with it, or set the feature gate `spiffeHelper: false`. Pods start without identity, unless `mtlsMode: strict`.',
+        'The cluster has no CSI driver `csi.spiffe.io`, although a setting asks for an identity or running pods were given one. Install SPIRE with it, or set the feature gate `spiffeHelper: false`. Pods start without identity, unless `mtlsMode: strict`.',
       SpiffeDisabled: 'A gate or label turned it off.',
+      SpiffeNotUsed:
+        'The cluster has no SPIRE, and no setting needs it. There is nothing to do: tokens are checked without it. Mutual TLS and signed cards need SPIRE.',
     },
   },
   StrictMutualTLS: {

@@ -5,7 +5,7 @@ import type { Fragment, Kind, KubeObject, LiveReader, ObjectKey, ObjectRef } fro
 import { collectionPath, objectPath } from './paths.ts';
 import type { RequestSpec, Transport } from './transport.ts';
 
-export type CallOptions = Pick<RequestSpec, 'signal' | 'deadlineMs' | 'retries' | 'guard'>;
+export type CallOptions = Pick<RequestSpec, 'signal' | 'deadlineMs' | 'retries' | 'guard' | 'onWarning'>;
 
 export interface ListOptions extends CallOptions {
   readonly namespace?: string | undefined;

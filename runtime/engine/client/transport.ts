@@ -18,6 +18,7 @@ import {
 import type { Connection } from './kubeconfig.ts';
 import type { Limiter } from './limiter.ts';
 import { proxyHeaders } from './proxy-tunnel.ts';
+import { reportWarnings } from './warnings.ts';
 
 export interface RequestSpec {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -34,6 +35,8 @@ export interface RequestSpec {
   readonly retries?: number | undefined;
   /** Called right before each attempt. Throwing cancels the request, which stops writes once the lease is lost. */
   readonly guard?: (() => void) | undefined;
+  /** Called with the text of each warning of the API server, such as those of admission webhooks. */
+  readonly onWarning?: ((text: string) => void) | undefined;
 }
 
 export interface ProxiedAnswer {
@@ -122,6 +125,7 @@ export function createTransport(options: TransportOptions): Transport {
         });
       const response = await (spec.body === undefined ? send(signal) : sendWithoutReset(send, signal));
       done(String(response.statusCode));
+      reportWarnings(response.headers['warning'], spec.onWarning);
       return response;
     } catch (error) {
       done('<error>');

@@ -5,13 +5,37 @@ import { expectRows } from './decide-rows.ts';
 import { configuration, enrolledWorkload, noLayers, now, otherHash, pod, runtime } from './fixtures.ts';
 import { gates, proxySidecar, theDeployment } from './situations.ts';
 
+const bypassing = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' }, spec: { ports: [{ port: 8080 }] } };
+
 expectRows([
   {
     reason: 'no CSI driver: enrolled without an identity',
     given: { hasCsiDriver: false },
-    says: ['SpiffeReady=False/SpiffeUnavailable'],
+    says: ['SpiffeReady=False/SpiffeNotUsed'],
     applies: theDeployment,
     events: ['Configured'],
+  },
+  {
+    reason: 'no CSI driver, although a gate asks for identities',
+    given: { hasCsiDriver: false, configuration: configuration(gates({ spiffeHelper: true })) },
+    says: ['SpiffeReady=False/SpiffeUnavailable'],
+  },
+  {
+    reason: 'the CSI driver is gone, and a pod was given an identity',
+    given: { hasCsiDriver: false, target: { found: enrolledWorkload() }, pods: [pod('a', { settings: {} })] },
+    says: ['SpiffeReady=False/SpiffeUnavailable'],
+  },
+  {
+    reason: 'a tool with callers and without injectTools is not healthy',
+    given: { runtime: runtime({ spec: { type: 'tool', identity: { callers: ['front/billing'] } } }) },
+    says: ['PodsInjected=False/InjectionOff', 'Protected=False/ProxyMissing', 'Healthy=False/ProxyMissing'],
+    events: ['Configured', 'ProxyMissing'],
+  },
+  {
+    reason: 'mode proxy-sidecar with a Service that leads past the proxy is not healthy',
+    given: { runtime: proxySidecar, configuration: configuration(noLayers, proxySidecar), services: [bypassing] },
+    says: ['ServiceReady=False/ProxyBypassed', 'Healthy=False/ProxyBypassed'],
+    events: ['Configured', 'ProxyBypassed'],
   },
   {
     reason: 'mode proxy-sidecar: reports that nothing forces traffic through the proxy',
@@ -54,7 +78,7 @@ expectRows([
   {
     reason: 'a namespace that does not take part, when the install asks for it',
     given: { needsEnabledNamespace: true },
-    says: ['PodsInjected=False/InjectionOff'],
+    says: ['PodsInjected=False/InjectionOff', 'Healthy=False/ProxyMissing'],
     applies: theDeployment,
   },
   {

@@ -204,3 +204,30 @@ test('without logs the operator’s counts are listed, also those of an operator
     ]);
   }
 });
+
+test('it does not claim that callers need a token where nothing asks them for one', async (t) => {
+  const off = condition('PodsInjected', 'False', 'InjectionOff', 'New pods get no sidecars.');
+  const withoutProxy = await start(t, {
+    logs: {},
+    others: { '/agentruntimes': [200, listOf([runtime('weather', { conditions: [off] })])] },
+  });
+  assert.match((await withoutProxy('why', 'weather')).out, /^Callers need no token: its pods have no proxy\.$/m);
+
+  const ports = [
+    { name: 'http', port: 80, targetPort: 15_124 },
+    { name: 'direct', port: 81, targetPort: 8080 },
+  ];
+  const service = { metadata: { namespace: 'team1', name: 'weather' }, spec: { selector: { app: 'weather' }, ports } };
+  const explicit = await start(t, {
+    others: {
+      '/services': [200, listOf([service])],
+      '/configmaps': [200, listOf([parse(defaults('authBridge: { mode: proxy-sidecar }'))])],
+    },
+  });
+  assert.match((await explicit('why', 'http://weather.team1.svc')).out, /^A caller needs:$/m);
+  for (const asked of ['http://weather.team1.svc:81', 'weather']) {
+    const { out: told } = await explicit('why', asked);
+    assert.match(told, /^Callers need no token: Service weather leads to port 8080/m);
+    assert.doesNotMatch(told, /bearer token/);
+  }
+});

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { proxyBypassed, serviceReady } from '../../../../runtime/agent-runtime/conditions/service-ready.ts';
+import { serviceReady } from '../../../../runtime/agent-runtime/conditions/service-ready.ts';
 import type { SidecarHealth } from '../../../../runtime/agent-runtime/sidecar-health/poller.ts';
 import type { DesiredCondition } from '../../../../runtime/api/conditions.ts';
 import type { Pod, Service } from '../../../../runtime/api/kubernetes.ts';
@@ -73,13 +73,3 @@ for (const [what, services, sidecar, says] of rows) {
     assert.match(found === undefined ? 'absent' : `${found.status} ${found.reason}: ${found.message}`, says);
   });
 }
-
-test('ServiceReady in mode proxy-sidecar: only a warning, if a Service leads to the pods and not to the proxy', () => {
-  const said = (...services: readonly Service[]) =>
-    proxyBypassed([pod('a', { targets: serviceTargets(running, services) })], 15_124)?.message;
-  assert.match(said(service({ http: 'web' })) ?? '', /^Callers need no token: .* port 8080, .* Set targetPort: 15124/);
-  const checked = { ...service({ http: 15_124 }), metadata: { name: 'checked' } };
-  assert.match(said(checked, service({ http: 'web' })) ?? '', /^Callers need no token: .* port 8080/);
-  const inOrder = [said(), said(service({ http: 'rossoctl-in' })), said(service({ http: 15_124, metrics: 9100 }))];
-  assert.deepEqual(inOrder, [undefined, undefined, undefined]);
-});

@@ -1,0 +1,56 @@
+/** Finds a workload that asks for protection although its pods get no proxy. Synthesis, admission and status all use this rule. */
+
+import type { AgentRuntimeSpec } from '../../api/agent-runtime.ts';
+import { labels } from '../../api/names.ts';
+import type { FeatureGates } from '../schema/feature-gates.ts';
+
+type StringMap = Readonly<Record<string, unknown>>;
+
+export interface ProxyFacts {
+  readonly spec: AgentRuntimeSpec;
+  /** Empty if the workload is not known. */
+  readonly templateLabels: StringMap;
+  readonly gates: FeatureGates;
+  /** The labels of the namespace, if the install injects only where `rossoctl-enabled` is "true". */
+  readonly requiredIn?: StringMap | undefined;
+}
+
+/** Whether a label of the pod template turns the proxy off. Such a workload is open on purpose. */
+export function optsOut(templateLabels: StringMap): boolean {
+  return templateLabels[labels.inject] === 'disabled' || templateLabels[labels.envoyProxyInject] === 'false';
+}
+
+/** The fields that only make sense for a workload with a proxy. A value that turns something off asks for nothing. */
+export function protectingFields({ identity = {}, mtlsMode, authBridgeMode }: AgentRuntimeSpec): readonly string[] {
+  const asksForNothing = (key: string, value: unknown) =>
+    !value || (key !== 'callers' && typeof value === 'object' && Object.keys(value).length === 0);
+  return [
+    ...Object.entries(identity)
+      .filter(([key, value]) => !asksForNothing(key, value))
+      .map(([key]) => `identity.${key}`)
+      .sort(),
+    ...(mtlsMode === 'strict' ? ['mtlsMode'] : []),
+    ...(authBridgeMode === undefined ? [] : ['authBridgeMode']),
+  ];
+}
+
+const optOut = `If it is meant to be open, label its pod template ${labels.inject}: disabled.`;
+
+/**
+ * Says why callers need no token and what to do; undefined if the workload gets its proxy or does not ask for one. A workload
+ * asks by one of the `protectingFields`. It also asks just by being enrolled, unless a gate or a label says otherwise.
+ */
+export function missingProxy({ spec, templateLabels, gates, requiredIn }: ProxyFacts): string | undefined {
+  if (optsOut(templateLabels)) return undefined;
+  const open = `${spec.targetRef.kind} ${spec.targetRef.name} answers callers without a token`;
+  const fields = protectingFields(spec);
+  const needed = ['globalEnabled', 'envoyProxy', ...(spec.type === 'tool' ? (['injectTools'] as const) : [])] as const;
+  const gate = needed.find((name) => !gates[name]);
+  if (gate !== undefined) {
+    if (fields.length === 0) return undefined;
+    return `${open}, although its AgentRuntime sets ${fields.join(' and ')}: its pods get no proxy while the feature gate ${gate} is false. Set featureGates.${gate}: true on the platform. ${optOut}`;
+  }
+  const label = requiredIn?.[labels.enabled];
+  if (requiredIn === undefined || label === 'true' || (label === 'false' && fields.length === 0)) return undefined;
+  return `${open}: this platform adds the proxy only in namespaces with the label ${labels.enabled}: "true". Give the namespace that label. ${optOut}`;
+}

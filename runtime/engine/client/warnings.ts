@@ -1,0 +1,15 @@
+/** Reads the warnings that the API server sends in `Warning` headers. */
+
+/** Each has the form `299 - "text"`, with quotes and backslashes escaped. HTTP/2 clients join repeated headers with commas. */
+export function reportWarnings(
+  header: string | readonly string[] | undefined,
+  report: ((text: string) => void) | undefined,
+): void {
+  if (header === undefined || report === undefined) return;
+  for (const [, quoted = ''] of [header]
+    .flat()
+    .join(', ')
+    .matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)) {
+    report(quoted.replaceAll(/\\(.)/g, '$1'));
+  }
+}

@@ -1,0 +1,91 @@
+/** Finds the ports of a Service at which calls reach the application without passing the proxy. */
+
+import type { Pod, Service } from '../api/kubernetes.ts';
+import { annotations, proxyPortName } from '../api/names.ts';
+import { cardPort, isTcp, type ServedPort, targetPortOf } from './ports.ts';
+
+/** A pod, or the template that it is made from. */
+export type PodShape = Pick<Pod, 'spec'> & { readonly metadata?: Pod['metadata'] | undefined };
+
+export interface ProxySetup {
+  /** The proxy's port in mode `proxy-sidecar`. Undefined in mode `envoy-sidecar`, which captures every port. */
+  readonly explicitPort: number | undefined;
+  /** The ports that the pod's annotation excludes from the proxy. */
+  readonly excluded: readonly number[];
+}
+
+export interface UncheckedPort {
+  readonly service: Service;
+  /** The port that callers use. */
+  readonly port: number;
+  /** The port of the pod that they reach. */
+  readonly reached: number | string;
+  /** The pod excludes this port, or it serves something like metrics and not the application's API. */
+  readonly isIntended: boolean;
+}
+
+/** Expects a Service that selects the pod. */
+export function uncheckedPorts(
+  pod: PodShape,
+  service: Service,
+  { explicitPort, excluded }: ProxySetup,
+): readonly UncheckedPort[] {
+  const main = applicationPorts(pod).find((port) => port !== explicitPort);
+  return servedPorts(service).flatMap((served) => {
+    const reached = reachedPort(pod, service, served);
+    const isExcluded = excluded.includes(Number(reached));
+    if (!isExcluded && (explicitPort === undefined || isOfProxy(pod, reached, explicitPort))) return [];
+    const isForSomethingElse = reached !== main && cardPort([served]) === undefined;
+    return [{ service, port: served.number, reached, isIntended: isExcluded || isForSomethingElse }];
+  });
+}
+
+/** Says which Service lets callers in without a token, and what to do. Undefined if none does so by mistake. */
+export function bypassMessage(pod: PodShape, services: readonly Service[], setup: ProxySetup): string | undefined {
+  const found = services
+    .flatMap((service) => uncheckedPorts(pod, service, setup))
+    .find(({ isIntended }) => !isIntended);
+  const { explicitPort } = setup;
+  if (found === undefined || explicitPort === undefined) return undefined;
+  const { service, reached } = found;
+  const cause = `Callers need no token: Service ${service.metadata.name} leads to port ${reached}`;
+  const otherwise = `If that port is meant to be open, list it in the pod annotation ${annotations.inboundPortsExclude}.`;
+  if (applicationPorts(pod).includes(explicitPort)) {
+    return `${cause}, and the proxy has to use another port than ${explicitPort}, which the application declares. Move the application to another port, and set targetPort: ${explicitPort} on the Service.`;
+  }
+  const step = isHeadless(service)
+    ? `The Service is headless, so callers connect to its port on the pod itself: set both port and targetPort to ${explicitPort}.`
+    : `Set targetPort: ${explicitPort} on the Service.`;
+  return `${cause}, and mode proxy-sidecar checks tokens only at port ${explicitPort}. ${step} ${otherwise}`;
+}
+
+function servedPorts({ spec }: Service): readonly ServedPort[] {
+  return (spec?.ports ?? []).map(({ port, ...rest }) => ({ ...rest, number: port })).filter(isTcp);
+}
+
+function isHeadless({ spec }: Service): boolean {
+  return spec?.clusterIP === 'None';
+}
+
+/** Nothing translates the port of a headless Service, so its callers reach the application if that has the same port. */
+function reachedPort(pod: PodShape, service: Service, served: ServedPort): number | string {
+  if (isHeadless(service) && applicationPorts(pod).includes(served.number)) return served.number;
+  return targetPortOf(pod as Pod, served) ?? String(served.targetPort);
+}
+
+/** If the application declares the proxy's port, the proxy takes another one, and only its name still leads to it. */
+function isOfProxy(pod: PodShape, reached: number | string, explicitPort: number): boolean {
+  const actual = targetPortOf(pod as Pod, { number: 0, targetPort: proxyPortName });
+  return (
+    reached === proxyPortName || (reached === (actual ?? explicitPort) && !applicationPorts(pod).includes(reached))
+  );
+}
+
+/** The declared TCP ports, beginning with the one to which the proxy passes calls: that named a2a, else http, else the first. */
+function applicationPorts({ spec }: PodShape): readonly number[] {
+  const declared = spec.containers
+    .flatMap(({ ports = [] }) => ports)
+    .filter((port) => isTcp(port) && port.name !== proxyPortName);
+  const preferred = ['a2a', 'http'].flatMap((wanted) => declared.filter(({ name }) => name === wanted));
+  return [...preferred, ...declared].map(({ containerPort }) => containerPort);
+}
