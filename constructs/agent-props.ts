@@ -67,10 +67,10 @@ export interface AgentProps extends Scheduling {
   readonly args?: readonly string[];
   /**
    * Environment variables: each is text, or a key of a Secret or ConfigMap, such as `{ secret: 'openai', key: 'api-key' }`.
-   * `$(NAME)` in a text is replaced by the value of that variable.
+   * `$(NAME)` in a text is replaced by the value of that variable. In a program, a value may also be an `EnvValue` of cdk8s-plus.
    * @default none
    */
-  readonly env?: Readonly<Record<string, string>> | (Readonly<Record<string, EnvValue>> & ReadableAsText);
+  readonly env?: Readonly<Record<string, string>> | (Readonly<Record<string, EnvValue>> & ReadableAsText) | PlusEnv;
   /**
    * Secrets whose keys become environment variables, for example an API key of a model.
    * @default none
@@ -182,6 +182,26 @@ export interface AgentWorkloadProps extends Pick<AgentProps, 'targetPort' | 'pro
  */
 // oxlint-disable-next-line typescript/no-explicit-any -- see above
 type ReadableAsText = Readonly<Record<string, any>>;
+
+/** Variables of which some are values of cdk8s-plus. */
+type PlusEnv = Readonly<Record<string, EnvValue | (PlusEnvValue & NoKeyReference)>> & ReadableAsText;
+
+/** All members of `PlusEnvValue` are optional, so without this a number or an incomplete `KeyReference` would pass for one. */
+type NoKeyReference = object & { readonly [Key in keyof KeyReference]?: never };
+
+/** An `EnvValue` of any release of cdk8s-plus, such as `secret.envValue('api-key')`. */
+export interface PlusEnvValue {
+  /**
+   * The text.
+   * @default none
+   */
+  readonly value?: string;
+  /**
+   * The source, in Kubernetes' own shape.
+   * @default none
+   */
+  readonly valueFrom?: object;
+}
 
 /** The value of an environment variable. */
 export type EnvValue = string | KeyReference;

@@ -15,6 +15,7 @@ import {
   agentAnnotations,
   agentLabels,
   agentSelector,
+  containerName,
   type NamedAgentProps,
   protocolLabels,
   serviceSpec,
@@ -24,6 +25,7 @@ import { clientIdReader } from './client-id.ts';
 import { enrolledPods, proxyPortOf } from './enrolled-pods.ts';
 import { readGivenWorkload } from './given-workload.ts';
 import { recordAt, recordOf, textOf, valuesAt } from './pods-in-object.ts';
+import { plainEnv } from './props/plus-env.ts';
 import { refusal, refuse } from './props/refusal.ts';
 
 const shapes = {
@@ -110,7 +112,8 @@ function targetPort(owner: EnrolledWorkload, asked: number | undefined, applicat
 }
 
 function fromImage(scope: EnrolledWorkload, type: EnrolledType, { name: own, ...rest }: AgentProps): Parts {
-  const props: NamedAgentProps = { ...rest, name: own ?? scope.node.id };
+  const { env, fromPod } = plainEnv(rest.env);
+  const props: NamedAgentProps = { ...rest, env, name: own ?? scope.node.id };
   refuse(scope, agentViolations(props, { type, hasOwnName: own !== undefined }));
   refuse(scope, chosenNamespaceViolations(scope, props.namespace));
   const shape: AgentShape = shapes[type];
@@ -119,6 +122,7 @@ function fromImage(scope: EnrolledWorkload, type: EnrolledType, { name: own, ...
   const labels = agentLabels(props, shape);
   const workload = new AgentWorkload(scope, { ...key, labels, annotations: agentAnnotations(props) }, props, shape);
   workload.addDependency(...account);
+  if (fromPod.length > 0) workload.merge(() => ({ spec: { containers: [{ name: containerName, env: fromPod }] } }));
   const leadsTo = targetPort(scope, props.targetPort, shape.portName);
   const spec = serviceSpec(agentSelector(props), props.port ?? defaultPort, leadsTo, shape);
   const service = newService(scope, { ...key, labels }, spec);

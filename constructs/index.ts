@@ -18,6 +18,7 @@ export type {
   AgentWorkloadProps,
   EnvValue,
   KeyReference,
+  PlusEnvValue,
   PodTemplatePiece,
 } from './agent-props.ts';
 export {

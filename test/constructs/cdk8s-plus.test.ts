@@ -217,3 +217,27 @@ test('every release that is looked for is an optional peer', () => {
   const optional = Object.keys(manifest.peerDependenciesMeta).filter((name) => name.startsWith('cdk8s-plus'));
   assert.deepEqual(plusPackages.toSorted(), optional.toSorted());
 });
+
+for (const [release, plus] of Object.entries({ 28: kplus, 33: kplus33 as unknown as typeof kplus })) {
+  test(`env takes every EnvValue of release ${release}, and renders it as cdk8s-plus does`, () => {
+    const variables = (chart: Chart) => ({
+      KEY: plus.Secret.fromSecretName(chart, 'secret', 'openai').envValue('api-key'),
+      URL: plus.EnvValue.fromConfigMap(plus.ConfigMap.fromConfigMapName(chart, 'map', 'urls'), 'a', { optional: true }),
+      POD: plus.EnvValue.fromFieldRef(plus.EnvFieldPaths.POD_NAME),
+      GREETING: plus.EnvValue.fromValue('I am $(POD)'),
+      MEMORY: plus.EnvValue.fromResource(plus.ResourceFieldPaths.MEMORY_LIMIT, { divisor: '1Mi' }),
+    });
+    const envOf = (build: (chart: Chart) => unknown) =>
+      one(synthesized(build), 'Deployment')['spec'].template.spec.containers[0].env;
+    const ours = envOf((chart) => new Agent(chart, 'a', { image: 'a:1', env: variables(chart) }));
+    const theirs = envOf(
+      (chart) => new plus.Deployment(chart, 'a', { containers: [{ image: 'a:1', envVariables: variables(chart) }] }),
+    );
+    assert.deepEqual(ours, [{ name: 'PORT', value: '8080' }, ...theirs]);
+  });
+}
+
+test('a source that cdk8s-plus does not make is refused', () => {
+  const env = { KEY: { valueFrom: { vault: 'a' } } };
+  assert.throws(() => synthesized((chart) => new Agent(chart, 'a', { image: 'a:1', env })), /env\.KEY/);
+});
