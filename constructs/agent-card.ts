@@ -13,7 +13,8 @@ import type { ReadonlyDeep } from './props/readonly-deep.ts';
 import { defined, refuse } from './props/refusal.ts';
 import { targetedSchema, targetedViolations } from './props/targeted-props.ts';
 import { sameTarget, subjectOf } from './same-target.ts';
-import { namespaceFor, protocolProblem, validateTarget, type WorkloadTarget } from './workload-target.ts';
+import { offerToPlatform } from './platform/carried-resources.ts';
+import { namespaceFor, objectOf, protocolProblem, validateTarget, type WorkloadTarget } from './workload-target.ts';
 
 /** The spec of an AgentCard without its target. */
 export type AgentCardOverrides = Omit<ReadonlyDeep<AgentCardSpec>, 'targetRef'>;
@@ -66,6 +67,7 @@ export class AgentCard extends Construct {
       spec: { targetRef: this.targetRef, ...(defined(overrides) as object) },
     });
     this.namespace = this.apiObject.metadata.namespace;
+    offerToPlatform(this.apiObject, objectOf(target));
     validateTarget(this, this.apiObject, target);
     this.node.addValidation({ validate: () => [...this.#toolProblem(), ...protocolProblem(target)] });
   }

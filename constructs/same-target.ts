@@ -29,6 +29,6 @@ export function sameTarget(construct: IConstruct, subject: string): readonly ICo
 }
 
 /** The construct or an ancestor may have been removed with `tryRemoveChild`. */
-function isInApp({ node }: IConstruct): boolean {
+export function isInApp({ node }: IConstruct): boolean {
   return node.scopes.every((each, at, scopes) => at === 0 || scopes[at - 1]?.node.tryFindChild(each.node.id) === each);
 }

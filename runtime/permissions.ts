@@ -2,6 +2,7 @@
 
 import { permissions as agentCardPermissions, trustBundlePermissions } from './agent-card/permissions.ts';
 import { permissions as agentCardSyncPermissions } from './agent-card-sync/permissions.ts';
+import { permissions as gatedPodPermissions } from './agent-runtime/gated-pods/permissions.ts';
 import { permissions as agentRuntimePermissions } from './agent-runtime/permissions.ts';
 import { managesSpireOperands } from './api/spire-operands.ts';
 import { authBridgePermissions } from './authbridge/permissions.ts';
@@ -11,6 +12,7 @@ import type { Permission } from './engine/types.ts';
 import { permissions as fleetPermissions } from './fleet/permissions.ts';
 import { permissions as istioMeshPermissions } from './istio-mesh/permissions.ts';
 import { permissions as networkPolicyPermissions } from './network-policy/permissions.ts';
+import { carrierReadPermissions } from './operator/carried/permissions.ts';
 import {
   madeCertificatePermissions,
   mountedCertificatePermissions,
@@ -22,6 +24,8 @@ import {
   permissions as spirePermissions,
 } from './spire-operand/permissions.ts';
 import { permissions as validationPermissions } from './validation/permissions.ts';
+
+export { carrierWritePermissions } from './operator/carried/permissions.ts';
 
 /** What an install uses, as far as it takes rights. */
 export interface Uses {
@@ -42,9 +46,11 @@ export function permissionsFor(uses: Uses): readonly Permission[] {
   const { trustBundle } = uses;
   return [
     ...processPermissions,
+    ...carrierReadPermissions,
     ...removalPermissions(uses.deploymentName),
     ...(uses.makesCertificate ? madeCertificatePermissions : mountedCertificatePermissions)(uses.instance),
     ...agentRuntimePermissions,
+    ...gatedPodPermissions,
     ...agentCardPermissions,
     ...(trustBundle ? trustBundlePermissions(trustBundle.namespace, trustBundle.name) : []),
     ...agentCardSyncPermissions,

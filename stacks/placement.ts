@@ -5,6 +5,7 @@ import type { IConstruct } from 'constructs';
 import { grouped } from '../constructs/group-by.ts';
 import { AgentNamespace, AgentPlatform } from '../constructs/index.ts';
 import { apiGroup } from '../runtime/api/names.ts';
+import { isForCarrying } from './one-apply.ts';
 import { targetOf, workloadOf } from './targets.ts';
 import { groupOf, type Manifest, objectsOf } from './tree.ts';
 
@@ -27,7 +28,7 @@ interface Crd {
  * sidecars to become ready (decision 0020). Throws on validation errors and on a cycle.
  */
 export function placementOf(app: App): readonly Placed[] {
-  const manifests = objectsOf(app);
+  const manifests = new Map([...objectsOf(app)].filter(([, manifest]) => !isForCarrying(manifest)));
   const needed = needs(manifests);
   const platforms = app.node.findAll().filter((each) => each instanceof AgentPlatform);
   const shared = new Set(platforms.flatMap((platform) => objectsIn(platform.shared)));

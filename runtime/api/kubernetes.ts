@@ -108,6 +108,7 @@ export interface PodSpec {
   readonly os?: { readonly name: string };
   readonly nodeSelector?: Readonly<Record<string, string>>;
   readonly affinity?: Affinity;
+  readonly schedulingGates?: readonly { readonly name: string }[];
   readonly imagePullSecrets?: readonly { readonly name?: string }[];
   readonly hostUsers?: boolean;
   readonly hostNetwork?: boolean;

@@ -64,6 +64,8 @@ export const annotations = {
   settings: 'rossoctl.io/settings',
   /** On an injected pod whose sidecar takes settings from the operator while it runs: `LEVEL.SHAPE` (`Follows`). */
   follows: 'rossoctl.io/follows',
+  /** `"true"` on a Job that the operator has suspended in order to enrol it, and will resume. */
+  suspended: 'rossoctl.io/suspended-for-enrolment',
   /** `"true"` on an AgentRuntime: its workload is restarted without a dry run of a new pod. */
   skipDryRun: 'rossoctl.io/skip-dry-run',
   /** `"true"` on an AgentRuntime: the API server exempts its pods from the namespace's Pod Security level. */
@@ -98,6 +100,9 @@ export const managedBy = 'rossoctl-operator';
 
 export const finalizer = 'rossoctl.io/cleanup';
 
+/** The scheduling gate that the constructs put in a pod template. The injection webhook removes it from each pod. */
+export const protectionGate = 'rossoctl.io/protection';
+
 /** Prefix of the operator's User-Agent. The API server uses it as the field manager of requests that name none. */
 export const userAgent = 'rossoctl-operator';
 
@@ -112,6 +117,7 @@ export const fieldManagers = {
   certificates: 'rossoctl-certificates',
   configuration: 'rossoctl-configuration',
   quarantine: 'rossoctl-quarantine',
+  carriedResources: 'rossoctl-carried-resources',
 } as const;
 
 export const configMaps = {
@@ -132,6 +138,10 @@ export const configMaps = {
   clientRemoval: { name: 'rossoctl-client-removal', result: 'result.json' },
   /** In the operator's namespace: the agents that are closed. The Role that may edit it has the same name. */
   quarantine: { name: 'rossoctl-quarantine' },
+  /** In the operator's namespace: the AgentRuntimes and AgentCards of an app that also installs the platform. */
+  carried: { name: 'rossoctl-resources', key: 'resources.json', mode: 'mode' },
+  /** Created in the operator's namespace: which of those were applied, and which were refused. */
+  carriedResults: { name: 'rossoctl-resources-status', key: 'results.json' },
 } as const;
 
 export const files = {

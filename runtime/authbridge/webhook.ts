@@ -7,6 +7,7 @@ import type { AdmissionDecision, Watch, Webhook } from '../engine/types.ts';
 import { agentRuntimes, csiDrivers, enrolledReplicaSets, namespaces } from '../workload/watches.ts';
 import { gather, type Sources } from './gather.ts';
 import { judge } from './judge.ts';
+import { withGateDecided } from './scheduling-gate.ts';
 
 /** Watches that must be synced before the webhook can answer, besides those of the configuration. */
 export const authBridgeReads: readonly Watch[] = Object.freeze([
@@ -31,6 +32,9 @@ export function createAuthBridgeWebhook(sources: Sources): Webhook<Pod> {
     path,
     kind: kinds.pod,
     otherKinds: notAPod,
-    review: async (request) => judge(await gather(request, sources)).decision,
+    review: async (request) => {
+      const snapshot = await gather(request, sources);
+      return withGateDecided(judge(snapshot).decision, snapshot);
+    },
   };
 }

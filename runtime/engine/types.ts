@@ -124,15 +124,21 @@ export interface LiveReader {
 
 /**
  * Sends a create through authorization, validation and admission, and stores nothing. The answer is empty if only the name is taken.
- * Throws if the API server cannot be reached.
+ * With `applyAs` it sends a forced server-side apply of that field manager instead. Throws if the API server cannot be reached.
  */
-export type DryRun = <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<DryRunAnswer<T>>;
+export type DryRun = <T extends KubeObject>(
+  kind: Kind<T>,
+  object: T,
+  options?: { readonly applyAs: string },
+) => Promise<DryRunAnswer<T>>;
 
 export interface DryRunAnswer<T> {
   /** The object as it would be stored. */
   readonly created?: T;
   /** Why it would not be stored. */
   readonly refusal?: string;
+  /** The refusal is that a webhook could not be called. Only the dry run of an apply tells. */
+  readonly isUnanswered?: boolean;
   /** Why the API server could not tell, for example under load. */
   readonly failure?: string;
 }
@@ -143,6 +149,8 @@ export interface Fragment {
   readonly body: KubeObject & Readonly<Record<string, unknown>>;
   /** On create, an admission denial (403) that contains this text means another client won the race, and is ignored. */
   readonly lostWhen?: string;
+  /** For an apply. Default: the controller's. */
+  readonly fieldManager?: string;
 }
 
 /** A JSON merge patch (RFC 7386); `null` removes a field. `target.uid` keeps it from hitting a recreated object. */

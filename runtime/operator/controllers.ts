@@ -5,6 +5,7 @@ import { createFetcher } from '../agent-card/fetching/fetch.ts';
 import { countFetches } from '../agent-card/metrics.ts';
 import { createAgentCardSyncControllers } from '../agent-card-sync/controller.ts';
 import { createAgentRuntimeController } from '../agent-runtime/controller.ts';
+import { createGatedPodsController } from '../agent-runtime/gated-pods/controller.ts';
 import { createStrayControllers } from '../agent-runtime/orphaned-enrolment.ts';
 import { createSidecarFetcher } from '../agent-runtime/sidecar-health/fetch.ts';
 import { createSidecars, type Sidecars } from '../agent-runtime/sidecar-health/poller.ts';
@@ -21,6 +22,7 @@ import type { Metrics } from '../process/metrics.ts';
 import { createSpireOperandController } from '../spire-operand/controller.ts';
 import { type CardVerdicts, createCardVerdicts } from '../workload/cards/verdicts.ts';
 import type { LedgerReader } from '../workload/sidecars/ledger-types.ts';
+import { createCarriedResourcesController } from './carried/controller.ts';
 import { createLastGoodController } from './last-good.ts';
 import type { Settings } from './settings.ts';
 
@@ -58,16 +60,17 @@ export function createControllers(shared: Shared): readonly Controller[] {
       log.debug('verdict', { key: { namespace, name }, isVerified, reason, expires }),
     );
   const sidecars = sidecarsOf(shared);
+  const enrolling = {
+    ...shared,
+    needsEnabledNamespace: settings.requireNamespaceLabel,
+    operatorNamespace: settings.namespace,
+  };
   return [
-    createAgentRuntimeController({
-      ...shared,
-      needsEnabledNamespace: settings.requireNamespaceLabel,
-      operatorNamespace: settings.namespace,
-      enrolsIstioAmbient: settings.enrolIstioAmbient,
-      sidecars,
-    }) as Controller,
+    createAgentRuntimeController({ ...enrolling, enrolsIstioAmbient: settings.enrolIstioAmbient, sidecars }) as Controller,
+    createGatedPodsController(enrolling) as Controller,
     clientRegistration(shared, sidecars) as Controller,
     createLastGoodController({ ...shared, operatorNamespace: settings.namespace }),
+    createCarriedResourcesController(settings.namespace, shared.clock) as Controller,
     ...createStrayControllers(shared.watches.quarantine),
     agentCardController(shared, verdicts),
     createVerifiedLabelController() as Controller,

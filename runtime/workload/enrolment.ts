@@ -2,8 +2,10 @@
 
 import { annotations, labels, managedBy } from '../api/names.ts';
 import { withoutUndefined } from '../encoding/json.ts';
+import { mergePatched } from '../encoding/merge-patch.ts';
 import type { Fragment, KubeObject, MergePatch } from '../engine/types.ts';
 import type { WorkloadRow } from './kinds.ts';
+import { gateRemoval, hasGatedTemplate } from './scheduling-gate.ts';
 import { selectorOf } from './selector.ts';
 import type { Workload } from './workload.ts';
 
@@ -54,8 +56,9 @@ export function statement(row: WorkloadRow, { type, configHash, managedBy: isMan
 /**
  * Removes the enrolment fields that are present, and managed-by only if it is ours; undefined if there are none. It skips the
  * template of a started Job and a type label that the selector needs, so the API server never refuses the patch.
+ * With `removesGate` it also removes the scheduling gate, so that the pods run without sidecars. That is for a deliberate release only.
  */
-export function releaseEnrolment(workload: Workload): MergePatch | undefined {
+export function releaseEnrolment(workload: Workload, { removesGate = false } = {}): MergePatch | undefined {
   const removal = (from: Workload['labels'], key: string) => (from[key] === undefined ? {} : { [key]: null });
   const metadataLabels = {
     ...removal(workload.labels, labels.type),
@@ -67,14 +70,36 @@ export function releaseEnrolment(workload: Workload): MergePatch | undefined {
   const templateAnnotations = mayTouchTemplate ? removal(workload.templateAnnotations, annotations.configHash) : {};
   const body = {
     ...nested(['metadata', 'labels'], metadataLabels),
-    ...nested([...workload.row.templatePath, 'metadata'], {
-      ...nested(['labels'], templateLabels),
-      ...nested(['annotations'], templateAnnotations),
+    ...nested(workload.row.templatePath, {
+      ...nested(['metadata'], { ...nested(['labels'], templateLabels), ...nested(['annotations'], templateAnnotations) }),
+      ...nested(['spec'], removesGate && mayTouchTemplate ? templateGateRemoval(workload) : {}),
     }),
   };
   if (Object.keys(body).length === 0) return undefined;
   const { namespace, name, uid } = workload;
   return { target: { kind: workload.row.watch.kind, namespace, name, uid }, body };
+}
+
+/** The patches for a workload whose AgentRuntime is deleted, or whose platform is uninstalled. Its pods then run without sidecars. */
+export function deliberateRelease(workload: Workload): readonly MergePatch[] {
+  const release = releaseEnrolment(workload, { removesGate: true });
+  const [target, body] = [{ kind: workload.row.watch.kind, ...workload.key, uid: workload.uid }, resumption(workload)];
+  return [...(release === undefined ? [] : [release]), ...(Object.keys(body).length === 0 ? [] : [{ target, body }])];
+}
+
+/** A merge patch that resumes a Job which the operator has suspended. Empty for any other workload. */
+export function resumption({ row, object }: Workload): MergePatch['body'] {
+  if (row.kind !== 'Job' || object.metadata.annotations?.[annotations.suspended] === undefined) return {};
+  return { metadata: { annotations: { [annotations.suspended]: null } }, spec: { suspend: false } };
+}
+
+/** The workload's object without the scheduling gate in its template. */
+export function withoutTemplateGate(workload: Workload): KubeObject {
+  return mergePatched(workload.object, nested([...workload.row.templatePath, 'spec'], templateGateRemoval(workload)));
+}
+
+function templateGateRemoval(workload: Workload): MergePatch['body'] {
+  return hasGatedTemplate(workload) ? gateRemoval(workload.row.template(workload.object)?.spec) : {};
 }
 
 /** The workload's own selector, which is immutable, asks for the type label: the API server refuses a template without it. */

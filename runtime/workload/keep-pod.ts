@@ -45,7 +45,7 @@ const mostPorts = 32;
 export function keepPod(pod: Pod): Pod {
   const { managedFields: _, annotations: all, ...metadata } = pod.metadata;
   const ours = podAnnotations.filter((name) => all?.[name] !== undefined).map((name) => [name, all?.[name]]);
-  const { initContainers, containers } = pod.spec;
+  const { initContainers, containers, schedulingGates } = pod.spec;
   const { phase, podIP, podIPs = [] } = pod.status ?? {};
   const hasSettings = all?.[annotations.settings] !== undefined;
   return {
@@ -54,6 +54,7 @@ export function keepPod(pod: Pod): Pod {
     metadata: { ...metadata, annotations: Object.fromEntries(ours) },
     spec: {
       ...withoutUndefined({ initContainers: initContainers?.map((each) => keepInitContainer(each, hasSettings)) }),
+      ...withoutUndefined({ schedulingGates }),
       containers: containers.map((each) => keepContainer(each, hasSettings)),
     },
     status: {

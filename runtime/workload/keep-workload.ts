@@ -88,7 +88,7 @@ function keptTemplate(template: unknown): JsonRecord {
   return {
     ...(metadata === undefined ? {} : { metadata: keepMetadata(metadata as ObjectMeta) }),
     spec: {
-      ...picked(podSpec, ['serviceAccountName', 'hostNetwork', 'hostUsers', 'os', 'nodeSelector']),
+      ...picked(podSpec, ['serviceAccountName', 'hostNetwork', 'hostUsers', 'os', 'nodeSelector', 'schedulingGates']),
       ...keptAffinity(podSpec),
       ...keptUser(podSpec),
       ...keptVolumes(podSpec['volumes']),

@@ -1,11 +1,13 @@
 /** Assembles the GitOps output: one folder for the manifests, which are applied as a whole, and one per tool. */
 
+import { isForCarrying } from '../one-apply.ts';
 import { type Manifest, type TreeFile, treeOf } from '../tree.ts';
 import type { Wanted } from './flags.ts';
 import { treeFolder } from './target.ts';
 
 /** `manifests/…` and, as asked for, `argocd/…` and `flux/…`. */
-export function gitOpsFiles(manifests: readonly Manifest[], { writers, gitOps }: Wanted): readonly TreeFile[] {
+export function gitOpsFiles(all: readonly Manifest[], { writers, gitOps }: Wanted): readonly TreeFile[] {
+  const manifests = all.filter((manifest) => !isForCarrying(manifest));
   const tree = treeOf(manifests).map(({ path, text }) => ({ path: `${treeFolder}/${path}`, text }));
   return [...tree, ...writers.flatMap((write) => write(manifests, gitOps))];
 }

@@ -5,8 +5,9 @@ import { type AgentRuntime, agentTypes } from '../../api/agent-runtime.ts';
 import { annotations, labels } from '../../api/names.ts';
 import { mergePatched } from '../../encoding/merge-patch.ts';
 import type { AdmissionDecision, KubeObject } from '../../engine/types.ts';
-import { type Enrolment, enrolled, releaseEnrolment, statement, takesManagedBy } from '../../workload/enrolment.ts';
-import type { Workload } from '../../workload/workload.ts';
+import { type Enrolment, enrolled, releaseEnrolment, statement, takesManagedBy, withoutTemplateGate } from '../../workload/enrolment.ts';
+import { hasGatedTemplate } from '../../workload/scheduling-gate.ts';
+import { type Workload, workloadOf } from '../../workload/workload.ts';
 import { wayAround } from './quarantine.ts';
 
 /** The reasons of a decision, a bounded set because they are metric labels. */
@@ -54,7 +55,7 @@ export function judge(request: WorkloadRequest): AdmissionDecision {
 }
 
 function judgeEnrolment({ workload: given, before: stored, enrolledBy }: WorkloadRequest): AdmissionDecision {
-  const workload = stored === undefined ? asNew(given) : given;
+  const workload = stored === undefined ? asNew(given) : withStoredGate(given, stored);
   const before = stored !== undefined && hasHash(stored) ? stored : undefined;
   if (before === undefined && stored !== undefined && !hasHash(workload)) {
     return unchanged('NotEnrolled', 'the workload is there already: the controller enrols it');
@@ -87,6 +88,12 @@ function retained(workload: Workload, before: Workload | undefined, by: Enrolled
 /** A Job's template becomes immutable only after the Job is created. */
 function asNew(workload: Workload): Workload {
   return { ...workload, row: { ...workload.row, canLabelTemplate: () => true } };
+}
+
+/** A Job that was started from a template without the scheduling gate cannot take one, and the update would be refused. */
+function withStoredGate(workload: Workload, stored: Workload): Workload {
+  const isFixed = !stored.row.canLabelTemplate(stored.object) && !hasGatedTemplate(stored);
+  return isFixed ? workloadOf(workload.row, withoutTemplateGate(workload)) : workload;
 }
 
 const noRuntimeNote = 'no AgentRuntime names the workload';
@@ -144,13 +151,14 @@ function released(workload: Workload, before: Workload | undefined): AdmissionDe
   const patch = hasHash(workload) ? releaseEnrolment(workload) : undefined;
   if (patch === undefined) return unchanged('NoAgentRuntime', noRuntimeNote);
   const { kind, name } = workload.ref;
+  const meanwhile = hasGatedTemplate(workload) ? 'its new pods do not start' : 'its pods start without sidecars';
   return {
     kind: 'mutate',
     reason: 'NoAgentRuntime',
     note: noRuntimeNote,
     object: mergePatched(withStoredVerifiedLabel(workload, before), patch.body),
     warnings: [
-      `no AgentRuntime names ${kind} ${name}, so it is not enrolled and its pods start without sidecars; it is enrolled as soon as there is one`,
+      `no AgentRuntime names ${kind} ${name}, so it is not enrolled and ${meanwhile}; it is enrolled as soon as there is one`,
     ],
   };
 }

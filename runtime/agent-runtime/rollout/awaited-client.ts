@@ -14,6 +14,7 @@ import { type PodSettings, settingOf } from '../../config/injection/pod-settings
 import { isServed, registrarFor } from '../../config/registrars.ts';
 import { realmKey } from '../../config/schema/oauth-clients.ts';
 import { enrolled } from '../../workload/enrolment.ts';
+import { hasGatedTemplate } from '../../workload/scheduling-gate.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { inForce } from '../configuration.ts';
 import { injectionOff } from '../injection-off.ts';
@@ -36,14 +37,18 @@ export function awaitedClient(
   // The pods would use the Secret that somebody made for them.
   if (isFirst && condition?.reason === 'SecretTaken') return undefined;
   const why = condition === undefined || condition.status === 'True' ? undefined : condition;
-  const meanwhile = isFirst
-    ? 'is not enrolled until its OAuth client exists, so its pods run without sidecars; oauthClients.await: false would close them instead'
-    : 'keeps its pods until its new OAuth client exists';
+  const meanwhile = isFirst ? untilEnrolled(workload) : 'keeps its pods until its new OAuth client exists';
   return {
     reason: 'ClientAwaited',
     phase: why === undefined || passingClientReasons.includes(why.reason) ? 'Pending' : 'Error',
     message: [why?.message, `${workload.ref.kind} ${workload.name} ${meanwhile}.`].filter(Boolean).join(' '),
   };
+}
+
+function untilEnrolled(workload: Workload): string {
+  return hasGatedTemplate(workload)
+    ? 'is not enrolled until its OAuth client exists, and its new pods do not start until then'
+    : 'is not enrolled until its OAuth client exists, so its pods run without sidecars; oauthClients.await: false would close them instead';
 }
 
 /** The conditions of `clientregistration`, for `Healthy`. A short wait for a client is not in the status, but is not healthy either. */

@@ -30,6 +30,7 @@ export interface ApplyOptions extends CallOptions {
   /** Take fields from other managers. Default true. */
   readonly force?: boolean;
   readonly subresource?: 'status';
+  readonly dryRun?: boolean;
 }
 
 export interface PatchOptions extends WriteOptions {
@@ -103,12 +104,12 @@ export function createClient(transport: Transport): Client {
         query: { fieldManager, dryRun: dryRun ? 'All' : undefined },
         body: object,
       }),
-    apply: ({ kind, body }, { fieldManager, force = true, subresource, ...options }) =>
+    apply: ({ kind, body }, { fieldManager, force = true, subresource, dryRun = false, ...options }) =>
       send({
         ...options,
         method: 'PATCH',
         path: pathOf(objectPath(kind, nameOf(body)), subresource),
-        query: { fieldManager, force: String(force) },
+        query: { fieldManager, force: String(force), dryRun: dryRun ? 'All' : undefined },
         contentType: 'application/apply-patch+yaml',
         body,
       }),

@@ -1,23 +1,27 @@
-/** Creates as a dry run, and tells a refusal from a failure. */
+/** Creates or applies as a dry run, and tells a refusal from a failure. */
 
 import { member } from '../../encoding/json.ts';
 import { ApiError, isAlreadyExists } from '../errors.ts';
-import type { DryRun } from '../types.ts';
+import type { DryRun, Fragment } from '../types.ts';
 import type { Client } from './client.ts';
 
 /** Longer than the 30 s that a webhook may take, so that the API server can name the one that does not answer. */
 const deadlineMs = 40_000;
 
-export function dryRunOf(client: Pick<Client, 'create'>, signal?: AbortSignal): DryRun {
-  return async (kind, object) => {
+export function dryRunOf(client: Pick<Client, 'create' | 'apply'>, signal?: AbortSignal): DryRun {
+  const call = { dryRun: true, deadlineMs, signal };
+  return async (kind, object, options) => {
     try {
-      return { created: await client.create(kind, object, { dryRun: true, deadlineMs, signal }) };
+      if (options === undefined) return { created: await client.create(kind, object, call) };
+      await client.apply({ kind, body: object as Fragment['body'] }, { ...call, fieldManager: options.applyAs });
+      return {};
     } catch (error) {
       // The name is looked up after admission.
       if (isAlreadyExists(error)) return {};
       if (!(error instanceof ApiError)) throw error;
       const message = member(error.body, 'message');
       if (typeof message !== 'string') return { failure: `status ${error.status}` };
+      if (options !== undefined && message.includes('failed calling webhook')) return { refusal: message, isUnanswered: true };
       return isRefusal(error.status, message) ? { refusal: message } : { failure: message };
     }
   };

@@ -69,12 +69,12 @@ async function createObject({ kind, body, lostWhen }: Fragment, scope: PlanScope
 }
 
 async function applyFragment(fragment: Fragment, scope: PlanScope): Promise<void> {
-  const { kind, body } = fragment;
+  const { kind, body, fieldManager = scope.fieldManager } = fragment;
   const key = keyOf(body);
   const live = scope.cache.peek(kind, key);
-  if (live !== undefined && isApplied(live, fragment, scope.fieldManager)) return;
+  if (live !== undefined && isApplied(live, fragment, fieldManager)) return;
   try {
-    const send = () => scope.client.apply(fragment, { ...callOf(scope), fieldManager: scope.fieldManager });
+    const send = () => scope.client.apply(fragment, { ...callOf(scope), fieldManager });
     recordWrite(scope, kind, await scope.shareApply(fragment, send));
   } catch (error) {
     if (!scope.isRelease || !isGone(error)) throw error;

@@ -1,6 +1,8 @@
 /** Explains from a pod's status why it is not ready, and what to do next. */
 
 import type { ContainerStatus, Pod } from '../../api/kubernetes.ts';
+import { protectionGate } from '../../api/names.ts';
+import { isGated } from '../scheduling-gate.ts';
 import { crashOf, messageTail, settingOf } from './crash.ts';
 
 /** Most severe first. */
@@ -33,12 +35,23 @@ const relapseMs = 10_000;
 
 /** All troubles regardless of their time window, most severe first. Empty for a ready pod. */
 export function troublesOf(pod: Pod): readonly PodTrouble[] {
+  if (isGated(pod.spec)) return [gated(pod)];
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
   const found = [...initContainerStatuses, ...containerStatuses].flatMap((container) =>
     ofContainer(container, pod).map((trouble) => ({ ...trouble, container: container.name })),
   );
   const isExplained = found.some(({ untilMs }) => untilMs === undefined);
   return [...found, ...(isExplained ? [] : ofWhole(pod))].sort(bySeverity);
+}
+
+function gated(pod: Pod): PodTrouble {
+  return {
+    reason: 'NotScheduled',
+    what: `it waits at the scheduling gate ${protectionGate}`,
+    why: 'the injection webhook did not see it',
+    step: 'The operator replaces it as soon as the webhook works; rossoctl doctor checks the webhook.',
+    fromMs: dueMs(pod),
+  };
 }
 
 export function bySeverity(a: PodTrouble, b: PodTrouble): number {
