@@ -41,6 +41,8 @@ const occasions: Readonly<Record<string, string>> = {
   'get apps/controllerrevisions *':
     'a pod of a StatefulSet or DaemonSet comes with our marker, and the template it was made from is looked at',
   'get apps/replicasets *': 'a pod reaches the webhook before its ReplicaSet reaches the cache',
+  'delete /pods *': 'a pod waits at the scheduling gate, as in any-order.test.ts',
+  'patch batch/jobs/status *': 'a Job was created before it could be enrolled, as in any-order.test.ts',
   'get /namespaces *': 'a pod reaches the webhook before its Namespace reaches the cache',
   'delete networking.k8s.io/networkpolicies *':
     'audit mode withdraws policies, and so does a card whose workload has another',

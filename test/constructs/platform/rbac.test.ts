@@ -157,15 +157,17 @@ for (const watch of modes) {
     for (const role of roles) assert.deepEqual(broadBesideNarrow(role['rules']), [], role.metadata.name);
   });
 
-  test(`${watch.kind} mode: of its own namespace's ConfigMaps the operator lists the three it reads, writes the two it keeps, and answers in one`, () => {
+  test(`${watch.kind} mode: of its own namespace's ConfigMaps the operator lists the five it reads, writes the two it keeps, and answers in one`, () => {
     const own = roles.filter(({ metadata }) => metadata.name === 'rossoctl-operator-own-role');
     assert.equal(own.length, 1);
     for (const { resourceNames, verbs } of rulesAbout(own, 'configmaps')) {
       const isWritten = verbs.includes('patch');
       const kept = verbs.includes('delete') ? 'rossoctl-webhook-failure' : 'rossoctl-last-good-config';
-      const listed = resourceNames?.includes('rossoctl-quarantine')
-        ? ['rossoctl-quarantine']
-        : ['rossoctl-feature-gates', 'rossoctl-platform-config'];
+      const listed = [
+        ['rossoctl-quarantine'],
+        ['rossoctl-feature-gates', 'rossoctl-platform-config'],
+        ['rossoctl-resources', 'rossoctl-resources-status'],
+      ].find(([first]) => resourceNames?.includes(first));
       const read = verbs.includes('update') ? ['rossoctl-client-removal'] : listed;
       const names = isWritten ? [kept] : read;
       assert.deepEqual(resourceNames, names);

@@ -1097,9 +1097,9 @@ metadata:
       configmaps (list, watch): Namespace defaults may name the trust domain; the ConfigMap labelled rossoctl.io/defaults may have any name.
       configmaps (list, watch): Namespace defaults: the ConfigMap labelled rossoctl.io/defaults may have any name.
       controllerrevisions.apps, daemonsets.apps (get): The owner’s pod template shows whether a new pod’s injected containers came from it or from the webhook.
-      cronjobs.batch (get): Deleting an AgentRuntime returns a warning about its workload, if there is one.
+      cronjobs.batch (get): Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.
       deployments.apps, statefulsets.apps (list, watch): The workloads whose cards are discovered.
-      deployments.apps, statefulsets.apps, daemonsets.apps (get): Deleting an AgentRuntime returns a warning about its workload, if there is one.
+      deployments.apps, statefulsets.apps, daemonsets.apps (get): Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.
       deployments.apps, statefulsets.apps, daemonsets.apps (get, list, patch, watch): The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.
       deployments.apps, statefulsets.apps, daemonsets.apps (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
       endpointslices.discovery.k8s.io (list, watch): Where the pods of a headless Service listen.
@@ -1109,11 +1109,14 @@ metadata:
       jobs.batch (get): The CronJob of a new pod is found through its Job.
       jobs.batch, cronjobs.batch (get, list, patch, watch): The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.
       jobs.batch, cronjobs.batch (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
+      jobs/status.batch (patch): A Job whose pods all wait at the scheduling gate is suspended and loses its start time, so that its template can be enrolled.
       networkpolicies.networking.k8s.io (list): If an agent does not answer, the status names the NetworkPolicies that may block the operator.
       networkpolicies.networking.k8s.io (list, watch): The fleet page names a NetworkPolicy that keeps an agent’s callers out, as rossoctl status does.
       pods (create): Before running pods are replaced, a dry run shows whether new ones would be admitted. The admission policy agent-pod-dry-run-only refuses any other creation.
+      pods (delete): A pod that was created before its workload was enrolled waits at the scheduling gate rossoctl.io/protection and is replaced. The admission policy agent-pod-dry-run-only refuses any other deletion.
       pods (list, patch, watch): The card is fetched from ready pods; patch sets and removes the label agent.rossoctl.dev/signature-verified on them.
       pods (list, watch): Pods are counted, and those without sidecars named.
+      pods (patch): The scheduling gate is removed from a pod that is meant to run without sidecars.
       replicasets.apps (get, list, watch): The Deployment of a new pod is found through its ReplicaSet.
       replicasets.apps (list, watch): A pod of a Deployment is found through its ReplicaSet.
       replicasets/scale.apps (patch): When a new Deployment is enrolled, its uninjected ReplicaSet is scaled to zero if none of its pods was ever available.
@@ -1150,9 +1153,9 @@ rules:
       - ""
     resources:
       - pods
-      - serviceaccounts
     verbs:
       - create
+      - delete
       - list
       - patch
       - watch
@@ -1162,6 +1165,15 @@ rules:
       - resourcequotas
     verbs:
       - list
+  - apiGroups:
+      - ""
+    resources:
+      - serviceaccounts
+    verbs:
+      - create
+      - list
+      - patch
+      - watch
   - apiGroups:
       - agent.rossoctl.dev
     resources:
@@ -1230,6 +1242,12 @@ rules:
       - list
       - patch
       - watch
+  - apiGroups:
+      - batch
+    resources:
+      - jobs/status
+    verbs:
+      - patch
   - apiGroups:
       - discovery.k8s.io
     resources:
@@ -1389,6 +1407,7 @@ metadata:
       configmaps (create, delete, list, patch, watch): While the API server cannot call the webhooks, the reason is stored here for rossoctl status.
       configmaps (create, list, patch, watch): The last good platform configuration is stored here, so that an invalid edit refuses no pod after a restart.
       configmaps (list, update, watch): Here rossoctl uninstall --oauth-clients asks for the removal of OAuth clients, and the operator answers.
+      configmaps (list, watch): Manifests that install the platform together with agents bring their AgentRuntimes in a ConfigMap.
       configmaps (list, watch): Platform configuration and feature gates are ConfigMaps in the operator’s namespace.
       configmaps (list, watch): The list of closed agents. The operator only reads it.
       configmaps (list, watch): The platform configuration and the feature gates.
@@ -1440,6 +1459,16 @@ rules:
       - ""
     resourceNames:
       - rossoctl-quarantine
+    resources:
+      - configmaps
+    verbs:
+      - list
+      - watch
+  - apiGroups:
+      - ""
+    resourceNames:
+      - rossoctl-resources
+      - rossoctl-resources-status
     resources:
       - configmaps
     verbs:
@@ -1964,15 +1993,19 @@ spec:
           - v1
         operations:
           - CREATE
+          - DELETE
         resources:
           - pods
         scope: Namespaced
   validations:
-    - expression: request.?dryRun.orValue(false)
+    - expression: request.operation == "DELETE" || request.?dryRun.orValue(false)
       message: the operator may create pods only as dry runs
       reason: Forbidden
-    - expression: '!("agent.rossoctl.dev/signature-verified" in dyn(object).?metadata.?labels.orValue({}))'
+    - expression: request.operation == "DELETE" || !("agent.rossoctl.dev/signature-verified" in dyn(object).?metadata.?labels.orValue({}))
       message: "no pod may be created with the label agent.rossoctl.dev/signature-verified: remove it from the pod template"
+      reason: Forbidden
+    - expression: request.operation != "DELETE" || oldObject.spec.?schedulingGates.orValue([]).exists(gate, gate.name == "rossoctl.io/protection")
+      message: the operator may delete only pods that wait at the scheduling gate rossoctl.io/protection
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
