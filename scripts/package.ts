@@ -20,11 +20,14 @@ export interface Package {
   readonly manifest: Readonly<Record<string, unknown>>;
 }
 
-/** Makes `<out>/package`, which is emptied first, and `<out>/rossoctl-<version>.tgz`. Throws on compiler errors. */
-export async function makePackage(out: string): Promise<Package> {
+/**
+ * Makes `<out>/package`, which is emptied first, and `<out>/rossoctl-<version>.tgz`. A release adds its own fields to
+ * the manifest, such as the name, with `published`. Throws on compiler errors.
+ */
+export async function makePackage(out: string, published: object = {}): Promise<Package> {
   const folder = path.join(out, 'package');
   rmSync(folder, { recursive: true, force: true });
-  const manifest = await writePackage(folder);
+  const manifest = await writePackage(folder, published);
   for (const name of copied)
     if (existsSync(path.join(root, name))) cpSync(path.join(root, name), path.join(folder, name), { recursive: true });
   const args = ['pack', folder, '--pack-destination', out, '--ignore-scripts', '--silent'];
@@ -33,7 +36,7 @@ export async function makePackage(out: string): Promise<Package> {
 }
 
 /** Writes the files that differ from a checkout (library, CLI, programs, README and manifest) and returns the manifest. */
-export async function writePackage(folder: string): Promise<Package['manifest']> {
+export async function writePackage(folder: string, published: object = {}): Promise<Package['manifest']> {
   const checkout = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')) as CheckoutManifest;
   const entries = Object.values(checkout.exports).map((source) => path.posix.normalize(source));
   const peers = Object.keys(checkout.peerDependencies);
@@ -43,7 +46,7 @@ export async function writePackage(folder: string): Promise<Package['manifest']>
   writeDeclarations(code, entries, peers);
   const byLibrary = writeLibrary(code, entries, [...Object.keys(checkout.dependencies), ...peers]);
   const imported = new Set([...byLibrary, ...addCommandLine(folder)]);
-  const manifest = packageManifest(checkout, [...imported].sort());
+  const manifest = { ...packageManifest(checkout, [...imported].sort()), ...published };
   writeFileSync(path.join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
   cpSync(path.join(root, 'scripts/package-readme.md'), path.join(folder, 'README.md'));
   return manifest;

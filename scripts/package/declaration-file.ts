@@ -1,7 +1,8 @@
 /** Reads one declaration file into tables of what it declares, imports and re-exports, and prints the part of it that was marked as needed. */
 
-import type { ExportDeclaration, ImportDeclaration, Node, SourceFile } from 'typescript/unstable/ast';
+import type { ExportAssignment, ExportDeclaration, ImportDeclaration, Node, SourceFile } from 'typescript/unstable/ast';
 import {
+  isExportAssignment,
   isExportDeclaration,
   isImportDeclaration,
   isNamedExports,
@@ -37,7 +38,10 @@ export function readDeclarations(source: SourceFile): DeclarationFile {
     source,
     declared: Map.groupBy(others, nameOf),
     imports: new Map(statements.filter(isImportDeclaration).flatMap(importsOf)),
-    exports: new Map(statements.filter(isExportDeclaration).flatMap(exportsOf)),
+    exports: new Map([
+      ...statements.filter(isExportDeclaration).flatMap(exportsOf),
+      ...statements.filter(isExportAssignment).map(defaultExportOf),
+    ]),
     needed: new Set(),
     replaced: new Map(),
   };
@@ -62,6 +66,11 @@ function importsOf({ importClause, moduleSpecifier }: ImportDeclaration): readon
     ...byDefault,
     ...bindings.elements.map((each) => link(each.name, (each.propertyName ?? each.name).getText())),
   ];
+}
+
+/** In a declaration file, `export default` is followed by a name unless it is part of a declaration. */
+function defaultExportOf({ expression }: ExportAssignment): readonly [string, Link] {
+  return ['default', { from: undefined, name: expression.getText(), isTypeOnly: false }];
 }
 
 function exportsOf(statement: ExportDeclaration): readonly (readonly [string, Link])[] {

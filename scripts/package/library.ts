@@ -72,6 +72,13 @@ function writeEntry(folder: string, entry: string, names: readonly string[]): vo
   const sibling = `./${path.basename(file)}.js`;
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(`${file}.js`, `${commonJs.join('\n')}\n`);
-  writeFileSync(`${file}.mjs`, `export { ${names.join(', ')} } from '${sibling}';\n`);
-  writeFileSync(`${file}.d.mts`, `export * from '${sibling}';\n`);
+  const named = names.filter((name) => name !== 'default');
+  const [code, types] = [[`export { ${named.join(', ')} } from '${sibling}';`], [`export * from '${sibling}';`]];
+  if (names.includes('default')) {
+    // Node imports a CommonJS file's whole `exports` as its default, whereas bundlers import `exports.default`.
+    code.push(`import whole from '${sibling}';`, 'export default whole.default ?? whole;');
+    types.push(`import whole = require('${sibling}');`, 'export default whole.default;');
+  }
+  writeFileSync(`${file}.mjs`, `${code.join('\n')}\n`);
+  writeFileSync(`${file}.d.mts`, `${types.join('\n')}\n`);
 }
