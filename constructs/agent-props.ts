@@ -145,6 +145,12 @@ export interface AgentProps extends Scheduling {
    */
   readonly runtime?: AgentRuntimeOverrides;
   /**
+   * Puts the scheduling gate `rossoctl.io/protection` in the pod template, so that no pod starts before the platform has
+   * decided on its sidecars. Set it to false for an operator that is older than this package, which would never remove the gate.
+   * @default true
+   */
+  readonly schedulingGate?: boolean;
+  /**
    * Declares the AgentCard in the app: `true` for the card that the operator would generate, or an object with
    * overrides. Not allowed for tools.
    * @default false: the operator generates one, as long as the agent speaks a protocol
@@ -153,7 +159,8 @@ export interface AgentProps extends Scheduling {
 }
 
 /** Props of `Agent` and `Tool` for a workload that you made yourself. */
-export interface AgentWorkloadProps extends Pick<AgentProps, 'targetPort' | 'protocols' | 'runtime' | 'card'> {
+export interface AgentWorkloadProps
+  extends Pick<AgentProps, 'targetPort' | 'protocols' | 'runtime' | 'schedulingGate' | 'card'> {
   /**
    * A Deployment, StatefulSet or DaemonSet of this app that has its containers: a construct of cdk8s-plus, or an
    * `ApiObject`. It gets the protocol labels, and a ServiceAccount if it names none.

@@ -9,11 +9,13 @@ import { shown } from '../runtime/config/problem.ts';
 import type { Violation } from '../runtime/config/violation.ts';
 import { refuseCollisions } from './collisions.ts';
 import { putFirst } from './object-order.ts';
+import { offerToPlatform } from './platform/carried-resources.ts';
 import { NamespaceName, ObjectName } from './props/prop-schemas.ts';
 import type { ReadonlyDeep } from './props/readonly-deep.ts';
 import { defined, propViolations, refuse } from './props/refusal.ts';
 import { targetedSchema, targetedViolations } from './props/targeted-props.ts';
 import { protectionWarnings } from './protection-warnings.ts';
+import { addSchedulingGate } from './scheduling-gate.ts';
 import { addWarnings } from './warnings.ts';
 import { namespaceFor, objectOf, validateTarget, type WorkloadTarget } from './workload-target.ts';
 
@@ -44,6 +46,12 @@ export interface AgentRuntimeProps extends AgentRuntimeOverrides {
    * @default the target's namespace, else the chart's
    */
   readonly namespace?: string;
+  /**
+   * Puts the scheduling gate `rossoctl.io/protection` in the pod template of a target in this app, so that no pod starts before the platform has
+   * decided on its sidecars. Set it to false for an operator that is older than this package, which would never remove the gate.
+   * @default true
+   */
+  readonly schedulingGate?: boolean;
 }
 
 /**
@@ -79,7 +87,7 @@ export class AgentRuntime extends Construct implements IAgentRuntime {
     super(scope, id);
     refuse(this, [...targetedViolations(Schema, props), ...repeatedSkills(props)]);
     refuseCollisions(this);
-    const { target, type, name, namespace, ...overrides } = props;
+    const { target, type, name, namespace, schedulingGate = true, ...overrides } = props;
     const workload = objectOf(target);
     this.name = name ?? target.name;
     this.type = type;
@@ -90,6 +98,8 @@ export class AgentRuntime extends Construct implements IAgentRuntime {
     });
     this.namespace = this.apiObject.metadata.namespace;
     if (workload !== undefined) putFirst(this.apiObject, workload);
+    if (workload !== undefined && schedulingGate) addSchedulingGate(workload);
+    offerToPlatform(this.apiObject, workload);
     validateTarget(this, this.apiObject, target);
     addWarnings(this, (pass) => protectionWarnings(this, workload, pass));
   }
@@ -107,7 +117,9 @@ class ReferencedAgentRuntime extends Construct implements IAgentRuntime {
   }
 }
 
-const Schema = targetedSchema(specSchema);
+const Schema = targetedSchema({
+  properties: { ...specSchema.properties, schedulingGate: Type.Optional(Type.Boolean()) },
+});
 
 const Reference = Type.Object({ name: ObjectName, namespace: Type.Optional(NamespaceName) });
 

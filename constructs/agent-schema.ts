@@ -64,6 +64,7 @@ export const AgentPropsSchema = Type.Object({
   priorityClassName: optional(ObjectName),
   ...schedulingSchemas,
   podTemplate: optional(PodTemplate),
+  schedulingGate: optional(Type.Boolean()),
   /** Checked by the AgentRuntime itself. */
   runtime: optional(Type.Unsafe<unknown>({ type: 'object' })),
   /** Checked by the AgentCard if it is an object. */

@@ -66,7 +66,14 @@ abstract class EnrolledWorkload extends Construct {
     this.service = parts.service;
     this.serviceAccountName = parts.serviceAccountName;
     const target = this.workload;
-    this.runtime = new AgentRuntime(this, 'runtime', { name: this.name, ...props.runtime, target, type });
+    const { schedulingGate = true } = props;
+    this.runtime = new AgentRuntime(this, 'runtime', {
+      name: this.name,
+      schedulingGate,
+      ...props.runtime,
+      target,
+      type,
+    });
     const { card = false } = props;
     this.card = card === false ? undefined : new AgentCard(this, 'card', { ...(card === true ? {} : card), target });
     this.#clientId = clientIdReader(this, () => derivedClientId(this));

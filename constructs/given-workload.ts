@@ -22,8 +22,16 @@ export interface GivenWorkload {
   readonly serviceAccountName: string | undefined;
 }
 
-const { port, targetPort, protocols, runtime, card } = AgentPropsSchema.properties;
-const Schema = Type.Object({ name: Type.Optional(ServiceName), port, targetPort, protocols, runtime, card });
+const { port, targetPort, protocols, runtime, schedulingGate, card } = AgentPropsSchema.properties;
+const Schema = Type.Object({
+  name: Type.Optional(ServiceName),
+  port,
+  targetPort,
+  protocols,
+  runtime,
+  schedulingGate,
+  card,
+});
 
 /** Returns the violations if there are any. Accepts any props, because not every caller is type-checked. */
 export function readGivenWorkload(

@@ -4,7 +4,7 @@ import type { AgentRuntimeStatus } from '../api/agent-runtime.ts';
 import { conditionOf, quietClientWaitMs, stampConditions } from '../api/conditions.ts';
 import { withoutUndefined } from '../encoding/json.ts';
 import type { MergePatch, Plan } from '../engine/types.ts';
-import { enrolled, enrolment, releaseEnrolment } from '../workload/enrolment.ts';
+import { deliberateRelease, enrolled, enrolment, releaseEnrolment } from '../workload/enrolment.ts';
 import { healthy } from './conditions/healthy.ts';
 import { istioMeshEnrolled } from './conditions/istio-mesh-enrolled.ts';
 import { soonest } from './conditions/pods-injected.ts';
@@ -164,12 +164,15 @@ function earliest(...times: readonly (number | undefined)[]): { readonly afterMs
 
 /** A missing target, an unsupported kind or a spec that is no longer valid leaves nothing to do, and never blocks the finalizer. */
 export function release(observed: Observed): Plan<AgentRuntimeStatus> {
-  const { target, siblings, previousTarget } = observed;
+  const { target, siblings } = observed;
   // Its pods would come back without sidecars. The controller of strays releases it when it is opened.
   const isClosed = observed.quarantine?.kind === 'closed' && observed.runtime.metadata.deletionTimestamp !== undefined;
   const current = 'found' in target && siblings.length === 0 && !isClosed ? target.found : undefined;
-  const held = [current, previousTarget].filter((workload) => workload !== undefined);
-  const patch = held.flatMap((workload) => releaseEnrolment(workload) ?? []);
+  const ofPrevious = previousTargetRelease(observed);
+  const patch = [
+    ...(current === undefined ? [] : deliberateRelease(current)),
+    ...(ofPrevious === undefined ? [] : [ofPrevious]),
+  ];
   return { patch, remove: leftovers(observed) };
 }
 

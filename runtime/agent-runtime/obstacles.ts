@@ -5,6 +5,7 @@ import type { agentRuntimeReasons, DesiredCondition } from '../api/conditions.ts
 import type { Layers } from '../config/layers.ts';
 import { sentences } from '../encoding/sentence.ts';
 import { enrolled } from '../workload/enrolment.ts';
+import { isWaitingJob } from '../workload/scheduling-gate.ts';
 import type { Workload } from '../workload/workload.ts';
 
 /** Why `Ready` is False. `phase` says whether a person must act (`Error`) or an event is awaited (`Pending`). */
@@ -53,6 +54,10 @@ export function duplicate(winner: AgentRuntime, workload: Workload): EnrolmentOb
 }
 
 export function immutable(workload: Workload): EnrolmentObstacle {
+  if (isWaitingJob(workload) && enrolled(workload).configHash === undefined) {
+    const message = `Job ${workload.name} was created before it could be enrolled, so its pods wait at the scheduling gate. The operator suspends it, enrols it and resumes it, unless the gate was removed from one of its pods.`;
+    return { reason: 'TargetImmutable', phase: 'Pending', message };
+  }
   return error(
     'TargetImmutable',
     `The pod template of ${workload.ref.kind} ${workload.name} cannot be changed any more. Delete the ${workload.ref.kind} and create it anew: this AgentRuntime is there now, so it is enrolled from the start.`,

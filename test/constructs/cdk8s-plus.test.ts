@@ -18,7 +18,7 @@ const deployment = (chart: Chart, props: kplus.DeploymentProps = {}) =>
 const names = (objects: readonly Synthesized[]) =>
   objects.map(({ kind, metadata: { namespace, name } }) => `${kind} ${namespace}/${name}`).sort();
 
-test('a given workload gets a protocol, an account, a Service and an AgentRuntime, and no other change', () => {
+test('a given workload gets a protocol, an account, the scheduling gate, a Service and an AgentRuntime, and no other change', () => {
   const objects = synthesized((chart) => {
     const workload = deployment(chart);
     const agent = new Agent(chart, 'a', { workload, runtime: { skills: ['pay'] }, card: true });
@@ -31,6 +31,7 @@ test('a given workload gets a protocol, an account, a Service and an AgentRuntim
   ]);
   const [{ spec } = assert.fail()] = synthesized(deployment);
   spec.template.spec.serviceAccountName = 'billing';
+  spec.template.spec.schedulingGates = [{ name: 'rossoctl.io/protection' }];
   assert.deepEqual(one(objects, 'Deployment')['spec'], spec);
   assert.deepEqual(one(objects, 'Deployment').metadata, {
     ...metadata,

@@ -82,6 +82,8 @@ spec:
       volumes:
         - emptyDir: {}
           name: tmp
+      schedulingGates:
+        - name: rossoctl.io/protection
 ---
 apiVersion: v1
 kind: Service

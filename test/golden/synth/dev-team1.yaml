@@ -194,6 +194,8 @@ spec:
       volumes:
         - emptyDir: {}
           name: tmp
+      schedulingGates:
+        - name: rossoctl.io/protection
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -264,6 +266,8 @@ spec:
       volumes:
         - emptyDir: {}
           name: tmp
+      schedulingGates:
+        - name: rossoctl.io/protection
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -343,3 +347,5 @@ spec:
       volumes:
         - emptyDir: {}
           name: tmp
+      schedulingGates:
+        - name: rossoctl.io/protection

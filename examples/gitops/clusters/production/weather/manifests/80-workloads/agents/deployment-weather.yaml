@@ -73,3 +73,5 @@ spec:
       volumes:
         - emptyDir: {}
           name: tmp
+      schedulingGates:
+        - name: rossoctl.io/protection
