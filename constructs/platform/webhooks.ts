@@ -11,6 +11,7 @@ import {
   webhookConfigurationsOf,
   webhooks,
 } from '../../runtime/api/names.ts';
+import { protectionWebhook } from '../../runtime/api/protection-webhook.ts';
 import { systemNamespaces } from '../../runtime/api/system-namespaces.ts';
 import { groupOf } from '../../runtime/api/target-ref.ts';
 import type { Kind } from '../../runtime/engine/types.ts';
@@ -81,6 +82,7 @@ export class OperatorWebhooks extends Construct {
           validator(props, webhooks.agentRuntime, kinds.agentRuntime),
           validator(props, webhooks.agentCard, kinds.agentCard),
           deletionWarning(props),
+          protectionWarning(props),
         ],
       },
     });
@@ -170,6 +172,29 @@ function deletionWarning({ namespace, watched }: OperatorWebhooksProps): Json {
         name: 'is-not-kubernetes',
         expression: '!request.userInfo.username.matches("^system:(serviceaccount:)?kube-")',
       },
+    ],
+  };
+}
+
+/** Warns about a Service that leads past the proxy, and about a new enrolled workload that would not be protected. */
+function protectionWarning({ namespace, watched }: OperatorWebhooksProps): Json {
+  const never = { key: namespaceNameLabel, operator: 'NotIn', values: [...systemNamespaces, namespace] };
+  const isNewRoute = 'has(object.spec.selector) && (request.operation == "CREATE" || object.spec != oldObject.spec)';
+  const isLabelled = `"${labels.type}" in object.metadata.?labels.orValue({})`;
+  return {
+    ...webhook(namespace, protectionWebhook),
+    ...failOpen,
+    rules: [
+      rule('', [kinds.service.plural], ['CREATE', 'UPDATE']),
+      rule(
+        'apps',
+        [kinds.deployment, kinds.statefulSet, kinds.daemonSet].map(({ plural }) => plural),
+        ['CREATE'],
+      ),
+    ],
+    namespaceSelector: watched.late((names) => ({ matchExpressions: [never, ...watched.matchExpressions(names)] })),
+    matchConditions: [
+      { name: 'can-be-unprotected', expression: `request.kind.kind == "Service" ? ${isNewRoute} : ${isLabelled}` },
     ],
   };
 }

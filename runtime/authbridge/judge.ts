@@ -11,6 +11,7 @@ import {
 } from '../config/injection/components.ts';
 import { conflictOf, strictConflict } from '../config/injection/conflicts.ts';
 import { type Marker, markerOf } from '../config/injection/marker.ts';
+import { spiffeDemand } from '../config/injection/spiffe-demand.ts';
 import { cachedConfigHash, runtimeConfig } from '../config/merge-cache.ts';
 import { verifyInjected } from './already-injected/verify-injected.ts';
 import { explicitWarnings } from './containers/explicit-proxy.ts';
@@ -129,6 +130,8 @@ function identityOf({ snapshot, pod, effective, components }: EligibleFacts): st
 
 function spiffeWarnings({ snapshot, pod, effective }: EligibleFacts): readonly string[] {
   if (!lacksCsiDriver(pod, effective, snapshot.csiDriver)) return [];
+  // SPIRE is optional.
+  if (snapshot.csiRefusal === undefined && spiffeDemand(effective, pod.metadata.labels) === undefined) return [];
   const why = snapshot.csiRefusal ?? `the cluster has no CSI driver ${spiffeCsiDriver}`;
   return [`SpiffeUnavailable: the pod runs without a SPIFFE identity, ${why}`];
 }

@@ -21,6 +21,7 @@ import { type Clock, systemClock } from '../process/clock.ts';
 import { createHealth } from '../process/health.ts';
 import { createMetrics } from '../process/metrics.ts';
 import { serveStatus } from '../process/status-server.ts';
+import { createProtectionWebhook } from '../validation/protection/webhook.ts';
 import { createAgentCardValidator, createAgentRuntimeValidator } from '../validation/webhook.ts';
 import { createLedger } from '../workload/sidecars/ledger.ts';
 import { services } from '../workload/watches.ts';
@@ -134,6 +135,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   const started = manager.start();
   const admitting = { reader: cache, live, layers, quarantine: watches.quarantine };
   const validating = { live, operatorNamespace: settings.namespace };
+  const warning = { ...admitting, needsEnabledNamespace: settings.requireNamespaceLabel };
   const server = await serveWebhooks({
     port: settings.webhookPort,
     certificate: await keeper.certificate,
@@ -145,7 +147,8 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
         webhookService: settings.webhookService,
       }) as Webhook,
       createEnrolmentWebhook({ ...admitting, needsEnabledNamespace: settings.requireNamespaceLabel }),
-      createAgentRuntimeValidator(validating) as Webhook,
+      createAgentRuntimeValidator(validating, warning) as Webhook,
+      createProtectionWebhook(warning),
       createAgentCardValidator(validating) as Webhook,
     ],
     sites: fleetSites({

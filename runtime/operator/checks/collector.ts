@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { connect, type IncomingHttpHeaders } from 'node:http2';
+import { isDeepStrictEqual } from 'node:util';
 import { Client } from 'undici';
 import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
 import { compiledDefaults } from '../../config/schema/platform.ts';
@@ -13,6 +14,9 @@ export async function collector({ config: { trace }, unresolved, timeoutMs }: As
   const { endpoint, protocol } = trace;
   const url = urlOf(endpoint);
   const name = unresolved.find(({ setting }) => setting === 'trace.endpoint');
+  if (name !== undefined && isDeepStrictEqual(trace, compiledDefaults.trace)) {
+    return ok('The cluster has no collector and no setting asks for one. To record traces, set trace.endpoint.');
+  }
   const signal = AbortSignal.timeout(timeoutMs);
   const whyNot = (error: unknown) => (signal.aborted ? `no answer within ${timeoutMs / 1_000} s` : failureOf(error));
   const why = name ? `its name ${name.why}` : await exporters[protocol](url, signal).catch(whyNot);

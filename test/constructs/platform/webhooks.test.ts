@@ -10,10 +10,10 @@ const injector = (props: Partial<AgentPlatformProps> = {}) =>
 const validator = (props: Partial<AgentPlatformProps> = {}) =>
   one(platform(props), 'ValidatingWebhookConfiguration')['webhooks'];
 
-test('only enrolment and the deletion warning fail open', () => {
+test('only enrolment and the two that warn fail open', () => {
   const optional = [...injector(), ...validator()].filter(({ failurePolicy }) => failurePolicy === 'Ignore');
   const [enroller, deletionWarning] = optional;
-  assert.equal(optional.length, 2);
+  assert.equal(optional.length, 3);
   for (const { timeoutSeconds, sideEffects } of optional) assert.deepEqual([timeoutSeconds, sideEffects], [3, 'None']);
   assert.deepEqual(enroller.namespaceSelector, injector()[0].namespaceSelector);
   assert.deepEqual(
@@ -73,7 +73,8 @@ test('namespaced mode limits the webhooks and the type label’s policy, also fo
   const [mutating] = one(objects, 'MutatingWebhookConfiguration')['webhooks'];
   assert.deepEqual(mutating.namespaceSelector.matchExpressions[1], only);
   for (const validating of one(objects, 'ValidatingWebhookConfiguration')['webhooks']) {
-    assert.deepEqual(validating.namespaceSelector, { matchExpressions: [only] });
+    const before = validating.name === 'protection.rossoctl.io' ? [mutating.namespaceSelector.matchExpressions[0]] : [];
+    assert.deepEqual(validating.namespaceSelector, { matchExpressions: [...before, only] });
   }
   const policy = (name: string) => one(objects, 'ValidatingAdmissionPolicy', name)['spec'].matchConstraints;
   assert.deepEqual(policy('agent-label-protection').namespaceSelector, { matchExpressions: [only] });

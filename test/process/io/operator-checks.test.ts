@@ -120,7 +120,12 @@ const cases: readonly (readonly [what: string, Case, says: string])[] = [
   [
     'nothing is at the default addresses',
     { identity: compiledDefaults.identity, trace: compiledDefaults.trace },
-    `issuer warning: No identity provider is at the default address.*${seeIssuer}\ncollector warning: No collector is at the default address.*`,
+    `issuer warning: No identity provider is at the default address.*${seeIssuer}`,
+  ],
+  [
+    'traces are asked for, and nothing is at the default address',
+    { trace: { ...compiledDefaults.trace, sampling: { type: 'always', rate: 1 } } },
+    'collector warning: No collector is at the default address.*',
   ],
 ];
 

@@ -78,8 +78,9 @@ for (const [what, parts, names] of composed) {
   });
 }
 
-test('without a CSI driver a pod is admitted without identity, with a warning and no volume that would make it wait', () => {
-  const { decision } = judged({ csiDriver: false });
+test('without a CSI driver a pod is admitted without identity, with a warning if a setting asks for one, and no volume that would make it wait', () => {
+  assert.deepEqual(judged({ csiDriver: false }).decision.warnings, []);
+  const { decision } = judged({ csiDriver: false, gates: { spiffeHelper: true } });
   assert.equal(decision.kind, 'mutate');
   assert.match(decision.warnings?.join() ?? '', /without a SPIFFE identity/);
   const pod = injectedPod({ csiDriver: false });

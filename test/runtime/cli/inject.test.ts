@@ -206,7 +206,10 @@ test('Namespace labels count; --operator-namespace moves the platform ConfigMaps
 });
 
 test('the cluster as the flags describe it', async () => {
-  const without = await inject(stream(runtimeYaml, podYaml), '--no-csi-driver');
+  const asking = configMap('rossoctl-system', 'rossoctl-feature-gates', {
+    'feature-gates.yaml': 'spiffeHelper: true\n',
+  });
+  const without = await inject(stream(runtimeYaml, podYaml, asking), '--no-csi-driver');
   assert.match(without.err, /warning: SpiffeUnavailable: the pod runs without a SPIFFE identity/);
   assert.equal(without.code, 0);
   const old = parse((await inject(stream(runtimeYaml, podYaml), '--server-version', '1.28')).out) as Pod;
