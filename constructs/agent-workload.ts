@@ -4,7 +4,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { ApiObject, type ApiObjectMetadata, Lazy } from 'cdk8s';
 import type { Construct } from 'constructs';
 import { annotations, labels } from '../runtime/api/names.ts';
-import { compiledDefaults } from '../runtime/config/schema/platform.ts';
 import type { AgentProps, AgentVolume, EnvValue } from './agent-props.ts';
 import { mergePodTemplate } from './merge-pod-template.ts';
 import { schedulingSpec } from './props/scheduling.ts';
@@ -20,8 +19,6 @@ export interface AgentShape {
   readonly defaultProtocols: readonly string[];
   /** Name of the port: the platform finds an agent's card at the port named `a2a`. */
   readonly portName: string;
-  /** Whether the platform's defaults give it a proxy. */
-  readonly hasProxy: boolean;
 }
 
 const defaultPort = 8080;
@@ -109,21 +106,6 @@ export function agentAnnotations({ runtime }: Pick<AgentProps, 'runtime'>): Labe
 
 export function agentAccount({ serviceAccountName, name }: NamedAgentProps): string {
   return serviceAccountName ?? name;
-}
-
-export function agentServiceSpec(props: NamedAgentProps, shape: AgentShape): Json {
-  return serviceSpec(
-    agentSelector(props),
-    props.port ?? defaultPort,
-    targetPortOf(props, shape) ?? shape.portName,
-    shape,
-  );
-}
-
-/** A number, because Services resolve the port names of native sidecars only from Kubernetes 1.33 on. Undefined: the application's port. */
-export function targetPortOf(props: Pick<AgentProps, 'targetPort' | 'runtime' | 'labels'>, shape: AgentShape) {
-  const hasProxy = shape.hasProxy && props.runtime?.authBridgeMode === 'proxy-sidecar' && !optsOutOfProxy(props);
-  return props.targetPort ?? (hasProxy ? compiledDefaults.proxy.inboundPort : undefined);
 }
 
 export function optsOutOfProxy({ labels: own = {} }: Pick<AgentProps, 'labels'>): boolean {

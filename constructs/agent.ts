@@ -29,8 +29,8 @@ import { plainEnv } from './props/plus-env.ts';
 import { refusal, refuse } from './props/refusal.ts';
 
 const shapes = {
-  agent: { defaultProtocols: ['a2a'], portName: 'a2a', hasProxy: true },
-  tool: { defaultProtocols: [], portName: 'http', hasProxy: false },
+  agent: { defaultProtocols: ['a2a'], portName: 'a2a' },
+  tool: { defaultProtocols: [], portName: 'http' },
 } as const satisfies Readonly<Record<string, AgentShape>>;
 
 const defaultPort = 8080;

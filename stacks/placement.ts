@@ -7,7 +7,7 @@ import { AgentNamespace, AgentPlatform } from '../constructs/index.ts';
 import { apiGroup } from '../runtime/api/names.ts';
 import { isForCarrying } from './one-apply.ts';
 import { targetOf, workloadOf } from './targets.ts';
-import { groupOf, type Manifest, objectsOf } from './tree.ts';
+import { groupOf, isBesideOperator, type Manifest, objectsOf } from './tree.ts';
 
 /** An object and its dependencies. */
 export interface Placed {
@@ -23,7 +23,8 @@ interface Crd {
 
 /**
  * Validates the app and orders its objects. Each follows its construct dependencies, its Namespace and its CRD. The
- * platform is ordered by group, webhooks last. Custom resources follow the whole platform, so they are deleted while
+ * platform is ordered by group, webhooks last. The bundled Keycloak starts together with the operator, and no other
+ * part of the platform waits for it. Custom resources follow the whole platform, Keycloak included, so they are deleted while
  * the operator can still release them. A workload follows the resources that target it, because it may need its
  * sidecars to become ready (decision 0020). Throws on validation errors and on a cycle.
  */
@@ -66,11 +67,14 @@ function needs(manifests: ReadonlyMap<ApiObject, Manifest>) {
     if (manifest.kind === 'CustomResourceDefinition') crds.set(definedKind(manifest as Manifest & Crd), object);
   }
   const groups = platformGroups(manifests);
+  const keycloak = [...manifests].flatMap(([object, manifest]) => (isBesideOperator(manifest) ? [object] : []));
   return (object: ApiObject, manifest: Manifest): ReadonlySet<ApiObject> => {
     const crd = crds.get(kindOf(manifest));
     const isOurs = manifest.apiVersion.startsWith(`${apiGroup}/`);
-    const wholePlatform = isOurs ? (groups.at(-1)?.objects ?? []) : [];
-    const earlier = isPlatform(object) ? before(groups, manifest.kind) : wholePlatform;
+    const wholePlatform = isOurs ? [...(groups.at(-1)?.objects ?? []), ...keycloak] : [];
+    const earlier = isPlatform(object)
+      ? before(groups, isBesideOperator(manifest) ? 'Deployment' : manifest.kind)
+      : wholePlatform;
     const own = [namespaces.get(manifest.metadata.namespace ?? ''), crd].filter((each) => each !== undefined);
     const ofIt = targeting.get(workloadOf(manifest)) ?? [];
     return new Set([...objectsIn(object.node.dependencies), ...own, ...earlier, ...ofIt.map(([other]) => other)]);
@@ -91,7 +95,7 @@ interface Group {
 }
 
 function platformGroups(manifests: ReadonlyMap<ApiObject, Manifest>): readonly Group[] {
-  const platform = [...manifests].filter(([object]) => isPlatform(object));
+  const platform = [...manifests].filter(([object, manifest]) => isPlatform(object) && !isBesideOperator(manifest));
   const byGroup = grouped(platform, ([, { kind }]) => groupOf(kind));
   return [...byGroup]
     .map(([name, members]) => ({ name, objects: members.map(([object]) => object) }))

@@ -2,6 +2,7 @@
 
 import { ApiObject, type App } from 'cdk8s';
 import { grouped } from '../constructs/group-by.ts';
+import { bundledKeycloak } from '../runtime/api/bundled-keycloak.ts';
 import { operatorPodLabels } from '../runtime/api/names.ts';
 import { yamlText } from '../runtime/encoding/yaml-text.ts';
 
@@ -45,6 +46,7 @@ const groups: Readonly<Record<string, string>> = {
   PodMonitor: '75-monitoring',
   PrometheusRule: '75-monitoring',
 };
+const operatorGroup = '40-operator';
 const otherGroup = '80-workloads';
 
 /** The folder for a kind of platform object. */
@@ -68,7 +70,19 @@ export function isOperator({ metadata }: Manifest): boolean {
  */
 const usersKinds = ['Deployment', 'FlowSchema', 'ResourceQuota', 'PodMonitor', 'PrometheusRule'];
 
+/** A label selector for the objects of the bundled Keycloak. */
+export const keycloakSelector = `${nameLabel}=${bundledKeycloak.name}`;
+
+/**
+ * Whether the object is applied beside the operator because it belongs to the bundled Keycloak, which starts slowly. Its Service and
+ * its claim are in that group too: a tool that waits for each group would otherwise wait for a pod that lacks them.
+ */
+export function isBesideOperator({ kind, metadata }: Manifest): boolean {
+  return metadata.labels?.[nameLabel] === bundledKeycloak.name && groupOf(kind) >= operatorGroup;
+}
+
 function groupOfObject(manifest: Manifest): string {
+  if (isBesideOperator(manifest)) return operatorGroup;
   return usersKinds.includes(manifest.kind) && !isOperator(manifest) ? otherGroup : groupOf(manifest.kind);
 }
 

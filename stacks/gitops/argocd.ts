@@ -1,7 +1,15 @@
 /** Generates the Argo CD files: an Application with sync waves, and health checks for our kinds. */
 
 import { yamlText } from '../../runtime/encoding/yaml-text.ts';
-import { type Group, groupsOf, type Manifest, notOperatorSelector, type TreeFile } from '../tree.ts';
+import {
+  type Group,
+  groupsOf,
+  isBesideOperator,
+  keycloakSelector,
+  type Manifest,
+  notOperatorSelector,
+  type TreeFile,
+} from '../tree.ts';
 import { luaChecks } from './health.ts';
 import { operatorFieldsOn } from './operator-fields.ts';
 import { type GitOps, keptKinds, nameOf, treePath } from './target.ts';
@@ -32,7 +40,7 @@ export function argoCdFiles(manifests: readonly Manifest[], gitOps: GitOps): rea
         repoURL: gitOps.repo,
         targetRevision: gitOps.revision,
         path: treePath(gitOps),
-        kustomize: { patches: groupsOf(manifests).map(patch) },
+        kustomize: { patches: wavePatches(manifests) },
       },
       destination: { server: 'https://kubernetes.default.svc' },
       ...(ignored.length === 0 ? {} : { ignoreDifferences: ignored }),
@@ -67,8 +75,18 @@ function jqPath(path: readonly string[]): string {
   return path.map((step) => `.${/^\w+$/.test(step) ? step : JSON.stringify(step)}`).join('');
 }
 
+/** A later patch wins. Keycloak's objects share their kinds with other groups, so they are patched last, by their label. */
+function wavePatches(manifests: readonly Manifest[]) {
+  const others = groupsOf(manifests.filter((manifest) => !isBesideOperator(manifest)));
+  return [
+    // The user's group shares a kind with the operator's, so it must exclude the operator.
+    ...others.map((group) => patch(group, group.isOther ? notOperatorSelector : undefined)),
+    ...groupsOf(manifests.filter(isBesideOperator)).map((group) => patch(group, keycloakSelector)),
+  ];
+}
+
 /** Assigns the objects of a group to their sync wave. Objects that must outlive the Application are neither pruned nor deleted. */
-function patch({ order, isOther, kinds }: Group) {
+function patch({ order, kinds }: Group, labelSelector: string | undefined) {
   const annotations = {
     'argocd.argoproj.io/sync-wave': String(order),
     ...(kinds.some((kind) => keptKinds.includes(kind))
@@ -77,7 +95,6 @@ function patch({ order, isOther, kinds }: Group) {
   };
   // The target selects the objects, but kustomize still requires a kind and name in the patch.
   const body = { apiVersion: 'v1', kind: 'Any', metadata: { name: 'any', annotations } };
-  // The user's group shares a kind with the operator's and is patched last, so it must exclude the operator.
-  const target = { kind: kinds.join('|'), ...(isOther ? { labelSelector: notOperatorSelector } : {}) };
+  const target = { kind: kinds.join('|'), ...(labelSelector === undefined ? {} : { labelSelector }) };
   return { target, patch: yamlText(body) };
 }

@@ -2387,3 +2387,50 @@ webhooks:
         scope: Namespaced
     sideEffects: None
     timeoutSeconds: 3
+  - admissionReviewVersions:
+      - v1
+    clientConfig:
+      service:
+        name: rossoctl-webhook
+        namespace: rossoctl-system
+        path: /warn-unprotected
+        port: 443
+    failurePolicy: Ignore
+    matchConditions:
+      - expression: 'request.kind.kind == "Service" ? has(object.spec.selector) && (request.operation == "CREATE" || object.spec != oldObject.spec) : "rossoctl.io/type" in object.metadata.?labels.orValue({})'
+        name: can-be-unprotected
+    matchPolicy: Equivalent
+    name: protection.rossoctl.io
+    namespaceSelector:
+      matchExpressions:
+        - key: kubernetes.io/metadata.name
+          operator: NotIn
+          values:
+            - kube-system
+            - kube-public
+            - kube-node-lease
+            - rossoctl-system
+    rules:
+      - apiGroups:
+          - ""
+        apiVersions:
+          - v1
+        operations:
+          - CREATE
+          - UPDATE
+        resources:
+          - services
+        scope: Namespaced
+      - apiGroups:
+          - apps
+        apiVersions:
+          - v1
+        operations:
+          - CREATE
+        resources:
+          - deployments
+          - statefulsets
+          - daemonsets
+        scope: Namespaced
+    sideEffects: None
+    timeoutSeconds: 3
