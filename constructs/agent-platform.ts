@@ -12,14 +12,20 @@ import { operatorLimits } from './admission-policies/operator-limits.ts';
 import { SignatureProtection } from './admission-policies/signature-protection.ts';
 import type { AgentPlatformImagesProps, AgentPlatformProps } from './agent-platform-props.ts';
 import { AgentPlatformImagesSchema, AgentPlatformSchema, operatorPodViolations } from './agent-platform-schema.ts';
+import { declarePlatform } from './app-settings.ts';
 import { refuseCollisions } from './collisions.ts';
+import { BundledKeycloak } from './keycloak/bundled-keycloak.ts';
+import { keycloakViolations } from './keycloak/rules.ts';
+import { keycloakOf } from './keycloak/settings.ts';
 import { configWithScrapers, MonitoringObjects, monitoringViolations } from './monitoring/monitoring.ts';
+import { CarriedResources } from './platform/carried-resources.ts';
 import { CertManagerCertificate } from './platform/certificates.ts';
 import { CustomResourceDefinitions } from './platform/crds.ts';
 import { OperatorDeployment } from './platform/deployment.ts';
 import { DeveloperRoles } from './platform/developer-roles.ts';
 import { effectiveProps, identityOf } from './platform/effective-props.ts';
 import { FleetAccess } from './platform/fleet.ts';
+import { unpublishedImageWarnings } from './platform/images.ts';
 import { type Install, installConflicts, installViolations } from './platform/installs.ts';
 import { leaderElectionFlags, leaderElectionViolations } from './platform/leader-election.ts';
 import { portsOf } from './platform/network.ts';
@@ -45,6 +51,7 @@ import { unsetImage } from './props/prop-schemas.ts';
 import { below, propViolations, refusal, refuse } from './props/refusal.ts';
 import { resourceViolations } from './props/resource-quantities.ts';
 import { strictViolations } from './props/strict-mtls.ts';
+import { addWarnings } from './warnings.ts';
 
 /**
  * Installs the platform. All object names are explicit, so moving the construct or renaming its chart replaces nothing.
@@ -75,6 +82,7 @@ export class AgentPlatform extends Construct {
   readonly #watched: WatchedNamespaces;
   readonly #install: Install;
   readonly #rbac: OperatorRbac;
+  readonly #carried: CarriedResources;
   readonly #fleet: FleetAccess | undefined;
 
   /**
@@ -109,6 +117,13 @@ export class AgentPlatform extends Construct {
     this.serviceAccountName = serviceAccountOf(props);
     this.deploymentName = props.deploymentName ?? install.deployment;
     this.#watched = new WatchedNamespaces(watch);
+    declarePlatform(this, {
+      config: this.config,
+      featureGates: this.featureGates,
+      requireNamespaceLabel: props.requireNamespaceLabel,
+      watches: (name) => this.watches(name),
+    });
+    addWarnings(this, () => unpublishedImageWarnings(this.config, this.featureGates));
     const { namespace, serviceAccountName } = this;
     const watched = this.#watched;
     const account = { namespace, serviceAccountName };
@@ -128,10 +143,12 @@ export class AgentPlatform extends Construct {
     const permissions = allPermissions(props);
     const prefix = instance === undefined ? serviceAccountName : nameOfInstance(install.serviceAccount, instance);
     this.#rbac = new OperatorRbac(this, 'rbac', { ...account, prefix, watched, permissions });
+    this.#carried = new CarriedResources(this, 'carried', { ...account, prefix, watched });
     if (watched.kind === 'cluster') new DeveloperRoles(this, 'developer-roles');
     new QuarantineList(this, 'quarantine', namespace);
     this.#fleet = props.fleet === false ? undefined : new FleetAccess(this, 'fleet', { namespace, instance, watched });
     this.#scc(props);
+    this.#keycloak(props);
     const operator = this.#operator(props);
     operator.node.addDependency(...crds, configMaps, this.#rbac, this.#priorities(props));
     this.deployment = operator.deployment;
@@ -173,6 +190,7 @@ export class AgentPlatform extends Construct {
     );
     this.#watched.add(name);
     this.#rbac.addNamespace(name);
+    this.#carried.update();
     this.#fleet?.addNamespace(name);
   }
 
@@ -229,6 +247,12 @@ export class AgentPlatform extends Construct {
     return priorities;
   }
 
+  #keycloak(props: AgentPlatformProps): void {
+    const keycloak = keycloakOf(props);
+    if (keycloak === undefined) return;
+    new BundledKeycloak(this, 'keycloak', keycloak, { ...props, serviceAccountName: this.serviceAccountName });
+  }
+
   #scc({ proxyInitScc, instance, config }: AgentPlatformProps): void {
     if (proxyInitScc === undefined) return;
     new ProxyInitScc(this, 'proxy-init-scc', { ...proxyInitScc, instance, image: config?.images?.proxyInit });
@@ -273,6 +297,7 @@ function completed(platform: Construct, given: AgentPlatformProps | AgentPlatfor
     platform,
     propViolations(given?.images === undefined ? AgentPlatformSchema : AgentPlatformImagesSchema, given),
   );
+  refuse(platform, keycloakViolations(given));
   const { image, ...others } = effectiveProps(given);
   if (image !== undefined) return { ...others, image };
   throw refusal(platform, [{ path: 'images', message: 'names no image of the operator; set registry or operator' }]);

@@ -4,7 +4,7 @@ import { Type } from 'typebox';
 import { oneOf } from '../../runtime/api/schema.ts';
 import { Image, Quantity } from '../../runtime/config/schema/platform.ts';
 import { ObjectName } from '../props/prop-schemas.ts';
-import { type ResourceQuantities } from '../props/resource-quantities.ts';
+import { type ResourceQuantities, Resources } from '../props/resource-quantities.ts';
 
 /** The release of Keycloak that is installed by default, and that the tests run. */
 export const keycloakVersion = '26.7.3';
@@ -118,9 +118,7 @@ const KeycloakSettings = Type.Object({
       description: 'Name of a realm, of letters, digits, dots, dashes and underscores, for example agents.',
     }),
   ),
-  database: optional(
-    Type.Object({ secret: ObjectName, caSecret: optional(ObjectName) }, { description: 'Your PostgreSQL.' }),
-  ),
+  database: optional(Type.Object({ secret: ObjectName, caSecret: optional(ObjectName) })),
   hostname: optional(
     Type.String({
       maxLength: 259,
@@ -130,30 +128,23 @@ const KeycloakSettings = Type.Object({
   ),
   tlsSecret: optional(ObjectName),
   ca: optional(Type.String({ minLength: 1, maxLength: 65_536, description: 'Concatenated CA certificates in PEM.' })),
-  reachedBy: optional(oneOf(['hostname', 'service'], { description: 'How pods reach Keycloak.' })),
-  replicas: optional(Type.Integer({ minimum: 1, maximum: 100, description: 'Replicas of Keycloak.' })),
-  resources: optional(Type.Unsafe<ResourceQuantities>({ type: 'object', description: 'Requests and limits.' })),
+  reachedBy: optional(oneOf(['hostname', 'service'])),
+  replicas: optional(Type.Integer({ minimum: 1, maximum: 100 })),
+  resources: optional(Resources),
   storage: optional(
-    Type.Object(
-      {
-        className: optional(ObjectName),
-        size: optional(Quantity),
-        fsGroup: optional(
-          Type.Unsafe<number | false>({
-            anyOf: [Type.Integer({ minimum: 1, maximum: 2147483647 }), { enum: [false] }],
-            description: 'The group that owns the volume.',
-          }),
-        ),
-      },
-      { description: 'The volume of the embedded database.' },
-    ),
+    Type.Object({
+      className: optional(ObjectName),
+      size: optional(Quantity),
+      fsGroup: optional(
+        Type.Unsafe<number | false>({ anyOf: [Type.Integer({ minimum: 1, maximum: 2147483647 }), { enum: [false] }] }),
+      ),
+    }),
   ),
-  caller: optional(Type.Boolean({ description: 'Whether rossoctl call gets tokens.' })),
+  caller: optional(Type.Boolean()),
   options: optional(
     Type.Unsafe<Readonly<Record<string, string>>>({
       type: 'object',
       maxProperties: 64,
-      description: 'Further options of the server.',
       additionalProperties: Type.String({ maxLength: 4096, description: 'The value of the option, as text.' }),
     }),
   ),

@@ -1,9 +1,10 @@
 /** The prop `keycloak` with its defaults filled in, and the configuration that connects the platform to that Keycloak. */
 
-import { bundledKeycloak } from '../../runtime/api/bundled-keycloak.ts';
-import { install } from '../../runtime/api/names.ts';
+import { bundledKeycloak, callerPodLabels, keycloakPodLabels } from '../../runtime/api/bundled-keycloak.ts';
+import { install, namespaceNameLabel } from '../../runtime/api/names.ts';
 import { type RegistrarText, realmKey, realmUrl } from '../../runtime/config/schema/oauth-clients.ts';
 import type { PartialConfig } from '../../runtime/config/schema/platform.ts';
+import { isEqualJson } from '../../runtime/encoding/json.ts';
 import { type KeycloakProps, keycloakImage } from './props.ts';
 
 /** The props of the platform that concern its Keycloak. */
@@ -76,15 +77,39 @@ function withAuthority(others: string, ca: string): string {
   return others.includes(own) ? others : `${others.trim()}\n${own}`.trimStart();
 }
 
-/** A registrar that the user lists for the same realm is kept, with its further clients. */
+/**
+ * A registrar that the user lists for the same realm is kept, with its further clients. The caller is a login client,
+ * so each of its tokens is good only for the agent that it was asked for.
+ */
 function withRegistrar(listed: readonly RegistrarText[], { url, realm, caller }: KeycloakSettings): RegistrarText[] {
   const isOwn = (row: RegistrarText): boolean => isRegistrarOf(row, { url, realm });
   const rows = listed.some(isOwn) ? listed : [{ url, realm }, ...listed];
   return rows.map((row) =>
-    caller && isOwn(row)
-      ? { ...row, userClients: [...new Set([...(row.userClients ?? []), bundledKeycloak.caller])] }
-      : row,
+    caller && isOwn(row) ? { ...row, loginClients: including(row.loginClients?.slice(), bundledKeycloak.caller) } : row,
   );
+}
+
+/** Lets verified agents reach Keycloak, and admits the pod of `rossoctl call` from the agent's own namespace. */
+export function configWithKeycloakPeers(config: PartialConfig, { namespace, caller }: KeycloakSettings): PartialConfig {
+  const { networkPolicy = {} } = config;
+  const server = {
+    namespaceSelector: { matchLabels: { [namespaceNameLabel]: namespace } },
+    podSelector: { matchLabels: keycloakPodLabels },
+  };
+  const callerPod = { podSelector: { matchLabels: callerPodLabels } };
+  return {
+    ...config,
+    networkPolicy: {
+      ...networkPolicy,
+      egressTo: including(networkPolicy.egressTo, server),
+      ...(caller && { ingressFrom: including(networkPolicy.ingressFrom, callerPod) }),
+    },
+  };
+}
+
+/** A value that is no list is left for the validation of `config` to report. */
+function including<T>(list: T[] = [], item: T): T[] {
+  return !Array.isArray(list) || list.some((each) => isEqualJson(each, item)) ? list : [...list, item];
 }
 
 /** Accepts a row that has not been validated yet. */

@@ -2,13 +2,14 @@
 
 import { defaultIssuer, realmUrl } from '../../runtime/config/schema/oauth-clients.ts';
 import { compiledDefaults, type PartialConfig, type PlatformConfig } from '../../runtime/config/schema/platform.ts';
-import { configWithKeycloak, type KeycloakOwner, keycloakOf } from '../keycloak/settings.ts';
+import { configWithKeycloak, configWithKeycloakPeers, type KeycloakOwner, keycloakOf } from '../keycloak/settings.ts';
 import { configWithSidecar, imagesOf, type PlatformImages } from './images.ts';
 
 /** The props that imply others, and those that they imply. */
 export interface ImplyingProps extends KeycloakOwner {
   readonly image?: string | undefined;
   readonly images?: PlatformImages | undefined;
+  readonly networkPolicies?: { readonly enforce?: boolean | undefined } | undefined;
 }
 
 /**
@@ -19,11 +20,17 @@ export function effectiveProps<Props extends ImplyingProps>(
   props: Props,
 ): Props & { readonly image?: string; readonly config?: PartialConfig } {
   const { operator, sidecar } = imagesOf(props.images);
-  const keycloak = keycloakOf(props);
   const image = props.image ?? operator;
   const withSidecar = sidecar === undefined ? props.config : configWithSidecar(props.config ?? {}, sidecar);
-  const config = keycloak === undefined ? withSidecar : configWithKeycloak(withSidecar ?? {}, keycloak);
+  const config = withKeycloak(withSidecar, props);
   return { ...props, ...(image !== undefined && { image }), ...(config !== undefined && { config }) };
+}
+
+function withKeycloak(config: PartialConfig | undefined, props: ImplyingProps): PartialConfig | undefined {
+  const keycloak = keycloakOf(props);
+  if (keycloak === undefined) return config;
+  const connected = configWithKeycloak(config ?? {}, keycloak);
+  return props.networkPolicies?.enforce === true ? configWithKeycloakPeers(connected, keycloak) : connected;
 }
 
 /** How callers and agents use the platform's identity provider. A namespace's defaults may name another. */

@@ -2,7 +2,8 @@
 
 import { Type } from 'typebox';
 import { release } from '../../runtime/api/release.ts';
-import { Image, type PartialConfig } from '../../runtime/config/schema/platform.ts';
+import type { FeatureGates } from '../../runtime/config/schema/feature-gates.ts';
+import { compiledDefaults, Image, type PartialConfig } from '../../runtime/config/schema/platform.ts';
 
 /** Where the platform's two images are. `image` and `config.images` take precedence. */
 export interface PlatformImages {
@@ -52,4 +53,16 @@ export function imagesOf({ registry, operator, sidecar }: PlatformImages = {}): 
 export function configWithSidecar(config: PartialConfig, image: string): PartialConfig {
   const { envoyProxy = image, proxyInit = image, sidecar = image } = config.images ?? {};
   return { ...config, images: { ...config.images, envoyProxy, proxyInit, sidecar } };
+}
+
+/** Warns if injected pods would pull the built-in image, which nobody has published. Takes the effective settings. */
+export function unpublishedImageWarnings(config: PartialConfig, gates: Partial<FeatureGates>): readonly string[] {
+  if (gates.globalEnabled === false || gates.envoyProxy === false) return [];
+  const used =
+    config.authBridge?.mode === 'proxy-sidecar' ? (['envoyProxy'] as const) : (['envoyProxy', 'proxyInit'] as const);
+  const unset = used.filter((key) => config.images?.[key] === undefined).map((key) => `config.images.${key}`);
+  if (unset.length === 0) return [];
+  return [
+    `no image is set for ${unset.join(' and ')}, so agents would pull ${compiledDefaults.images.sidecar}, which is not published; push the images with rossoctl image --push, and set images.registry or images.sidecar`,
+  ];
 }

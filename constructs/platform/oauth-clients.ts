@@ -6,6 +6,7 @@ import type { RegistrationUse } from '../../runtime/client-registration/permissi
 import { mergeLayers } from '../../runtime/config/merge.ts';
 import { type Registrar, registrarsIn } from '../../runtime/config/registrars.ts';
 import type { PartialConfig, PlatformConfig } from '../../runtime/config/schema/platform.ts';
+import { type KeycloakOwner, keycloakOf } from '../keycloak/settings.ts';
 
 /** How the operator registers OAuth clients. The realms are in `config.oauthClients.registrars`. */
 export interface OAuthClientProps {
@@ -51,7 +52,7 @@ export const OAuthClients = Type.Object({
   ),
 });
 
-interface Props {
+interface Props extends Pick<KeycloakOwner, 'keycloak'> {
   readonly oauthClients?: OAuthClientProps | undefined;
   readonly config?: PartialConfig | undefined;
   readonly instance?: string | undefined;
@@ -88,5 +89,6 @@ export function registrationUse(props: Props): RegistrationUse {
     registrars: registrarsIn(config),
     serviceAccountName: serviceAccountOf(props),
     writesSecrets: props.oauthClients?.writeSecrets ?? config.identity.clientAuth === 'client-secret',
+    hasBundledKeycloak: keycloakOf(props) !== undefined,
   };
 }

@@ -25,3 +25,31 @@ export const keycloakPodLabels = {
 
 /** The labels of the short-lived pod from which `rossoctl call` calls. */
 export const callerPodLabels = { 'app.kubernetes.io/name': bundledKeycloak.caller } as const;
+
+/** The first argument of the operator's program that makes it work in Keycloak's pod, and the variable with its `RealmSetup`. */
+export const setupRole = { name: 'keycloak-pod', variable: 'ROSSOCTL_REALM_SETUP' } as const;
+
+/** Where the pod's containers mount the volume of the embedded database. */
+export const embeddedDatabaseDir = '/opt/keycloak/data/h2';
+
+/** What the containers that run beside Keycloak are told. */
+export interface RealmSetup {
+  readonly form: 'development' | 'production';
+  /** Where pods reach Keycloak. */
+  readonly url: string;
+  readonly realm: string;
+  /** PEM, or empty. */
+  readonly ca: string;
+  /** The operator's ServiceAccount. */
+  readonly operator: string;
+  readonly caller: boolean;
+}
+
+/** The ConfigMap that Keycloak's pod writes. The operator and the command line read it. */
+export const realmStatus = {
+  name: 'rossoctl-keycloak-status',
+  /** A time, which changes whenever a pod has started or has created something in the realm. */
+  preparedAt: 'preparedAt',
+  /** Why the realm is not as it should be; empty if it is. */
+  problem: 'problem',
+} as const;

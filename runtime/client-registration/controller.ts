@@ -2,6 +2,9 @@
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { AgentRuntime, AgentRuntimeStatus } from '../api/agent-runtime.ts';
+import { realmStatus } from '../api/bundled-keycloak.ts';
+import { kinds } from '../api/kinds.ts';
+import type { ConfigMap } from '../api/kubernetes.ts';
 import { containers, fieldManagers } from '../api/names.ts';
 import { readable } from '../api/readable.ts';
 import { containerOf } from '../config/injection/components.ts';
@@ -54,6 +57,8 @@ export interface ClientRegistrationOptions extends Observing {
   readonly requestsAtOnce: number;
   readonly resyncMs: number;
   readonly removalMs: number;
+  /** Whether the install has its own Keycloak, whose status the operator may watch. */
+  readonly hasBundledKeycloak?: boolean;
   /** Whether a pod's sidecar has reported that it tries a second secret. */
   readonly readsNextSecret: (podUid: string) => boolean;
   readonly metrics: Metrics;
@@ -114,6 +119,14 @@ export function createClientRegistrationController(
     removal?.(now);
     return [];
   });
+  const prepared = options.hasBundledKeycloak ? [realmStatusWatch(options.operatorNamespace)] : [];
+  const preparedAgain = prepared.map((watch) =>
+    trigger(watch, ({ old, now }) => {
+      const [before, after] = [old, now].map((status) => status?.data?.[realmStatus.preparedAt]);
+      if (after !== undefined && after !== before) for (const realm of realms?.all() ?? []) realm.recheck();
+      return [];
+    }),
+  );
   const pods = [enrolledPods as Watch, enrolledReplicaSets];
   return {
     name: 'clientregistration',
@@ -121,8 +134,8 @@ export function createClientRegistrationController(
     primary: agentRuntimes,
     reads: pods,
     optional: workloadRows.map((row) => row.watch),
-    hints: [requests as Watch],
-    triggers: [...triggers(options.watches, configure), deletions, requested],
+    hints: [requests as Watch, ...(prepared as readonly Watch[])],
+    triggers: [...triggers(options.watches, configure), deletions, requested, ...preparedAgain],
     sources: [source, ...fileSources(options.files, configure)],
     concurrency: 8,
     wakeOn: 'spec',
@@ -133,6 +146,11 @@ export function createClientRegistrationController(
     decide,
     release,
   };
+}
+
+/** The bundled Keycloak says there when it is ready, so that clients need not wait for a retry or for the next resync. */
+function realmStatusWatch(namespace: string): Watch<ConfigMap> {
+  return { id: 'keycloak-status-configmap', kind: kinds.configMap, namespace, name: realmStatus.name };
 }
 
 interface Running extends SourceContext {

@@ -1,5 +1,6 @@
 /** What the API server must allow the registration of OAuth clients, and why. Its status and events need no further right. */
 
+import { realmStatus } from '../api/bundled-keycloak.ts';
 import { policies, secretPrefixes } from '../api/names.ts';
 import type { Registrar } from '../config/registrars.ts';
 import type { Permission } from '../engine/types.ts';
@@ -9,9 +10,15 @@ export interface RegistrationUse {
   readonly serviceAccountName: string;
   /** Some agents log in with a client secret. */
   readonly writesSecrets: boolean;
+  readonly hasBundledKeycloak?: boolean;
 }
 
-export function permissions({ registrars, serviceAccountName, writesSecrets }: RegistrationUse): readonly Permission[] {
+export function permissions({
+  registrars,
+  serviceAccountName,
+  writesSecrets,
+  hasBundledKeycloak,
+}: RegistrationUse): readonly Permission[] {
   const names = registrars.map(({ credentialsSecret }) => credentialsSecret);
   const secrets = [...new Set(names)].filter((name) => name !== '');
   const credentials: Permission = {
@@ -45,7 +52,16 @@ export function permissions({ registrars, serviceAccountName, writesSecrets }: R
     scope: 'own',
     why: `What a provider answers to a dynamic client registration is kept in Secrets ${secretPrefixes.registration}*. RBAC cannot select names by prefix.`,
   };
+  const prepared: Permission = {
+    apiGroup: '',
+    resources: ['configmaps'],
+    verbs: ['list', 'watch'],
+    resourceNames: [realmStatus.name],
+    scope: 'own',
+    why: 'The bundled Keycloak reports here when it has prepared its realm, and the operator then checks every client.',
+  };
   return [
+    ...(hasBundledKeycloak ? [prepared] : []),
     ...(registrars.some(({ provider }) => provider === 'oidc') ? [records] : []),
     ...(secrets.length > 0 ? [credentials] : []),
     ...(names.includes('') ? [token] : []),

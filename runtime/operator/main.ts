@@ -1,6 +1,7 @@
 /** The operator's entry point: parses the settings, handles signals and sets the exit code. */
 
 import 'reflect-metadata';
+import { setupRole } from '../api/bundled-keycloak.ts';
 import { systemClock } from '../process/clock.ts';
 import { sentenceOf } from '../process/errors.ts';
 import { createLog } from '../process/log.ts';
@@ -11,6 +12,11 @@ import { parseSettings, settingsHelp, UsageError } from './settings.ts';
 
 /** Exit codes: 0 stopped on a signal, 1 failed or lost the lease, 2 usage. */
 async function main(argv: readonly string[]): Promise<void> {
+  if (argv[0] === setupRole.name) {
+    // Loaded only here, so that the operator does not keep it in memory.
+    const { runInKeycloakPod } = await import('./keycloak-pod/main.ts');
+    return runInKeycloakPod(argv.slice(1));
+  }
   if (argv.includes('--help') || argv.includes('-h')) {
     process.stdout.write(settingsHelp());
     return;

@@ -120,7 +120,7 @@ function auditFlags(audit: ControlPlaneLayout['audit']): readonly string[] {
   return [`--audit-policy-file=${audit.policyPath}`, `--audit-log-path=${audit.logPath}`, '--audit-log-maxsize=2000'];
 }
 
-/** Those of workloads, Services and accounts. The lab has no cloud, no storage and no metrics. */
+/** Those of workloads, Services and accounts. The lab has no cloud and no metrics. */
 const controllers = [
   'clusterrole-aggregation',
   'cronjob',
@@ -143,15 +143,23 @@ const controllers = [
   'ttl-after-finished',
 ];
 
+/** They bind and release the volumes of `storage.ts`, which only a lab with a node can have. */
+const volumeControllers = [
+  'persistentvolume-binder',
+  'persistentvolume-protection',
+  'persistentvolumeclaim-protection',
+];
+
 /** kube-controller-manager; it serves no port. `more`: further controllers. */
 export function controllerManagerFlags(
-  { certificatesDir, kubeconfigDir }: ControlPlaneLayout,
+  { address, certificatesDir, kubeconfigDir }: ControlPlaneLayout,
   more: readonly string[] = [],
 ): readonly string[] {
+  const all = [...controllers, ...(address === '127.0.0.1' ? [] : volumeControllers), ...more];
   const file = (name: string): string => join(certificatesDir, name);
   return [
     ...delegatedAuthenticationFlags(kubeconfigDir, 'kube-controller-manager'),
-    `--controllers=${[...controllers, ...more].map((name) => `${name}-controller`).join(',')}`,
+    `--controllers=${all.map((name) => `${name}-controller`).join(',')}`,
     '--use-service-account-credentials=true',
     // At the default rate starting the controllers alone takes four seconds.
     '--kube-api-qps=300',

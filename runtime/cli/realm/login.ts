@@ -59,10 +59,16 @@ async function registrarLogin(
   );
 }
 
-async function standInLogin({ keycloak, issuer }: Prepared, cluster: Cluster, alias: string): Promise<Outcome> {
-  const token = await requestToken(cluster, standIn, issuer);
+/** Logs in with a token of `account`, through a temporary client without roles. */
+export async function standInLogin(
+  { keycloak, issuer }: Pick<Prepared, 'keycloak' | 'issuer'>,
+  cluster: Cluster,
+  alias: string,
+  account = standIn,
+): Promise<Outcome> {
+  const token = await requestToken(cluster, account, issuer);
   if (typeof token === 'string') return unknown(`whether Keycloak trusts the cluster: ${token}`);
-  const subject = subjectOf(standIn);
+  const subject = subjectOf(account);
   const probe = { clientId: probeClient, description: 'Temporary; may be deleted', federated: { alias, subject } };
   if ((await rivalSteps(keycloak, probe)).length > 0)
     return unknown(`whether Keycloak trusts the cluster: a client has the subject ${subject} already`);
@@ -76,7 +82,8 @@ async function standInLogin({ keycloak, issuer }: Prepared, cluster: Cluster, al
   }
 }
 
-async function deleteProbe(keycloak: Keycloak): Promise<void> {
+/** Removes the client that an interrupted `standInLogin` has left. */
+export async function deleteProbe(keycloak: Keycloak): Promise<void> {
   const found = await findClient(keycloak, probeClient);
   if (found !== undefined) await keycloak.realm('DELETE', `/clients/${textAt(found, 'id')}`);
 }

@@ -29,6 +29,10 @@ export interface RealmOptions {
   readonly secret: { readonly file: string; readonly name: string } | undefined;
   readonly spiffe: { readonly trustDomain: string; readonly bundleUrl: string } | undefined;
   readonly callerFile: string | undefined;
+  /** For the bundled Keycloak: the ServiceAccount that `rossoctl call` logs in as. */
+  readonly callerAccount?: Account & { readonly isWanted: boolean };
+  /** Further fields of a new realm. */
+  readonly realmFields?: Readonly<Record<string, unknown>>;
   /** Set if the client for editors is wanted. `redirectUris` are those besides the loopback addresses. */
   readonly mcpClient: { readonly redirectUris: readonly string[] } | undefined;
   readonly applies: boolean;

@@ -42,8 +42,8 @@ export function findRealm(keycloak: Keycloak): Promise<unknown> {
   });
 }
 
-export function realmStep(keycloak: Keycloak, realm: string, found: unknown): Step {
-  const wanted = { realm, enabled: true, sslRequired: 'external', accessTokenLifespan: 300 };
+export function realmStep(keycloak: Keycloak, realm: string, found: unknown, fields: object = {}): Step {
+  const wanted = { realm, enabled: true, sslRequired: 'external', accessTokenLifespan: 300, ...fields };
   if (found === undefined) return missing(`realm ${realm}`, () => keycloak.server('POST', '/realms', wanted));
   if (member(found, 'enabled') === true) return ok(`realm ${realm}`);
   return differs(`realm ${realm} is disabled; enable it, or name another`);

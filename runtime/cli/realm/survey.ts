@@ -2,6 +2,7 @@
 
 import { credentialFiles } from '../../api/names.ts';
 import { yamlText } from '../../encoding/yaml-text.ts';
+import { callerAccountSteps } from './caller-account.ts';
 import { clientStep, fileStep, findClient, rivalSteps, subjectOf, type WantedClient } from './client-steps.ts';
 import type { Keycloak } from './keycloak.ts';
 import { mcpClientSteps } from './mcp-client.ts';
@@ -51,9 +52,11 @@ export async function survey(
   if (isObstacle(first)) return { steps: [first], registrar, realm };
   const steps = [
     first,
-    realmStep(keycloak, options.realm, realm),
+    realmStep(keycloak, options.realm, realm, options.realmFields),
     ...(hasRealm && wanted.length > 0 ? [await flowStep(keycloak, realm)] : []),
     ...wanted.map((provider) => providerStep(keycloak, provider, providers)),
+    // Before the registrar, so that the operator finds the caller as soon as it can log in.
+    ...(await callerAccountSteps(keycloak, options, { alias: kubernetes?.alias, hasRealm })),
     ...(await registrarSteps(keycloak, options, { registrar, hasRealm })),
     ...(await callerSteps(keycloak, options, hasRealm)),
     ...(options.mcpClient ? await mcpClientSteps(keycloak, options.mcpClient.redirectUris, hasRealm) : []),

@@ -30,6 +30,8 @@ export interface Queue<J extends Job> {
   pump(): void;
   /** Ends a pause. */
   resume(): void;
+  /** Ends a pause, and makes the next one as short as the first. */
+  restart(): void;
   stop(): void;
   /** The jobs that wait. */
   readonly size: number;
@@ -126,6 +128,10 @@ export function createQueue<J extends Job>(options: QueueOptions<J>): Queue<J> {
     },
     pump,
     resume,
+    restart: () => {
+      failures = 0;
+      resume();
+    },
     stop: () => {
       isStopped = true;
       endPause?.();

@@ -39,6 +39,8 @@ export interface Realm {
   removeUnused(): Promise<readonly ClientRemoval[]>;
   /** For a changed registrar. */
   reconnect(connection: Connection): void;
+  /** Checks every client now, because the provider has just started or may have lost them. */
+  recheck(): void;
   counts(): Readonly<Record<Entry['state'] | 'orphaned' | 'paused' | 'queued', number>>;
   stop(): void;
 }
@@ -199,6 +201,11 @@ export function createRealm(first: Connection, options: RealmOptions): Realm {
       dropListings();
       isResyncDue = true;
       queue.resume();
+    },
+    recheck: () => {
+      dropListings();
+      isResyncDue = true;
+      queue.restart();
     },
     counts: () => {
       const counts = { registered: 0, pending: 0, failed: 0 };

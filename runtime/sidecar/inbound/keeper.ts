@@ -47,6 +47,8 @@ export interface Keeper {
 }
 
 const retries: BackOff = { baseMs: 1_000, capMs: 30_000, jitter: 0.5 };
+/** For about two minutes, a pod that has never had keys tries more often: its issuer may have been installed with it. */
+const firstRetries = { backOff: { ...retries, capMs: 6_000 }, count: 30 } as const;
 const refreshJitter = 0.1;
 
 /** Fetches are shared between requests, and a cancelled request does not abort one. */
@@ -97,10 +99,11 @@ export function createKeeper(options: KeeperOptions): Keeper {
   function scheduleNext(waitMs: number): void {
     if (isStopped) return;
     coolUntilMs = Math.max(coolUntilMs, clock.monotonicMs() + waitMs);
+    const backOff = held === undefined && failures <= firstRetries.count ? firstRetries.backOff : retries;
     const ms =
       failure === undefined
         ? refreshMs * (1 - refreshJitter * Math.random())
-        : Math.max(waitMs, delayMs(retries, failures - 1, Math.random));
+        : Math.max(waitMs, delayMs(backOff, failures - 1, Math.random));
     nextAtMs = clock.monotonicMs() + ms;
     cancel = clock.after(ms, () => void fetchShared());
   }

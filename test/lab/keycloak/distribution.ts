@@ -13,7 +13,7 @@ import { runCommand } from '../run-command.ts';
 import { keycloakAdmin } from './admin.ts';
 import { runKeycloak } from './command.ts';
 
-/** The release of Keycloak. */
+/** The release of Keycloak. A test keeps it equal to the one that the prop `keycloak` installs. */
 export const keycloakVersion = '26.7.3';
 
 const artifact = `org.keycloak:keycloak-quarkus-dist:${keycloakVersion}:zip`;
@@ -78,11 +78,17 @@ async function createTemplate(home: string): Promise<void> {
 async function build(dir: string, home: string, report: Report): Promise<void> {
   rmSync(dir, { recursive: true, force: true });
   mkdirSync(dir, { recursive: true });
+  await unpackDistribution(dir, report);
+  await timed(report, 'building Keycloak', () => runCommand(join(home, 'bin', 'kc.sh'), ['build', ...buildOptions]));
+}
+
+/** Puts the distribution into `dir` as it was released, and returns its folder. */
+export async function unpackDistribution(dir: string, report: Report): Promise<string> {
   await timed(report, `fetching ${artifact}`, () => fetchZip(dir));
   const zip = join(dir, `keycloak-quarkus-dist-${keycloakVersion}.zip`);
   await timed(report, 'unpacking Keycloak', () => runCommand('unzip', ['-q', zip, '-d', dir]));
   rmSync(zip);
-  await timed(report, 'building Keycloak', () => runCommand(join(home, 'bin', 'kc.sh'), ['build', ...buildOptions]));
+  return join(dir, `keycloak-${keycloakVersion}`);
 }
 
 // Maven knows where packages come from: its settings say so.

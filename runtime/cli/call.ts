@@ -1,0 +1,76 @@
+/** `rossoctl call`: gets a token through the user's Kubernetes rights, calls an agent from inside the cluster, and prints the answer. */
+
+import { plainText } from '../encoding/plain-text.ts';
+import { ApiError, ApiUnreachable } from '../engine/errors.ts';
+import type { Arguments } from './arguments.ts';
+import { CallFailure } from './call/failure.ts';
+import { readOptions } from './call/options.ts';
+import { callFromPod, type PodCall } from './call/pod.ts';
+import { createPrinter } from './call/printer.ts';
+import { awaitTarget } from './call/target.ts';
+import { CliError, exitCodes } from './cli-error.ts';
+import { withApi } from './cluster/connection.ts';
+import type { Terminal } from './command.ts';
+import { withProgress } from './progress.ts';
+
+export async function run(given: Arguments, terminal: Terminal): Promise<number> {
+  const options = await readOptions(given, terminal);
+  try {
+    return await withApi(given, async (api) => {
+      let doing = 'reading the cluster';
+      const waiting = awaitTarget(api, options, (why) => (doing = `waiting for ${options.name}: ${why}`));
+      const target = await withProgress(terminal, () => doing, waiting);
+      const status = await uninterrupted((signal) => printedCall({ ...api, target, options, signal }, terminal));
+      return status < 400 ? exitCodes.ok : exitCodes.denied;
+    });
+  } catch (error) {
+    if (error instanceof ApiError || error instanceof ApiUnreachable)
+      throw new CliError(`the cluster cannot be used: ${error.message}`);
+    if (!(error instanceof CallFailure)) throw error;
+    terminal.err(`rossoctl: ${plainText(error.message)}`);
+    return exitCodes.denied;
+  }
+}
+
+/** Returns the answer's status. Progress ends when the answer begins, so that it cannot overwrite a line of it. */
+async function printedCall(call: Omit<PodCall, 'onReport' | 'onLeft'>, terminal: Terminal): Promise<number> {
+  const { name, printsHead } = call.options;
+  const printer = createPrinter(terminal, { printsHead, isScreen: process.stdout.isTTY });
+  const begun = Promise.withResolvers<void>();
+  let doing = `calling ${name} from a pod in namespace ${call.target.namespace}`;
+  const progress = withProgress(terminal, () => doing, begun.promise);
+  try {
+    await callFromPod({
+      ...call,
+      onLeft: (line) => terminal.err(line),
+      onReport: (report) => {
+        if (report.kind === 'waiting') doing = `calling ${name} again: ${report.why}`;
+        if (report.kind === 'head') {
+          terminal.progress?.(undefined);
+          begun.resolve();
+        }
+        printer.print(report);
+      },
+    });
+  } finally {
+    begun.resolve();
+    await progress;
+    printer.end();
+  }
+  return printer.status();
+}
+
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/** A signal ends the process only once `work` has cleaned up. `npx` sends Ctrl-C twice, so a second one must not hurry it. */
+async function uninterrupted<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const interrupted = new AbortController();
+  const interrupt = (signal: NodeJS.Signals): void => interrupted.abort(signal);
+  for (const signal of signals) process.on(signal, interrupt);
+  try {
+    return await work(interrupted.signal);
+  } finally {
+    for (const signal of signals) process.off(signal, interrupt);
+    if (interrupted.signal.aborted) process.kill(process.pid, String(interrupted.signal.reason));
+  }
+}

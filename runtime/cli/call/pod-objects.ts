@@ -1,0 +1,54 @@
+/** The pod from which `rossoctl call` calls, and the Secret that holds its order. */
+
+import { callerPodLabels } from '../../api/bundled-keycloak.ts';
+import type { Pod, Secret } from '../../api/kubernetes.ts';
+import { restricted } from '../checks/probe-objects.ts';
+import { type Order, program } from './program.ts';
+import type { Target } from './target.ts';
+
+const mountPath = '/run/rossoctl-call';
+const orderFile = 'order.json';
+/** For pulling the image and for a slow login. */
+const spareSeconds = 600;
+
+/** It runs the sidecar's image, which the namespace can pull, and has no token of any ServiceAccount. It ends by itself. */
+export function callerPod(
+  name: string,
+  { namespace, config }: Pick<Target, 'namespace' | 'config'>,
+  order: Order,
+): Pod {
+  const { envoyProxy: image, pullPolicy, pullSecrets } = config.images;
+  const container = {
+    name: 'call',
+    image,
+    imagePullPolicy: pullPolicy,
+    command: ['node', '-e', program, `${mountPath}/${orderFile}`],
+    resources: { requests: { cpu: '100m', memory: '64Mi' }, limits: { cpu: '1', memory: '128Mi' } },
+    securityContext: { ...restricted, readOnlyRootFilesystem: true },
+    volumeMounts: [{ name: 'order', mountPath, readOnly: true }],
+  };
+  const spec = {
+    containers: [container],
+    volumes: [{ name: 'order', secret: { secretName: name } }],
+    imagePullSecrets: pullSecrets.map((secret) => ({ name: secret })),
+    nodeSelector: { 'kubernetes.io/os': 'linux' },
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    restartPolicy: 'Never',
+    activeDeadlineSeconds: Math.ceil((order.patienceMs + order.timeoutMs) / 1000) + spareSeconds,
+    terminationGracePeriodSeconds: 1,
+  } as const;
+  return { apiVersion: 'v1', kind: 'Pod', metadata: { namespace, name, labels: callerPodLabels }, spec };
+}
+
+/** The pod owns it, so Kubernetes deletes it with the pod. */
+export function orderSecret({ metadata: { namespace = '', name = '', uid = '' } }: Pod, order: Order): Secret {
+  const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name, uid }];
+  const data = { [orderFile]: Buffer.from(JSON.stringify(order)).toString('base64') };
+  return {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { namespace, name, labels: callerPodLabels, ownerReferences },
+    data,
+  };
+}

@@ -1,0 +1,156 @@
+/** Runs the pod of `rossoctl call`, follows its reports, and removes it. */
+
+import { randomBytes } from 'node:crypto';
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { sentence } from '../../agent-runtime/conditions/pods-ready.ts';
+import { bundledKeycloak, callerPodLabels } from '../../api/bundled-keycloak.ts';
+import { kinds } from '../../api/kinds.ts';
+import type { Pod } from '../../api/kubernetes.ts';
+import { defaultIssuer, realmUrl } from '../../config/schema/oauth-clients.ts';
+import { isNotFound } from '../../engine/errors.ts';
+import { tokenRequest } from '../../oauth/token-request.ts';
+import { sentenceOf } from '../../process/errors.ts';
+import { troublesOf } from '../../workload/readiness/pod-trouble.ts';
+import { selectorText } from '../../workload/selector.ts';
+import type { Api } from '../cluster/connection.ts';
+import { CallFailure } from './failure.ts';
+import type { CallOptions } from './options.ts';
+import { callerPod, orderSecret } from './pod-objects.ts';
+import { type Order, type Report, reportIn } from './program.ts';
+import type { Target } from './target.ts';
+
+export interface PodCall extends Api {
+  readonly target: Target;
+  readonly options: CallOptions;
+  /** Ends the call early. The pod is still removed. */
+  readonly signal: AbortSignal;
+  readonly onReport: (report: Report) => void;
+  /** Of a pod that could not be removed. */
+  readonly onLeft: (line: string) => void;
+}
+
+/** Long enough for a Service, a NetworkPolicy and a sidecar to catch up, and shorter than the life of a token. */
+const patienceMs = { least: 10_000, most: 90_000 } as const;
+const startMs = 300_000;
+const pollMs = 250;
+/** A finished pod of this age was left by a command that was killed. */
+const leftoverMs = 3_600_000;
+
+/** Resolves after the whole answer. Throws `CallFailure`, an error of the API server, or the signal's reason. */
+export async function callFromPod(call: PodCall): Promise<void> {
+  const { client, target, signal } = call;
+  const order = await orderOf(call);
+  const name = `rossoctl-call-${randomBytes(4).toString('hex')}`;
+  await removeLeftovers(call);
+  signal.throwIfAborted();
+  try {
+    // Never cancelled: a request without an answer may still have made the pod.
+    const pod = await client.create(kinds.pod, callerPod(name, target, order));
+    await client.create(kinds.secret, orderSecret(pod, order));
+    await untilStarted(name, call);
+    await follow(name, order.key, call);
+  } finally {
+    await remove(name, call);
+  }
+}
+
+async function orderOf({ client, target, options }: PodCall): Promise<Order> {
+  const {
+    host,
+    port,
+    scope,
+    operatorNamespace,
+    config: { identity },
+  } = target;
+  const account = { namespace: operatorNamespace, name: bundledKeycloak.caller };
+  const assertion = await client.createToken(account, identity.issuer || defaultIssuer(identity));
+  const tokenUrl = `${realmUrl(identity)}/protocol/openid-connect/token`;
+  const login = tokenRequest(
+    { subject: undefined, audience: '', scopes: [scope], tokenUrl },
+    { method: 'jwt-bearer', assertion },
+  );
+  return {
+    ...options.request,
+    host,
+    port,
+    tokenUrl,
+    ca: identity.ca,
+    login: login.body,
+    key: randomBytes(32).toString('base64'),
+    patienceMs: Math.max(patienceMs.least, Math.min(options.waitMs, patienceMs.most)),
+    timeoutMs: options.timeoutMs,
+  };
+}
+
+async function untilStarted(name: string, { client, target: { namespace }, signal }: PodCall): Promise<void> {
+  const endMs = performance.now() + startMs;
+  for (;;) {
+    const pod = await client.get(kinds.pod, { namespace, name }, { signal });
+    if ((pod.status?.phase ?? 'Pending') !== 'Pending') return;
+    const [trouble] = troublesOf(pod);
+    if (trouble?.fromMs === 0 || performance.now() > endMs) {
+      const why = trouble === undefined ? '' : ` ${sentence({ pod: name, trouble: { ...trouble, step: '' } })}`;
+      throw new CallFailure(`the calling pod does not start in namespace ${namespace}.${why}`);
+    }
+    await sleep(pollMs, undefined, { signal });
+  }
+}
+
+/** A log that ends early is read again, without the reports that were already seen. */
+async function follow(name: string, key: string, call: PodCall): Promise<void> {
+  const {
+    client,
+    transport,
+    signal,
+    target: { namespace },
+  } = call;
+  const path = `/api/v1/namespaces/${namespace}/pods/${name}/log`;
+  let [next, said] = [0, ''];
+  for (let isLast = false; ; ) {
+    const log = await transport.stream({ method: 'GET', path, query: { container: 'call', follow: 'true' }, signal });
+    for await (const line of createInterface({ input: Readable.from(log) })) {
+      const found = reportIn(line, key);
+      if (found === undefined) said = `${said} ${line}`.slice(-400);
+      if (found === undefined || found.index < next) continue;
+      if (found.index > next)
+        throw new CallFailure('part of the answer is lost, because it is too long for the log of a pod');
+      next += 1;
+      if (found.report.kind === 'failed') throw new CallFailure(`the call has failed. ${found.report.why}`);
+      if (found.report.kind === 'end') return;
+      call.onReport(found.report);
+    }
+    if (isLast) throw new CallFailure(`the calling pod has ended before the answer was complete.${said}`);
+    await sleep(pollMs, undefined, { signal });
+    isLast = hasEnded(await client.get(kinds.pod, { namespace, name }, { signal }));
+  }
+}
+
+function hasEnded({ status }: Pod): boolean {
+  return (
+    status?.phase === 'Succeeded' ||
+    status?.phase === 'Failed' ||
+    status?.containerStatuses?.some(({ name, state }) => name === 'call' && state?.terminated !== undefined) === true
+  );
+}
+
+async function removeLeftovers(call: PodCall): Promise<void> {
+  const labels = selectorText({ matchLabels: callerPodLabels });
+  const { items } = await call.client.list(kinds.pod, { namespace: call.target.namespace, labels });
+  const isOld = ({ metadata }: Pod): boolean => Date.now() - Date.parse(metadata.creationTimestamp ?? '') > leftoverMs;
+  await Promise.all(
+    items.filter((pod) => hasEnded(pod) && isOld(pod)).map(({ metadata }) => remove(metadata.name ?? '', call)),
+  );
+}
+
+async function remove(name: string, { client, target: { namespace }, onLeft }: PodCall): Promise<void> {
+  try {
+    await client.remove({ kind: kinds.pod, namespace, name });
+  } catch (error) {
+    if (!isNotFound(error))
+      onLeft(
+        `Pod ${namespace}/${name} is left: ${sentenceOf(error)}. Remove it: kubectl delete pod ${name} -n ${namespace}`,
+      );
+  }
+}

@@ -1,0 +1,71 @@
+/** Names every Kubernetes right that a user lacks for `rossoctl call`, before anything is waited for or created. */
+
+import { bundledKeycloak } from '../../api/bundled-keycloak.ts';
+import { member } from '../../encoding/json.ts';
+import type { Transport } from '../../engine/client/transport.ts';
+import { CliError } from '../cli-error.ts';
+
+interface Right {
+  readonly verb: string;
+  readonly resource: string;
+  readonly subresource?: string;
+  readonly group?: string;
+  readonly name?: string;
+}
+
+const { caller } = bundledKeycloak;
+
+const ofCaller: readonly Right[] = [
+  { verb: 'create', resource: 'serviceaccounts', subresource: 'token', name: caller },
+  { verb: 'get', resource: 'deployments', group: 'apps', name: bundledKeycloak.name },
+];
+
+const besideAgent: readonly Right[] = [
+  ...['create', 'get', 'list', 'delete'].map((verb) => ({ verb, resource: 'pods' })),
+  { verb: 'get', resource: 'pods', subresource: 'log' },
+  { verb: 'create', resource: 'secrets' },
+  { verb: 'list', resource: 'services' },
+  { verb: 'list', resource: 'replicasets', group: 'apps' },
+];
+
+/** Throws `CliError`. The agent's namespace is left out while it is not known. */
+export async function requireRights(
+  transport: Transport,
+  operatorNamespace: string,
+  namespace: string | undefined,
+): Promise<void> {
+  const [forToken, forPod] = await Promise.all([
+    lacking(transport, ofCaller, operatorNamespace),
+    namespace === undefined ? '' : lacking(transport, besideAgent, namespace),
+  ]);
+  const problems = [
+    forToken &&
+      `you may not ${forToken} in namespace ${operatorNamespace}. Where the platform has a caller, an administrator grants that with: kubectl create rolebinding NAME -n ${operatorNamespace} --role ${caller} --user YOU`,
+    forPod &&
+      `you may not ${forPod} in namespace ${namespace}, where the calling pod runs. The ClusterRole edit includes these rights`,
+  ].filter((problem) => problem !== '');
+  if (problems.length > 0) throw new CliError(problems.join('; and '));
+}
+
+async function lacking(transport: Transport, rights: readonly Right[], namespace: string): Promise<string> {
+  const reviews = await Promise.all(
+    rights.map((right) =>
+      transport.request({
+        method: 'POST',
+        path: '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews',
+        body: {
+          apiVersion: 'authorization.k8s.io/v1',
+          kind: 'SelfSubjectAccessReview',
+          spec: { resourceAttributes: { ...right, namespace } },
+        },
+      }),
+    ),
+  );
+  return rights
+    .filter((_, index) => member(reviews[index], 'status', 'allowed') !== true)
+    .map(
+      ({ verb, resource, subresource, name }) =>
+        `${verb} ${resource}${subresource ? `/${subresource}` : ''}${name ? ` ${name}` : ''}`,
+    )
+    .join(', ');
+}

@@ -1,0 +1,67 @@
+/** Finds out whether the bundled Keycloak is ready, and if it is not, whether waiting will help. */
+
+import { sentence } from '../../agent-runtime/conditions/pods-ready.ts';
+import { bundledKeycloak, keycloakPodLabels, realmStatus } from '../../api/bundled-keycloak.ts';
+import { kinds } from '../../api/kinds.ts';
+import type { Deployment, Pod } from '../../api/kubernetes.ts';
+import type { LiveReader } from '../../engine/types.ts';
+import { isRunning } from '../../workload/pods.ts';
+import { troublesOf } from '../../workload/readiness/pod-trouble.ts';
+import { selectorText } from '../../workload/selector.ts';
+import { ifForbidden } from '../cluster/connection.ts';
+import { claimProblem } from './storage.ts';
+
+export interface KeycloakState {
+  /** `stuck`: it will not become ready until somebody acts. */
+  readonly state: 'ready' | 'starting' | 'stuck';
+  readonly isForDevelopment: boolean;
+  /** Whole sentences. For a ready Keycloak it is a problem of its realm, or empty. */
+  readonly message: string;
+}
+
+/** Undefined if the install has no Keycloak of its own. Needs `get` on its Deployment; uses further rights if the user has them. */
+export async function readKeycloakState(reader: LiveReader, namespace: string): Promise<KeycloakState | undefined> {
+  const deployment = await reader.get(kinds.deployment, { namespace, name: bundledKeycloak.name });
+  if (deployment === undefined) return undefined;
+  const isForDevelopment = deployment.metadata.labels?.[bundledKeycloak.formLabel] === 'development';
+  const status = await reader.get(kinds.configMap, { namespace, name: realmStatus.name }).catch(ifForbidden(undefined));
+  const problem = status?.data?.[realmStatus.problem] ?? '';
+  if ((deployment.status?.readyReplicas ?? 0) > 0) return { state: 'ready', isForDevelopment, message: problem };
+  const labels = selectorText({ matchLabels: keycloakPodLabels });
+  const pods = (await reader.list(kinds.pod, { namespace, labels }).catch(ifForbidden([]))).filter(isRunning);
+  const obstacle = (await claimProblem(reader, namespace)) ?? obstacleOf(deployment, pods, problem);
+  if (obstacle !== undefined) return { state: 'stuck', isForDevelopment, message: obstacle };
+  return { state: 'starting', isForDevelopment, message: progressOf(pods) };
+}
+
+function obstacleOf({ spec, status, metadata }: Deployment, pods: readonly Pod[], problem: string): string | undefined {
+  if (spec.replicas === 0) return `Deployment ${metadata.namespace}/${metadata.name} is scaled to 0; scale it up.`;
+  const refusal = status?.conditions?.find(({ type, status: is }) => type === 'ReplicaFailure' && is === 'True');
+  if (refusal !== undefined) return `Keycloak's pod is refused: ${refusal.message}`;
+  // The problem may be left from an earlier pod, so it counts only beside a server that runs.
+  if (problem !== '' && pods.some(isServerReady)) return problem;
+  // Troubles that are reported at once are no part of a slow start.
+  const [found] = troubled(pods).filter(({ trouble }) => trouble.fromMs === 0 && trouble.untilMs === undefined);
+  if (found === undefined) return undefined;
+  const { trouble } = found;
+  const isServerImage = trouble.reason === 'ImagePullFailed' && trouble.container === 'keycloak';
+  const step = isServerImage
+    ? 'If the cluster cannot reach that registry, set keycloak.image to a copy.'
+    : trouble.step;
+  return sentence({ ...found, trouble: { ...trouble, step } });
+}
+
+function progressOf(pods: readonly Pod[]): string {
+  if (pods.some(isServerReady)) return 'Keycloak is preparing the realm.';
+  const unscheduled = troubled(pods).find(({ trouble }) => trouble.reason === 'NotScheduled');
+  if (unscheduled !== undefined) return `Keycloak's pod has no node or no volume yet: ${unscheduled.trouble.why}.`;
+  return 'Keycloak is starting, which takes a minute or more the first time.';
+}
+
+function troubled(pods: readonly Pod[]) {
+  return pods.flatMap((pod) => troublesOf(pod).map((trouble) => ({ pod: pod.metadata.name ?? '', trouble })));
+}
+
+function isServerReady({ status }: Pod): boolean {
+  return status?.containerStatuses?.some(({ name, ready }) => name === 'keycloak' && ready) ?? false;
+}

@@ -1,0 +1,90 @@
+/** Tells whether the cluster can give the bundled Keycloak a volume for its embedded database. */
+
+import { bundledKeycloak } from '../../api/bundled-keycloak.ts';
+import type { Kind, KubeObject, LiveReader } from '../../engine/types.ts';
+import { ifForbidden } from '../cluster/connection.ts';
+
+/** A PersistentVolume or its claim. */
+interface Volume extends KubeObject {
+  readonly spec?: { readonly storageClassName?: string; readonly volumeName?: string };
+  readonly status?: { readonly phase?: string };
+}
+
+const claims: Kind<Volume> = {
+  apiVersion: 'v1',
+  kind: 'PersistentVolumeClaim',
+  plural: 'persistentvolumeclaims',
+  namespaced: true,
+};
+const volumes: Kind<Volume> = {
+  apiVersion: 'v1',
+  kind: 'PersistentVolume',
+  plural: 'persistentvolumes',
+  namespaced: false,
+};
+const classes: Kind = {
+  apiVersion: 'storage.k8s.io/v1',
+  kind: 'StorageClass',
+  plural: 'storageclasses',
+  namespaced: false,
+};
+
+const defaultMarks = [
+  'storageclass.kubernetes.io/is-default-class',
+  'storageclass.beta.kubernetes.io/is-default-class',
+];
+
+/** The claim that an install will make in the operator's namespace. */
+export interface WantedClaim {
+  readonly namespace: string;
+  /** `keycloak.storage.className`. */
+  readonly className: string | undefined;
+}
+
+/** For a check before the install: what is wrong and what to set. Undefined if nothing is, or if the user may not look. */
+export async function storageProblem(
+  reader: LiveReader,
+  { namespace, className }: WantedClaim,
+): Promise<string | undefined> {
+  const claim = await readClaim(reader, namespace);
+  return claim?.spec?.volumeName ? undefined : classProblem(reader, className, claim !== undefined);
+}
+
+/** The same for the claim of an installed Keycloak, if it has one. */
+export async function claimProblem(reader: LiveReader, namespace: string): Promise<string | undefined> {
+  const claim = await readClaim(reader, namespace);
+  return claim === undefined || claim.spec?.volumeName
+    ? undefined
+    : classProblem(reader, claim.spec?.storageClassName, true);
+}
+
+function readClaim(reader: LiveReader, namespace: string): Promise<Volume | undefined> {
+  return reader.get(claims, { namespace, name: bundledKeycloak.name }).catch(ifForbidden(undefined));
+}
+
+async function classProblem(
+  reader: LiveReader,
+  className: string | undefined,
+  hasClaim: boolean,
+): Promise<string | undefined> {
+  const [all, existing] = await Promise.all([
+    reader.list(classes, {}).catch(ifForbidden(undefined)),
+    reader.list(volumes, {}).catch(ifForbidden([])),
+  ]);
+  const isMeant = ({ metadata: { name, annotations = {} } }: KubeObject): boolean =>
+    className === undefined ? defaultMarks.some((mark) => annotations[mark] === 'true') : name === className;
+  // A volume that somebody made by hand needs no class.
+  const isFree = ({ spec, status }: Volume): boolean =>
+    status?.phase === 'Available' && (spec?.storageClassName ?? '') === (className ?? '');
+  if (all === undefined || all.some(isMeant) || existing.some(isFree)) return undefined;
+  const lacks = className === undefined ? 'no default StorageClass' : `no StorageClass ${className}`;
+  const names = all.map(({ metadata }) => metadata.name).join(', ');
+  const choose =
+    names === ''
+      ? 'Install a storage provisioner with such a class'
+      : `Set keycloak.storage.className to one of ${names}`;
+  const first = hasClaim
+    ? ` A claim cannot change its class, so delete the unbound PersistentVolumeClaim ${bundledKeycloak.name} before you apply another.`
+    : '';
+  return `Keycloak needs a volume for its database, and the cluster has ${lacks}. ${choose}, or give Keycloak a PostgreSQL database with keycloak.database.${first}`;
+}

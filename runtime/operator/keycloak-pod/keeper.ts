@@ -1,0 +1,94 @@
+/** Decides when the realm is prepared again, whether the pod is ready, and whether Keycloak must be restarted. */
+
+import type { Clock, Log } from '../../engine/types.ts';
+import { ProviderError } from '../../oauth/admin-session.ts';
+import { sentenceOf } from '../../process/errors.ts';
+
+/** The result of one attempt to prepare the realm. */
+export interface Preparation {
+  /** Whether the realm can serve logins. It may have a problem all the same. */
+  readonly isUsable: boolean;
+  readonly isChanged: boolean;
+  /** What a person must correct; empty if nothing. */
+  readonly problem: string;
+}
+
+/** The keeper's access to Keycloak and to the cluster. */
+export interface KeptRealm {
+  /** `down`: no process listens. `silent`: it does not answer. `busy`: it is starting, or cannot reach its database. */
+  serverState(): Promise<'down' | 'silent' | 'busy' | 'up'>;
+  /** One cheap request that reads the database. Resolves to false if the realm is gone. */
+  exists(): Promise<boolean>;
+  prepare(): Promise<Preparation>;
+  /** Why Keycloak refuses the cluster's tokens; empty if it accepts them. */
+  trustProblem(): Promise<string>;
+  publish(status: { readonly preparedAt: string; readonly problem: string }): Promise<void>;
+}
+
+export interface RealmKeeper {
+  /** Looks once, and resolves to the time until the next look. Never rejects. */
+  check(): Promise<number>;
+  isReady(): boolean;
+  needsRestart(): boolean;
+}
+
+const waitMs = { starting: 500, unusable: 2_000, usable: 5_000 } as const;
+/** How often everything is compared while the realm exists. */
+const surveyMs = { well: 300_000, withProblem: 15_000 } as const;
+/** Keycloak creates its tables only at its start, so it is restarted after this many server errors in a row. */
+const mostServerErrors = 3;
+/** A server that has stopped answering its own health check for this long is restarted too. */
+const longestSilenceMs = 120_000;
+
+export function createRealmKeeper(realm: KeptRealm, log: Log, clock: Pick<Clock, 'now' | 'monotonicMs'>): RealmKeeper {
+  let isReady = false;
+  let serverErrors = 0;
+  let silentSinceMs: number | undefined;
+  let surveyDueMs = 0;
+  let preparedAt = '';
+  let published = '';
+
+  async function publish(problem: string): Promise<void> {
+    const text = JSON.stringify([preparedAt, problem]);
+    if (text === published) return;
+    if (problem === '') log.info('the realm is prepared');
+    else log.warn('the realm has a problem', { problem });
+    await realm.publish({ preparedAt, problem });
+    published = text;
+  }
+
+  async function prepare(): Promise<void> {
+    const { isUsable, isChanged, problem } = await realm.prepare();
+    if (isUsable && (isChanged || !isReady)) preparedAt = clock.now().toISOString();
+    isReady = isUsable;
+    if (isChanged) await publish(problem);
+    const found = problem === '' ? await realm.trustProblem() : problem;
+    await publish(found);
+    surveyDueMs = clock.monotonicMs() + (found === '' ? surveyMs.well : surveyMs.withProblem);
+  }
+
+  async function look(): Promise<number> {
+    const state = await realm.serverState();
+    silentSinceMs = state === 'silent' ? (silentSinceMs ?? clock.monotonicMs()) : undefined;
+    if (state === 'down') [isReady, serverErrors] = [false, 0];
+    if (state !== 'up' || serverErrors >= mostServerErrors) return waitMs.starting;
+    if (isReady && !(await realm.exists())) isReady = false;
+    if (!isReady || clock.monotonicMs() >= surveyDueMs) await prepare();
+    serverErrors = 0;
+    return isReady ? waitMs.usable : waitMs.unusable;
+  }
+
+  return {
+    check: () =>
+      look().catch((error: unknown) => {
+        serverErrors = error instanceof ProviderError && error.status === 500 ? serverErrors + 1 : 0;
+        const operation = error instanceof ProviderError ? { operation: error.operation } : {};
+        log.warn('the realm cannot be checked', { ...operation, reason: sentenceOf(error) });
+        if (serverErrors === mostServerErrors) log.warn('Keycloak fails to read its database, so it is restarted');
+        return waitMs.unusable;
+      }),
+    isReady: () => isReady,
+    needsRestart: () =>
+      serverErrors >= mostServerErrors || clock.monotonicMs() - (silentSinceMs ?? Infinity) > longestSilenceMs,
+  };
+}

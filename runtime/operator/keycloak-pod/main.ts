@@ -1,0 +1,58 @@
+/** The role of the operator's program in the pod of the bundled Keycloak: the step `init`, and the container `realm`. */
+
+import { createServer } from 'node:http';
+import { bundledKeycloak, type RealmSetup, setupRole } from '../../api/bundled-keycloak.ts';
+import { createClient } from '../../engine/client/client.ts';
+import { inClusterConnection } from '../../engine/client/kubeconfig.ts';
+import { unlimited } from '../../engine/client/limiter.ts';
+import { createTransport } from '../../engine/client/transport.ts';
+import { systemClock } from '../../process/clock.ts';
+import { createLog } from '../../process/log.ts';
+import { createMetrics } from '../../process/metrics.ts';
+import { handleSignals } from '../../process/signals.ts';
+import { UsageError } from '../settings.ts';
+import { ensureAdminSecret } from './admin-secret.ts';
+import { beginEmbeddedDatabase } from './embedded-database.ts';
+import { createRealmKeeper, type RealmKeeper } from './keeper.ts';
+import { type PodContext, realmOf } from './realm.ts';
+
+export async function runInKeycloakPod([step]: readonly string[]): Promise<void> {
+  const text = process.env[setupRole.variable];
+  if ((step !== 'init' && step !== 'realm') || text === undefined)
+    throw new UsageError(`${setupRole.name} takes init or realm, and the variable ${setupRole.variable}`);
+  const context = contextOf(JSON.parse(text) as RealmSetup);
+  handleSignals(context.log);
+  if (step === 'init') {
+    await ensureAdminSecret(context);
+    if (context.setup.form === 'development') await beginEmbeddedDatabase(context.log);
+    await context.transport.close();
+    return;
+  }
+  const keeper = createRealmKeeper(realmOf(context), context.log, systemClock);
+  serveProbes(keeper);
+  for (;;) {
+    const waitMs = await keeper.check();
+    await new Promise((resolve) => setTimeout(resolve, waitMs));
+  }
+}
+
+function contextOf(setup: RealmSetup): PodContext {
+  const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '443' } = process.env;
+  const connection = inClusterConnection({ host, port }, systemClock);
+  const transport = createTransport({
+    connection,
+    clock: systemClock,
+    metrics: createMetrics({ process: false }),
+    limiter: unlimited,
+    userAgent: bundledKeycloak.name,
+  });
+  const log = createLog({ name: bundledKeycloak.name, level: 'info' });
+  return { setup, namespace: connection.currentNamespace ?? '', transport, client: createClient(transport), log };
+}
+
+function serveProbes(keeper: RealmKeeper): void {
+  createServer(({ url }, response) => {
+    const isWell = url === '/keycloak-alive' ? !keeper.needsRestart() : keeper.isReady();
+    response.writeHead(isWell ? 200 : 503).end();
+  }).listen(bundledKeycloak.ports.realmHealth);
+}
