@@ -2,6 +2,8 @@
 
 import { Type } from 'typebox';
 import { oneOf } from '../runtime/api/schema.ts';
+import type { Violation } from '../runtime/config/violation.ts';
+import { placeOf } from './registry/place.ts';
 
 /** The processors that images are built for, as Go and the OCI image format name them. */
 export const architectures = ['amd64', 'arm64'] as const;
@@ -42,3 +44,51 @@ export const ImageSettingsSchema = Type.Object({
   ),
   mirror: text('A registry that holds copies of the base images; default: the variable ROSSOCTL_IMAGE_MIRROR.'),
 });
+
+/** What the schema cannot say. The paths are relative to the section. */
+export function imageSettingsViolations(settings: ImageSettings): readonly Violation[] {
+  const { registry, load, cluster, mirror, architectures: chosen = [] } = settings;
+  const tools = localClusters.join(', ');
+  const rules: readonly (readonly [path: string, message: string | false | undefined])[] = [
+    [
+      'registry',
+      registry === undefined
+        ? load === undefined &&
+          `is missing; set it, for example to registry.example/team, or set load to one of ${tools}`
+        : prefixProblem(registry),
+    ],
+    [
+      'load',
+      load !== undefined && registry !== undefined && 'cannot be set together with registry; remove one of the two',
+    ],
+    [
+      'load',
+      load !== undefined && !localClusters.includes(load) && `is ${JSON.stringify(load)}; it must be one of ${tools}`,
+    ],
+    [
+      'cluster',
+      cluster !== undefined && load === undefined && 'names the cluster for load, which is not set; remove it',
+    ],
+    ['mirror', mirror !== undefined && prefixProblem(mirror)],
+    ['architectures', settings.architectures && architecturesProblem(chosen, load !== undefined)],
+  ];
+  return rules.flatMap(([path, message]) => (message ? [{ path, message }] : []));
+}
+
+function architecturesProblem(chosen: readonly Architecture[], isLoaded: boolean): string | undefined {
+  if (chosen.length === 0 || !chosen.every((each) => architectures.includes(each))) {
+    return `is ${JSON.stringify(chosen)}; list amd64, arm64 or both`;
+  }
+  return isLoaded && new Set(chosen).size > 1 ? 'must name one architecture with load, that of the nodes' : undefined;
+}
+
+/** Why a text cannot be put in front of the names of images, if it cannot. */
+export function prefixProblem(prefix: string): string | undefined {
+  // Without a host, a name such as "registry" would silently mean a stranger's account on Docker Hub.
+  const hasHost = /^(localhost(\/|$)|[^/]*[.:])/.test(prefix);
+  if (hasHost && placeOf(`${prefix}/image`) !== undefined) return undefined;
+  return (
+    `is ${JSON.stringify(prefix)}; write a host and an optional lower-case path, without https://, a tag or a final ` +
+    'slash, for example registry.example/team or docker.io/ACCOUNT'
+  );
+}

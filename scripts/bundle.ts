@@ -1,9 +1,20 @@
 /** Bundles the operator, or the sidecar, into one file that runs without `node_modules` (`npm run bundle`). */
 
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, statSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { build, type Plugin } from 'esbuild';
+import { gzipSync } from 'fflate';
+import {
+  type BundledPackage,
+  type OwnProgram,
+  type OwnProgramName,
+  ownProgramNames,
+  programPaths,
+} from '../images/own-programs.ts';
+import { type NpmManifest, npmPackageOf } from '../images/sbom.ts';
+import { writeWhole } from '../images/store.ts';
 import { pageFiles } from '../runtime/operator/page-files.ts';
 import { parseCommandLine } from './command-line.ts';
 
@@ -15,6 +26,8 @@ export interface Bundle {
   readonly bytes: number;
   /** Names of the npm packages whose code is in it, sorted. */
   readonly packages: readonly string[];
+  /** The folders of those packages, relative to the repository. Two releases of a package have a folder each. */
+  readonly packageFolders: readonly string[];
 }
 
 /** Puts the finished files of the fleet page in place of the module that builds them. */
@@ -23,7 +36,9 @@ const builtPage: Plugin = {
   setup(bundler) {
     bundler.onLoad({ filter: /runtime[\\/]operator[\\/]page-files\.ts$/ }, async () => {
       const members = Object.entries(await pageFiles()).map(([name, { gzip, ...rest }]) => {
-        const bytes = `Buffer.from('${Buffer.from(gzip).toString('base64')}', 'base64')`;
+        // The output of Node's zlib differs between machines, and the bundle is part of an image's digest.
+        const portable = gzipSync(gunzipSync(gzip), { level: 9, mtime: 0 });
+        const bytes = `Buffer.from('${Buffer.from(portable).toString('base64')}', 'base64')`;
         return `'${name}': { ...${JSON.stringify(rest)}, gzip: ${bytes} }`;
       });
       return { contents: `export const pageFiles = async () => ({ ${members.join(', ')} });` };
@@ -67,20 +82,69 @@ export async function bundle(entry: string, outFile: string): Promise<Bundle> {
     const match = /^node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(input);
     return match?.[1] === undefined ? [] : [match[1]];
   });
-  return { file: outFile, bytes: statSync(outFile).size, packages: [...new Set(packages)].sort() };
+  const folders = Object.keys(result.metafile.inputs).flatMap(
+    (input) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input) ?? [],
+  );
+  return {
+    file: outFile,
+    bytes: statSync(outFile).size,
+    packages: [...new Set(packages)].sort(),
+    packageFolders: [...new Set(folders)].sort(),
+  };
+}
+
+/** The fleet page is built apart, so esbuild does not list its packages among the operator's inputs. */
+const pagePackages: Readonly<Record<OwnProgramName, readonly string[]>> = {
+  operator: ['node_modules/preact'],
+  sidecar: [],
+};
+
+/** Writes a program's bundle into `folder`, and beside it the list of its packages with their licences. */
+export async function bundleProgram(name: OwnProgramName, folder: string): Promise<OwnProgram> {
+  const { file, list } = programPaths(folder, name);
+  const { packageFolders } = await bundle(`runtime/${name}/main.ts`, file);
+  const packages = [...packageFolders, ...pagePackages[name]].map((each) => describePackage(path.resolve(root, each)));
+  writeWhole(list, `${JSON.stringify(packages, undefined, 2)}\n`);
+  return { file, packages };
+}
+
+/** Writes what the image builder needs of the operator and the sidecar. The package ships this folder. */
+export async function writePrograms(folder: string): Promise<void> {
+  await Promise.all(ownProgramNames.map((name) => bundleProgram(name, folder)));
+}
+
+function describePackage(folder: string): BundledPackage {
+  const described = npmPackageOf(JSON.parse(readFileSync(path.join(folder, 'package.json'), 'utf8')) as NpmManifest);
+  const texts = readdirSync(folder)
+    .filter((file) => /^(licen[cs]e|copying|notice|copyrightnotice)\b/i.test(file))
+    .sort()
+    .map((file) => readFileSync(path.join(folder, file), 'utf8'));
+  if (described === undefined || (described.licence === undefined && texts.length === 0)) {
+    throw new Error(`${folder} states no licence, so its code cannot be passed on in an image`);
+  }
+  const licenceText =
+    texts.join('\n') || `The package has no licence file. Its package.json states ${described.licence}.`;
+  return { ...described, licenceText };
 }
 
 const usage = `usage: npm run bundle -- [--program operator|sidecar] [--out FILE]
+       npm run bundle -- --into FOLDER
 
   --program   which program (default operator)
   --out       the bundle (default dist/operator.mjs, or dist/sidecar.mjs)
+  --into      write both programs into this folder, each with the list of its packages and their licences
 `;
 
 if (import.meta.main) {
-  const { program, out } = parseCommandLine(usage, {
+  const { program, out, into } = parseCommandLine(usage, {
     program: { type: 'string', default: 'operator' },
     out: { type: 'string' },
+    into: { type: 'string' },
   });
+  if (into !== undefined) {
+    await writePrograms(path.resolve(root, into));
+    process.exit(0);
+  }
   if (program !== 'operator' && program !== 'sidecar') {
     process.stderr.write(`--program: ${JSON.stringify(program)} is neither operator nor sidecar\n\n${usage}`);
     process.exit(2);

@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
+import { iptablesLinks } from '../images/bases/parts.ts';
 import type { ImageEntry } from './docker-archive.ts';
 
 /** The program at `source`, to be run as `to` (relative to the image's root), with its libraries. */
@@ -40,9 +41,7 @@ export function iptablesEntries(): readonly ImageEntry[] {
     );
   const programs = Object.entries(multis).flatMap(([backend, name]) => [
     ...programEntries(path.join('/', sbin, name), `${sbin}/${name}`),
-    ...['iptables', 'ip6tables'].flatMap((family) =>
-      ['', '-save', '-restore'].map((verb) => ({ path: `${sbin}/${family}-${backend}${verb}`, link: name })),
-    ),
+    ...iptablesLinks(backend as keyof typeof multis),
   ]);
   const extensions = extensionsFolder();
   return [

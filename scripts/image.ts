@@ -3,19 +3,23 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { bundle } from './bundle.ts';
+import { ownContents, ownRecipes, programContents } from '../images/contents.ts';
+import { plainLayer } from '../images/format/layer.ts';
+import { ImageError } from '../images/image-error.ts';
+import { ProgramError, programFiles } from '../images/program-files.ts';
+import { bundleProgram } from './bundle.ts';
 import { parseCommandLine } from './command-line.ts';
-import { type ImageConfig, type ImageEntry, writeDockerArchive } from './docker-archive.ts';
+import { type ImageEntry, writeDockerArchive } from './docker-archive.ts';
 import { ensureEnvoy, envoyVersion } from './envoy.ts';
 import { iptablesEntries, nodeEntries, programEntries } from './image-files.ts';
-import { ProgramError, programFiles } from './program-files.ts';
-import { PushError, placeOf, pushImage } from './push-image.ts';
+import { checkPush, pushImage } from './push-image.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
 
 const usage = `usage: npm run image -- [--image operator|sidecar | --program FILE] [--tag NAME:TAG] [--out FILE] [--push]
 
-Writes an image archive, without a container engine:
+Writes an image archive from the Node, the libraries and the iptables of this Linux machine. "rossoctl image" takes them from
+official images instead, works on any system, and is the one to use for a real cluster (docs/images.md).
 
   npm run image                                                       the operator
   npm run image -- --image sidecar                                    the injected containers, with Envoy and iptables
@@ -40,16 +44,11 @@ export type ImageName = 'operator' | 'sidecar';
 interface Recipe {
   readonly tag: string;
   readonly out: string;
-  /** The program, relative to the repository. */
-  readonly entry: string;
-  /** Where it is in the image. */
-  readonly program: string;
   /** The image's other files, besides Node. */
   readonly more: () => Promise<readonly ImageEntry[]>;
   /** A cache key for the result of `more`. */
   readonly moreKey: string;
   readonly nodeFlags: readonly string[];
-  readonly user: number;
 }
 
 const report = (line: string): void => void process.stderr.write(`${line}\n`);
@@ -58,24 +57,16 @@ export const recipes: Readonly<Record<ImageName, Recipe>> = {
   operator: {
     tag: 'lab.local/rossoctl:dev',
     out: 'dist/rossoctl-image.tar',
-    entry: 'runtime/operator/main.ts',
-    program: 'operator.mjs',
     more: () => Promise.resolve([]),
     moreKey: '',
-    // The heap gets 320 MiB of the default 512Mi limit and scales with it. A small young generation saves 30 MB under
-    // load.
-    nodeFlags: ['--max-semi-space-size=2', '--max-old-space-size-percentage=62.5'],
-    user: 65_532,
+    nodeFlags: ownRecipes.operator.nodeFlags,
   },
   sidecar: {
     tag: 'lab.local/rossoctl-sidecar:dev',
     out: 'dist/rossoctl-sidecar-image.tar',
-    entry: 'runtime/sidecar/main.ts',
-    program: 'sidecar.mjs',
     more: async () => [...programEntries(await ensureEnvoy({ report }), 'usr/bin/envoy'), ...iptablesEntries()],
     moreKey: envoyVersion,
-    nodeFlags: ['--max-semi-space-size=1', '--max-old-space-size-percentage=31.25'],
-    user: 1337,
+    nodeFlags: ownRecipes.sidecar.nodeFlags,
   },
 };
 
@@ -85,69 +76,36 @@ export async function buildImage(options: {
   readonly tag: string;
   readonly out: string;
 }): Promise<{ readonly file: string; readonly bytes: number }> {
-  const recipe = recipes[options.image ?? 'operator'];
-  const { file } = await bundle(recipe.entry, path.join(root, 'dist', recipe.program));
-  mkdirSync(path.dirname(options.out), { recursive: true });
-  const madeFrom = `${options.out}.made-from`;
-  const key = keyOf(recipe, file, options.tag);
-  if (!existsSync(options.out) || !existsSync(madeFrom) || readFileSync(madeFrom, 'utf8') !== key) {
-    writeDockerArchive({
-      file: options.out,
-      tag: options.tag,
-      base: [nodeEntries(), await recipe.more()],
-      entries: entriesOf(recipe, file),
-      config: configOf(recipe),
-    });
+  const { image = 'operator', tag, out } = options;
+  const recipe = recipes[image];
+  const { entries, config } = ownContents(image, await bundleProgram(image, path.join(root, 'dist')));
+  mkdirSync(path.dirname(out), { recursive: true });
+  const madeFrom = `${out}.made-from`;
+  const key = keyOf([plainLayer(entries).diffId, config, tag, recipe.moreKey]);
+  if (!existsSync(out) || !existsSync(madeFrom) || readFileSync(madeFrom, 'utf8') !== key) {
+    writeDockerArchive({ file: out, tag, base: [nodeEntries(), await recipe.more()], entries, config });
     writeFileSync(madeFrom, key);
   }
-  return { file: options.out, bytes: statSync(options.out).size };
+  return { file: out, bytes: statSync(out).size };
 }
 
-function keyOf({ moreKey }: Recipe, program: string, tag: string): string {
+function keyOf(inputs: readonly unknown[]): string {
   const { size, mtimeMs } = statSync(process.execPath);
   const scripts = ['image.ts', 'image-files.ts', 'docker-archive.ts'].map((name) =>
     readFileSync(path.join(import.meta.dirname, name)),
   );
-  const parts = [readFileSync(program), ...scripts, `${tag} ${process.version} ${size} ${mtimeMs} ${moreKey}`];
+  const parts = [...scripts, JSON.stringify([...inputs, process.version, size, mtimeMs])];
   return parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest('hex');
-}
-
-function entriesOf({ program, user }: Recipe, file: string): readonly ImageEntry[] {
-  return [
-    { path: `app/${program}`, mode: 0o644, source: file },
-    { path: 'etc/passwd', mode: 0o644, content: `rossoctl:x:${user}:${user}::/app:/sbin/nologin\n` },
-    { path: 'etc/group', mode: 0o644, content: `rossoctl:x:${user}:\n` },
-  ];
-}
-
-function configOf({ program, nodeFlags, user }: Recipe): ImageConfig {
-  return {
-    Entrypoint: ['/usr/bin/node', ...nodeFlags, `/app/${program}`],
-    // One malloc arena instead of one per thread saves 6 MiB.
-    Env: ['NODE_ENV=production', 'PATH=/usr/sbin:/usr/bin', 'MALLOC_ARENA_MAX=1'],
-    User: `${user}:${user}`,
-    WorkingDir: '/app',
-  };
 }
 
 /** Writes the image of a user's Node program. Throws `ProgramError` if it cannot be packed. */
 async function buildProgramImage(program: string, tag: string, out: string): Promise<void> {
-  const files = await programFiles(program);
+  const { entries, config } = programContents(repositoryName(tag), await programFiles(program));
   mkdirSync(path.dirname(out), { recursive: true });
-  writeDockerArchive({
-    file: out,
-    tag,
-    base: [nodeEntries()],
-    entries: files.entries,
-    config: {
-      Entrypoint: ['/usr/bin/node', files.program],
-      Env: ['NODE_ENV=production', 'PATH=/usr/bin'],
-      // `runAsNonRoot` requires a numeric user.
-      User: '1000:1000',
-      WorkingDir: path.dirname(files.program),
-    },
-  });
+  writeDockerArchive({ file: out, tag, base: [nodeEntries()], entries, config });
 }
+
+const repositoryName = (tag: string): string => path.posix.basename(tag).replace(/[:@].*$/, '');
 
 async function main(): Promise<void> {
   const values = parseCommandLine(usage, {
@@ -165,8 +123,8 @@ async function main(): Promise<void> {
   const started = performance.now();
   const { tag, out } = { ...(program === undefined ? recipes[image] : namedAfter(program, values.tag)), ...values };
   const file = path.resolve(root, out);
-  // Reject a bad tag before building anything.
-  if (values.push) placeOf(tag);
+  // A bad tag, a missing login or an untrusted certificate should fail before anything is built.
+  if (values.push) await checkPush(tag);
   if (program === undefined) await buildImage({ image, tag, out: file });
   // npm runs scripts in the project's folder; the program is meant relative to the caller's.
   else await buildProgramImage(path.resolve(process.env['INIT_CWD'] ?? '.', program), tag, file);
@@ -186,7 +144,7 @@ function namedAfter(program: string, tag: string | undefined): { readonly tag: s
     .parse(path.resolve(program))
     .name.toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, '-');
-  const name = tag === undefined ? stem : path.posix.basename(tag).replace(/[:@].*$/, '');
+  const name = tag === undefined ? stem : repositoryName(tag);
   return { tag: `lab.local/${name}:dev`, out: `dist/${name}-image.tar` };
 }
 
@@ -194,7 +152,7 @@ if (import.meta.main) {
   try {
     await main();
   } catch (error) {
-    if (!(error instanceof ProgramError || error instanceof PushError)) throw error;
+    if (!(error instanceof ImageError)) throw error;
     process.stderr.write(`${error instanceof ProgramError ? '--program: ' : ''}${error.message}\n`);
     process.exitCode = 1;
   }

@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { writePrograms } from './bundle.ts';
 import { bundleCli } from './bundle-cli.ts';
 import { parseCommandLine } from './command-line.ts';
 import { writeDeclarations } from './package/declarations.ts';
@@ -46,6 +47,7 @@ export async function writePackage(folder: string, published: object = {}): Prom
   writeDeclarations(code, entries, peers);
   const byLibrary = writeLibrary(code, entries, [...Object.keys(checkout.dependencies), ...peers]);
   const imported = new Set([...byLibrary, ...addCommandLine(folder)]);
+  await writePrograms(path.join(folder, programsFolder));
   const manifest = { ...packageManifest(checkout, [...imported].sort()), ...published };
   writeFileSync(path.join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
   cpSync(path.join(root, 'scripts/package-readme.md'), path.join(folder, 'README.md'));

@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after } from 'node:test';
-import { ProgramError, programFiles } from '../../scripts/program-files.ts';
+import { ProgramError, programFiles } from '../../images/program-files.ts';
 
 const work = mkdtempSync(path.join(tmpdir(), 'program-files-'));
 after(() => rmSync(work, { recursive: true }));

@@ -9,8 +9,10 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after, type TestContext } from 'node:test';
+import { ImageError } from '../../images/image-error.ts';
+import { originOf } from '../../images/registry/place.ts';
 import { writeDockerArchive } from '../../scripts/docker-archive.ts';
-import { PushError, placeOf, pushImage } from '../../scripts/push-image.ts';
+import { placeOf, pushImage } from '../../scripts/push-image.ts';
 import { endProcesses, startComponent, untilReady } from '../lab/component.ts';
 import { ensureRegistry } from '../lab/node/debian-program.ts';
 import { findFreePort } from '../lab/ports.ts';
@@ -64,7 +66,7 @@ function loggedIn(t: TestContext, host: string, login: string): void {
   });
 }
 
-const isPushError = (words: RegExp) => (error: unknown) => error instanceof PushError && words.test(error.message);
+const isPushError = (words: RegExp) => (error: unknown) => error instanceof ImageError && words.test(error.message);
 
 test('what is pushed is there by its digest, whole, and pushed again it is the same', async (t) => {
   const host = await registry(t);
@@ -147,7 +149,7 @@ test('a name says which registry is meant', () => {
   ] as const;
   for (const [image, url, name] of rows) {
     const place = placeOf(image);
-    assert.deepEqual([place.url, place.name, place.tag], [url, name, '1']);
+    assert.deepEqual([originOf(place.host), place.name, place.tag], [url, name, '1']);
   }
   for (const image of ['lab.local/weather:1', 'registry.example/weather', 'registry.example/Weather:1', '']) {
     assert.throws(() => placeOf(image), isPushError(/names no registry: write REGISTRY\/NAME:TAG/));

@@ -35,6 +35,9 @@ export function writeNodeFiles(source: NodeFilesSource): NodeFiles {
   };
 }
 
+/** containerd reads `HOST:PORT/ca.crt` below this folder at each pull, so a registry can be added to a running lab. */
+export const trustedRegistriesDir = (labDir: string): string => join(labDir, 'node', 'certs.d');
+
 const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 
 const cniNetwork = {
@@ -86,6 +89,8 @@ disabled_plugins = ${JSON.stringify(disabled)}
   [${cri}.cni]
     bin_dir = ${JSON.stringify(source.cniPluginDir)}
     conf_dir = ${JSON.stringify(cniConfigDir)}
+  [${cri}.registry]
+    config_path = ${JSON.stringify(trustedRegistriesDir(source.layout.dir))}
 `;
 }
 

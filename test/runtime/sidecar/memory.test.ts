@@ -26,7 +26,7 @@ test('with the default limit Envoy has memory for 10,000 answered connections of
 });
 
 test('both images give the processor the share of memory that is assumed here', () => {
-  for (const file of ['Containerfile.sidecar', 'scripts/image.ts']) {
+  for (const file of ['Containerfile.sidecar', 'images/contents.ts']) {
     const text = readFileSync(path.join(import.meta.dirname, '../../..', file), 'utf8');
     assert.ok(text.includes(`--max-old-space-size-percentage=${processorPart * 100}`), file);
   }

@@ -3,17 +3,24 @@
 import { existsSync, globSync, lstatSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { createRequire, isBuiltin, stripTypeScriptTypes } from 'node:module';
 import path from 'node:path';
-import { build, type Plugin } from 'esbuild';
-import type { ImageEntry } from './docker-archive.ts';
+import type { Plugin } from 'esbuild';
+import { savedText } from '../runtime/encoding/saved-text.ts';
+import { sentenceOf } from '../runtime/process/errors.ts';
+import type { ImageEntry } from './format/layer.ts';
+import { ImageError } from './image-error.ts';
+import { lockFileName } from './lock-file.ts';
+import { type NpmManifest, type NpmPackage, npmPackageOf } from './sbom.ts';
 
 /** The program cannot be packed as it is; the message says why, and what to do. */
-export class ProgramError extends Error {}
+export class ProgramError extends ImageError {}
 
 export interface ProgramFiles {
   /** Everything below `app`, laid out as it is here. */
   readonly entries: readonly ImageEntry[];
   /** The file that Node is to run, absolute in the image. */
   readonly program: string;
+  /** The installed packages among the entries. */
+  readonly packages: readonly NpmPackage[];
 }
 
 /** `program` is a file, or a folder that `node FOLDER` would run. A folder is included whole, except for dotfiles. */
@@ -29,7 +36,7 @@ export async function programFiles(program: string): Promise<ProgramFiles> {
     );
   }
   const { files, packages } = await imported(main);
-  const folders = installedFolders(packages, isFolder ? dependenciesOf(given) : []);
+  const folders = [...installedFolders(packages, isFolder ? dependenciesOf(given) : [], enclosingPackage(main))];
   const manifests = files.flatMap((file) => manifestAbove(file) ?? []);
   const all = new Set([...files, ...manifests, ...(isFolder ? filesIn(given) : [])]);
   for (const folder of folders) {
@@ -37,8 +44,24 @@ export async function programFiles(program: string): Promise<ProgramFiles> {
     if (lstatSync(folder).isSymbolicLink()) all.add(folder);
     for (const file of filesIn(realpathSync(folder))) all.add(file);
   }
-  const root = commonFolder([...all]);
-  return { entries: [...all].map((file) => entryOf(file, root)), program: inImage(main, root) };
+  const root = outsideNodeModules(commonFolder([...all]));
+  return {
+    entries: [...all].map((file) => entryOf(file, root)),
+    program: inImage(main, root),
+    packages: folders.flatMap((folder) => npmPackageOf(manifestIn(folder)) ?? []),
+  };
+}
+
+/** A program that is part of an installed package may read any file of that package, and use any of its dependencies. */
+function enclosingPackage(main: string): readonly Wanted[] {
+  const [, from, name] = /^(.*)[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)[\\/]/.exec(main) ?? [];
+  return from === undefined || name === undefined ? [] : [{ name, from }];
+}
+
+/** Node finds packages only in folders named node_modules, so those must keep their name in the image. */
+function outsideNodeModules(folder: string): string {
+  const outermost = ancestors(folder).findLast((each) => path.basename(each) === 'node_modules');
+  return outermost === undefined ? folder : path.dirname(outermost);
 }
 
 function mainOf(folder: string): string {
@@ -89,6 +112,7 @@ async function imported(main: string): Promise<Imported> {
   };
   const loader = { '.node': 'empty', '.wasm': 'empty' } as const;
   const how = { bundle: true, write: false, platform: 'node', format: 'esm', logLevel: 'silent', loader } as const;
+  const { build } = await import('esbuild');
   try {
     await build({ ...how, entryPoints: [main], outdir: path.dirname(main), plugins: [asNode] });
   } catch (cause) {
@@ -159,11 +183,22 @@ function installedFolders(...wanted: readonly (readonly Wanted[])[]): ReadonlySe
 }
 
 function dependenciesOf(folder: string): readonly Wanted[] {
+  const { dependencies, optionalDependencies, peerDependencies } = manifestIn(folder);
+  return Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies }).map((name) => ({
+    name,
+    from: folder,
+  }));
+}
+
+type Manifest = NpmManifest & Partial<Record<'dependencies' | 'optionalDependencies' | 'peerDependencies', object>>;
+
+function manifestIn(folder: string): Manifest {
   const file = path.join(folder, 'package.json');
-  if (!existsSync(file)) return [];
-  const manifest = JSON.parse(readFileSync(file, 'utf8')) as Readonly<Record<string, object | undefined>>;
-  const sections = ['dependencies', 'optionalDependencies', 'peerDependencies'];
-  return sections.flatMap((section) => Object.keys(manifest[section] ?? {})).map((name) => ({ name, from: folder }));
+  try {
+    return existsSync(file) ? { ...(JSON.parse(savedText(readFileSync(file)) ?? '') as Manifest) } : {};
+  } catch (cause) {
+    throw new ProgramError(`${file} cannot be read as JSON: ${sentenceOf(cause)}`, { cause });
+  }
 }
 
 /** The nearest package.json determines whether a `.js` or `.ts` file is a module. */
@@ -179,12 +214,13 @@ function ancestors(folder: string): readonly string[] {
   return above === folder ? [folder] : [folder, ...ancestors(above)];
 }
 
-/** Lists files recursively, except node_modules and dotfiles, which may hold secrets. */
+/** Lists files recursively, except node_modules, dotfiles, which may hold secrets, and the lock file, which each build changes. */
 function filesIn(folder: string): readonly string[] {
-  const exclude = ({ name }: { readonly name: string }): boolean => name === 'node_modules' || name.startsWith('.');
+  const exclude = ({ name }: { readonly name: string }): boolean =>
+    name === 'node_modules' || name.startsWith('.') || name === lockFileName;
   return globSync('**', { cwd: folder, withFileTypes: true, exclude })
     .map((entry) => path.join(entry.parentPath, entry.name))
-    .filter((file) => statSync(file).isFile());
+    .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile());
 }
 
 function commonFolder(files: readonly string[]): string {
@@ -192,13 +228,15 @@ function commonFolder(files: readonly string[]): string {
   return ancestors(first).find((folder) => others.every((other) => ancestors(other).includes(folder))) ?? '/';
 }
 
-const inImage = (file: string, root: string): string => path.join('/app', path.relative(root, file));
+const inImage = (file: string, root: string): string => path.posix.join('/app', withSlashes(path.relative(root, file)));
+
+const withSlashes = (file: string): string => file.replaceAll(path.sep, '/');
 
 function entryOf(file: string, root: string): ImageEntry {
   const stat = lstatSync(file);
   const at = inImage(file, root);
   if (stat.isSymbolicLink() && statSync(file).isDirectory()) {
-    return { path: at, link: path.relative(path.dirname(file), realpathSync(file)) };
+    return { path: at, link: withSlashes(path.relative(path.dirname(file), realpathSync(file))) };
   }
   return { path: at, mode: stat.mode & 0o100 ? 0o755 : 0o644, source: realpathSync(file) };
 }

@@ -1,0 +1,77 @@
+/** The files of an image as a container would see them, held in memory. Nothing is unpacked to disk. */
+
+import { posix } from 'node:path';
+import { relativePath, type TarMember, untar } from '../format/untar.ts';
+
+const whiteout = '.wh.';
+const opaque = '.wh..wh..opq';
+const mostLinks = 40;
+
+export class FileSystem {
+  readonly #members = new Map<string, TarMember>();
+
+  /** `layers` are uncompressed, lowest first. */
+  constructor(layers: readonly Buffer[]) {
+    for (const layer of layers) {
+      const members = untar(layer);
+      const isWhiteout = ({ path }: TarMember): boolean => posix.basename(path).startsWith(whiteout);
+      // A whiteout hides files of lower layers only, wherever it stands in its own layer.
+      for (const { path } of members.filter(isWhiteout)) this.#hide(path);
+      for (const member of members) if (!isWhiteout(member)) this.#add(member);
+    }
+  }
+
+  /** The content of a regular file, following symbolic links, or undefined if there is none. */
+  read(path: string): Buffer | undefined {
+    const member = this.#members.get(this.realPath(path));
+    return member?.type === 'file' ? member.content : undefined;
+  }
+
+  /** The names in a folder, sorted. */
+  list(folder: string): readonly string[] {
+    const real = this.realPath(folder);
+    return [...this.#members.keys()]
+      .filter((path) => posix.dirname(path) === real)
+      .map((path) => posix.basename(path))
+      .sort();
+  }
+
+  /** The relative path without symbolic links. It need not exist. */
+  realPath(path: string): string {
+    const ahead = path.split('/');
+    let real = '';
+    for (let links = 0, part = ahead.shift(); part !== undefined; part = ahead.shift()) {
+      const next = relativePath(posix.join('/', real, part));
+      const member = this.#members.get(next);
+      if (member?.type === 'symlink' && links < mostLinks) {
+        links += 1;
+        if (member.link.startsWith('/')) real = '';
+        ahead.unshift(...member.link.split('/'));
+      } else real = next;
+    }
+    return real;
+  }
+
+  /** The folders above a member may be symbolic links of a lower layer, such as `lib` in Debian. */
+  #placeOf(path: string): string {
+    return relativePath(`${this.realPath(posix.dirname(path))}/${posix.basename(path)}`);
+  }
+
+  #add(member: TarMember): void {
+    const path = this.#placeOf(member.path);
+    if (member.type !== 'directory' && this.#members.get(path)?.type === 'directory') this.#removeBelow(path);
+    const target = member.type === 'hardlink' ? this.#members.get(this.#placeOf(member.link)) : member;
+    if (target !== undefined) this.#members.set(path, target);
+  }
+
+  #hide(marker: string): void {
+    const [folder, name] = [posix.dirname(marker), posix.basename(marker)];
+    const hidden = name === opaque ? this.realPath(folder) : this.#placeOf(`${folder}/${name.slice(whiteout.length)}`);
+    this.#removeBelow(hidden);
+    if (name !== opaque) this.#members.delete(hidden);
+  }
+
+  #removeBelow(folder: string): void {
+    for (const path of this.#members.keys()) if (path.startsWith(`${folder}/`)) this.#members.delete(path);
+  }
+}

@@ -1,0 +1,69 @@
+/** Answers a registry's challenge, with a password or with a token from the registry's token service. */
+
+import { ImageError } from '../image-error.ts';
+import type { Login } from './logins.ts';
+import { isLoopback } from './place.ts';
+import { type HttpAnswer, type HttpRequest, PassingError, send } from './transport.ts';
+
+/**
+ * Returns the value of the `Authorization` header for the request that got `refusal`, or undefined if the login is not
+ * enough to get one. `scope` is what the caller will need of its repository.
+ */
+export async function authorizationFor(refusal: HttpAnswer, login: Login, scope: string): Promise<string | undefined> {
+  const challenge = refusal.header('www-authenticate') ?? '';
+  if (!/^bearer /i.test(challenge)) return basic(login);
+  const parameters = new Map(
+    [...challenge.matchAll(/(\w+)=(?:"([^"]*)"|([^\s,]*))/g)].map(([, key = '', quoted, bare]) => [
+      key,
+      quoted ?? bare,
+    ]),
+  );
+  const realm = tokenService(refusal.url, parameters.get('realm') ?? '');
+  // A mount also needs the right to read the other repository, which the challenge names.
+  const resource = (text: string): string => text.slice(0, text.lastIndexOf(':'));
+  const others = (parameters.get('scope') ?? '')
+    .split(' ')
+    .filter((each) => each !== '' && resource(each) !== resource(scope));
+  const answer = await send(tokenRequest(realm, parameters.get('service'), [scope, ...others], login));
+  if (answer.status >= 500 || answer.status === 429) {
+    throw new PassingError(`the token service ${realm.origin} answered ${answer.status}.`);
+  }
+  const token = answer.status === 200 ? tokenIn(answer.body) : undefined;
+  return token === undefined ? undefined : `Bearer ${token}`;
+}
+
+function basic(login: Login): string | undefined {
+  if (login.kind !== 'password') return undefined;
+  return `Basic ${Buffer.from(`${login.user}:${login.password}`).toString('base64')}`;
+}
+
+/** A login that travels encrypted to the registry must not travel unencrypted to its token service. */
+function tokenService(registry: URL, realm: string): URL {
+  const url = URL.parse(realm);
+  const mayBePlain = registry.protocol === 'http:' || (isLoopback(registry.host) && isLoopback(url?.host ?? ''));
+  if (url?.protocol === 'https:' || (url?.protocol === 'http:' && mayBePlain)) return url;
+  throw new ImageError(
+    `${registry.host} names ${JSON.stringify(realm)} as its token service, which is not an HTTPS address. Correct the registry's configuration.`,
+  );
+}
+
+function tokenRequest(realm: URL, service: string | undefined, scopes: readonly string[], login: Login): HttpRequest {
+  if (login.kind === 'token') {
+    const grant = { grant_type: 'refresh_token', refresh_token: login.token, client_id: 'rossoctl' };
+    const body = new URLSearchParams({ ...grant, service: service ?? '', scope: scopes.join(' ') }).toString();
+    return { method: 'POST', url: realm, headers: { 'content-type': 'application/x-www-form-urlencoded' }, body };
+  }
+  const url = new URL(realm);
+  if (service !== undefined) url.searchParams.set('service', service);
+  for (const scope of scopes) url.searchParams.append('scope', scope);
+  return { method: 'GET', url, authorization: basic(login) };
+}
+
+function tokenIn(body: Buffer): string | undefined {
+  try {
+    const given = JSON.parse(body.toString()) as { readonly token?: string; readonly access_token?: string };
+    return given.token || given.access_token;
+  } catch {
+    return undefined;
+  }
+}
