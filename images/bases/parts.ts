@@ -71,7 +71,9 @@ function envoyPart(image: PulledImage, below?: Provided): Part {
 
 /** The extensions that the rules in `runtime/sidecar/capture/rules.ts` use. A test compares the two. */
 export const neededExtensions = [
-  ...['standard', 'tcp', 'udp', 'mark', 'owner', 'conntrack', 'REDIRECT'].map((name) => `libxt_${name}.so`),
+  ...['standard', 'tcp', 'udp', 'mark', 'owner', 'conntrack', 'MARK', 'DNAT', 'REDIRECT'].map(
+    (name) => `libxt_${name}.so`,
+  ),
   'libipt_REJECT.so',
   'libip6t_REJECT.so',
 ];
