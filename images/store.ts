@@ -1,7 +1,7 @@
 /** The builder's cache on disk: blobs by their digest, and the results of slow steps by their inputs. It may be deleted at any time. */
 
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { sentenceOf } from '../runtime/process/errors.ts';
@@ -18,6 +18,8 @@ export interface Layer {
 
 export class Store {
   readonly folder: string;
+  /** The blobs that this process has written or checked. */
+  readonly #intact = new Set<Digest>();
 
   constructor(
     folder = path.join(process.env['XDG_CACHE_HOME'] || path.join(homedir(), '.cache'), 'rossoctl', 'images'),
@@ -28,6 +30,7 @@ export class Store {
   put(mediaType: string, content: Uint8Array): Descriptor {
     const descriptor = descriptorOf(mediaType, content);
     this.#write(this.#blobFile(descriptor.digest), content);
+    this.#intact.add(descriptor.digest);
     return descriptor;
   }
 
@@ -36,7 +39,10 @@ export class Store {
     const file = this.#blobFile(digest);
     if (!existsSync(file)) return undefined;
     const content = readFileSync(file);
-    if (digestOf(content) === digest) return content;
+    if (digestOf(content) === digest) {
+      this.#intact.add(digest);
+      return content;
+    }
     rmSync(file, { force: true });
     return undefined;
   }
@@ -56,7 +62,7 @@ export class Store {
     return this.remember(['layer', diffId], make);
   }
 
-  /** Calls `make`, unless its result for these inputs is stored and the result's blob is still there. */
+  /** Calls `make`, unless its result for these inputs is stored and the result's blob is still intact. */
   async remember<T extends { readonly blob: Descriptor }>(
     inputs: readonly unknown[],
     make: () => Promise<T>,
@@ -64,7 +70,7 @@ export class Store {
     const file = path.join(this.folder, 'results', `${hexOf(digestOf(JSON.stringify(inputs)))}.json`);
     try {
       const known = JSON.parse(readFileSync(file, 'utf8')) as T;
-      if (statSync(this.#blobFile(known.blob.digest)).size === known.blob.size) return known;
+      if (this.#intact.has(known.blob.digest) || this.find(known.blob.digest) !== undefined) return known;
     } catch {
       // What is absent or damaged is made again.
     }

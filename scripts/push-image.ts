@@ -18,7 +18,7 @@ export function checkPush(image: string): Promise<void> {
 export async function pushImage(archive: string, image: string): Promise<string> {
   const place = placeOf(image);
   const repository = new Repository(place, 'push', report);
-  const upload = async (mediaType: string, content: Buffer): Promise<Descriptor> => {
+  const upload = async (mediaType: string, content: Uint8Array): Promise<Descriptor> => {
     const descriptor = descriptorOf(mediaType, content);
     await repository.putBlob(descriptor, () => content);
     return descriptor;

@@ -148,6 +148,19 @@ for (const [program, files, says] of refused) {
   });
 }
 
+test('a program of an installed package finds its neighbours and its own files', async () => {
+  const folder = folderOf({
+    ...inside('node_modules/leaf', leaf),
+    ...inside('node_modules/@some/tool', {
+      'package.json': '{"name":"@some/tool","type":"module"}',
+      'data.txt': 'data',
+      'bin/run.js': `import leaf from 'leaf'; import fs from 'node:fs';
+        console.log(leaf, fs.readFileSync(new URL('../data.txt', import.meta.url), 'utf8'));`,
+    }),
+  });
+  assert.equal((await packed(path.join(folder, 'node_modules/@some/tool/bin/run.js'))).printed, 'leaf data\n');
+});
+
 test('the command says how the image gets into the lab and into a registry', () => {
   const folder = folderOf({ 'agent.mjs': 'console.log(1)' });
   const out = path.join(folder, 'agent.tar');
