@@ -63,15 +63,12 @@ process.stdout.write(streamOf(manifestsOf(app)));
   assert.deepEqual(globSync('node_modules/rossoctl/**/node_modules', { cwd: folder }), []);
 });
 
-/**
- * A compiler, how the consumer uses it, and whether declarations are checked too, which takes 5.9 most of a minute. That one comes with the
- * tools around cdk8s, whose own templates say `commonjs`.
- */
+/** A compiler, how the consumer uses it, and whether it skips checking declarations. TypeScript 5.9 comes with the tools around cdk8s. */
 const compilers = [
   { name: 'typescript', type: 'module', module: 'nodenext', skipLibCheck: false },
   { name: 'typescript', type: 'commonjs', module: 'nodenext', skipLibCheck: true },
   { name: 'jsii/node_modules/typescript', type: 'module', module: 'nodenext', skipLibCheck: true },
-  { name: 'jsii/node_modules/typescript', type: 'commonjs', module: 'commonjs', skipLibCheck: true },
+  { name: 'jsii/node_modules/typescript', type: 'commonjs', module: 'commonjs', skipLibCheck: false },
 ] as const;
 const correct = `import { App, Chart } from 'cdk8s';
 import { Agent } from 'rossoctl';
@@ -139,19 +136,22 @@ test('constructs use nothing that Node 20 does not have', () => {
   assert.equal(stdout, '');
 });
 
-test('CommonJS requires it too', () => {
-  const folder = consumer('commonjs');
-  const { status, stdout, stderr } = run(folder, '-p', "Object.keys(require('rossoctl')).includes('AgentPlatform')");
-  assert.equal(status, 0, stderr);
-  assert.equal(stdout, 'true\n');
-});
-
-test('everything that is exported can be imported', () => {
+test('every export loads with require, also where ES modules cannot be required, and import gives the same values', () => {
   const folder = consumer('exports');
   const paths = Object.keys(made.manifest['exports'] as object).filter((name) => !name.endsWith('.json'));
-  const code = paths.map((name) => `import ${JSON.stringify(path.posix.join('rossoctl', name))};`).join('\n');
-  const { status, stderr } = run(folder, '--input-type=module', '-e', code);
+  const code = `import assert from 'node:assert/strict';
+import { createRequire } from 'node:module';
+const require = createRequire(import.meta.url);
+for (const name of ${JSON.stringify(paths.map((name) => path.posix.join('rossoctl', name)))})
+  assert.deepEqual({ ...require(name) }, { ...(await import(name)) });
+const settings = require('rossoctl/stacks/settings').parseSettings('', 'here', { environment: 'x', image: 'registry.example/r:1' });
+const { buildApp } = await import('rossoctl/stacks/app');
+const platforms = buildApp(settings).node.findAll().filter((each) => each instanceof require('rossoctl').AgentPlatform);
+process.stdout.write(platforms.map((each) => each.constructor.name).join());`;
+  writeFileSync(path.join(folder, 'main.js'), code);
+  const { status, stdout, stderr } = run(folder, '--no-experimental-require-module', 'main.js');
   assert.equal(status, 0, stderr);
+  assert.equal(stdout, 'AgentPlatform');
 });
 
 test('without Pulumi and cdk8s-plus, which are optional, constructs and settings still work', () => {
@@ -160,6 +160,11 @@ test('without Pulumi and cdk8s-plus, which are optional, constructs and settings
   const folder = consumer('optional', needed);
   const code = `import { Agent } from 'rossoctl'; import { treeOf } from 'rossoctl/stacks/tree'; process.stdout.write(typeof Agent + typeof treeOf)`;
   assert.equal(run(folder, '--input-type=module', '-e', code).stdout, 'functionfunction');
+  const plus = "require('rossoctl/cdk8s-plus').PlusService.of({ node: { path: 'a' } })";
+  assert.match(
+    run(folder, '--input-type=commonjs', '-e', plus).stderr,
+    /\[a\] no release of cdk8s-plus .* is installed: run npm install/,
+  );
   const { stderr } = run(folder, '--input-type=module', '-e', "import 'rossoctl/stacks/kubernetes-app'");
   assert.match(stderr, /Cannot find module '@pulumi\/pulumi'/);
 });
