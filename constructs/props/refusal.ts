@@ -42,12 +42,26 @@ export function sentence({ path, message }: Violation): string {
  * absent. Accepts any value, because not every caller is type-checked.
  */
 export function propViolations(schema: TObject, props: unknown): readonly Violation[] {
+  const outputs = outputViolations(props);
+  if (outputs.length > 0) return outputs;
   const given = isObject(props) ? props : {};
   const required = Object.fromEntries((schema.required ?? []).map((name) => [name, given[name]]));
   return violationsOf(schema, { ...required, ...(defined(given) as object) }).map(({ path, message }) => ({
     path,
     message: message.replace(/^is empty; /, 'is missing; '),
   }));
+}
+
+const isAnOutput =
+  'is a Pulumi Output, but a cdk8s app holds only plain values; use the components Platform, Agent and Tool of rossoctl/pulumi, which accept Outputs';
+
+/** Finds Outputs by the member that Pulumi itself tests, so that the constructs need not import Pulumi. */
+function outputViolations(value: unknown, path = '', above: readonly unknown[] = []): readonly Violation[] {
+  if (typeof value !== 'object' || value === null || above.includes(value)) return [];
+  if (Object.hasOwn(value, '__pulumiOutput')) return [{ path, message: isAnOutput }];
+  if (Construct.isConstruct(value)) return [];
+  const pathOf = (key: string) => (Array.isArray(value) ? `${path}[${key}]` : path === '' ? key : `${path}.${key}`);
+  return Object.entries(value).flatMap(([key, inner]) => outputViolations(inner, pathOf(key), [...above, value]));
 }
 
 interface Nested {
