@@ -6,13 +6,15 @@ import { type AgentRuntimeSpec, KubeAgentRuntime } from '../imports/agent.rossoc
 import { AgentRuntimeSpec as specSchema } from '../runtime/api/agent-runtime.ts';
 import type { TargetRef } from '../runtime/api/target-ref.ts';
 import { shown } from '../runtime/config/problem.ts';
+import { resourceProblems } from '../runtime/config/sidecar-resources.ts';
 import type { Violation } from '../runtime/config/violation.ts';
+import { appSettings } from './app-settings.ts';
 import { refuseCollisions } from './collisions.ts';
 import { putFirst } from './object-order.ts';
 import { offerToPlatform } from './platform/carried-resources.ts';
 import { NamespaceName, ObjectName } from './props/prop-schemas.ts';
 import type { ReadonlyDeep } from './props/readonly-deep.ts';
-import { defined, propViolations, refuse } from './props/refusal.ts';
+import { defined, propViolations, refuse, sentence } from './props/refusal.ts';
 import { targetedSchema, targetedViolations } from './props/targeted-props.ts';
 import { protectionWarnings } from './protection-warnings.ts';
 import { addSchedulingGate } from './scheduling-gate.ts';
@@ -101,6 +103,11 @@ export class AgentRuntime extends Construct implements IAgentRuntime {
     if (workload !== undefined && schedulingGate) addSchedulingGate(workload);
     offerToPlatform(this.apiObject, workload);
     validateTarget(this, this.apiObject, target);
+    const { sidecarResources } = props;
+    if (sidecarResources !== undefined) {
+      const bounds = () => appSettings(this, this.namespace, {}).sidecarBounds;
+      this.node.addValidation({ validate: () => resourceProblems(sidecarResources, bounds()).map(sentence) });
+    }
     addWarnings(this, (pass) => protectionWarnings(this, workload, pass));
   }
 }

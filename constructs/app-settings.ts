@@ -15,6 +15,8 @@ export interface PlatformDeclaration {
   /** The defaults of namespaces that are set outside this app. */
   readonly namespaceDefaults?: Readonly<Record<string, PartialConfig>> | undefined;
   readonly requireNamespaceLabel?: boolean | undefined;
+  /** The platform is installed elsewhere, so `config` may lack settings that it has. */
+  readonly isExternal?: boolean;
   watches(namespace: string): boolean;
 }
 
@@ -36,6 +38,8 @@ export interface AppSettings {
   readonly inboundPort: number;
   readonly clientAuth: PlatformConfig['identity']['clientAuth'];
   readonly trustDomain: string;
+  /** Undefined if the app does not say what the platform allows. */
+  readonly sidecarBounds: PlatformConfig['sidecarResources'] | undefined;
 }
 
 /**
@@ -51,7 +55,14 @@ export function appSettings(scope: IConstruct, namespace: string | undefined, ow
   const layers = [own, inNamespace, platform?.config, compiledDefaults];
   const setting = (...path: readonly string[]) =>
     layers.map((layer) => member(layer, ...path)).find((value) => value !== undefined);
+  const bound = (side: string) => ({
+    cpu: setting('sidecarResources', side, 'cpu') as string,
+    memory: setting('sidecarResources', side, 'memory') as string,
+  });
+  const knowsBounds =
+    platform !== undefined && (platform.isExternal !== true || platform.config?.sidecarResources !== undefined);
   return {
+    sidecarBounds: knowsBounds ? { min: bound('min'), max: bound('max') } : undefined,
     gates: platform && { ...gateDefaults, ...(defined(platform.featureGates) as Partial<FeatureGates>) },
     requiresNamespaceLabel: platform?.requireNamespaceLabel === true,
     mode: setting('authBridge', 'mode') as AppSettings['mode'],

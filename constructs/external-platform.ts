@@ -12,7 +12,7 @@ import { below, defined, propViolations, refusal } from './props/refusal.ts';
 /** Props of `ExternalPlatform`. */
 export interface ExternalPlatformProps {
   /**
-   * The platform's `config`. Workloads read `authBridge.mode`, `proxy.inboundPort`, `identity.clientAuth` and `spiffe.trustDomain`.
+   * The platform's `config`. Workloads read `authBridge.mode`, `proxy.inboundPort`, `identity.clientAuth`, `spiffe.trustDomain` and `sidecarResources`.
    * @default the platform has the default settings
    */
   readonly config?: PartialConfig | undefined;
@@ -49,6 +49,6 @@ export class ExternalPlatform extends Construct {
       ),
     ];
     if (violations.length > 0) throw refusal(this, violations);
-    declarePlatform(this, { config, featureGates, namespaceDefaults, watches: () => true });
+    declarePlatform(this, { config, featureGates, namespaceDefaults, isExternal: true, watches: () => true });
   }
 }

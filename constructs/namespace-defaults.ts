@@ -12,8 +12,8 @@ import { NamespaceName, ObjectName } from './props/prop-schemas.ts';
 import { propViolations, refuse } from './props/refusal.ts';
 import { registerSubject, sameTarget, subjectOf } from './same-target.ts';
 
-/** The settings that a namespace may override. Only the platform sets images, proxy settings and the rollout pace. */
-export type NamespaceConfig = Omit<PartialConfig, 'images' | 'proxy' | 'rollout'>;
+/** The settings that a namespace may override. Only the platform sets images, proxy settings, the rollout pace and the bounds of sidecars' resources. */
+export type NamespaceConfig = Omit<PartialConfig, 'images' | 'proxy' | 'rollout' | 'sidecarResources'>;
 
 /** Props of `NamespaceDefaults`. */
 export interface NamespaceDefaultsProps {

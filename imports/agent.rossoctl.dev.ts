@@ -376,6 +376,13 @@ export interface AgentRuntimeSpec {
   readonly identity?: AgentRuntimeSpecIdentity;
 
   /**
+   * Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Unlike other fields, a change restarts the workload’s pods.
+   *
+   * @schema AgentRuntimeSpec#sidecarResources
+   */
+  readonly sidecarResources?: AgentRuntimeSpecSidecarResources;
+
+  /**
    * Where the proxy sends traces, and how it samples them.
    *
    * @schema AgentRuntimeSpec#trace
@@ -396,6 +403,7 @@ export function toJson_AgentRuntimeSpec(obj: AgentRuntimeSpec | undefined): Reco
     'mtlsMode': obj.mtlsMode,
     'skills': obj.skills?.map(y => y),
     'identity': toJson_AgentRuntimeSpecIdentity(obj.identity),
+    'sidecarResources': toJson_AgentRuntimeSpecSidecarResources(obj.sidecarResources),
     'trace': toJson_AgentRuntimeSpecTrace(obj.trace),
   };
   // filter undefined values
@@ -573,6 +581,42 @@ export function toJson_AgentRuntimeSpecIdentity(obj: AgentRuntimeSpecIdentity | 
 /* eslint-enable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
 
 /**
+ * Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Unlike other fields, a change restarts the workload’s pods.
+ *
+ * @schema AgentRuntimeSpecSidecarResources
+ */
+export interface AgentRuntimeSpecSidecarResources {
+  /**
+   * What the scheduler reserves for the container. An inherited limit below a request is raised to it.
+   *
+   * @schema AgentRuntimeSpecSidecarResources#requests
+   */
+  readonly requests?: AgentRuntimeSpecSidecarResourcesRequests;
+
+  /**
+   * The most that the container may use. An inherited request above a limit is lowered to it.
+   *
+   * @schema AgentRuntimeSpecSidecarResources#limits
+   */
+  readonly limits?: AgentRuntimeSpecSidecarResourcesLimits;
+}
+
+/**
+ * Converts an object of type 'AgentRuntimeSpecSidecarResources' to JSON representation.
+ */
+/* eslint-disable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
+export function toJson_AgentRuntimeSpecSidecarResources(obj: AgentRuntimeSpecSidecarResources | undefined): Record<string, any> | undefined {
+  if (obj === undefined) { return undefined; }
+  const result = {
+    'requests': toJson_AgentRuntimeSpecSidecarResourcesRequests(obj.requests),
+    'limits': toJson_AgentRuntimeSpecSidecarResourcesLimits(obj.limits),
+  };
+  // filter undefined values
+  return Object.entries(result).reduce((r, i) => (i[1] === undefined) ? r : ({ ...r, [i[0]]: i[1] }), {});
+}
+/* eslint-enable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
+
+/**
  * Where the proxy sends traces, and how it samples them.
  *
  * @schema AgentRuntimeSpecTrace
@@ -674,6 +718,78 @@ export function toJson_AgentRuntimeSpecIdentityClientRegistration(obj: AgentRunt
   const result = {
     'provider': obj.provider,
     'keycloak': toJson_AgentRuntimeSpecIdentityClientRegistrationKeycloak(obj.keycloak),
+  };
+  // filter undefined values
+  return Object.entries(result).reduce((r, i) => (i[1] === undefined) ? r : ({ ...r, [i[0]]: i[1] }), {});
+}
+/* eslint-enable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
+
+/**
+ * What the scheduler reserves for the container. An inherited limit below a request is raised to it.
+ *
+ * @schema AgentRuntimeSpecSidecarResourcesRequests
+ */
+export interface AgentRuntimeSpecSidecarResourcesRequests {
+  /**
+   * CPU as a Kubernetes quantity in a string, for example 200m.
+   *
+   * @schema AgentRuntimeSpecSidecarResourcesRequests#cpu
+   */
+  readonly cpu?: string;
+
+  /**
+   * Memory as a Kubernetes quantity in a string, for example 256Mi.
+   *
+   * @schema AgentRuntimeSpecSidecarResourcesRequests#memory
+   */
+  readonly memory?: string;
+}
+
+/**
+ * Converts an object of type 'AgentRuntimeSpecSidecarResourcesRequests' to JSON representation.
+ */
+/* eslint-disable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
+export function toJson_AgentRuntimeSpecSidecarResourcesRequests(obj: AgentRuntimeSpecSidecarResourcesRequests | undefined): Record<string, any> | undefined {
+  if (obj === undefined) { return undefined; }
+  const result = {
+    'cpu': obj.cpu,
+    'memory': obj.memory,
+  };
+  // filter undefined values
+  return Object.entries(result).reduce((r, i) => (i[1] === undefined) ? r : ({ ...r, [i[0]]: i[1] }), {});
+}
+/* eslint-enable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
+
+/**
+ * The most that the container may use. An inherited request above a limit is lowered to it.
+ *
+ * @schema AgentRuntimeSpecSidecarResourcesLimits
+ */
+export interface AgentRuntimeSpecSidecarResourcesLimits {
+  /**
+   * CPU as a Kubernetes quantity in a string, for example 200m.
+   *
+   * @schema AgentRuntimeSpecSidecarResourcesLimits#cpu
+   */
+  readonly cpu?: string;
+
+  /**
+   * Memory as a Kubernetes quantity in a string, for example 256Mi.
+   *
+   * @schema AgentRuntimeSpecSidecarResourcesLimits#memory
+   */
+  readonly memory?: string;
+}
+
+/**
+ * Converts an object of type 'AgentRuntimeSpecSidecarResourcesLimits' to JSON representation.
+ */
+/* eslint-disable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
+export function toJson_AgentRuntimeSpecSidecarResourcesLimits(obj: AgentRuntimeSpecSidecarResourcesLimits | undefined): Record<string, any> | undefined {
+  if (obj === undefined) { return undefined; }
+  const result = {
+    'cpu': obj.cpu,
+    'memory': obj.memory,
   };
   // filter undefined values
   return Object.entries(result).reduce((r, i) => (i[1] === undefined) ? r : ({ ...r, [i[0]]: i[1] }), {});

@@ -213,6 +213,38 @@ spec:
                           description: The Keycloak server at which clients are registered.
                       description: Where the workload is registered as an OAuth client.
                   description: The identity of the workload, and which callers it accepts.
+                sidecarResources:
+                  type: object
+                  properties:
+                    requests:
+                      type: object
+                      properties:
+                        cpu:
+                          type: string
+                          maxLength: 32
+                          pattern: ^[0-9]+(\.[0-9]+)?([munkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
+                          description: CPU as a Kubernetes quantity in a string, for example 200m.
+                        memory:
+                          type: string
+                          maxLength: 32
+                          pattern: ^[0-9]+(\.[0-9]+)?([munkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
+                          description: Memory as a Kubernetes quantity in a string, for example 256Mi.
+                      description: What the scheduler reserves for the container. An inherited limit below a request is raised to it.
+                    limits:
+                      type: object
+                      properties:
+                        cpu:
+                          type: string
+                          maxLength: 32
+                          pattern: ^[0-9]+(\.[0-9]+)?([munkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
+                          description: CPU as a Kubernetes quantity in a string, for example 200m.
+                        memory:
+                          type: string
+                          maxLength: 32
+                          pattern: ^[0-9]+(\.[0-9]+)?([munkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
+                          description: Memory as a Kubernetes quantity in a string, for example 256Mi.
+                      description: The most that the container may use. An inherited request above a limit is lowered to it.
+                  description: Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Unlike other fields, a change restarts the workload’s pods.
                 trace:
                   type: object
                   properties:

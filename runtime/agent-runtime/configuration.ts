@@ -3,9 +3,10 @@
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { namespaceText } from '../config/last-good.ts';
 import type { Layers } from '../config/layers.ts';
-import { cachedConfigHash, namespaceConfig, perLayers, runtimeConfig } from '../config/merge-cache.ts';
+import { namespaceConfig, perLayers, runtimeConfig, workloadHash } from '../config/merge-cache.ts';
 import { registrarsOf } from '../config/registrars.ts';
 import { pastedValues } from '../config/rules/pasted-values.ts';
+import { resourceWarnings } from '../config/sidecar-resources.ts';
 import type { Configuration, Usable } from './observed.ts';
 
 const cachedNamespaceText = perLayers(namespaceText);
@@ -26,8 +27,12 @@ export function configurationOf(layers: Layers, runtime: AgentRuntime, lastGood?
   }
   return {
     kind: 'usable',
-    hash: cachedConfigHash(layers, runtime.spec.type),
-    warnings: [...layers.warnings, ...pastedValues(runtime.spec, 'spec')],
+    hash: workloadHash(layers, runtime),
+    warnings: [
+      ...layers.warnings,
+      ...pastedValues(runtime.spec, 'spec'),
+      ...resourceWarnings(runtime.spec.sidecarResources, effective.config.sidecarResources),
+    ],
     layers,
     shared: namespaceConfig(layers),
     effective,

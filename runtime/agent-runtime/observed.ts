@@ -66,7 +66,7 @@ export interface PodFacts {
 /** The configuration of the namespace with the AgentRuntime on top. */
 export interface Usable {
   readonly kind: 'usable';
-  /** The hash of all layers except the AgentRuntime. */
+  /** The hash of all layers except the AgentRuntime, of which only the sidecar's resources count (`workloadHash`). */
   readonly hash: string;
   readonly layers: Layers;
   /** The configuration without the AgentRuntime, as written to the namespace's ConfigMap. */

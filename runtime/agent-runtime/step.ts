@@ -140,15 +140,21 @@ function templateHash(facts: Facts, workload: Workload): TemplateHash | undefine
   if (present === undefined || isFixed || isCurrent(workload, present, status)) return { configHash, settled: present };
   const newPod = { configuration: facts.configuration, settings: present.podSettings };
   const isRestart = restartsPods(workload) && type === facts.runtime.spec.type;
-  const forMs = isRestart ? keepsPodsForMs(facts, workload, newPod) : 0;
+  const forMs = isRestart && !isResized(status, present) ? keepsPodsForMs(facts, workload, newPod) : 0;
   // Nothing is settled: a pod that misses a change is still restarted, and so are all by an older operator.
   if (forMs > 0) return { configHash, settled: undefined, afterMs: Number.isFinite(forMs) ? forMs : undefined };
   return { configHash: present.layersHash, settled: present };
 }
 
+/** No running pod can take other resources for its sidecar. */
+function isResized({ podSettings: had }: AgentRuntimeStatus, { podSettings }: Settled): boolean {
+  const name = 'resources.envoyProxy';
+  return had !== undefined && had[name] !== podSettings[name];
+}
+
 /**
  * True if the layers are unchanged since the hash was written or last compared, or if new pods would be the same. Pods thus never
- * restart for an AgentRuntime edit, or for a setting that is overridden, unused or unchanged in effect.
+ * restart for an AgentRuntime edit other than of `sidecarResources`, or for a setting that is overridden, unused or unchanged in effect.
  */
 function isCurrent(workload: Workload, { layersHash, podSettings }: Settled, status: AgentRuntimeStatus): boolean {
   const { configHash } = enrolled(workload);

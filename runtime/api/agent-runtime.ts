@@ -173,6 +173,34 @@ const Identity = Type.Object(
   { description: 'The identity of the workload, and which callers it accepts.' },
 );
 
+export const quantityPattern = '^[0-9]+(\\.[0-9]+)?([munkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$';
+
+const quantity = (description: string) =>
+  Type.Optional(Type.String({ maxLength: 32, pattern: quantityPattern, description }));
+const amounts = (description: string) =>
+  Type.Optional(
+    Type.Object(
+      {
+        cpu: quantity('CPU as a Kubernetes quantity in a string, for example 200m.'),
+        memory: quantity('Memory as a Kubernetes quantity in a string, for example 256Mi.'),
+      },
+      { description },
+    ),
+  );
+
+const SidecarResources = Type.Object(
+  {
+    requests: amounts(
+      'What the scheduler reserves for the container. An inherited limit below a request is raised to it.',
+    ),
+    limits: amounts('The most that the container may use. An inherited request above a limit is lowered to it.'),
+  },
+  {
+    description:
+      'Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Unlike other fields, a change restarts the workload’s pods.',
+  },
+);
+
 /** No field has a schema default, because that would always override the namespace's setting. */
 export const AgentRuntimeSpec = Type.Object(
   {
@@ -196,6 +224,7 @@ export const AgentRuntimeSpec = Type.Object(
       }),
     ),
     identity: Type.Optional(Identity),
+    sidecarResources: Type.Optional(SidecarResources),
     trace: Type.Optional(
       Type.Object(
         {

@@ -25,6 +25,8 @@ const fields: readonly (readonly [field: string, path: string])[] = [
   ['identity.clientRegistration.keycloak.url', 'identity.url'],
   ['identity.clientRegistration.keycloak.realm', 'identity.realm'],
   ['identity.clientRegistration.keycloak.adminCredentialsSecret', 'identity.adminCredentialsSecret'],
+  ['sidecarResources.requests', 'resources.envoyProxy.requests'],
+  ['sidecarResources.limits', 'resources.envoyProxy.limits'],
   ['trace.endpoint', 'trace.endpoint'],
   ['trace.protocol', 'trace.protocol'],
   ['trace.sampling.type', 'trace.sampling.type'],

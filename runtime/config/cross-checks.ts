@@ -49,6 +49,7 @@ export function agentRuntimeOver(layers: Layers, runtime: AgentRuntime): Layer<P
 const conflictRules: readonly ((config: PlatformConfig) => readonly Conflict[])[] = [
   portConflicts,
   limitConflicts,
+  boundConflicts,
   mtlsConflicts,
   registrationConflicts,
   tokenAudienceConflicts,
@@ -83,6 +84,15 @@ function limitConflicts({ resources }: PlatformConfig): readonly Conflict[] {
       ];
     }),
   );
+}
+
+function boundConflicts({ sidecarResources: { min, max } }: PlatformConfig): readonly Conflict[] {
+  return (['cpu', 'memory'] as const)
+    .filter((name) => isAbove(min[name], max[name]))
+    .map((name) => ({
+      paths: [`sidecarResources.min.${name}`, `sidecarResources.max.${name}`],
+      message: (where) => `the minimum ${min[name]} is above the maximum ${max[name]}; see also ${where}`,
+    }));
 }
 
 /** Each call to that host would be refused: it is never sent in plain HTTP instead. */

@@ -47,6 +47,10 @@ const effects: Readonly<Record<string, Effect | undefined>> = Object.freeze({
   'resources.spiffeHelper.limits': newPod,
   'resources.clientRegistration.requests': newPod,
   'resources.clientRegistration.limits': newPod,
+  'sidecarResources.min.cpu': noPod,
+  'sidecarResources.min.memory': noPod,
+  'sidecarResources.max.cpu': noPod,
+  'sidecarResources.max.memory': noPod,
   'authBridge.mode': newPod,
   'mtls.mode': live,
   // SPIRE changes with it. A rollout stops at the first pod without an identity; a live change would take it from all.
@@ -104,6 +108,8 @@ const effects: Readonly<Record<string, Effect | undefined>> = Object.freeze({
   'spec.type': newPod,
   'spec.targetRef': newPod,
   'spec.skills': noPod,
+  // It overrides single entries of a map, which is one setting above.
+  'spec.sidecarResources': newPod,
 });
 
 /** Of a setting or of something within one, such as `resources.envoyProxy.limits.cpu`. Undefined if there is no such setting. */

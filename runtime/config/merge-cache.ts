@@ -1,6 +1,8 @@
 /** Merged configurations and their hashes, memoized by the identity of their immutable inputs. */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
+import { canonicalJson } from '../encoding/canonical-json.ts';
+import { sha256Hex } from '../encoding/digest.ts';
 import { configHash } from './config-hash.ts';
 import { agentRuntimeOver } from './cross-checks.ts';
 import type { Effective, LayerProblem, Layers } from './layers.ts';
@@ -54,4 +56,17 @@ const hashes = perLayers((layers) =>
 
 export function cachedConfigHash(layers: Layers, type: AgentType): string {
   return hashes(layers)(type);
+}
+
+/**
+ * The hash for the template and the pods of one workload. It is that of the layers, unless the AgentRuntime sets its sidecar's
+ * resources: these are the only fields of an AgentRuntime whose change restarts pods.
+ */
+export function workloadHash(layers: Layers, runtime: AgentRuntime, type: AgentType = runtime.spec.type): string {
+  const ofLayers = cachedConfigHash(layers, type);
+  if (runtime.spec.sidecarResources === undefined) return ofLayers;
+  const effective = runtimeConfig(layers, runtime);
+  return 'message' in effective
+    ? ofLayers
+    : sha256Hex(canonicalJson([ofLayers, effective.config.resources.envoyProxy]));
 }

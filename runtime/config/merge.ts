@@ -7,6 +7,7 @@ import type { Effective, Layer, LayerSource, Layers } from './layers.ts';
 import { leavesOf, overlaid, type Section } from './overlay.ts';
 import { type FeatureGates, gateDefaults } from './schema/feature-gates.ts';
 import { compiledDefaults, type PartialConfig, type PlatformConfig } from './schema/platform.ts';
+import { fittedResources } from './sidecar-resources.ts';
 
 /** The origin of a value that no layer sets. */
 export const compiledIn: LayerSource = Object.freeze({ layer: 'default', where: 'compiled default' });
@@ -25,10 +26,18 @@ export function mergeLayers(layers: Layers, runtime?: AgentRuntime): Effective {
   const merged = merge(compiledDefaults as Section, config, '', origins);
   const gates = merge(gateDefaults as Section, layers.gates, `${gatesSection}.`, origins);
   return Object.freeze({
-    config: deepFreeze(merged) as PlatformConfig,
+    config: deepFreeze(withinBounds(merged as PlatformConfig, config)),
     gates: deepFreeze(gates) as FeatureGates,
     origins,
   });
+}
+
+/** Only what an AgentRuntime sets is bounded. */
+function withinBounds(merged: PlatformConfig, layers: readonly Layer<PartialConfig>[]): PlatformConfig {
+  const own = layers.find(({ source }) => source.layer === 'agent-runtime')?.values.resources?.envoyProxy;
+  if (own === undefined) return merged;
+  const envoyProxy = fittedResources(own, merged.resources.envoyProxy, merged.sidecarResources);
+  return { ...merged, resources: { ...merged.resources, envoyProxy } };
 }
 
 const defaultOrigins: readonly (readonly [path: string, source: LayerSource])[] = [

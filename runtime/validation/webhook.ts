@@ -3,14 +3,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { AgentCard } from '../api/agent-card.ts';
 import type { AgentRuntime } from '../api/agent-runtime.ts';
+import { known } from '../api/readable.ts';
 import { neverInjected } from '../api/system-namespaces.ts';
 import { isSameTarget } from '../api/target-ref.ts';
+import { namespaceConfig } from '../config/merge-cache.ts';
 import type { AdmissionDecision, AdmissionRequest, LiveReader, Webhook } from '../engine/types.ts';
 import { targetOf } from '../workload/cards/agent-cards.ts';
 import { rowOf } from '../workload/kinds.ts';
 import { winnerOf } from '../workload/precedence.ts';
 import { type ProtectionSources, runtimeWarnings } from './protection/gather.ts';
 import { agentCardRules, agentRuntimeRules, type Targeted, type ValidationRules } from './rules.ts';
+import { judgeResources } from './sidecar-resources.ts';
 
 export interface ValidatorOptions {
   /** Resources are listed live, since the cache may miss one that was just accepted. */
@@ -20,7 +23,7 @@ export interface ValidatorOptions {
 
 /**
  * Refuses a second AgentRuntime for a workload, and one in a namespace where no pod is ever injected. Given `settings`, it also
- * warns if the workload would not get the protection that it asks for.
+ * refuses sidecar resources outside the platform's bounds, and warns if the workload would not get the protection that it asks for.
  */
 export function createAgentRuntimeValidator(
   options: ValidatorOptions,
@@ -28,18 +31,21 @@ export function createAgentRuntimeValidator(
 ): Webhook<AgentRuntime> {
   const plain = validator(agentRuntimeRules, options);
   if (settings === undefined) return plain;
-  return {
-    ...plain,
-    review: async (request) => {
-      const decision = await plain.review(request);
-      const { object, namespace } = request;
-      if (object === undefined || decision.kind !== 'allow' || !acceptedSpec.includes(decision.reason)) return decision;
-      return {
-        ...decision,
-        warnings: [...(decision.warnings ?? []), ...(await runtimeWarnings(object, namespace, settings))],
-      };
-    },
-  };
+  return { ...plain, review: async (request) => againstSettings(await plain.review(request), request, settings) };
+}
+
+async function againstSettings(
+  decision: AdmissionDecision<AgentRuntime>,
+  { object, oldObject, namespace }: AdmissionRequest<AgentRuntime>,
+  settings: ProtectionSources,
+): Promise<AdmissionDecision<AgentRuntime>> {
+  if (object === undefined || decision.kind !== 'allow' || !acceptedSpec.includes(decision.reason)) return decision;
+  const layers = known(() => settings.layers.lastGood(settings.reader, namespace));
+  const bounds = layers?.problems.length === 0 ? namespaceConfig(layers).config.sidecarResources : undefined;
+  const { refusal, warnings } = judgeResources(object, oldObject, bounds);
+  if (refusal !== undefined) return deny('SpecRefused', refusal);
+  const unprotected = await runtimeWarnings(object, namespace, settings);
+  return { ...decision, warnings: [...(decision.warnings ?? []), ...warnings, ...unprotected] };
 }
 
 /** The reasons with which a new or changed spec is admitted. */

@@ -24,6 +24,10 @@ const unset: Readonly<Record<string, string>> = {
   'AgentRuntime spec.identity.clientRegistration.keycloak.adminCredentialsSecret': inherited(
     'identity.adminCredentialsSecret',
   ),
+  'AgentRuntime spec.sidecarResources.requests.cpu': inherited('resources.envoyProxy.requests'),
+  'AgentRuntime spec.sidecarResources.requests.memory': inherited('resources.envoyProxy.requests'),
+  'AgentRuntime spec.sidecarResources.limits.cpu': inherited('resources.envoyProxy.limits'),
+  'AgentRuntime spec.sidecarResources.limits.memory': inherited('resources.envoyProxy.limits'),
   'AgentRuntime spec.trace.endpoint': inherited('trace.endpoint'),
   'AgentRuntime spec.trace.protocol': inherited('trace.protocol'),
   'AgentRuntime spec.trace.sampling.type': inherited('trace.sampling.type'),

@@ -72,6 +72,7 @@ test('every field of the spec is a prop, and what is rendered fits the schema', 
     authBridgeMode: 'proxy-sidecar',
     mtlsMode: 'strict',
     skills: ['forecast'],
+    sidecarResources: { requests: { cpu: '200m' }, limits: { memory: '1Gi' } },
     identity: {
       spiffe: { trustDomain: 'prod.example' },
       allowedAudiences: ['a'],

@@ -8,7 +8,7 @@ import { podOwner } from '../../authbridge/gather.ts';
 import { judge } from '../../authbridge/judge.ts';
 import { templateMalformation } from '../../authbridge/shape.ts';
 import type { Layers } from '../../config/layers.ts';
-import { cachedConfigHash } from '../../config/merge-cache.ts';
+import { workloadHash } from '../../config/merge-cache.ts';
 import { isObject, member } from '../../encoding/json.ts';
 import { mergePatched } from '../../encoding/merge-patch.ts';
 import type { KubeObject } from '../../engine/types.ts';
@@ -72,9 +72,10 @@ function cannotBeLabelled(object: KubeObject, row: WorkloadRow): boolean {
 }
 
 /** Adds our labels and hash as the operator does. */
-function enrol(object: KubeObject, row: WorkloadRow, { spec: { type } }: AgentRuntime, layers: Layers): KubeObject {
+function enrol(object: KubeObject, row: WorkloadRow, runtime: AgentRuntime, layers: Layers): KubeObject {
+  const { type } = runtime.spec;
   const managedBy = takesManagedBy(workloadOf(row, object));
-  return mergePatched(object, statement(row, { type, configHash: cachedConfigHash(layers, type), managedBy }));
+  return mergePatched(object, statement(row, { type, configHash: workloadHash(layers, runtime), managedBy }));
 }
 
 /** Copies the injected annotations and spec back to the template, without the pod's temporary name. */

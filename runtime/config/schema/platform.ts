@@ -9,6 +9,7 @@ import {
   LoginScopes,
   mtlsModes,
   OpenPostPaths,
+  quantityPattern,
   Realm,
   TaskMinutes,
   TrustDomain,
@@ -49,7 +50,7 @@ const SocketPath = Type.String({
 const Port = Type.Integer({ minimum: 1024, maximum: 65535 });
 export const Quantity = Type.String({
   maxLength: 32,
-  pattern: '^[0-9]+(\\.[0-9]+)?([munkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$',
+  pattern: quantityPattern,
   description: 'A Kubernetes quantity, for example 50m, 2 or 128Mi.',
 });
 /** Requests or limits. A quantity that Kubernetes would refuse would keep every pod from starting, so it is refused here. */
@@ -63,6 +64,12 @@ const Resources = Type.Object({
   requests: Quantities,
   /** Resource limits of the container. */
   limits: Quantities,
+});
+const Bound = Type.Object({
+  /** The bound for CPU. */
+  cpu: Quantity,
+  /** The bound for memory. */
+  memory: Quantity,
 });
 /** How an agent authenticates as an OAuth client. */
 export const clientAuthMethods = ['client-secret', 'spiffe', 'service-account'] as const;
@@ -118,6 +125,13 @@ export const PlatformConfig = Type.Object({
     spiffeHelper: Resources,
     /** Resources of the container `client-registration`. */
     clientRegistration: Resources,
+  }),
+  /** The bounds for each request and limit that an AgentRuntime sets in its `sidecarResources`. */
+  sidecarResources: Type.Object({
+    /** The smallest values that an AgentRuntime may set. */
+    min: Bound,
+    /** The largest values that an AgentRuntime may set. If a bound is lowered later, the workloads above it are restarted with the bound. */
+    max: Bound,
   }),
   /** How traffic reaches the proxy. */
   authBridge: Type.Object({
@@ -265,6 +279,7 @@ export const compiledDefaults: PlatformConfig = deepFreeze<PlatformConfig>({
     spiffeHelper: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '128Mi' } },
     clientRegistration: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '128Mi' } },
   },
+  sidecarResources: { min: { cpu: '10m', memory: '64Mi' }, max: { cpu: '2', memory: '2Gi' } },
   authBridge: { mode: 'envoy-sidecar' },
   mtls: { mode: 'permissive' },
   spiffe: { trustDomain: 'cluster.local', socketPath: 'unix:///run/spire/agent-sockets/agent.sock', volume: 'csi' },
@@ -295,7 +310,7 @@ export const compiledDefaults: PlatformConfig = deepFreeze<PlatformConfig>({
   rollout: { maxConcurrentWorkloads: 10, paused: false, deadlineSeconds: 600 },
 });
 
-/** Settings that a namespace may not set: images, the proxy's uid and ports, the mounted node folder, scrapers, DNS, registrars, the bound on spans, audit lines and the rollout pace. */
+/** Settings that a namespace may not set: images, the proxy's uid and ports, the mounted node folder, scrapers, DNS, registrars, the bounds on spans and on sidecars' resources, audit lines and the rollout pace. */
 export const platformOnly = [
   'images',
   'proxy.uid',
@@ -310,8 +325,9 @@ export const platformOnly = [
   'oauthClients.await',
   'trace.maxSpansPerSecond',
   'audit',
+  'sidecarResources',
   'rollout',
 ] as const;
 
-/** Sections that change no pod and therefore are in no hash. */
-export const sectionsNotAffectingPods = ['rollout', 'networkPolicy', 'oauthClients'] as const;
+/** Sections that change no pod by themselves and therefore are in no hash. */
+export const sectionsNotAffectingPods = ['rollout', 'networkPolicy', 'oauthClients', 'sidecarResources'] as const;

@@ -50,7 +50,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
     reasons: {
       ConfigResolved: 'Every layer was read.',
       ConfigWarning:
-        'Valid, but probably a mistake: two namespace-defaults ConfigMaps, of which the first by name is used, or a value with curly quotes or an invisible character. The message says what to correct.',
+        'Valid, but probably a mistake: two namespace-defaults ConfigMaps, of which the first by name is used, a value with curly quotes or an invisible character, or `sidecarResources` outside the bounds that the platform now sets. The message says what to correct.',
       ConfigInvalid:
         'A layer cannot be used. The message names ConfigMap, key, line and path. Nothing running changes until it is corrected.',
       ConfigUnavailable: 'A layer cannot be read; the operator retries.',
@@ -91,7 +91,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       PodsWithoutSidecars:
         'Pods run without sidecars. If the message names them, they were created while the webhook was unreachable: delete them. If it names another controller, such as an Argo Rollout, that one copies the template. Otherwise they predate the enrolment and are not replaced, because the Deployment is paused, the update strategy is manual, or a new pod does not become ready.',
       PodsOutdated:
-        'Pods have other settings than new ones get, and cannot take them while they run: only a new pod takes the setting, or their sidecars are older or have no connection to the operator. An edit of the AgentRuntime restarts nothing. The message names the settings, and the command that replaces the pods.',
+        'Pods have other settings than new ones get, and cannot take them while they run: only a new pod takes the setting, or their sidecars are older or have no connection to the operator. An edit of the AgentRuntime restarts nothing, unless it changes `sidecarResources`. The message names the settings, and the command that replaces the pods.',
       OlderDefaults:
         'These pods were built with the compiled defaults of another release; nothing to do, their successors take the new ones.',
       InjectionOff:
