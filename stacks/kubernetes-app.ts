@@ -1,52 +1,34 @@
 /** Registers each object of a cdk8s app as a Pulumi resource, in dependency order. */
 
-import {
-  ComponentResource,
-  type ComponentResourceOptions,
-  CustomResource,
-  type CustomResourceOptions,
-  getProject,
-  getStack,
-} from '@pulumi/pulumi';
+import { type ComponentResourceOptions, type CustomResource, log } from '@pulumi/pulumi';
 import { type App, Chart } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Type } from 'typebox';
 import { NamespaceName } from '../constructs/props/prop-schemas.ts';
 import { propViolations, sentence } from '../constructs/props/refusal.ts';
+import { takeWarnings, warningText } from '../constructs/warnings.ts';
 import type { Violation } from '../runtime/config/violation.ts';
-import { type Placed, placementOf } from './placement.ts';
+import { registerObjects, ServingComponent, type Treatment, treatmentSchemas } from './kubernetes-objects.ts';
+import { placementOf } from './placement.ts';
 import type { PlatformFacts } from './platform-facts.ts';
 import { warnWithoutUpsert } from './provider-options.ts';
-import { ClusterSettings } from './settings-schema.ts';
-import type { Manifest } from './tree.ts';
-import { waitConditions } from './wait-for.ts';
+import { isBesideOperator } from './tree.ts';
 
 export { providerOptions } from './provider-options.ts';
 
 /** Arguments of `KubernetesApp`. */
-export interface KubernetesAppArgs {
+export interface KubernetesAppArgs extends Treatment {
   /** The app; it is synthesized and checked here. */
   readonly app: App;
   /**
-   * Release of the Kubernetes provider.
-   * @default that of the installed `@pulumi/kubernetes`
+   * Whether the agents' platform has its own Keycloak. Its first start may then take five minutes, whereas another
+   * identity provider that does not answer fails the update within one.
+   * @default whether the app installs that Keycloak
    */
-  readonly providerVersion?: string | undefined;
+  readonly keycloak?: boolean | undefined;
   /**
-   * Take over fields of existing objects from other field managers. Otherwise such a conflict is an error.
-   * @default false
-   */
-  readonly adopt?: boolean | undefined;
-  /**
-   * Wait until workloads run, webhooks can be called and AgentRuntimes are Ready. Set to false for a cluster without
-   * nodes.
-   * @default true
-   */
-  readonly await?: boolean | undefined;
-  /**
-   * Which workloads the platform injects. For these, Pulumi waits until every pod runs with its sidecars. An opt-out
-   * label on a pod template in the app is detected automatically.
-   * @default agents only, as with the default feature gates
+   * Has no effect any more, because the cluster tells which workloads the platform injects.
+   * @default none
    */
   readonly injects?: PlatformFacts['injects'] | undefined;
 }
@@ -58,87 +40,48 @@ export interface KubernetesAppArgs {
  * settings are added as `pulumi.com/…` annotations, which the plain YAML does not have. Give its provider the
  * exported `providerOptions`; it warns if `upsertExistingObjects` is off.
  */
-export class KubernetesApp extends ComponentResource {
-  /** The URNs of all objects, in order of registration. */
+export class KubernetesApp extends ServingComponent {
+  /** The URNs of all objects, in order of registration. They resolve when the app's agents serve. */
   readonly urns: readonly CustomResource['urn'][];
 
   /** Throws before registering anything if an argument is invalid or the app fails synthesis. */
   constructor(name: string, args: KubernetesAppArgs, opts: ComponentResourceOptions = {}) {
     refuseArgs(name, args);
-    const all = placementOf(args.app);
+    const { warnings, all } = synthesized(name, args.app);
     super('rossoctl:stacks:KubernetesApp', name, {}, opts);
+    for (const warning of warnings) void log.warn(warningText(warning), this);
     warnWithoutUpsert(this, args.providerVersion);
-    const made = new Map<Placed, KubernetesObject>();
-    const conditionOf = waitConditions(
-      all.map(({ manifest }) => manifest),
-      args.injects ?? { agent: true, tool: false },
-    );
-    for (const placed of all) {
-      const dependsOn = placed.after.flatMap((other) => made.get(other) ?? []);
-      const { manifest, isShared } = placed;
-      const options = {
-        parent: this,
-        dependsOn,
-        retainOnDelete: isShared,
-        ...(args.providerVersion && { version: args.providerVersion }),
-      };
-      made.set(placed, new KubernetesObject(annotated(manifest, conditionOf(manifest), args), options));
-    }
-    this.urns = [...made.values()].map(({ urn }) => urn);
-    this.registerOutputs({ objects: made.size });
+    const hasKeycloak = args.keycloak ?? all.some(({ manifest }) => isBesideOperator(manifest));
+    const { resources, served } = registerObjects(this, all, {
+      ...args,
+      customTimeouts: opts.customTimeouts,
+      hasKeycloak,
+    });
+    this.completesWith(served);
+    this.urns = resources.map(({ urn }) => urn.apply((value) => served.then(() => value)));
+    this.registerOutputs({ objects: served.then(() => resources.length) });
   }
 }
 
-class KubernetesObject extends CustomResource {
-  constructor(manifest: Manifest, options: CustomResourceOptions) {
-    super(typeOf(manifest), nameOf(manifest), { ...manifest }, options);
+function synthesized(name: string, app: App) {
+  try {
+    return { warnings: takeWarnings(app), all: placementOf(app) };
+  } catch (cause) {
+    // An ApiObject takes any value, and cdk8s names the class of one that it cannot render.
+    if (!(cause instanceof Error && cause.message.includes("'OutputImpl'"))) throw cause;
+    const remedy = 'A cdk8s app holds only plain values. Use the components of rossoctl/pulumi, which accept Outputs';
+    throw new Error(`KubernetesApp ${name}: an object of the app holds a Pulumi Output. ${remedy}.\n${cause.message}`, {
+      cause,
+    });
   }
 }
 
-function typeOf({ apiVersion, kind }: Manifest): string {
-  return `kubernetes:${apiVersion.includes('/') ? apiVersion : `core/${apiVersion}`}:${kind}`;
-}
-
-function nameOf({ metadata: { namespace, name } }: Manifest): string {
-  return namespace === undefined ? name : `${namespace}/${name}`;
-}
-
-/** The provider's own timeout for a Deployment. */
-const timeoutSeconds = '600';
-
-/**
- * One field manager per stack. By default the provider generates one per resource, so a run after an interrupted one
- * would conflict with its own objects. Two stacks that claim the same object still conflict.
- */
-function fieldManager(): string {
-  return `pulumi-${getProject()}-${getStack()}`.slice(0, 128);
-}
-
-function annotated(
-  manifest: Manifest,
-  condition: string | undefined,
-  { adopt = false, await: waits = true }: KubernetesAppArgs,
-): Manifest {
-  const hints = {
-    'pulumi.com/patchFieldManager': fieldManager(),
-    ...(adopt ? { 'pulumi.com/patchForce': 'true' } : {}),
-    ...(waits ? {} : { 'pulumi.com/skipAwait': 'true' }),
-    ...(waits && condition !== undefined
-      ? { 'pulumi.com/waitFor': condition, 'pulumi.com/timeoutSeconds': timeoutSeconds }
-      : {}),
-  };
-  const { metadata } = manifest;
-  return { ...manifest, metadata: { ...metadata, annotations: { ...metadata.annotations, ...hints } } };
-}
-
-const { providerVersion, adopt, await: waits } = ClusterSettings.properties;
 const optional = Type.Optional;
 
 const Args = Type.Object({
   app: optional(Type.Unsafe<unknown>({})),
-  providerVersion,
-  adopt,
-  await: waits,
+  ...treatmentSchemas,
+  keycloak: optional(Type.Boolean()),
   injects: optional(
     Type.Object({
       agent: optional(Type.Boolean()),

@@ -2,6 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { writeBusyboxImage } from '../../examples/demo/busybox-image.ts';
+import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Deployment } from '../../runtime/api/kubernetes.ts';
 import { install } from '../../runtime/api/names.ts';
@@ -9,6 +11,9 @@ import { findInstalledObjects, textOf } from '../../runtime/operator/install/ins
 import { isReady } from '../../runtime/workload/pods.ts';
 import { buildApp } from '../../stacks/app.ts';
 import { manifestsOf } from '../../stacks/tree.ts';
+import { loadImage } from '../lab/load-image.ts';
+import { ensureBusybox } from '../lab/node/debian-program.ts';
+import { reportToStderr } from '../lab/progress.ts';
 import { canRunNode } from '../lab/up.ts';
 import { agentImage, localPlatform, startNode } from '../node-cluster/node-bed.ts';
 import { eventually } from '../support/engine-bed.ts';
@@ -19,6 +24,13 @@ import { needyNamespaces, testNeedyWorkloads } from './needy.ts';
 import { type Stack, startProject } from './project.ts';
 
 const skip = !canRunNode() && 'a node needs root on Linux';
+
+/** A stand-in for the sidecar that also answers the operator, because `up` waits for that report. */
+const reportingSidecar = {
+  tag: 'lab.local/rossoctl-sidecar:dev',
+  command: '[ "$0" = proxy-init ] || exec httpd -f -p "$HEALTH_PORT" -h /www',
+  files: { 'www/readyz': '{"checks":[],"listening":[8080]}', 'www/healthz': 'ok\n' },
+};
 
 const weather = {
   image: agentImage,
@@ -41,6 +53,7 @@ describe('stacks on a node', { skip }, () => {
   let platform: Stack;
   before(async () => {
     node = await startNode();
+    await loadImage(node.name, writeBusyboxImage(await ensureBusybox(reportToStderr), node.folder, reportingSidecar));
     project = await startProject({ dir: node.folder, kubeconfig: node.kubeconfig, hasNodes: true });
     const { namespaces = [], ...local } = localPlatform();
     platform = await project.stack('local', {
@@ -60,10 +73,27 @@ describe('stacks on a node', { skip }, () => {
 
   describe('workloads that need their sidecars', { concurrency: true }, () => testNeedyWorkloads(() => node));
 
+  test('a missing image fails up with the sentence of status, and up succeeds once the image is corrected', async () => {
+    const teamOf = (image: string) => ({
+      agents: { platform: 'local', namespace: 'team1', agents: { broken: { ...weather, image } } },
+    });
+    const team = await project.stack('broken', teamOf('lab.local/missing:1'));
+    await assert.rejects(
+      team.run('up'),
+      /error: team1\/broken does not work: PodsReady \(ImagePullFailed\): Pod broken-\S+: the image of container agent cannot be pulled/,
+    );
+    team.configure(teamOf(agentImage));
+    assert.equal((await team.run('up'))['updated'], 1, 'the failed update has recorded all its objects');
+    await team.run('destroy');
+  });
+
   test('one up for a team, no change afterwards, and a destroy that ends by itself and leaves only what is not ours', async () => {
     const { client } = node;
     const team = await project.stack('team1', { agents: { platform: 'local', namespace: 'team1', agents: fleet } });
     await team.run('up');
+    const { status: served } = await client.get(kinds.agentRuntime, { namespace: 'team1', name: 'weather' });
+    const holds = ['TokensReady', 'ServiceReady'].map((type) => conditionOf(served, type)?.status);
+    assert.deepEqual(holds, ['True', 'True'], 'up ends when a call would work');
     const deployments = await client.list<Deployment>(kinds.deployment, { namespace: 'team1' });
     assert.equal(deployments.items.length, 5);
     for (const each of deployments.items) {

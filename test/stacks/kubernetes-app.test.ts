@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import test, { before } from 'node:test';
 import { Provider, type ProviderArgs } from '@pulumi/kubernetes/provider.js';
-import { type ComponentResourceOptions, runtime } from '@pulumi/pulumi';
-import { App, Chart } from 'cdk8s';
+import { type ComponentResourceOptions, output, runtime } from '@pulumi/pulumi';
+import { ApiObject, App, Chart } from 'cdk8s';
 import { Agent, Tool } from '../../constructs/index.ts';
 import { environments } from '../../stacks/environments.ts';
 import { KubernetesApp, type KubernetesAppArgs, providerOptions } from '../../stacks/kubernetes-app.ts';
@@ -95,22 +95,19 @@ test('annotations tell Pulumi what to wait for, or not to wait, and to take over
   assert.deepEqual(await hintsOf({ adopt: true }, 'ServiceAccount'), { ...manager, 'pulumi.com/patchForce': 'true' });
 });
 
-test('Pulumi waits for sidecars only where they are injected', async () => {
+test('the provider waits for no pod of an agent, so that a broken one can end the update', async () => {
   const chart = new Chart(new App(), 'team', { namespace: 'team1' });
   new Agent(chart, 'weather', { image: 'example.test/weather:1' });
-  new Agent(chart, 'bare', { image: 'example.test/bare:1', labels: { 'rossoctl.io/inject': 'disabled' } });
   new Tool(chart, 'search', { image: 'example.test/search:1' });
-  const waits = async (args: Omit<KubernetesAppArgs, 'app'>) => {
-    const all = (await registeredBy({ app: App.of(chart), ...args })).filter(
-      ({ inputs }) => inputs.kind === 'AgentRuntime',
-    );
-    return all
-      .filter(({ inputs: { metadata } }) => metadata.annotations?.['pulumi.com/waitFor']?.includes('PodsInjected'))
-      .map(({ inputs: { metadata } }) => metadata.name);
-  };
-  assert.deepEqual(await waits({}), ['weather']);
-  assert.deepEqual(await waits({ injects: { agent: false, tool: true } }), ['search']);
-  assert.deepEqual(await waits({ await: false }), []);
+  const waits = (await registeredBy({ app: App.of(chart) })).map(
+    ({ inputs: { kind, metadata } }) => `${kind} ${metadata.annotations?.['pulumi.com/waitFor']}`,
+  );
+  assert.deepEqual([...new Set(waits)].sort(), [
+    'AgentRuntime jsonpath={.status.phase}',
+    'Deployment jsonpath={.metadata.uid}',
+    'Service jsonpath={.metadata.uid}',
+    'ServiceAccount undefined',
+  ]);
 });
 
 const agent = (id: string) => {
@@ -130,6 +127,7 @@ const unfit: readonly (readonly [what: string, args: unknown, says: RegExp])[] =
     /mine: adpot: unknown key; did you mean adopt\?/,
   ],
   ['a resource option', { app: agent('a').app, providers: {} }, /mine: providers: unknown key; allowed are app, /],
+  ['a timeout without a unit', { app: agent('a').app, timeout: '60' }, /mine: timeout: "60" is not allowed; .* 90s/],
   ['text for a switch', { app: agent('a').app, await: 'false' }, /mine: await: /],
   [
     'a release that is invalid',
@@ -154,6 +152,17 @@ test('refused before anything is registered: what synthesis refuses', () => {
   const { app, chart } = agent('a');
   new Agent(chart, 'again', { image: 'example.test/weather:1', name: 'weather' });
   assert.throws(() => new KubernetesApp('mine', { app }), /are made 2 times, by a\/weather and a\/again/);
+});
+
+test('refused before anything is registered: an Output in an object of the app', () => {
+  const { app, chart } = agent('a');
+  new ApiObject(chart, 'own', {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'own' },
+    data: { key: output('x') },
+  });
+  assert.throws(() => new KubernetesApp('mine', { app }), /holds a Pulumi Output\. .* components of rossoctl\/pulumi/);
 });
 
 interface Setup {

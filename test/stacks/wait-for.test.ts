@@ -1,116 +1,67 @@
-/** What Pulumi waits for on each AgentRuntime. A healthy workload must always satisfy it. */
+/** What the Kubernetes provider waits for. No condition may depend on an agent's pods. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Manifest } from '../../stacks/tree.ts';
-import { waitConditions } from '../../stacks/wait-for.ts';
+import { enrollingIn, waitConditions } from '../../stacks/wait-for.ts';
 
-const everywhere = { agent: true, tool: false };
+const exists = 'jsonpath={.metadata.uid}';
+const metadata = { namespace: 'team1', name: 'w' };
+const template = { metadata: { labels: { app: 'w', tier: 'front' } } };
 
-/** The expression for an AgentRuntime whose target is in the app, and is created after it. */
-const ahead = (type: string) =>
-  `jsonpath={.status.conditions[?(@.type == "${type}" && @.status == "True") || (@.type == "Ready" && @.reason == "TargetNotFound")]}`;
-const injected = (others: string) =>
-  `jsonpath={.status.conditions[?(@.type == "PodsInjected" && @.status == "True") || (${others})]}`;
-const both = JSON.stringify([ahead('Ready'), injected('@.reason == "TargetNotFound" || @.reason == "PodsOutdated"')]);
-const ready = ahead('Ready');
-/** The expression for one whose target is created elsewhere. */
-const bothThere = JSON.stringify([
-  'condition=Ready',
-  injected('@.type == "PodsInjected" && @.reason == "PodsOutdated"'),
-]);
-const readyThere = 'condition=Ready';
-
-function workload(kind: string, spec: object = {}): Manifest {
+function workload(kind: string, namespace = 'team1'): Manifest {
   const apiVersion = kind.endsWith('Job') ? 'batch/v1' : 'apps/v1';
-  return Object.assign({ apiVersion, kind, metadata: { namespace: 'team1', name: 'w' } }, { spec });
+  const spec = kind === 'CronJob' ? { jobTemplate: { spec: { template } } } : { template };
+  return Object.assign({ apiVersion, kind, metadata: { ...metadata, namespace } }, { spec });
 }
 
-function runtimeOf({ apiVersion, kind, metadata }: Manifest, type = 'agent'): Manifest {
-  const spec = { type, targetRef: { apiVersion, kind, name: metadata.name } };
+function runtimeOf({ apiVersion, kind }: Manifest): Manifest {
+  const spec = { type: 'agent', targetRef: { apiVersion, kind, name: 'w' } };
   return Object.assign({ apiVersion: 'agent.rossoctl.dev/v1alpha1', kind: 'AgentRuntime', metadata }, { spec });
 }
 
-const off = { metadata: { labels: { 'rossoctl.io/inject': 'disabled' } } };
-const hash = 'jsonpath={.spec.template.metadata.annotations["rossoctl.io/config-hash"]}';
-const hashOfRuns = hash.replace('.spec.', '.spec.jobTemplate.spec.');
-const rolledOut = {
-  Deployment: [
-    'jsonpath={.status.observedGeneration}',
-    'jsonpath={$[?$.spec.replicas == 0 || $.status.replicas == $.spec.replicas]}',
-    'jsonpath={$[?$.status.updatedReplicas == $.status.replicas]}',
-    'jsonpath={$[?$.status.availableReplicas == $.status.replicas]}',
-  ],
-  StatefulSet: [
-    'jsonpath={.status.observedGeneration}',
-    'jsonpath={$[?$.spec.replicas == 0 || $.status.updateRevision == $.status.currentRevision]}',
-    'jsonpath={$[?$.spec.replicas == 0 || $.status.readyReplicas == $.spec.replicas]}',
-  ],
-  DaemonSet: [
-    'jsonpath={.status.observedGeneration}',
-    'jsonpath={$[?$.status.desiredNumberScheduled == 0 || $.status.updatedNumberScheduled == $.status.desiredNumberScheduled]}',
-    'jsonpath={$[?$.status.desiredNumberScheduled == 0 || $.status.numberAvailable == $.status.desiredNumberScheduled]}',
-  ],
-  Job: ['jsonpath={$[?$.spec.suspend == true || $.status.conditions[?@.type == "Complete" && @.status == "True"]]}'],
-};
-const rolling = { updateStrategy: { type: 'RollingUpdate' } };
-const inPart = { updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: 2 } } };
-const optsOut = { jobTemplate: { spec: { template: off } } };
+const conditionIn = (app: readonly Manifest[], object: Manifest) => waitConditions(enrollingIn(app))(object);
 
-const rows: readonly (readonly [what: string, workload: Manifest, waits: string, itself: readonly string[]])[] = [
-  ['a Deployment', workload('Deployment'), both, [hash, ...rolledOut.Deployment]],
-  ['a StatefulSet', workload('StatefulSet', rolling), both, [hash, ...rolledOut.StatefulSet]],
-  ['a DaemonSet', workload('DaemonSet'), both, [hash, ...rolledOut.DaemonSet]],
-  ['a Deployment that opts out', workload('Deployment', { template: off }), ready, [hash, ...rolledOut.Deployment]],
-  ['a CronJob, whose runs under way stay as they are', workload('CronJob'), ready, [hashOfRuns]],
-  ['a CronJob that opts out', workload('CronJob', optsOut), ready, [hashOfRuns]],
-  ['a Job', workload('Job', { suspend: true }), ready, [hash, ...rolledOut.Job]],
-  ['a paused Deployment', workload('Deployment', { paused: true }), ready, [hash]],
-  [
-    'a StatefulSet that waits for a person',
-    workload('StatefulSet', { updateStrategy: { type: 'OnDelete' } }),
-    ready,
-    [hash],
-  ],
-  ['a StatefulSet that is rolled in part', workload('StatefulSet', inPart), ready, [hash]],
-];
-for (const [what, object, waits, itself] of rows) {
-  test(`${what}: the wait conditions of the AgentRuntime and of the workload`, () => {
+for (const kind of ['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob']) {
+  test(`an enrolled ${kind} only has to exist; the provider waits in its own way for one that nobody enrols`, () => {
+    const object = workload(kind);
     const runtime = runtimeOf(object);
-    const conditionOf = waitConditions([object, runtime], everywhere);
-    assert.equal(conditionOf(runtime), waits);
-    assert.equal(conditionOf(object), itself.length === 1 ? itself[0] : JSON.stringify(itself));
-    assert.equal(
-      waitConditions([object], everywhere)(object),
-      undefined,
-      'the provider knows how to wait for what nobody enrols',
-    );
+    assert.equal(conditionIn([object, runtime], object), exists);
+    assert.equal(conditionIn([object, runtime], runtime), 'jsonpath={.status.phase}');
+    assert.equal(conditionIn([object], object), undefined);
   });
 }
 
-test('no expression has a single =, which the provider takes for the end of the path', () => {
-  for (const [, object] of rows) {
-    const runtime = runtimeOf(object);
-    for (const each of [object, runtime]) {
-      const text = (waitConditions([object, runtime], everywhere)(each) ?? '').replaceAll('jsonpath=', '');
-      assert.doesNotMatch(text, /(?<!=)=(?!=)/);
-    }
-  }
+test('a workload of the same name in another namespace is not the target', () => {
+  const namesake = workload('Deployment', 'team2');
+  const runtime = runtimeOf(namesake);
+  assert.deepEqual(enrollingIn([namesake, runtime]), [{ runtime, workload: undefined }]);
 });
 
-test('a target that is created elsewhere or is in another namespace does not relax the wait', () => {
-  const runtime = runtimeOf(workload('Deployment'));
-  assert.equal(waitConditions([runtime], everywhere)(runtime), bothThere);
-  const namesake = { ...workload('Deployment', { template: off }), metadata: { namespace: 'team2', name: 'w' } };
-  assert.equal(waitConditions([namesake, runtime], everywhere)(runtime), bothThere);
-});
+const services: readonly (readonly [what: string, spec: object, condition: string | undefined, namespace?: string])[] =
+  [
+    ['selects an agent', { selector: { app: 'w' } }, exists],
+    [
+      'is a load balancer for an agent',
+      { selector: { app: 'w' }, type: 'LoadBalancer' },
+      'jsonpath={.status.loadBalancer.ingress}',
+    ],
+    ['selects other pods', { selector: { app: 'w', tier: 'back' } }, undefined],
+    ['has no selector', {}, undefined],
+    ['is in another namespace', { selector: { app: 'w' } }, undefined, 'team2'],
+  ];
+for (const [what, spec, condition, namespace = 'team1'] of services) {
+  test(`a Service that ${what}`, () => {
+    const service = Object.assign({ apiVersion: 'v1', kind: 'Service', metadata: { name: 's', namespace } }, { spec });
+    const object = workload('Deployment');
+    assert.equal(conditionIn([object, runtimeOf(object), service], service), condition);
+  });
+}
 
-test('tools, kill switches and namespaces that do not opt in: as the platform says', () => {
-  const tool = runtimeOf(workload('Deployment'), 'tool');
-  const agent = runtimeOf(workload('Deployment'));
-  assert.equal(waitConditions([], everywhere)(tool), readyThere);
-  assert.equal(waitConditions([], { agent: true, tool: true })(tool), bothThere);
-  assert.equal(waitConditions([], { agent: false, tool: false })(agent), readyThere);
-  assert.equal(waitConditions([], { ...everywhere, namespaces: ['team1'] })(agent), bothThere);
-  assert.equal(waitConditions([], { ...everywhere, namespaces: ['other'] })(agent), readyThere);
+test('Keycloak’s Service and claim only have to exist, and the provider waits for its pod', () => {
+  const own = { namespace: 'rossoctl-system', name: 'k', labels: { 'app.kubernetes.io/name': 'rossoctl-keycloak' } };
+  const conditions = ['Service', 'PersistentVolumeClaim', 'Deployment'].map((kind) =>
+    conditionIn([], { apiVersion: 'v1', kind, metadata: own }),
+  );
+  assert.deepEqual(conditions, [exists, exists, undefined]);
 });

@@ -13,8 +13,12 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export interface KubeconfigSource {
   /** One file. Default: the files of `KUBECONFIG`, else `~/.kube/config`. */
   readonly path?: string | undefined;
+  /** The text of a kubeconfig, instead of a file. */
+  readonly text?: string | undefined;
   /** Default: the current context. */
   readonly context?: string | undefined;
+  /** Default: the context's cluster. */
+  readonly cluster?: string | undefined;
   /** For `KUBECONFIG`, the proxy variables and login plugins. */
   readonly env: Environment;
 }
@@ -35,7 +39,7 @@ export function readContext(source: KubeconfigSource): Context {
   const name = source.context || files.map((file) => file.text('current-context')).find(Boolean);
   const context = entryOf(files, 'context', name);
   if (name === undefined || context === undefined) throw noContext(files, name, source);
-  const cluster = entryOf(files, 'cluster', context.text('cluster'));
+  const cluster = entryOf(files, 'cluster', source.cluster || context.text('cluster'));
   if (cluster === undefined) throw missing(context, 'cluster');
   const server = serverOf(cluster);
   const user = entryOf(files, 'user', context.text('user'));
@@ -46,7 +50,8 @@ export function readContext(source: KubeconfigSource): Context {
 }
 
 /** Skips files that do not exist, unless none does. */
-function readFiles({ path, env }: KubeconfigSource): readonly Section[] {
+function readFiles({ path, text, env }: KubeconfigSource): readonly Section[] {
+  if (text !== undefined) return [new Section('(given as text)', '', parseKubeconfig(Buffer.from(text)))];
   const listed = path ? [path] : (env['KUBECONFIG'] ?? '').split(delimiter).filter(Boolean);
   const paths = listed.length > 0 ? [...new Set(listed)] : [join(homedir(), '.kube', 'config')];
   const unusable = (what: string, cause: unknown) =>

@@ -1,0 +1,193 @@
+/** Registers Kubernetes objects as the children of a Pulumi component, in their order, and waits for the agents among them. */
+
+import {
+  ComponentResource,
+  CustomResource,
+  type CustomResourceOptions,
+  type CustomTimeouts,
+  getProject,
+  getStack,
+  type Inputs,
+  log,
+  type Resource,
+} from '@pulumi/pulumi';
+import { Type } from 'typebox';
+import { durationPattern, parseDuration } from '../runtime/encoding/duration.ts';
+import { withoutUndefined } from '../runtime/encoding/json.ts';
+import type { Placed } from './placement.ts';
+import { canReadCluster, isRealUpdate, type ObjectResource, serving, valueOf } from './readiness/serving.ts';
+import { ClusterSettings } from './settings-schema.ts';
+import type { Manifest } from './tree.ts';
+import { enrollingIn, waitConditions } from './wait-for.ts';
+
+/** How a component treats the cluster. */
+export interface Treatment {
+  /**
+   * Release of the Kubernetes provider.
+   * @default that of the installed `@pulumi/kubernetes`
+   */
+  readonly providerVersion?: string | undefined;
+  /**
+   * Take over fields of existing objects from other field managers. Otherwise such a conflict is an error.
+   * @default false
+   */
+  readonly adopt?: boolean | undefined;
+  /**
+   * Wait until workloads run, webhooks can be called and agents serve. A broken agent then fails the update with the
+   * sentence that `rossoctl status` prints. Set to false for a cluster without nodes.
+   * @default true
+   */
+  readonly await?: boolean | undefined;
+  /**
+   * How long to wait for an agent or another object that is slow but not broken, for example `5m`. The resource option
+   * `customTimeouts` takes precedence.
+   * @default '10m'
+   */
+  readonly timeout?: string | undefined;
+}
+
+export const treatmentSchemas = {
+  providerVersion: ClusterSettings.properties.providerVersion,
+  adopt: ClusterSettings.properties.adopt,
+  await: ClusterSettings.properties.await,
+  timeout: Type.Optional(
+    Type.String({ maxLength: 64, pattern: durationPattern, description: 'A duration, for example 90s or 5m.' }),
+  ),
+} as const;
+
+/** The inputs and options of one object's resource. */
+export interface Registration {
+  readonly inputs: Inputs;
+  readonly options: CustomResourceOptions;
+}
+
+export interface ObjectsOptions extends Treatment {
+  readonly customTimeouts?: CustomTimeouts | undefined;
+  /** Whether the platform has its own Keycloak. */
+  readonly hasKeycloak: boolean;
+  /** Values that no message may show. */
+  readonly secrets?: readonly string[];
+  /** Changes the registration of an object. `made` holds the resources of the objects that come before it. */
+  readonly adjust?: (placed: Placed, plain: Registration, made: ReadonlyMap<Placed, ObjectResource>) => Registration;
+}
+
+export interface Registered {
+  /** In the order of registration. */
+  readonly resources: readonly CustomResource[];
+  /** Resolves when every agent and tool serves. */
+  readonly served: Promise<unknown>;
+}
+
+/** A component on which other resources can depend: they are created only when its agents serve. */
+export abstract class ServingComponent extends ComponentResource {
+  #done: Promise<unknown> | undefined;
+
+  /** Call it in the constructor. */
+  protected completesWith(done: Promise<unknown>): void {
+    this.#done = done;
+  }
+
+  /** Pulumi awaits this before it resolves a dependency on the component. */
+  protected override async initialize(): Promise<void> {
+    // The base class calls this method before the constructors of its subclasses have run.
+    await Promise.resolve();
+    await this.#done;
+  }
+}
+
+const oldNode = `With Node ${process.versions.node}, the update waits only until the agents' pods run, and cannot say why an agent is broken. Use Node 22.19 or newer.`;
+
+/** An object that depends on an agent's workload is registered when that agent serves. */
+export function registerObjects(parent: Resource, all: readonly Placed[], options: ObjectsOptions): Registered {
+  const { providerVersion, customTimeouts, timeout, adjust = (_, plain) => plain } = options;
+  const agents = (options.await ?? true) ? enrollingIn(all.map(({ manifest }) => manifest)) : [];
+  const isWatching = canReadCluster();
+  if (agents.length > 0 && !isWatching) void log.warn(oldNode, parent);
+  const conditionOf = waitConditions(isWatching ? agents : []);
+  const awaited = isWatching && isRealUpdate() ? agents : [];
+  const gates = new Map(awaited.map(({ runtime, workload }) => [workload ?? runtime, Promise.withResolvers<void>()]));
+  const timeouts = withoutUndefined({ create: timeout, update: timeout, ...withoutUndefined(customTimeouts ?? {}) });
+  const made = new Map<Placed, ObjectResource>();
+  const heldBack = new Set<Placed>();
+  for (const placed of all) {
+    const { manifest, after, isShared } = placed;
+    const resources = after.flatMap((other) => made.get(other) ?? []);
+    const closed = after.flatMap((other) => gates.get(other.manifest)?.promise ?? []);
+    if (closed.length > 0 || after.some((other) => heldBack.has(other))) heldBack.add(placed);
+    const plain = {
+      inputs: { ...annotated(manifest, conditionOf(manifest), options) },
+      options: {
+        parent,
+        dependsOn: closed.length === 0 ? resources : Promise.all(closed).then(() => resources),
+        retainOnDelete: isShared,
+        customTimeouts: timeouts,
+        ...(providerVersion && { version: providerVersion }),
+      },
+    };
+    made.set(placed, new KubernetesObject(manifest, adjust(placed, plain, made)));
+  }
+  const resourceOf = new Map([...made].map(([{ manifest }, resource]) => [manifest, resource]));
+  // An agent may need the app's other objects, such as a database. The update cannot end before they are ready anyway.
+  const free = awaited.length === 0 ? [] : [...made].filter(([placed]) => !heldBack.has(placed));
+  const others = Promise.all(free.map(([, resource]) => valueOf(resource.urn)));
+  const { hasKeycloak, secrets = [] } = options;
+  const timeoutsMs = { create: millisecondsOf(timeouts.create), update: millisecondsOf(timeouts.update) };
+  for (const { runtime, workload } of awaited) {
+    const agent = {
+      runtime: resourceOf.get(runtime) as ObjectResource,
+      workload: workload && resourceOf.get(workload),
+    };
+    const wait = others.then(() => serving(agent, { owner: parent, timeoutsMs, hasKeycloak, secrets }));
+    gates.get(workload ?? runtime)?.resolve(wait);
+  }
+  return { resources: [...made.values()], served: Promise.all([...gates.values()].map(({ promise }) => promise)) };
+}
+
+class KubernetesObject extends CustomResource {
+  declare readonly metadata: ObjectResource['metadata'];
+
+  constructor(manifest: Manifest, { inputs, options }: Registration) {
+    super(typeOf(manifest), nameOf(manifest), inputs, options);
+  }
+}
+
+export function typeOf({ apiVersion, kind }: Manifest): string {
+  return `kubernetes:${apiVersion.includes('/') ? apiVersion : `core/${apiVersion}`}:${kind}`;
+}
+
+export function nameOf({ metadata: { namespace, name } }: Manifest): string {
+  return namespace === undefined ? name : `${namespace}/${name}`;
+}
+
+/** The provider's own timeout for a Deployment. */
+const timeoutSeconds = 600;
+
+/** The engine refuses a custom timeout that is no duration. */
+function millisecondsOf(duration = ''): number {
+  return parseDuration(duration) || timeoutSeconds * 1000;
+}
+
+/**
+ * One field manager per stack. By default the provider generates one per resource, so a run after an interrupted one
+ * would conflict with its own objects. Two stacks that claim the same object still conflict.
+ */
+function fieldManager(): string {
+  return `pulumi-${getProject()}-${getStack()}`.slice(0, 128);
+}
+
+function annotated(
+  manifest: Manifest,
+  condition: string | undefined,
+  { adopt = false, await: waits = true }: Treatment,
+): Manifest {
+  const hints = {
+    'pulumi.com/patchFieldManager': fieldManager(),
+    ...(adopt ? { 'pulumi.com/patchForce': 'true' } : {}),
+    ...(waits ? {} : { 'pulumi.com/skipAwait': 'true' }),
+    ...(waits && condition !== undefined
+      ? { 'pulumi.com/waitFor': condition, 'pulumi.com/timeoutSeconds': String(timeoutSeconds) }
+      : {}),
+  };
+  const { metadata } = manifest;
+  return { ...manifest, metadata: { ...metadata, annotations: { ...metadata.annotations, ...hints } } };
+}

@@ -1,0 +1,183 @@
+/** Decides from the troubles that `rossoctl status` lists whether an update is done with an agent, goes on waiting, or may fail. */
+
+import { readyMsOf } from '../../runtime/agent-runtime/pod-facts.ts';
+import { conditionOf } from '../../runtime/api/conditions.ts';
+import { annotations } from '../../runtime/api/names.ts';
+import type { Trouble } from '../../runtime/diagnosis/agent-state.ts';
+import { member } from '../../runtime/encoding/json.ts';
+import type { KubeObject } from '../../runtime/engine/types.ts';
+import { rowOf } from '../../runtime/workload/kinds.ts';
+import { podReasons } from '../../runtime/workload/readiness/pod-trouble.ts';
+import { briefMs, type Fault, longMs, podFaults } from './pod-faults.ts';
+import type { Sight } from './sight.ts';
+
+/** An object as the provider returned it. */
+export interface Written {
+  readonly uid: string;
+  readonly generation?: number | undefined;
+}
+
+/** An agent or a tool that an update waits for. */
+export interface AwaitedAgent {
+  readonly namespace: string;
+  /** Name of the AgentRuntime. */
+  readonly name: string;
+  readonly runtime: Written;
+  /** Undefined if the workload is not part of the app. */
+  readonly workload?: Written | undefined;
+  /** Whether the platform has its own Keycloak, which may be starting for the first time. */
+  readonly hasKeycloak: boolean;
+}
+
+export type Remark = Pick<Trouble, 'type' | 'reason' | 'message'>;
+
+export type Verdict =
+  | { readonly warnings: readonly Remark[] }
+  | { readonly awaited: Remark; readonly faults: readonly Fault[] };
+
+const waiting = (message: string): Verdict => ({ awaited: { message }, faults: [] });
+const failing = (fault: Fault): Verdict => ({ awaited: fault, faults: [fault] });
+
+/** The conditions that do not depend on running pods. */
+const ofEnrolment: ReadonlySet<string | undefined> = new Set(['Ready', 'Protected', 'ClientRegistered']);
+
+export function verdictOf(agent: AwaitedAgent, sight: Sight | undefined, now: Date): Verdict {
+  if (sight === undefined) return missing('AgentRuntime');
+  const { runtime, workload } = sight;
+  if (workload === undefined) return withoutWorkload(agent, sight);
+  if (isBehind(runtime, agent.runtime) || isBehind(workload, agent.workload)) return waiting('Its change is awaited.');
+  const progress = progressOf(workload);
+  if (typeof progress === 'object') return failing(progress);
+  const troubles = sight.troubles
+    .map((trouble) => weighed(trouble, sight, now))
+    .filter(({ type }) => progress !== 'unattended' || ofEnrolment.has(type));
+  const open = troubles.filter(({ severity }) => severity === 'error' || severity === 'waiting');
+  const faults = faultsOf(agent, { ...sight, troubles: open, ...(progress === 'unattended' && { pods: [] }) }, now);
+  const awaited = faults[0] ?? open[0];
+  if (awaited !== undefined) return { awaited, faults };
+  if (!isEnrolled(sight)) return waiting('The operator has not enrolled it yet.');
+  if (progress === 'running') return waiting(`${workload.kind} ${workload.metadata.name} has not finished yet.`);
+  return { warnings: troubles.filter(({ severity }) => severity === 'warning') };
+}
+
+function missing(kind: string): Verdict {
+  const message = `Its ${kind} is in the stack's state, but not in the cluster. Run pulumi up --refresh to create it again.`;
+  return failing({ message, patienceMs: 10_000 });
+}
+
+function withoutWorkload(agent: AwaitedAgent, { runtime, troubles }: Sight): Verdict {
+  const { kind, name } = runtime.spec.targetRef;
+  // Kubernetes may delete a Job that has ended.
+  if (agent.workload !== undefined) return kind === 'Job' ? { warnings: [] } : missing(kind);
+  const error = troubles.find(({ severity }) => severity === 'error');
+  return error === undefined
+    ? waiting(`${kind} ${name} does not exist yet.`)
+    : failing({ ...error, patienceMs: briefMs });
+}
+
+/** A watch may deliver the update's own change late. */
+function isBehind({ metadata: { uid, generation = 0 } }: KubeObject, written: Written | undefined): boolean {
+  return written !== undefined && uid === written.uid && generation < (written.generation ?? 0);
+}
+
+function isEnrolled({ runtime: { metadata, status }, workload }: Sight): boolean {
+  const template = workload && rowOf(workload)?.template(workload);
+  const isSeen = (status?.observedGeneration ?? metadata.generation) === metadata.generation;
+  const hasHash = template?.metadata?.annotations?.[annotations.configHash] !== undefined;
+  return isSeen && hasHash && conditionOf(status, 'Ready') !== undefined;
+}
+
+/** `unattended`: no pod is to be expected now, or only a person replaces them. Such a workload only has to be enrolled. */
+function progressOf(workload: KubeObject): 'running' | 'finished' | 'unattended' | Fault {
+  const spec = (...path: readonly string[]) => member(workload, 'spec', ...path);
+  if (workload.kind === 'Job') return spec('suspend') === true ? 'unattended' : progressOfJob(workload);
+  const isManual =
+    spec('paused') === true ||
+    spec('updateStrategy', 'type') === 'OnDelete' ||
+    Number(spec('updateStrategy', 'rollingUpdate', 'partition')) > 0;
+  if (workload.kind === 'CronJob' || isManual) return 'unattended';
+  const rollout = rowOf(workload)?.rollout(workload) ?? 'finished';
+  return rollout === 'finished' && spec('replicas') === 0 ? 'unattended' : rollout;
+}
+
+function progressOfJob(job: KubeObject): 'running' | 'unattended' | Fault {
+  const conditions = (member(job, 'status', 'conditions') ?? []) as readonly Partial<Remark & { status: string }>[];
+  const holding = (type: string) => conditions.find((each) => each.type === type && each.status === 'True');
+  const failed = holding('Failed');
+  if (failed === undefined) return holding('Complete') === undefined ? 'running' : 'unattended';
+  const { name, namespace } = job.metadata;
+  const message = `Job ${name} has failed: ${failed.message}. See why: kubectl logs job/${name} -n ${namespace}`;
+  return { message, patienceMs: 0 };
+}
+
+/**
+ * The agent serves in spite of these, or a person has decided that it should not, and no update would change that. An edit
+ * of an AgentRuntime restarts nothing, and the platform's team may pause rollouts.
+ */
+function isTolerated({ type, reason }: Trouble): boolean {
+  return type === 'Quarantined' || type === 'Reachable' || reason === 'PodsOutdated' || reason === 'RolloutPending';
+}
+
+/** Gives a trouble the severity that it has for an update. */
+function weighed(trouble: Trouble, { runtime, pods = [] }: Sight, now: Date): Trouble {
+  if (isTolerated(trouble)) return { ...trouble, severity: 'warning' };
+  const { reason } = trouble;
+  const isRegistered = conditionOf(runtime.status, 'ClientRegistered')?.reason === 'Registered';
+  // The kubelet can take two minutes to bring the Secret of a new client into a running pod.
+  if (isRegistered && (reason === 'NoAudience' || reason === 'OAuthClientMissing'))
+    return { ...trouble, severity: 'waiting' };
+  if (reason !== 'SidecarsSilent' && reason !== 'PortsUnknown') return trouble;
+  // Calls do not depend on the operator reaching the sidecar, which a team's NetworkPolicy may prevent.
+  const readyMs = pods.length > 0 ? pods.map((pod) => readyMsOf(pod) ?? Infinity) : [operatorsReadyMs(runtime)];
+  const hasLasted = now.getTime() - Math.max(...readyMs) >= longMs;
+  return hasLasted && trouble.severity === 'waiting' ? { ...trouble, severity: 'warning' } : trouble;
+}
+
+function operatorsReadyMs({ status }: Sight['runtime']): number {
+  const ready = conditionOf(status, 'PodsReady');
+  return ready?.status === 'True' ? Date.parse(ready.lastTransitionTime) : Infinity;
+}
+
+/** The reasons that an identity provider causes until it has started and its realm is prepared. */
+const providerReasons: ReadonlySet<string | undefined> = new Set([
+  'ProviderUnavailable',
+  'LoginRefused',
+  'RightMissing',
+  'RealmMissing',
+  'IssuerKeysMissing',
+]);
+const keycloakStartMs = 300_000;
+
+/** These follow from what the sidecars report, or from the card. During a rollout they may describe the pods that it replaces. */
+const ofRunningPods: ReadonlySet<string | undefined> = new Set([
+  'TokensReady',
+  'ServiceReady',
+  'ConfigPropagated',
+  'NetworkOpen',
+]);
+
+/** `sight.troubles` holds only errors and what is awaited. */
+function faultsOf({ hasKeycloak }: AwaitedAgent, sight: Sight, now: Date): readonly Fault[] {
+  const { troubles, pods, replaced } = sight;
+  const ofPods = podFaults(sight, now);
+  const others = troubles
+    .filter(({ severity, reason }) => severity === 'error' || reason === 'ProviderUnavailable')
+    .filter((trouble) => pods === undefined || !isOfPod(trouble))
+    .filter(({ type }) => replaced.length === 0 || !ofRunningPods.has(type))
+    .map((trouble) => ({ ...trouble, patienceMs: patienceOf(trouble) }));
+  const faults = [...ofPods, ...others];
+  if (!hasKeycloak || !troubles.some(({ reason }) => providerReasons.has(reason))) return faults;
+  // Much else can fail only because Keycloak is not there yet.
+  const isUnrelated = ({ reason }: Fault) => reason === 'ImagePullFailed' || reason === 'PodsRefused';
+  return faults.map((fault) => (isUnrelated(fault) ? fault : { ...fault, patienceMs: keycloakStartMs }));
+}
+
+function isOfPod({ type, reason }: Trouble): boolean {
+  return type === 'PodsReady' && podReasons.some((each) => each === reason);
+}
+
+/** The operator tries a refused registration again after 30 s, and looks at a sidecar as often. */
+function patienceOf(trouble: Trouble): number {
+  if (isOfPod(trouble)) return longMs;
+  return ofRunningPods.has(trouble.type) || trouble.type === 'ClientRegistered' ? 35_000 : briefMs;
+}
