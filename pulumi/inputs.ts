@@ -1,0 +1,91 @@
+/** Waits for the Outputs in a component's arguments, and notes which values are secret or not known yet. */
+
+import { type Input, isSecret, Output, output } from '@pulumi/pulumi';
+
+/** `T`, in which any value at any depth may also be a promise or an Output. */
+export type WithInputs<T> =
+  | Input<T>
+  | (T extends readonly (infer Item)[] ? readonly WithInputs<Item>[] : T extends object ? InputsOf<T> : never);
+
+/** The members of `T` as inputs. */
+export type InputsOf<T> = { readonly [Key in keyof T]: WithInputs<T[Key]> };
+
+/** Takes the place of a value that is secret, or that a preview does not know. */
+export class Guarded {
+  /** Where it is in the arguments, as messages name it. */
+  readonly path: string;
+  readonly isKnown: boolean;
+  readonly isSecret: boolean;
+  readonly value: unknown;
+
+  constructor(path: string, { isKnown, isSecret, value }: Settled) {
+    this.path = path;
+    this.isKnown = isKnown;
+    this.isSecret = isSecret;
+    this.value = value;
+  }
+}
+
+export interface Settled {
+  readonly isKnown: boolean;
+  readonly isSecret: boolean;
+  readonly value: unknown;
+}
+
+/** Members that every release of the SDK has, because its copies use them on each other's Outputs. Its types leave them out. */
+interface OutputInternals {
+  readonly isKnown: Promise<boolean>;
+  promise(): Promise<unknown>;
+}
+
+/** Unlike `apply`, this also answers for a value that is unknown. */
+export async function settled(input: unknown): Promise<Settled> {
+  const wrapped = output(input);
+  const internals = wrapped as unknown as OutputInternals;
+  const [isKnown, secret, value] = await Promise.all([internals.isKnown, isSecret(wrapped), internals.promise()]);
+  return { isKnown, isSecret: secret, value: isKnown ? value : undefined };
+}
+
+const isPending = (value: unknown) => Output.isInstance(value) || value instanceof Promise;
+
+/** The Outputs and promises in a value. */
+export function pendingIn(value: unknown): readonly unknown[] {
+  const found: unknown[] = [];
+  mapLeaves(value, (leaf) => isPending(leaf) && found.push(leaf));
+  return found;
+}
+
+/** A copy in which each Output and promise is replaced by its value, or by `Guarded` objects. */
+export async function resolved(value: unknown): Promise<unknown> {
+  const values = new Map(await Promise.all(pendingIn(value).map(async (each) => [each, await settled(each)] as const)));
+  return mapLeaves(value, (leaf, path) => {
+    const found = values.get(leaf);
+    if (found === undefined) return leaf;
+    if (!found.isKnown) return new Guarded(path, found);
+    if (!found.isSecret) return found.value;
+    const guard = (inner: unknown, at: string) =>
+      inner === undefined ? undefined : new Guarded(at, { ...found, value: inner });
+    return mapLeaves(found.value, guard, path);
+  });
+}
+
+/** Copies lists and plain objects, and passes everything else through `change`. A circular reference is left as it is. */
+export function mapLeaves(value: unknown, change: (leaf: unknown, path: string) => unknown, root = ''): unknown {
+  const visit = (inner: unknown, path: string, above: readonly unknown[]): unknown => {
+    if (above.includes(inner)) return inner;
+    if (Array.isArray(inner)) return inner.map((item, at) => visit(item, `${path}[${at}]`, [...above, inner]));
+    if (!isPlain(inner)) return change(inner, path);
+    const below = (key: string) => (path === '' ? key : `${path}.${key}`);
+    return Object.fromEntries(
+      Object.entries(inner).map(([key, member]) => [key, visit(member, below(key), [...above, inner])]),
+    );
+  };
+  return visit(value, root, []);
+}
+
+/** Does not compare with `Object.prototype`, because jest gives each test its own. */
+export function isPlain(value: unknown): value is Readonly<Record<string, unknown>> {
+  if (typeof value !== 'object' || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
