@@ -148,10 +148,10 @@ export class AgentPlatform extends Construct {
     new QuarantineList(this, 'quarantine', namespace);
     this.#fleet = props.fleet === false ? undefined : new FleetAccess(this, 'fleet', { namespace, instance, watched });
     this.#scc(props);
-    this.#keycloak(props);
     const operator = this.#operator(props);
     operator.node.addDependency(...crds, configMaps, this.#rbac, this.#priorities(props));
     this.deployment = operator.deployment;
+    this.#keycloak(props);
     const verdicts = definitions === 'install' ? [this.#signatureProtection(props)] : [];
     const policies = [
       new LabelProtection(this, 'label-protection', { ...account, watched, instance }),
