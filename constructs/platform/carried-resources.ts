@@ -5,6 +5,7 @@ import { Construct, type IConstruct } from 'constructs';
 import { type CarriedResource, canBeCarried, carriedData } from '../../runtime/api/carried-resources.ts';
 import { configMaps } from '../../runtime/api/names.ts';
 import { carrierWritePermissions } from '../../runtime/permissions.ts';
+import { warnOfChartOrder } from '../chart-order.ts';
 import { isInApp } from '../same-target.ts';
 import { hasSchedulingGate } from '../scheduling-gate.ts';
 import { platformObject } from './platform-objects.ts';
@@ -58,6 +59,8 @@ export class CarriedResources extends Construct {
   constructor(scope: Construct, id: string, props: CarriedResourcesProps) {
     super(scope, id);
     this.#props = props;
+    // The operator can create a missing AgentRuntime, but no workload that was applied before its namespace.
+    if (appOf(this).carriers.length === 0) warnOfChartOrder(scope);
     appOf(this).carriers.push(this);
     this.update();
   }
@@ -95,7 +98,9 @@ export class CarriedResources extends Construct {
         return canBeCarried(object) ? [{ object, isGated: hasSchedulingGate(workload?.toJson()) }] : [];
       });
     const data = carriedData({ mode: 'fallback', resources });
-    return Buffer.byteLength(JSON.stringify(data)) > mostBytes ? carriedData({ mode: 'fallback', resources: [] }) : data;
+    return Buffer.byteLength(JSON.stringify(data)) > mostBytes
+      ? carriedData({ mode: 'fallback', resources: [] })
+      : data;
   }
 
   /** A role and its binding, in `namespace` or else cluster-wide. */

@@ -1,7 +1,7 @@
 /** The scheduling gate that keeps the pods of a workload from starting until the platform has decided on their sidecars. */
 
 import type { Job, PodSpec } from '../api/kubernetes.ts';
-import { protectionGate } from '../api/names.ts';
+import { annotations, protectionGate } from '../api/names.ts';
 import type { Workload } from './workload.ts';
 
 type Gates = Pick<PodSpec, 'schedulingGates'>;
@@ -13,6 +13,12 @@ export function isGated(spec: Gates | undefined): boolean {
 
 export function hasGatedTemplate({ row, object }: Workload): boolean {
   return isGated(row.template(object)?.spec);
+}
+
+/** Whether the workload is not enrolled and its new pods therefore wait at the gate. */
+export function awaitsEnrolment(workload: Workload): boolean {
+  if (annotations.configHash in workload.templateAnnotations) return false;
+  return workload.row.kind === 'Job' ? isWaitingJob(workload) : hasGatedTemplate(workload);
 }
 
 /** A merge patch of a pod spec that removes our gate and keeps those of others. */

@@ -42,7 +42,7 @@ interface Hooks {
  * An API server resolves a Service of type ExternalName itself, so the registrations keep their reference to our Service, and what
  * reads them cannot tell: only the port differs, and the timeout, which a stalled machine would exceed.
  */
-function here(manifest: Manifest, port: number, timeoutSeconds: number): Manifested {
+export function here(manifest: Manifest, port: number, timeoutSeconds: number): Manifested {
   const object = manifest as unknown as Manifested;
   if (object.kind === 'Service' && object.metadata.name === install.webhookService)
     return { ...object, spec: { type: 'ExternalName', externalName: '127.0.0.1' } };

@@ -11,7 +11,7 @@ import { lookUpTarget } from '../../workload/find.ts';
 import { rowOf } from '../../workload/kinds.ts';
 import { controllerUid } from '../../workload/owner.ts';
 import { isRunning, podsOf, unseenPods } from '../../workload/pods.ts';
-import { hasGatedTemplate, isGated, isWaitingJob } from '../../workload/scheduling-gate.ts';
+import { awaitsEnrolment, hasGatedTemplate, isGated } from '../../workload/scheduling-gate.ts';
 import { selectorOf, selectorText } from '../../workload/selector.ts';
 import { type Workload, workloadOf } from '../../workload/workload.ts';
 import { injectionOff } from '../injection-off.ts';
@@ -88,7 +88,7 @@ function isHeldByPartition({ object }: Workload, { metadata }: Pod): boolean {
 /** A Job is left alone if somebody has removed the gate from one of its pods, because suspending it would end that pod. */
 async function isLateJob(job: Workload, live: LiveReader): Promise<boolean> {
   if (job.object.metadata.annotations?.[annotations.suspended] !== undefined) return true;
-  if (!isWaitingJob(job) || enrolled(job).configHash !== undefined) return false;
+  if (job.row.kind !== 'Job' || !awaitsEnrolment(job)) return false;
   return (await unlabelledPodsOf(job, live)).every(({ spec }) => isGated(spec));
 }
 

@@ -8,9 +8,10 @@ import { canonicalJson } from '../../encoding/canonical-json.ts';
 import type { Change, Clock, Controller, Fragment, KubeObject, Plan, Watch } from '../../engine/types.ts';
 import { agentCards } from '../../workload/cards/agent-cards.ts';
 import { workloadRows } from '../../workload/kinds.ts';
-import { isGated } from '../../workload/scheduling-gate.ts';
-import { isSame, trigger } from '../../workload/trigger.ts';
+import { awaitsEnrolment } from '../../workload/scheduling-gate.ts';
+import { trigger } from '../../workload/trigger.ts';
 import { agentRuntimes } from '../../workload/watches.ts';
+import { workloadOf } from '../../workload/workload.ts';
 import { type Delivery, observeDeliveries } from './observe.ts';
 
 interface Observed {
@@ -38,8 +39,9 @@ export function createCarriedResourcesController(namespace: string, clock: Clock
       trigger(results, ifDeleted),
       trigger(agentRuntimes, ifDeleted),
       ...workloadRows.map((row) => {
-        const hasGate = (object: KubeObject) => isGated(row.template(object)?.spec);
-        return trigger(row.watch, (change) => wakeIf(!isSame(change, hasGate)));
+        const waits = (object: KubeObject | undefined) =>
+          object !== undefined && awaitsEnrolment(workloadOf(row, object));
+        return trigger(row.watch, ({ old, now }) => wakeIf(waits(now) && !waits(old)));
       }),
     ],
     wakeOn: 'any',
@@ -60,12 +62,16 @@ function decide({ carrier, deliveries }: Observed): Plan {
   // Cards go first, or the operator would generate its own as soon as the agent is enrolled.
   const isCard = ({ kind }: Fragment) => Number(kind.kind === kinds.agentCard.kind);
   const apply = [...fragments.toSorted((a, b) => isCard(b) - isCard(a)), resultsFragment(carrier, deliveries)];
-  if (deliveries.some(({ result }) => result === undefined || result.isPassing === true)) return { apply, afterMs: 1_000 };
+  if (deliveries.some(({ result }) => result === undefined || result.isPassing === true))
+    return { apply, afterMs: 1_000 };
   // No watch tells when the cause of a refusal, such as a missing namespace or role, is gone.
   return deliveries.some(({ result }) => result?.refusal !== undefined) ? { apply, afterMs: 10_000 } : { apply };
 }
 
-function resultsFragment({ metadata: { namespace = '', uid = '' } }: ConfigMap, deliveries: readonly Delivery[]): Fragment {
+function resultsFragment(
+  { metadata: { namespace = '', uid = '' } }: ConfigMap,
+  deliveries: readonly Delivery[],
+): Fragment {
   const { apiVersion, kind } = kinds.configMap;
   const recorded = deliveries.flatMap(({ key, result }) => (result === undefined ? [] : [[key, result] as const]));
   const metadata = {

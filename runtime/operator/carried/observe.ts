@@ -12,7 +12,7 @@ import { readable } from '../../api/readable.ts';
 import type { Fragment, Kind, ObserveContext, Reader, Watch } from '../../engine/types.ts';
 import { agentCards } from '../../workload/cards/agent-cards.ts';
 import { lookUpTarget } from '../../workload/find.ts';
-import { hasGatedTemplate } from '../../workload/scheduling-gate.ts';
+import { awaitsEnrolment } from '../../workload/scheduling-gate.ts';
 import { agentRuntimes, targetIndex } from '../../workload/watches.ts';
 import { workloadOf } from '../../workload/workload.ts';
 
@@ -81,20 +81,23 @@ async function lostTargets({ mode, resources }: Carried, context: ObserveContext
 }
 
 /**
- * When the target was created, if it has the gate and no AgentRuntime. Deleting an AgentRuntime removes the gate, so it stays deleted
+ * When the target was created, if it waits at the gate and has no AgentRuntime. Deleting an AgentRuntime removes the gate, so it stays deleted
  * until the manifests are applied again. Live reads confirm this, because the cache may not show that removal yet.
  */
-async function waitingSince({ object }: CarriedResource, { reader, live }: ObserveContext): Promise<number | undefined> {
+async function waitingSince(
+  { object }: CarriedResource,
+  { reader, live }: ObserveContext,
+): Promise<number | undefined> {
   const { namespace } = object.metadata;
   const target = lookUpTarget(reader, namespace, object.spec.targetRef);
-  if (!('found' in target) || !hasGatedTemplate(target.found)) return undefined;
+  if (!('found' in target) || !awaitsEnrolment(target.found)) return undefined;
   const wanted = targetIndex(object.spec.targetRef);
   const runtimes = await live.list(kinds.agentRuntime, { namespace });
   if (runtimes.some(({ spec }) => targetIndex(spec.targetRef) === wanted)) return undefined;
   const { row, key } = target.found;
   const stored = await live.get(row.watch.kind, key);
   if (stored === undefined || stored.metadata.deletionTimestamp !== undefined) return undefined;
-  return hasGatedTemplate(workloadOf(row, stored)) ? Date.parse(stored.metadata.creationTimestamp ?? '') : undefined;
+  return awaitsEnrolment(workloadOf(row, stored)) ? Date.parse(stored.metadata.creationTimestamp ?? '') : undefined;
 }
 
 async function tried({ object }: CarriedResource, hash: string, { dryRun }: ObserveContext) {
