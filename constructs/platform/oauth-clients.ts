@@ -80,6 +80,7 @@ export function oauthClientFlags(props: Props) {
     'idp-resync-minutes': resyncMinutes,
     'client-removal-minutes': removalMinutes,
     'client-owner': owner,
+    'bundled-keycloak': keycloakOf(props) === undefined ? undefined : 'true',
   };
 }
 

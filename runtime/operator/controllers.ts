@@ -99,6 +99,7 @@ function clientRegistration({ settings, ...shared }: Shared, sidecars: Sidecars)
     requestsAtOnce: settings.idpRequestsAtOnce,
     resyncMs: settings.idpResyncMinutes * 60_000,
     removalMs: settings.clientRemovalMinutes * 60_000,
+    hasBundledKeycloak: settings.bundledKeycloak,
     readsNextSecret: (uid) => sidecars.readsNextSecret(uid),
   });
 }

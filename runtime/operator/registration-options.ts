@@ -1,7 +1,7 @@
 /** The options for the registration of OAuth clients. */
 
 import { install } from '../api/names.ts';
-import { nameOption, numberOption, option } from './option-values.ts';
+import { booleanOption, nameOption, numberOption, option } from './option-values.ts';
 
 function count(value: string): number {
   if (!/^[1-9]\d{0,2}$/.test(value)) throw new Error('a whole number from 1 to 999 is expected');
@@ -35,5 +35,10 @@ export const registrationOptions = {
     flag: 'client-owner',
     default: '',
     help: 'name of this install on its OAuth clients; default: the uid of namespace kube-system, a slash, and --instance',
+  }),
+  bundledKeycloak: booleanOption({
+    flag: 'bundled-keycloak',
+    default: false,
+    help: 'check all OAuth clients whenever the Keycloak of this install reports that it has prepared its realm',
   }),
 } as const;

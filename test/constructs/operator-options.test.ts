@@ -30,6 +30,7 @@ const carried: Readonly<Record<OptionName, Carried | string>> = {
   idpRequestsAtOnce: { props: { oauthClients: { requestsAtOnce: 2 } }, value: 2 },
   idpResyncMinutes: { props: { oauthClients: { resyncMinutes: 3 } }, value: 3 },
   clientRemovalMinutes: { props: { oauthClients: { removalMinutes: 4 } }, value: 4 },
+  bundledKeycloak: { props: { keycloak: true }, value: true },
   clientOwner: { props: { oauthClients: { owner: 'production/' } }, value: 'production/' },
   spireOperands: { props: { spireOperands: false }, value: false },
   spireClusterName: 'for those who come from the Go operator; others create the parent with the name that they want',
