@@ -20,6 +20,7 @@ import { type Manifest, manifestsOf, treeOf } from '../../stacks/tree.ts';
 import { writeTree } from '../../stacks/write-tree.ts';
 import { borrowControlPlane } from '../lab/control-plane.ts';
 import { kubectl } from '../policy-cluster/kubectl.ts';
+import { addTeam, applyShuffled, appWithPlatform, eagerJob, enrolledIn, wavesOf } from '../stacks/whole-app.ts';
 import { runCronJob } from '../support/cron-run.ts';
 import { createBed, eventually, portOf, reach } from '../support/engine-bed.ts';
 import { untilDeleted } from '../support/enrolments.ts';
@@ -27,7 +28,6 @@ import { untilReady, untilWebhooksAnswer } from '../support/operator-bed.ts';
 import { applyAll, here, kindOf, tokenOf, writeTokenKubeconfig } from '../support/operator-platform.ts';
 import { type OperatorProcess, startOperatorProcess } from '../support/operator-process.ts';
 import { startServiceProxy } from '../support/service-proxy.ts';
-import { addTeam, appWithPlatform, eagerJob, enrolledIn, wavesOf } from '../support/whole-app.ts';
 import { createNamespace, runtimeFor, type Written, workload } from '../support/workload-objects.ts';
 
 const plane = await borrowControlPlane({ name: 'any-order', withControllerManager: true });
@@ -82,9 +82,9 @@ async function applyOnce(app: App): Promise<void> {
   assert.equal(code, 0, stderr);
 }
 
-function wholeApp(...teams: readonly Parameters<typeof addTeam>[1][]): App {
+function wholeApp(namespace: string): App {
   const app = appWithPlatform();
-  for (const team of teams) addTeam(app, team);
+  addTeam(app, namespace);
   return app;
 }
 
@@ -188,26 +188,6 @@ test('in the waves of Argo CD and Flux, where workloads come before their AgentR
   await untilProtected('waves');
 });
 
-/** Applies the objects in a random order, and repeats those that fail, as a GitOps tool does. */
-async function applyShuffled(objects: readonly Written[], seed: number): Promise<void> {
-  let state = seed;
-  const random = () => (state = (state * 48_271) % 2_147_483_647);
-  let left = objects
-    .map((object) => [random(), object] as const)
-    .sort(([a], [b]) => a - b)
-    .map(([, object]) => object);
-  await eventually(async () => {
-    const failed: Written[] = [];
-    for (const body of left) {
-      await client
-        .apply({ kind: kindOf(body), body }, { fieldManager: 'installer', retries: 0 })
-        .catch(() => failed.push(body));
-    }
-    left = failed;
-    assert.deepEqual(left, []);
-  });
-}
-
 const injector = { kind: kinds.mutatingWebhookConfiguration, name: 'rossoctl-injector' };
 
 test('in random orders, in which the injection webhook is one of the objects', async () => {
@@ -217,6 +197,7 @@ test('in random orders, in which the injection webhook is one of the objects', a
     await client.remove(injector);
     const objects = forThisMachine(plain(wholeApp(namespace)));
     await applyShuffled(
+      client,
       objects.filter(({ metadata }) => metadata.namespace === namespace || metadata.name === injector.name),
       seed * 7_919,
     );
@@ -286,7 +267,6 @@ test('the operator may delete no pod that has passed the gate', async () => {
   const { metadata } = podsOf('first', 'memory')[0] ?? assert.fail();
   const asOperator = createBed(reach({ port: portOf(plane), certificatesDir, token: await tokenOf(transport) }));
   const removal = asOperator.client.remove({ kind: kinds.pod, namespace: 'first', name: metadata.name ?? '' });
-  await assert
-    .rejects(removal, /may delete only pods that wait at the scheduling gate/)
-    .finally(() => asOperator.close());
+  after(() => asOperator.close());
+  await assert.rejects(removal, /may delete only pods that wait at the scheduling gate/);
 });

@@ -14,8 +14,10 @@ import { workloadOf } from '../../runtime/workload/workload.ts';
 import { gitOpsFiles } from '../../stacks/gitops/files.ts';
 import { gitOpsOf } from '../../stacks/gitops/flags.ts';
 import { operatorFields } from '../../stacks/gitops/operator-fields.ts';
+import { isForCarrying } from '../../stacks/one-apply.ts';
 import { type Manifest, manifestsOf } from '../../stacks/tree.ts';
 import { writeTree } from '../../stacks/write-tree.ts';
+import { addTeam, appWithPlatform } from '../stacks/whole-app.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { appOf } from '../support/environments.ts';
 import { type Answer, type Json } from './kube.ts';
@@ -27,6 +29,9 @@ const flags = { gitops: ['argocd', 'flux'], repo: 'https://git.example/ops.git',
 const work = mkdtempSync(path.join(tmpdir(), 'rossoctl-gitops-'));
 const platform = manifestsOf(appOf('dev'));
 const agents = manifestsOf(appOf('dev-team1'));
+const whole = appWithPlatform({ keycloak: true });
+addTeam(whole, 'whole');
+const withKeycloak = manifestsOf(whole).filter((manifest) => !isForCarrying(manifest));
 
 /** Writes what `synth --gitops` writes. */
 function written(name: string, manifests: readonly Manifest[]): string {
@@ -69,6 +74,7 @@ for (const [name, manifests] of [
   ['platform', platform],
   ['agents', agents],
   ['both', [...platform, ...agents]],
+  ['both-with-keycloak', withKeycloak],
 ] as const) {
   test(`Argo CD builds ${name}: the objects of the tree, each in the wave of its folder`, async () => {
     const dir = written(name, manifests);

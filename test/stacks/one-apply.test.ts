@@ -8,18 +8,20 @@ import { carriedIn, resultKeyOf } from '../../runtime/api/carried-resources.ts';
 import { gitOpsFiles } from '../../stacks/gitops/files.ts';
 import { gitOpsOf } from '../../stacks/gitops/flags.ts';
 import { forOneApply, isForCarrying } from '../../stacks/one-apply.ts';
-import { placementOf } from '../../stacks/placement.ts';
+import { type Placed, placementOf } from '../../stacks/placement.ts';
 import { type Manifest, manifestsOf } from '../../stacks/tree.ts';
 import { manifestsFor } from '../support/environments.ts';
+import { wavesOf } from './whole-app.ts';
 
 const image = 'example.test/any:1';
+const images = { registry: 'example.test' };
 const elsewhere = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'elsewhere' };
 
 /** The agent is created before the platform and the other AgentRuntime after it. */
 function wholeApp(props: Partial<AgentPlatformProps> = {}) {
   const app = new App();
   const agent = new Agent(new Chart(app, 'team1', { namespace: 'team1' }), 'weather', { image, card: true });
-  const platform = new AgentPlatform(new Chart(app, 'platform'), 'rossoctl', { image, ...props });
+  const platform = new AgentPlatform(new Chart(app, 'platform'), 'rossoctl', { images, ...props });
   new AgentRuntime(new Chart(app, 'team2', { namespace: 'team2' }), 'other', { target: elsewhere, type: 'agent' });
   return { app, agent, platform };
 }
@@ -73,7 +75,7 @@ test('each of two namespaced platforms carries the resources of its own namespac
   const { app, platform } = wholeApp({ watch: { kind: 'namespaced', namespaces: [] } });
   platform.watchNamespace('team1');
   const watch = { kind: 'namespaced', namespaces: ['team2'] } as const;
-  const blue = { image, instance: 'blue', namespace: 'blue', crds: 'shared', watch } as const;
+  const blue = { images, instance: 'blue', namespace: 'blue', crds: 'shared', watch } as const;
   new AgentPlatform(new Chart(app, 'blue'), 'rossoctl', blue);
   const prepared = forOneApply(manifestsOf(app));
   assert.deepEqual(carried(prepared, 'blue').resources.map(resultKeyOf), ['AgentRuntime team2/elsewhere']);
@@ -110,5 +112,33 @@ test('Pulumi and the GitOps tools get the custom resources, and neither the Conf
   assert.deepEqual(
     paths.filter((path) => /rossoctl-(operator-)?resources/.test(path)),
     [],
+  );
+});
+
+const operator = 'Deployment rossoctl-system/rossoctl-operator';
+const keycloak = ['Deployment', 'PersistentVolumeClaim', 'Service'].map(
+  (kind) => `${kind} rossoctl-system/rossoctl-keycloak`,
+);
+
+test('in Pulumi, Keycloak and the rest of the platform do not wait for each other, and an agent waits for both', () => {
+  const placed = placementOf(wholeApp({ keycloak: true }).app);
+  const awaitedBy = (name: string) => {
+    const found = new Set<Placed>(placed.find(({ manifest }) => nameOf(manifest) === name)?.after ?? assert.fail(name));
+    for (const { after } of found) for (const other of after) found.add(other);
+    const names = [...found].map(({ manifest }) => nameOf(manifest));
+    return [operator, ...keycloak].filter((each) => names.includes(each));
+  };
+  for (const name of [operator, ...keycloak]) assert.deepEqual(awaitedBy(name), [], name);
+  assert.deepEqual(awaitedBy('MutatingWebhookConfiguration -/rossoctl-injector'), [operator]);
+  assert.deepEqual(awaitedBy('Deployment team1/weather'), [operator, ...keycloak]);
+});
+
+test('Keycloak is in the operator’s wave with its Service and its claim, and agents are in the last', () => {
+  const waves = wavesOf(manifestsOf(wholeApp({ keycloak: true }).app)).map((wave) => wave.map(nameOf));
+  const waveOf = (name: string) => waves.findIndex((wave) => wave.includes(name));
+  assert.deepEqual(keycloak.map(waveOf), Array(3).fill(waveOf(operator)));
+  assert.deepEqual(
+    ['Deployment team1/weather', 'AgentRuntime team1/weather'].map(waveOf),
+    Array(2).fill(waves.length - 1),
   );
 });

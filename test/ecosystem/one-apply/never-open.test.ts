@@ -1,5 +1,7 @@
 /** A caller without a token polls from inside the cluster while platform and agents are applied, and never gets an answer from an agent. */
 
+/* oxlint-disable no-new -- a construct adds itself to its scope */
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';

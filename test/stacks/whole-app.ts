@@ -1,9 +1,13 @@
 /** An app with the platform, a namespace and a workload of each kind that makes pods, and the orders in which tools apply it. */
 
+import assert from 'node:assert/strict';
 import { ApiObject, App, Chart } from 'cdk8s';
 import { Agent, AgentNamespace, AgentPlatform, type AgentPlatformProps, AgentRuntime } from '../../constructs/index.ts';
+import type { Client } from '../../runtime/engine/client/client.ts';
 import { groupsOf, type Manifest, treeOf } from '../../stacks/tree.ts';
-import { type Written, workload } from './workload-objects.ts';
+import { eventually } from '../support/engine-bed.ts';
+import { kindOf } from '../support/operator-platform.ts';
+import { type Written, workload } from '../support/workload-objects.ts';
 
 const image = 'example.test/agent:1';
 
@@ -43,4 +47,24 @@ export function wavesOf(manifests: readonly Manifest[]): readonly (readonly Mani
   return groupsOf(manifests).map(({ name }) =>
     manifests.filter((manifest) => folderOf(manifest) === name).toSorted((a, b) => isCustom(a) - isCustom(b)),
   );
+}
+
+/** Applies the objects in a random order, and repeats those that fail, as a GitOps tool does. */
+export async function applyShuffled(client: Client, objects: readonly Written[], seed: number): Promise<void> {
+  let state = seed;
+  const random = () => (state = (state * 48_271) % 2_147_483_647);
+  let left = objects
+    .map((object) => [random(), object] as const)
+    .sort(([a], [b]) => a - b)
+    .map(([, object]) => object);
+  await eventually(async () => {
+    const failed: Written[] = [];
+    for (const body of left) {
+      await client
+        .apply({ kind: kindOf(body), body }, { fieldManager: 'installer', retries: 0 })
+        .catch(() => failed.push(body));
+    }
+    left = failed;
+    assert.deepEqual(left, []);
+  });
 }
