@@ -9,7 +9,8 @@ import { releaseProblems } from './release-plan.ts';
 
 const usage = `usage: node scripts/release.ts [--out DIR]
 
-It publishes nothing. It reads GITHUB_REF_NAME, GITHUB_SERVER_URL, GITHUB_REPOSITORY, NPM_PACKAGE, IMAGE_REGISTRY and HAS_REGISTRY_LOGIN.
+It publishes nothing. It reads GITHUB_REF_NAME, GITHUB_SERVER_URL, GITHUB_REPOSITORY, GITHUB_SHA,
+NPM_PACKAGE, IMAGE_REGISTRY and HAS_REGISTRY_LOGIN.
 
   --out DIR   where to write the tarball (default dist/release)
 `;
@@ -33,8 +34,13 @@ if (problems.length > 0) {
   process.exitCode = 1;
 } else {
   // npm accepts a provenance statement only if the manifest names the repository that it comes from.
+  // The image builder also copies the repository and the commit into the images' labels.
   const url = `git+${variable('GITHUB_SERVER_URL')}/${variable('GITHUB_REPOSITORY')}.git`;
-  const published = { name: variable('NPM_PACKAGE'), repository: { type: 'git', url } };
+  const published = {
+    name: variable('NPM_PACKAGE'),
+    repository: { type: 'git', url },
+    gitHead: variable('GITHUB_SHA'),
+  };
   const { tarball } = await makePackage(path.resolve(out), published);
   process.stdout.write(`${tarball}\n`);
 }

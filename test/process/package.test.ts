@@ -185,10 +185,15 @@ test('the command line says its version and works offline, without any package b
   assert.equal(incomplete.status, 2);
 });
 
-test('the package holds code, declarations, monitoring and its licence, and no source, test or path of this machine', () => {
+test('the package holds code, declarations, the operator, the sidecar, monitoring and licences, and no source, test or path of this machine', () => {
   const files = globSync('**/*', { cwd: made.folder, withFileTypes: true }).filter((entry) => entry.isFile());
   const listed = files.map((entry) => path.relative(made.folder, path.join(entry.parentPath, entry.name)));
-  for (const file of ['LICENSE', 'monitoring/rules.yaml']) assert.ok(listed.includes(file), file);
+  const licences = ['LICENSE', 'dist/js/LICENSES.md', 'dist/command/LICENSES.md'];
+  const programs = ['operator', 'sidecar'].flatMap((name) => [
+    `dist/programs/${name}.mjs`,
+    `dist/programs/${name}.packages.json`,
+  ]);
+  for (const file of [...licences, ...programs, 'monitoring/rules.yaml']) assert.ok(listed.includes(file), file);
   const strange = listed.filter(
     (file) =>
       !/\.(m?js|d\.m?ts|md)$|^(LICENSE|(dist\/js\/)?package\.json)$|^(monitoring|stacks\/template|dist\/programs)\//.test(

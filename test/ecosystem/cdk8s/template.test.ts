@@ -92,10 +92,10 @@ test('npm run build passes with an Agent, jest included', () => {
   assert.match(readFileSync(path.join(project, '__snapshots__/main.test.ts.snap'), 'utf8'), /"kind": "AgentRuntime"/);
 });
 
-for (const release of ['cdk8s-plus-33', 'cdk8s-plus-37']) {
+for (const release of ['cdk8s-plus-33', 'cdk8s-plus-34']) {
   test(`npm run build passes with a platform and ${release}, whose types rossoctl/cdk8s-plus takes on`, () => {
     // The template has 33, which stays beside a later one.
-    if (release !== 'cdk8s-plus-33') run('npm', ['install', `${release}@2.0.3`]);
+    if (release !== 'cdk8s-plus-33') run('npm', ['install', `${release}@2.0.54`]);
     writeMain(
       `import * as kplus from '${release}';
 import { Agent, AgentPlatform, Tool } from 'rossoctl';

@@ -67,15 +67,15 @@ test('without the names nothing is packed; with them the package has its name an
   assert.match(unset.stdout, /^::error::.*NPM_PACKAGE is not set.*\n::error::.*IMAGE_REGISTRY is not set/);
   assert.deepEqual(globSync('*.tgz', { cwd: work }), []);
 
-  const github = { GITHUB_SERVER_URL: 'https://git.example', GITHUB_REPOSITORY: 'team/platform' };
+  const github = { GITHUB_SERVER_URL: 'https://git.example', GITHUB_REPOSITORY: 'team/platform', GITHUB_SHA: 'c0ffee' };
   const { status, stdout, stderr } = pack({ ...github, NPM_PACKAGE: '@team/agents', IMAGE_REGISTRY: 'ghcr.io/team' });
   assert.equal(status, 0, stdout + stderr);
   const manifest = JSON.parse(
     execFileSync('tar', ['-xzOf', stdout.trim(), 'package/package.json'], { encoding: 'utf8' }),
   );
   assert.deepEqual(
-    [manifest.name, manifest.version, manifest.repository.url, manifest.private],
-    ['@team/agents', release, 'git+https://git.example/team/platform.git', undefined],
+    [manifest.name, manifest.version, manifest.repository.url, manifest.gitHead, manifest.private],
+    ['@team/agents', release, 'git+https://git.example/team/platform.git', 'c0ffee', undefined],
   );
   const command = [path.join(work, 'package/bin/rossoctl.js'), '--version'];
   assert.equal(execFileSync(process.execPath, command, { encoding: 'utf8' }).trim(), release);
