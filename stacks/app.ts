@@ -1,20 +1,40 @@
 /** Builds the cdk8s app from an environment's settings, for both Pulumi and YAML output. */
 
 import { App, Chart } from 'cdk8s';
-import { optsOutOfProxy } from '../constructs/agent-workload.ts';
-import { Agent, AgentNamespace, AgentPlatform, type AgentProps, Tool } from '../constructs/index.ts';
-import { agentsViolations, type PlatformFacts } from './platform-facts.ts';
-import { type AgentsLayer, type PlatformLayer, refusedAgents, type Settings, SettingsError } from './settings.ts';
+import { ExternalPlatform } from '../constructs/external-platform.ts';
+import {
+  Agent,
+  AgentNamespace,
+  AgentPlatform,
+  type AgentPlatformProps,
+  type AgentProps,
+  Tool,
+} from '../constructs/index.ts';
+import { agentsViolations, externalPlatformProps, type PlatformFacts, platformFacts } from './platform-facts.ts';
+import {
+  type AgentsLayer,
+  agentsLayerOf,
+  type PlatformLayer,
+  refusedAgents,
+  type Settings,
+  SettingsError,
+} from './settings.ts';
 import { readFrom } from './tree.ts';
 
 /**
- * Builds either the namespaces and the platform, or a team's agents and tools. App-wide checks run later, at synthesis.
+ * Builds the namespaces and the platform, a team's agents and tools, or both. App-wide checks run later, at synthesis.
  * Throws `SettingsError`, naming the settings' source, if a construct rejects its props or `platform` cannot serve the
  * agents.
  */
 export function buildApp(settings: Settings, platform?: PlatformFacts): App {
   try {
-    const app = 'platform' in settings ? platformApp(settings) : agentsApp(settings, platform);
+    const app = new App();
+    const isPlatform = 'platform' in settings;
+    if (isPlatform) addPlatform(app, settings);
+    else if (platform !== undefined) new ExternalPlatform(app, 'platform', externalPlatformProps(platform));
+    const team = agentsLayerOf(settings);
+    if (team !== undefined)
+      addAgents(app, team, isPlatform ? platformFacts(settings.environment, settings.platform) : platform);
     app.node.addMetadata(readFrom, placeOf(settings));
     return app;
   } catch (error) {
@@ -32,8 +52,7 @@ function placeOf({ environment, where = `environment ${environment}` }: Settings
   return where;
 }
 
-function platformApp(settings: PlatformLayer): App {
-  const app = new App();
+function addPlatform(app: App, settings: PlatformLayer): void {
   const { namespaces = [], mode = 'cluster', requireImageDigest: _, ...props } = settings.platform;
   const spaces = new Chart(app, 'namespaces', { disableResourceNameHashes: true });
   for (const { name, create, defaults, fleetViewer = props.fleet === false ? false : undefined } of namespaces) {
@@ -41,30 +60,21 @@ function platformApp(settings: PlatformLayer): App {
   }
   const platform = new Chart(app, 'platform', { disableResourceNameHashes: true });
   const watch = mode === 'cluster' ? { kind: mode } : { kind: mode, namespaces: namespaces.map(({ name }) => name) };
-  new AgentPlatform(platform, 'rossoctl', { ...props, watch });
-  return app;
+  // The settings have `image` or `images`, which their type cannot say.
+  new AgentPlatform(platform, 'rossoctl', { ...props, watch } as AgentPlatformProps);
 }
 
-function agentsApp(layer: AgentsLayer, platform: PlatformFacts | undefined): App {
+function addAgents(app: App, layer: AgentsLayer, platform: PlatformFacts | undefined): void {
   const { agents: settings } = layer;
   const violations = platform === undefined ? [] : agentsViolations(settings, platform);
   if (violations.length > 0) throw refusedAgents(placeOf(layer), violations);
-  const app = new App();
-  const { namespace, agents = {}, tools = {} } = settings;
+  const { namespace } = settings;
+  // Built images have been filled in by now, and the constructs refuse an agent that still has none.
+  const { agents = {}, tools = {} } = settings as Partial<Record<'agents' | 'tools', Record<string, AgentProps>>>;
   const chartOf = (id: string) => new Chart(app, id, { namespace, disableResourceNameHashes: true });
   const [agentsChart, toolsChart] = [chartOf('agents'), chartOf('tools')];
-  for (const [name, props] of Object.entries(agents))
-    new Agent(agentsChart, name, { ...proxyPort(props, 'agent', namespace, platform), ...props, name });
-  for (const [name, props] of Object.entries(tools))
-    new Tool(toolsChart, name, { ...proxyPort(props, 'tool', namespace, platform), ...props, name });
-  return app;
-}
-
-/** In mode `proxy-sidecar` a Service must lead to the proxy, and only the platform knows the default mode and the port. */
-function proxyPort(props: AgentProps, type: 'agent' | 'tool', namespace: string, platform: PlatformFacts | undefined) {
-  if (platform?.proxy === undefined || !platform.injects[type] || optsOutOfProxy(props)) return {};
-  const { inboundPort, mode, otherModeIn } = platform.proxy;
-  const isDefault = otherModeIn.includes(namespace) ? mode !== 'proxy-sidecar' : mode === 'proxy-sidecar';
-  const own = props.runtime?.authBridgeMode;
-  return (own === undefined ? isDefault : own === 'proxy-sidecar') ? { targetPort: inboundPort } : {};
+  // An operator of an earlier release would leave gated pods waiting for ever.
+  const gate = platform === undefined || platform.removesGate === true ? {} : { schedulingGate: false };
+  for (const [name, props] of Object.entries(agents)) new Agent(agentsChart, name, { ...gate, ...props, name });
+  for (const [name, props] of Object.entries(tools)) new Tool(toolsChart, name, { ...gate, ...props, name });
 }

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import { listOf, type PlainObject, recordAt, recordOf } from '../constructs/pods-in-object.ts';
+import { listOf, type PlainObject, recordAt, recordOf, textOf } from '../constructs/pods-in-object.ts';
 import { suggestion } from '../runtime/config/suggest.ts';
 import { parseKubeconfig } from '../runtime/encoding/kubeconfig-text.ts';
 
@@ -40,6 +40,15 @@ function contextProblem(context: string | undefined, where: string, files: reado
   return `${section}.context: ${where} has no context ${JSON.stringify(context)}: ${hint}`;
 }
 
+/** The current context of the shell's kubeconfig, if there is one. */
+export function currentContext(): string | undefined {
+  return textOf(
+    readAll(shellKubeconfig())
+      .map((file) => file['current-context'])
+      .find(Boolean),
+  );
+}
+
 /** False in doubt. One cluster can have several addresses, so a shared certificate authority counts as the same cluster. */
 export function areDifferentClusters(one: ClusterChoice, other: ClusterChoice): boolean {
   const [a, b] = [clusterOf(one), clusterOf(other)];
@@ -61,7 +70,8 @@ function entriesOf(files: readonly PlainObject[], list: string): readonly PlainO
   return files.flatMap((file) => listOf(file[list]).map(recordOf));
 }
 
-const resolved = (file: string) => path.resolve(file.replace(/^~(?=\/|$)/, homedir()));
+/** The absolute path of a kubeconfig that the settings name. */
+export const resolved = (file: string): string => path.resolve(file.replace(/^~(?=\/|$)/, homedir()));
 
 /** The files of a list like KUBECONFIG, without missing and empty ones. None if one of them cannot be read. */
 function readAll(list: string): readonly PlainObject[] {

@@ -1,46 +1,64 @@
-/** Lists and reads the settings files of the environments. */
+/** Lists and reads the settings files of a project's environments. */
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { suggestion } from '../runtime/config/suggest.ts';
-import { savedText } from '../runtime/encoding/saved-text.ts';
 import { type PlatformFacts, platformFacts } from './platform-facts.ts';
+import { checkoutProject, type Project, readText } from './project.ts';
 import { type Overrides, parseSettings, type Settings, SettingsError } from './settings.ts';
 
-const here = import.meta.dirname;
-const fileName = /^Pulumi\.([a-z0-9-]+)\.yaml$/;
-
-/** Names of all environments, sorted. */
-export function environments(): readonly string[] {
-  return readdirSync(here)
-    .flatMap((file) => fileName.exec(file)?.[1] ?? [])
-    .sort();
+/** Names of all environments, sorted. They may have the characters that Pulumi allows in the name of a stack. */
+export function environments({ dir, configDir, extension }: Project = checkoutProject()): readonly string[] {
+  const folder = path.resolve(dir, configDir);
+  const fileName = new RegExp(`^Pulumi\\.([\\w.-]+)\\.${extension}$`);
+  return (existsSync(folder) ? readdirSync(folder) : []).flatMap((file) => fileName.exec(file)?.[1] ?? []).sort();
 }
 
-/** Settings of one environment from `stacks/Pulumi.<environment>.yaml`. Throws `SettingsError`. */
-export function readSettings(environment: string, overrides: Overrides = {}): Settings {
-  const file = path.join(here, `Pulumi.${environment}.yaml`);
-  if (!fileName.test(path.basename(file)) || !existsSync(file)) {
-    const known = environments();
-    const close = suggestion(environment, known);
-    const hint = close === undefined ? `there are ${known.join(', ')}` : `did you mean ${close}?`;
-    throw new SettingsError(`no environment ${JSON.stringify(environment)}: ${hint}`);
+/** The environment that a command means when none is named: `dev`, or the only one. Throws `SettingsError`. */
+export function defaultEnvironment(project: Project): string {
+  const known = environments(project);
+  const [only = 'dev', ...others] = known;
+  if (known.includes('dev')) return 'dev';
+  if (others.length === 0) return only;
+  throw new SettingsError(`the project has no environment dev; choose one of ${known.join(', ')} with --env`);
+}
+
+/** Settings of one environment from its file `Pulumi.<environment>.yaml`. Throws `SettingsError`. */
+export function readSettings(
+  environment: string,
+  overrides: Overrides = {},
+  project: Project = checkoutProject(),
+): Settings {
+  const { dir, configDir, extension, sharedKeys } = project;
+  const where = path.posix.join(configDir, `Pulumi.${environment}.${extension}`);
+  const known = environments(project);
+  if (!known.includes(environment)) {
+    throw new SettingsError(`no environment ${JSON.stringify(environment)}: ${hint(environment, known, where)}`);
   }
-  const where = `stacks/${path.basename(file)}`;
-  const text = savedText(readFileSync(file));
-  if (text === undefined) throw new SettingsError(`${where} is no text; save it as UTF-8`);
+  if (sharedKeys.length > 0) {
+    throw new SettingsError(
+      `Pulumi.${extension} sets ${sharedKeys.join(' and ')} for every stack, which only Pulumi reads; move that into ${where}`,
+    );
+  }
+  const text = readText(path.resolve(dir, where), where);
   // With --image, a file that a failed write has emptied would be a platform without namespaces.
   if (text.trim() === '')
     throw new SettingsError(`${where} is empty; restore it, or write config: {} for all defaults`);
   return parseSettings(text, where, { ...overrides, environment });
 }
 
+function hint(environment: string, known: readonly string[], file: string): string {
+  if (known.length === 0) return `create ${file}`;
+  const close = suggestion(environment, known);
+  return close === undefined ? `there are ${known.join(', ')}` : `did you mean ${close}?`;
+}
+
 /** Reads the facts of the platform that an agents layer names; undefined for a platform layer. Throws `SettingsError`. */
-export function readPlatformFacts(of: Settings): PlatformFacts | undefined {
+export function readPlatformFacts(of: Settings, project: Project = checkoutProject()): PlatformFacts | undefined {
   if ('platform' in of) return undefined;
   const { platform: environment } = of.agents;
   // No fact depends on the image, which may be given only when the platform is installed.
-  const settings = readSettings(environment, { image: anyImage });
+  const settings = readSettings(environment, { image: anyImage }, project);
   if ('platform' in settings) return platformFacts(environment, settings.platform);
   throw new SettingsError(`platform: ${environment} is itself a layer of agents: name the one of their platform`);
 }

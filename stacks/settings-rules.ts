@@ -2,6 +2,7 @@
 
 import { operatorPodViolations } from '../constructs/agent-platform-schema.ts';
 import { agentNameViolations } from '../constructs/agent-schema.ts';
+import { keycloakViolations } from '../constructs/keycloak/rules.ts';
 import { monitoringViolations } from '../constructs/monitoring/monitoring.ts';
 import { installViolations } from '../constructs/platform/installs.ts';
 import { leaderElectionViolations } from '../constructs/platform/leader-election.ts';
@@ -10,6 +11,7 @@ import { verificationViolations } from '../constructs/platform/verification.ts';
 import { agentNamespaceViolations } from '../constructs/platform/watched-namespaces.ts';
 import { below } from '../constructs/props/refusal.ts';
 import { strictViolations } from '../constructs/props/strict-mtls.ts';
+import { type ImageSettings, imageSettingsViolations } from '../images/settings.ts';
 import { install } from '../runtime/api/names.ts';
 import type { Violation } from '../runtime/config/violation.ts';
 import type { AgentsSettings, PlatformSettings } from './settings-schema.ts';
@@ -27,7 +29,13 @@ export function settingsViolations(settings: PlatformSettings): readonly Violati
     ...monitoringViolations(settings),
     ...sccViolations(settings.proxyInitScc, settings.namespace ?? install.namespace),
     ...identityViolations(settings),
+    ...keycloakViolations(settings),
+    ...destinationViolations(settings),
   ];
+}
+
+function destinationViolations({ images }: Pick<AgentsSettings, 'images'>): readonly Violation[] {
+  return images === undefined ? [] : below('images', imageSettingsViolations(images));
 }
 
 function identityViolations({ config, featureGates, namespaces = [] }: PlatformSettings): readonly Violation[] {
@@ -68,8 +76,27 @@ function placeViolations(entry: NamespaceSettings, path: string, settings: Platf
   return [{ path, message }];
 }
 
-/** Expects schema-valid settings. Paths are relative to the agents section. */
-export function agentNamesViolations({ agents = {}, tools = {} }: Partial<AgentsSettings>): readonly Violation[] {
+/**
+ * Expects schema-valid settings. Paths are relative to the agents section. `destination` is where built images go, and
+ * `destinationKey` is what messages call that setting.
+ */
+export function teamViolations(
+  team: Partial<AgentsSettings>,
+  destination: ImageSettings | undefined,
+  destinationKey: string,
+): readonly Violation[] {
+  const builds = workloadsIn(team).flatMap(({ path, props: { build, image } }) => {
+    const refused = (message: string) => [{ path: `${path}.build`, message }];
+    if (build === undefined) return [];
+    if (image !== undefined) return refused('stands beside image: keep one of the two');
+    return destination === undefined
+      ? refused(`needs a place to send the image: set registry or load in ${destinationKey}`)
+      : [];
+  });
+  return [...agentNamesViolations(team), ...destinationViolations(team), ...builds];
+}
+
+function agentNamesViolations({ agents = {}, tools = {} }: Partial<AgentsSettings>): readonly Violation[] {
   const malformed = workloadsIn({ agents, tools }).flatMap(({ path, name, props: { kind } }) =>
     agentNameViolations({ name, kind }).map(({ message }) => ({ path, message })),
   );

@@ -1,13 +1,15 @@
-/** The schemas of an environment's settings: the sections below `config` of `stacks/Pulumi.<environment>.yaml`. */
+/** The schemas of an environment's settings: the sections below `config` of `Pulumi.<environment>.yaml`. */
 
 import { Type } from 'typebox';
 import { platformPropSchemas } from '../constructs/agent-platform-schema.ts';
 import { AgentPropsSchema } from '../constructs/agent-schema.ts';
 import type { AgentProps, NamespaceConfig } from '../constructs/index.ts';
 import { NamespaceName } from '../constructs/props/prop-schemas.ts';
+import { type ImageSettings, ImageSettingsSchema } from '../images/settings.ts';
 import { oneOf } from '../runtime/api/schema.ts';
 import { FeatureGates } from '../runtime/config/schema/feature-gates.ts';
-import { type PartialConfig, PlatformConfig } from '../runtime/config/schema/platform.ts';
+import { Image, type PartialConfig, PlatformConfig } from '../runtime/config/schema/platform.ts';
+import { durationPattern } from '../runtime/encoding/duration.ts';
 
 const optional = Type.Optional;
 
@@ -23,10 +25,15 @@ const NamespaceSettings = Type.Object({
   ),
 });
 
+/** Where the images that a stack builds are sent. */
+const destination = (description: string) =>
+  optional(Type.Unsafe<ImageSettings>({ ...ImageSettingsSchema, description }));
+
 /** Props of the platform that an environment may set, and its namespaces. Absent: the construct's default. */
 export const PlatformSettings = Type.Object({
   ...platformPropSchemas,
-  image: optional(platformPropSchemas.image),
+  image: optional(Image),
+  images: destination('Build the operator, the sidecar and the agents that have `build`, and send them here.'),
   requireImageDigest: optional(
     Type.Boolean({
       description:
@@ -50,14 +57,23 @@ export const PlatformSettings = Type.Object({
 
 /** The props of an agent or tool, without the name and namespace, which follow from its position in the file. */
 const { name: _name, namespace: _namespace, ...agentPropSchemas } = AgentPropsSchema.properties;
-type AgentSettings = Omit<AgentProps, 'name' | 'namespace'>;
+type AgentSettings = Omit<AgentProps, 'name' | 'namespace' | 'image'> & {
+  readonly image?: string;
+  readonly build?: string;
+};
+const build = Type.String({
+  minLength: 1,
+  maxLength: 4096,
+  description:
+    'A Node program to build the image from, instead of `image`: a file or a folder, relative to Pulumi.yaml.',
+});
 const byName = (description: string) =>
   optional(
     Type.Unsafe<Readonly<Record<string, AgentSettings>>>({
       type: 'object',
       maxProperties: 10_000,
       description,
-      additionalProperties: Type.Object(agentPropSchemas),
+      additionalProperties: Type.Object({ ...agentPropSchemas, build: optional(build) }),
     }),
   );
 
@@ -68,14 +84,15 @@ export const AgentsSettings = Type.Object({
     maxLength: 512,
     pattern: '^[A-Za-z0-9][-A-Za-z0-9_.]*(/[A-Za-z0-9][-A-Za-z0-9_.]*){0,2}$',
     description:
-      'Environment of the platform that these agents run on, for example dev. For Pulumi, the name of its stack.',
+      'Environment of the platform that these agents run on, for example dev. For Pulumi, the name of its stack. Leave it out if this stack has `rossoctl:platform` too.',
   }),
   namespace: Type.String({
     ...NamespaceName,
     description: 'Namespace of all agents and tools. It must already exist.',
   }),
-  agents: byName('Agents: name → props of `Agent`.'),
-  tools: byName('Tools: name → props of `Tool`.'),
+  images: destination('Where the images of agents with `build` are sent, in a stack without `rossoctl:platform`.'),
+  agents: byName('Agents: name → props of `Agent`. In place of `image`, `build` may name a Node program to build.'),
+  tools: byName('Tools: name → props of `Tool`, likewise.'),
 });
 export type AgentsSettings = Type.Static<typeof AgentsSettings>;
 
@@ -115,6 +132,14 @@ export const ClusterSettings = Type.Object({
   await: optional(
     Type.Boolean({
       description: 'Wait until workloads run, webhooks can be called and AgentRuntimes are Ready; default true.',
+    }),
+  ),
+  timeout: optional(
+    Type.String({
+      maxLength: 64,
+      pattern: durationPattern,
+      description:
+        'How long to wait for a workload that is still starting, as a duration, for example 15m; default 10m.',
     }),
   ),
 });

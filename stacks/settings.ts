@@ -1,6 +1,7 @@
 /** Parses a stack's configuration into settings, and rejects unknown, secret or invalid values with their path. */
 
 import { type TSchema, Type } from 'typebox';
+import { keycloakOf } from '../constructs/keycloak/settings.ts';
 import { recordAt } from '../constructs/pods-in-object.ts';
 import { below } from '../constructs/props/refusal.ts';
 import { violationsOf } from '../runtime/config/check.ts';
@@ -12,7 +13,7 @@ import { isObject, type JsonRecord } from '../runtime/encoding/json.ts';
 import { injectedImageViolations, pinningProblem } from './image-pinning.ts';
 import { withOctalModes } from './octal-modes.ts';
 import { providerKeyViolations } from './provider-keys.ts';
-import { agentNamesViolations, settingsViolations } from './settings-rules.ts';
+import { settingsViolations, teamViolations } from './settings-rules.ts';
 import { AgentsSettings, ClusterSettings, PlatformSettings } from './settings-schema.ts';
 
 interface Environment {
@@ -26,7 +27,9 @@ interface Environment {
 /** The layer `platform`: what a platform team installs. */
 export interface PlatformLayer extends Environment {
   /** The validated settings with overrides applied. */
-  readonly platform: PlatformSettings & { readonly image: string };
+  readonly platform: PlatformSettings;
+  /** Agents that are deployed together with the platform. Their `platform` is this environment. */
+  readonly team?: AgentsSettings;
 }
 
 /** The layer `agents`: what one team runs on an existing platform. */
@@ -34,7 +37,7 @@ export interface AgentsLayer extends Environment {
   readonly agents: AgentsSettings;
 }
 
-/** Settings of one environment: it has one layer. */
+/** Settings of one environment: a platform, which may bring agents of its own, or a team's agents alone. */
 export type Settings = PlatformLayer | AgentsLayer;
 
 /** Overrides of the file's settings. */
@@ -50,6 +53,7 @@ export class SettingsError extends Error {
 const platformKey = 'rossoctl:platform';
 const platformPath = `config.${platformKey}`;
 const agentsKey = 'rossoctl:agents';
+const agentsPath = `config.${agentsKey}`;
 const clusterKey = 'rossoctl:cluster';
 /** The schema of each of our keys in a stack's configuration. */
 const sections = {
@@ -73,8 +77,8 @@ export function parseSettings(text: string, where: string, overrides: Wanted): S
 type Wanted = Overrides & { readonly environment: string };
 
 /**
- * Reads `rossoctl:platform` or `rossoctl:agents`, and `rossoctl:cluster`, from `root.config`. Throws `SettingsError` on
- * an unknown key, on a `secure:` value (it would end up in a manifest as plain text), on both layers at once, on a
+ * Reads `rossoctl:platform`, `rossoctl:agents` and `rossoctl:cluster`, from `root.config`. Throws `SettingsError` on
+ * an unknown key, on a `secure:` value (it would end up in a manifest as plain text), on a
  * missing operator image and, with `requireImageDigest`, on an unpinned operator or sidecar image.
  */
 export function settingsOf(
@@ -93,36 +97,54 @@ export function settingsOf(
     ...shapeViolations(root).filter(({ path }) => !secrets.some((each) => isAtOrBelow(path, each))),
   ]);
   const config = recordAt(root, ['config']);
-  const cluster = recordAt(config, [clusterKey]) as ClusterSettings;
   const { environment } = overrides;
-  if (agentsKey in config) {
-    const agents = recordAt(config, [agentsKey]) as AgentsSettings;
-    const named = below(`config.${agentsKey}`, agentNamesViolations(agents));
-    refuseAny([...layerViolations(config), ...missingIn(agents), ...named]);
-    return { environment, where, agents, cluster };
+  const always = { environment, where, cluster: recordAt(config, [clusterKey]) as ClusterSettings };
+  const agents = recordAt(config, [agentsKey]) as AgentsSettings;
+  if (agentsKey in config && !(platformKey in config)) {
+    refuseAny(below(agentsPath, [...missingIn(agents), ...teamViolations(agents, agents.images, 'images')]));
+    return { ...always, agents };
   }
   const written = recordAt(config, [platformKey]) as PlatformSettings;
+  const team = { ...agents, platform: environment };
+  if (agentsKey in config) {
+    const found = teamViolations(team, written.images, `images of ${platformKey}`);
+    refuseAny(below(agentsPath, [...besidePlatformViolations(agents), ...missingIn(team), ...found]));
+  }
   refuseAny(below(platformPath, settingsViolations(written)));
-  if (written.requireImageDigest === true) {
-    refuseAny(below(platformPath, injectedImageViolations(written.config ?? {}, 'this environment')));
-  }
-  const image = overrides.image ?? written.image;
-  const problem = imageProblem(image, written.requireImageDigest ?? false);
-  if (image === undefined || problem !== undefined) {
-    throw refused(where, [{ path: `${platformPath}.image`, message: problem ?? 'missing' }]);
-  }
-  return { environment, where, platform: { ...written, image }, cluster };
+  const platform = overrides.image === undefined ? written : { ...written, image: overrides.image };
+  if (platform.requireImageDigest === true) refuseAny(below(platformPath, unpinnedViolations(platform)));
+  const problem = imageProblem(platform);
+  if (problem !== undefined) throw refused(where, [{ path: `${platformPath}.image`, message: problem }]);
+  return { ...always, platform, ...(agentsKey in config ? { team } : {}) };
+}
+
+/** The agents of an environment as a layer of their own, also where they stand beside the platform. */
+export function agentsLayerOf(settings: Settings): AgentsLayer | undefined {
+  if (!('platform' in settings)) return settings;
+  const { platform: _, team, ...environment } = settings;
+  return team === undefined ? undefined : { ...environment, agents: team };
+}
+
+/** Whether the platform's images are built, because the settings say where to send them and do not name them all. */
+export function buildsPlatform({ images, image, config }: PlatformSettings): boolean {
+  const { envoyProxy, proxyInit, sidecar } = config?.images ?? {};
+  return images !== undefined && [image, envoyProxy, proxyInit, sidecar].includes(undefined);
 }
 
 /** Builds the error for violations whose paths are relative to the agents section. */
 export function refusedAgents(where: string, violations: readonly Violation[]): SettingsError {
-  return refused(where, below(`config.${agentsKey}`, violations));
+  return refused(where, below(agentsPath, violations));
 }
 
-function layerViolations(config: JsonRecord): readonly Violation[] {
-  if (!(platformKey in config)) return [];
-  const message = `stands beside ${platformKey}: they are layers of their own; give each its own stack, or no team could remove its agents alone`;
-  return [{ path: `config.${agentsKey}`, message }];
+/** Agents in the platform's own stack run on that platform, and their images go where its images go. */
+function besidePlatformViolations(agents: Partial<AgentsSettings>): readonly Violation[] {
+  const remedies = {
+    platform: 'leave it out, or give the agents a stack of their own',
+    images: `set it under ${platformKey} alone`,
+  };
+  return Object.entries(remedies)
+    .filter(([key]) => key in agents)
+    .map(([key, remedy]) => ({ path: key, message: `is set, but this stack has ${platformKey} too: ${remedy}` }));
 }
 
 const requiredOfAgents = {
@@ -133,7 +155,7 @@ const requiredOfAgents = {
 function missingIn(agents: Partial<AgentsSettings>): readonly Violation[] {
   return Object.entries(requiredOfAgents)
     .filter(([key]) => !(key in agents))
-    .map(([key, remedy]) => ({ path: `config.${agentsKey}.${key}`, message: `is not set: ${remedy}` }));
+    .map(([key, remedy]) => ({ path: key, message: `is not set: ${remedy}` }));
 }
 
 function refused(where: string, violations: readonly Violation[]): SettingsError {
@@ -192,10 +214,29 @@ function secretViolations(value: unknown, path: string): readonly Violation[] {
   return Object.entries(value).flatMap(([key, below]) => secretViolations(below, path === '' ? key : `${path}.${key}`));
 }
 
-function imageProblem(image: string | undefined, requireDigest: boolean): string | undefined {
-  const remedy = requireDigest ? 'registry/rossoctl@sha256:<64 hex digits>' : 'registry/rossoctl:VERSION';
-  if (image === undefined) return `is not set; write it here or give --image ${remedy}`;
+/** Images that are pushed are deployed by digest. A loaded image can only be named by a tag. */
+function unpinnedViolations(platform: PlatformSettings): readonly Violation[] {
+  const { images, config = {} } = platform;
+  if (images?.load !== undefined) {
+    const message = 'names images by tag, and this environment requires digests; use images.registry';
+    return [{ path: 'images.load', message }];
+  }
+  const found = injectedImageViolations(config, 'this environment');
+  const named = Object.keys(config.images ?? {}).map((key) => `config.images.${key}`);
+  const keycloak = pinningProblem(keycloakOf(platform)?.image, 'this environment');
+  return [
+    ...(images === undefined ? found : found.filter(({ path }) => named.includes(path))),
+    ...(keycloak === undefined ? [] : [{ path: 'keycloak.image', message: keycloak }]),
+  ];
+}
+
+function imageProblem({ image, images, requireImageDigest = false }: PlatformSettings): string | undefined {
+  if (image === undefined) {
+    const form = requireImageDigest ? 'registry/rossoctl@sha256:<64 hex digits>' : 'registry/rossoctl:VERSION';
+    const remedy = `write it here or give --image ${form}, or set images.registry to have it built`;
+    return images === undefined ? `is not set; ${remedy}` : undefined;
+  }
   const [malformed] = violationsOf(PlatformSettings, { image });
   if (malformed !== undefined) return malformed.message;
-  return requireDigest ? pinningProblem(image, 'this environment') : undefined;
+  return requireImageDigest ? pinningProblem(image, 'this environment') : undefined;
 }

@@ -1,17 +1,11 @@
-/** `npm run synth`: writes the manifests of one environment as a tree of YAML, or prints them. */
+/** `npm run synth`: writes the manifests of one of this checkout's environments as a tree of YAML, or prints them. */
 
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildApp } from './app.ts';
-import { environments, readPlatformFacts, readSettings } from './environments.ts';
-import { gitOpsFiles } from './gitops/files.ts';
-import { gitOpsOf, gitOpsTools, UsageError } from './gitops/flags.ts';
-import type { Settings } from './settings.ts';
-import { identitiesOf, manifestsOf, streamOf, treeOf } from './tree.ts';
-import { namespaceNote, warningsOf } from './warnings.ts';
-import { writeTree } from './write-tree.ts';
-
-const root = path.resolve(import.meta.dirname, '..');
+import { environments } from './environments.ts';
+import { gitOpsTools, UsageError } from './gitops/flags.ts';
+import { checkoutProject } from './project.ts';
+import { synthesize } from './synthesis.ts';
 
 const usage = () => `usage: npm run synth -- [--env ENV] [--out DIR | --stdout] [--image REF]
 
@@ -37,7 +31,7 @@ With --gitops, DIR holds the tree in manifests/ and each tool's own files in a f
 `;
 
 /** Exit code: 0 done, 1 refused, 2 usage. */
-function main(argv: readonly string[]): number {
+async function main(argv: readonly string[]): Promise<number> {
   const { values, tokens } = parseArgs({
     args: [...argv],
     tokens: true,
@@ -61,45 +55,13 @@ function main(argv: readonly string[]): number {
     return 0;
   }
   refuseRepeated(tokens.flatMap((token) => (token.kind === 'option' ? token.name : [])));
-  const pointless = (['out', 'gitops'] as const).find((flag) => values[flag] !== undefined);
-  if (values.stdout && pointless !== undefined) {
-    throw new UsageError(`--stdout writes no folder: leave out --${pointless}`);
-  }
-  if (values.identities && !values.stdout) throw new UsageError('--identities is only printed: add --stdout');
-  const wanted = gitOpsOf(values.env, values);
-  const settings = readSettings(values.env, { image: values.image });
-  if (values.image !== undefined && !('platform' in settings)) {
-    throw new UsageError(
-      `--image is the operator's, and ${values.env} is a layer of agents: set theirs in its settings`,
-    );
-  }
-  const manifests = synthesize(settings);
-  if (values.stdout) {
-    process.stdout.write(streamOf(values.identities ? identitiesOf(manifests) : manifests));
-    process.stderr.write(`${values.env}: ${manifests.length} objects\n`);
-    return 0;
-  }
-  const out = values.out === undefined ? path.join(root, 'dist/manifests', values.env) : path.resolve(values.out);
-  const { changed, removed } = writeTree(
-    out,
-    wanted === undefined ? treeOf(manifests) : gitOpsFiles(manifests, wanted),
-    values.env,
-  );
-  const where = path.relative(process.cwd(), out) || '.';
-  process.stderr.write(
-    `${values.env}: ${manifests.length} objects in ${where} (${changed} files changed, ${removed} removed)\n`,
+  const project = checkoutProject();
+  const defaultFolder = { path: path.join(project.dir, 'dist/manifests', values.env), isReserved: true };
+  await synthesize(
+    { project, flags: values, defaultFolder },
+    { out: (text) => void process.stdout.write(text), err: (line) => void process.stderr.write(`${line}\n`) },
   );
   return 0;
-}
-
-/** Prints the warnings too, unless the settings are refused. */
-function synthesize(settings: Settings) {
-  const platform = readPlatformFacts(settings);
-  const manifests = manifestsOf(buildApp(settings, platform));
-  for (const line of warningsOf(settings, platform)) process.stderr.write(`warning: ${settings.where}: ${line}\n`);
-  const note = 'agents' in settings ? namespaceNote(settings.agents, platform) : undefined;
-  if (note !== undefined) process.stderr.write(`note: ${note}\n`);
-  return manifests;
 }
 
 /** Only --gitops may be repeated. */
@@ -116,7 +78,7 @@ function isUsage(error: unknown): boolean {
 
 if (import.meta.main) {
   try {
-    process.exitCode = main(process.argv.slice(2));
+    process.exitCode = await main(process.argv.slice(2));
   } catch (error) {
     process.stderr.write(`synth: ${error instanceof Error ? error.message : String(error)}\n`);
     if (isUsage(error)) process.stderr.write(usage());

@@ -6,7 +6,9 @@ import path from 'node:path';
 import test from 'node:test';
 
 const root = path.resolve(import.meta.dirname, '..');
-const sources = globSync('{runtime,constructs,stacks,images,pulumi,scripts,bin,examples}/**/*.{ts,tsx}', { cwd: root }).sort();
+const sources = globSync('{runtime,constructs,stacks,images,pulumi,scripts,bin,examples}/**/*.{ts,tsx}', {
+  cwd: root,
+}).sort();
 
 /** Features never import each other: they meet in the Kubernetes API. */
 const features = [

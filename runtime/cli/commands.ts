@@ -1,7 +1,9 @@
 /** The flags and help text of every command. `--help`, the reference and shell completion are generated from them. */
 
+import { image, init, synth } from '../../stacks/commands/help.ts';
 import { install } from '../api/names.ts';
 import type { Flag } from './arguments.ts';
+import { call } from './call/help.ts';
 import { quarantine, release } from './closing/help.ts';
 import { clusterFlags } from './cluster/flags.ts';
 import type { Command } from './command.ts';
@@ -262,6 +264,10 @@ Exit code: 0 printed, 2 wrong usage.`,
 
 /** In the order of the overview. */
 export const commands: readonly Command[] = [
+  init,
+  image,
+  synth,
+  call,
   inject,
   explain,
   status,

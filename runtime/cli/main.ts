@@ -63,7 +63,7 @@ function found(name: string): Command {
 }
 
 const installing =
-  'the platform is installed and upgraded by pulumi up, or by npm run synth and kubectl apply, in a checkout: see docs/install.md';
+  'the platform is installed and upgraded by pulumi up, or by rossoctl synth and kubectl apply, in a project that rossoctl init creates';
 
 /** Prints help for a command, or for a condition, reason or error code. */
 async function help(name: string | undefined, terminal: Terminal): Promise<number> {

@@ -21,10 +21,10 @@ export function settingsPage(sources: Sources, declarations: readonly Declaratio
   return pageText({
     title: 'Settings',
     intro:
-      'See [configuration](../configuration.md) for how the layers combine, and [installing](../install.md#environments) for how to use environments.',
+      'See [configuration](../configuration.md) for how the layers combine, and [your project](../project.md#environments) for how to use environments.',
     parts: [
       '## Environments',
-      'In `stacks/Pulumi.<environment>.yaml`, below `config`. Unknown keys are refused with their line; secrets are refused, because manifests only name them.',
+      'In `Pulumi.<environment>.yaml`, below `config`. Unknown keys are refused with their line; secrets are refused, because manifests only name them.',
       ...settingsKeys.flatMap((key) => environmentParts(key, declarations)),
       ...configurationParts(schemaTexts(sources, 'runtime/config/schema/platform.ts', 'PlatformConfig')),
       ...gateParts(schemaTexts(sources, 'runtime/config/schema/feature-gates.ts', 'FeatureGates')),
@@ -49,7 +49,7 @@ const environmentSections: Readonly<Record<string, EnvironmentSection | undefine
   'rossoctl:agents': {
     schema: AgentsSettings as SchemaNode,
     about:
-      "A team's agents, on the platform of another environment. Each takes the [AgentProps](constructs.md#agentprops), except name and namespace.",
+      "A team's agents, on the platform of this or another environment. Each takes the [AgentProps](constructs.md#agentprops), except name and namespace.",
   },
   'rossoctl:cluster': {
     schema: ClusterSettings as SchemaNode,

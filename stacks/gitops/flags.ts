@@ -93,6 +93,11 @@ export function gitOpsOf(environment: string, flags: GitOpsFlags): Wanted | unde
     throw new UsageError(`--${pointless.flag} does nothing without --gitops ${gitOpsTools.join('|')}`);
   }
   checkTools(tools);
+  if (!/^[a-z0-9.-]+$/.test(environment)) {
+    throw new UsageError(
+      `--gitops names its objects after the environment, and ${environment} has capitals or underscores: rename its file`,
+    );
+  }
   if (repo === undefined)
     throw new UsageError('--gitops needs --repo: the URL of the repository that DIR is committed to');
   if (path === undefined) throw new UsageError('--gitops needs --path: where DIR is in the repository, . for its root');

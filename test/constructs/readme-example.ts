@@ -4,7 +4,7 @@ import type { Chart } from 'cdk8s';
 import { Agent, AgentPlatform } from '../../constructs/index.ts';
 
 export function readmeExample(chart: Chart): void {
-  new AgentPlatform(chart, 'rossoctl', { image: 'registry.example/rossoctl:0.1.0' });
+  new AgentPlatform(chart, 'rossoctl', { images: { registry: 'registry.example/team' }, keycloak: true });
   new Agent(chart, 'weather', {
     namespace: 'team1',
     image: 'registry.example/weather:1',

@@ -19,7 +19,10 @@ test('the command line writes, prints, and says what it did on standard error', 
   const written = synth('--env', 'dev', '--out', out);
   assert.equal(written.status, 0, written.stderr);
   assert.equal(written.stdout, '');
-  assert.match(written.stderr, /^dev: \d+ objects in .*cli \(\d+ files changed, 0 removed\)\n$/);
+  // The example environment names images that nobody has published.
+  const [warning, summary] = written.stderr.split(/(?=^dev: )/m);
+  assert.match(warning ?? '', /^(warning: stacks\/Pulumi\.dev\.yaml: .*not published.*\n)+$/);
+  assert.match(summary ?? '', /^dev: \d+ objects in .*cli \(\d+ files changed, 0 removed\)\n$/);
   const other = synth('--env', 'local', '--out', out);
   assert.deepEqual(
     [other.status, other.stderr],
@@ -27,7 +30,7 @@ test('the command line writes, prints, and says what it did on standard error', 
   );
   const printed = synth('--env', 'dev', '--stdout', '--image', 'other:1');
   assert.match(printed.stdout, /image: other:1/);
-  assert.match(printed.stderr, /^dev: \d+ objects\n$/);
+  assert.match(printed.stderr, /^warning: .*not published.*\ndev: \d+ objects\n$/);
 });
 
 test('--gitops writes the tree in a folder of its own, and without it the folder is the tree again', () => {

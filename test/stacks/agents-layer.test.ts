@@ -34,6 +34,7 @@ test('a team’s file is its agents and tools and nothing of the platform', () =
 
 test('the platform facts come from the platform’s own file', () => {
   const settings = settingsFor('dev-team1');
+  const realm = 'http://keycloak.rossoctl-system.svc:8080/realms/default';
   assert.deepEqual(readPlatformFacts(settings), {
     environment: 'dev',
     namespace: 'rossoctl-system',
@@ -42,6 +43,11 @@ test('the platform facts come from the platform’s own file', () => {
     requireImageDigest: false,
     injects: { agent: true, tool: false },
     proxy: { inboundPort: 15_124, mode: 'envoy-sidecar', otherModeIn: [] },
+    removesGate: true,
+    issuer: realm,
+    tokenUrl: `${realm}/protocol/openid-connect/token`,
+    clientAuth: 'client-secret',
+    trustDomain: 'dev.example',
   });
   assert.equal(readPlatformFacts(settingsFor('dev')), undefined);
 });
@@ -63,9 +69,9 @@ test('production’s agents are pinned by digest', () => {
 
 const refused: readonly (readonly [what: string, text: string, says: RegExp])[] = [
   [
-    'both layers in one stack',
+    'agents that name another platform than the one in their stack',
     `config:\n  rossoctl:platform:\n    image: i\n  rossoctl:agents:\n    platform: dev\n    namespace: a`,
-    /line 4: config\.rossoctl:agents: stands beside rossoctl:platform: .*give each its own stack/,
+    /line 5: config\.rossoctl:agents\.platform: is set, but this stack has rossoctl:platform too: leave it out/,
   ],
   [
     'no platform',
@@ -140,7 +146,7 @@ const refused: readonly (readonly [what: string, text: string, says: RegExp])[] 
   [
     'text for the layer',
     'config:\n  rossoctl:agents: hello',
-    /line 2: config\.rossoctl:agents: "hello" is a string; must be a section with platform, namespace, agents, tools/,
+    /line 2: config\.rossoctl:agents: "hello" is a string; must be a section with platform, namespace, images, agents, tools/,
   ],
 ];
 for (const [what, text, says] of refused) test(`refused: ${what}`, () => assert.throws(() => synth(text), says));

@@ -1,0 +1,40 @@
+/** `rossoctl synth`: writes the manifests of one environment of the project in the current folder. */
+
+import path from 'node:path';
+import { type Arguments, valueOf } from '../../runtime/cli/arguments.ts';
+import { CliError } from '../../runtime/cli/cli-error.ts';
+import type { Terminal } from '../../runtime/cli/command.ts';
+import { defaultEnvironment } from '../environments.ts';
+import { UsageError } from '../gitops/flags.ts';
+import { findProject } from '../project.ts';
+import { type SynthFlags, synthesize } from '../synthesis.ts';
+import { exitCodeOf } from './refusal.ts';
+
+export function run(given: Arguments, terminal: Terminal): Promise<number> {
+  return exitCodeOf(given, terminal, async () => {
+    const project = findProject(process.cwd());
+    const env = valueOf(given, 'env') ?? defaultEnvironment(project);
+    // Every environment takes the place of the last one in dist, so that applying the folder never applies two.
+    const defaultFolder = { path: path.join(project.dir, 'dist'), isReserved: false };
+    try {
+      await synthesize({ project, flags: { ...flagsOf(given), env }, defaultFolder }, terminal);
+    } catch (error) {
+      throw error instanceof UsageError ? new CliError(error.message) : error;
+    }
+  });
+}
+
+function flagsOf(given: Arguments): Omit<SynthFlags, 'env'> {
+  return {
+    out: valueOf(given, 'out'),
+    image: valueOf(given, 'image'),
+    stdout: given.switches.has('stdout'),
+    identities: given.switches.has('identities'),
+    gitops: given.values.get('gitops'),
+    repo: valueOf(given, 'repo'),
+    path: valueOf(given, 'path'),
+    revision: valueOf(given, 'revision'),
+    secret: valueOf(given, 'secret'),
+    'gitops-namespace': valueOf(given, 'gitops-namespace'),
+  };
+}

@@ -1,0 +1,58 @@
+/** Looks at the cluster before a stack changes anything, for the faults that would leave a first install half done. */
+
+import { keycloakOf } from '../constructs/keycloak/settings.ts';
+import { kinds } from '../runtime/api/kinds.ts';
+import { install } from '../runtime/api/names.ts';
+import type { Arguments } from '../runtime/cli/arguments.ts';
+import { notLooked } from '../runtime/cli/checks/check.ts';
+import { installRights, kubernetesVersion } from '../runtime/cli/checks/cluster.ts';
+import { CliError } from '../runtime/cli/cli-error.ts';
+import { type Api, ifForbidden, withApi } from '../runtime/cli/cluster/connection.ts';
+import { storageProblem } from '../runtime/cli/keycloak/storage.ts';
+import { liveReader } from '../runtime/engine/client/client.ts';
+import { ApiError, ApiUnreachable } from '../runtime/engine/errors.ts';
+import { resolved } from './context.ts';
+import type { PlatformLayer } from './settings.ts';
+import type { ClusterSettings, PlatformSettings } from './settings-schema.ts';
+
+export interface Preflight {
+  /** What would make the install fail, each with its remedy. */
+  readonly problems: readonly string[];
+  /** Why the cluster could not be asked. */
+  readonly unreachable?: string;
+}
+
+export async function preflight(settings: PlatformLayer): Promise<Preflight> {
+  try {
+    return { problems: await withApi(flagsOf(settings.cluster), (api) => problemsOf(api, settings.platform)) };
+  } catch (error) {
+    if (!(error instanceof CliError || error instanceof ApiUnreachable || error instanceof ApiError)) throw error;
+    const remedy = 'Check that kubectl reaches it, or choose another context under rossoctl:cluster.';
+    return { problems: [], unreachable: `The cluster cannot be used: ${error.message.replace(/\.$/, '')}. ${remedy}` };
+  }
+}
+
+/** The stack's choice of a cluster, in the form in which the command line takes it. */
+function flagsOf({ context, kubeconfig }: ClusterSettings = {}): Arguments {
+  const values = new Map<string, readonly string[]>();
+  if (context !== undefined) values.set('context', [context]);
+  if (kubeconfig !== undefined) values.set('kubeconfig', [resolved(kubeconfig)]);
+  return { switches: new Set(), values, positionals: [] };
+}
+
+async function problemsOf(api: Api, platform: PlatformSettings): Promise<readonly string[]> {
+  const { namespace = install.namespace, deploymentName: name = install.deployment } = platform;
+  const reader = liveReader(api.client);
+  const answer = (await api.transport.request({ method: 'GET', path: '/version' })) as { readonly gitVersion?: string };
+  const cluster = { ...api, reader, version: answer.gitVersion ?? '', operatorNamespace: namespace };
+  // Whoever only updates an install may lack the right to create its objects.
+  const isInstalled =
+    (await reader.get(kinds.deployment, { namespace, name }).catch(ifForbidden(undefined))) !== undefined;
+  const checks = [kubernetesVersion(cluster), ...(isInstalled ? [] : [installRights(cluster)])];
+  const findings = await Promise.all(checks.map((check) => check.catch(notLooked)));
+  const keycloak = keycloakOf(platform);
+  const claim = { namespace, className: keycloak?.storage?.className };
+  const storage = keycloak?.form === 'development' ? await storageProblem(reader, claim) : undefined;
+  const failed = findings.filter(({ result }) => result === 'failed').map(({ message }) => message);
+  return storage === undefined ? failed : [...failed, storage];
+}

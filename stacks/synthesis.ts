@@ -1,0 +1,88 @@
+/** Turns an environment into YAML, for `rossoctl synth` in a user's project and for `npm run synth` in a checkout. */
+
+import path from 'node:path';
+import { recordedImages } from '../images/publish.ts';
+import { buildApp } from './app.ts';
+import { withBuiltImages } from './built-images.ts';
+import { readPlatformFacts, readSettings } from './environments.ts';
+import { gitOpsFiles } from './gitops/files.ts';
+import { type GitOpsFlags, gitOpsOf, UsageError } from './gitops/flags.ts';
+import { notesOf } from './notes.ts';
+import { forOneApply, isForCarrying } from './one-apply.ts';
+import type { Project } from './project.ts';
+import { identitiesOf, type Manifest, manifestsOf, streamOf, treeOf } from './tree.ts';
+import { writeTree } from './write-tree.ts';
+
+/** The flags of both commands. */
+export interface SynthFlags extends GitOpsFlags {
+  readonly env: string;
+  readonly out?: string | undefined;
+  readonly image?: string | undefined;
+  readonly stdout: boolean;
+  readonly identities: boolean;
+}
+
+export interface SynthRequest {
+  readonly project: Project;
+  readonly flags: SynthFlags;
+  /** The folder without `--out`. A reserved folder refuses every other environment from then on. */
+  readonly defaultFolder: { readonly path: string; readonly isReserved: boolean };
+}
+
+interface Streams {
+  out(text: string): void;
+  /** Takes one line. */
+  err(line: string): void;
+}
+
+/** Writes or prints the manifests. Throws `UsageError` for flags that do not fit, and `Error` for refused settings or a refused folder. */
+export async function synthesize({ project, flags, defaultFolder }: SynthRequest, streams: Streams): Promise<void> {
+  refuseContradictions(flags);
+  const wanted = gitOpsOf(flags.env, flags);
+  const all = await manifestsOfEnvironment(project, flags, streams);
+  // Identities name the objects that another tool has applied, and those tools apply AgentRuntimes themselves.
+  const isForKubectl = wanted === undefined && !flags.identities;
+  const manifests = isForKubectl ? forOneApply(all) : all.filter((manifest) => !isForCarrying(manifest));
+  if (flags.stdout) {
+    streams.out(streamOf(flags.identities ? identitiesOf(manifests) : manifests));
+    streams.err(`${flags.env}: ${manifests.length} objects`);
+    return;
+  }
+  const folder = flags.out === undefined ? defaultFolder : { path: path.resolve(flags.out), isReserved: true };
+  const files = wanted === undefined ? treeOf(manifests) : gitOpsFiles(manifests, wanted);
+  const { changed, removed } = writeTree(folder.path, files, folder.isReserved ? flags.env : undefined);
+  const where = path.relative(process.cwd(), folder.path) || '.';
+  streams.err(`${flags.env}: ${manifests.length} objects in ${where} (${changed} files changed, ${removed} removed)`);
+}
+
+function refuseContradictions(flags: SynthFlags): void {
+  const pointless = (['out', 'gitops'] as const).find((flag) => flags[flag] !== undefined);
+  if (flags.stdout && pointless !== undefined) {
+    throw new UsageError(`--stdout writes no folder: leave out --${pointless}`);
+  }
+  if (flags.identities && !flags.stdout) throw new UsageError('--identities is only printed: add --stdout');
+}
+
+/** Prints the warnings too, unless the settings are refused. */
+async function manifestsOfEnvironment(
+  project: Project,
+  { env, image }: SynthFlags,
+  streams: Streams,
+): Promise<readonly Manifest[]> {
+  const written = readSettings(env, { image }, project);
+  if (image !== undefined && !('platform' in written)) {
+    throw new UsageError(`--image is the operator's, and ${env} is a layer of agents: set theirs in its settings`);
+  }
+  const platform = readPlatformFacts(written, project);
+  const settings = await withBuiltImages(written, { platform, project: () => project, build: recordedImages });
+  const app = buildApp(settings, platform);
+  const { warnings, notes } = notesOf(app, settings, platform);
+  const manifests = manifestsOf(app);
+  for (const line of warnings) streams.err(`warning: ${settings.where}: ${line}`);
+  for (const line of notes) streams.err(`note: ${line}`);
+  const context = settings.cluster?.context;
+  if (context !== undefined) {
+    streams.err(`note: ${env} is meant for one cluster; apply it with kubectl --context ${context}`);
+  }
+  return manifests;
+}

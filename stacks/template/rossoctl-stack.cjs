@@ -1,0 +1,2 @@
+// The Pulumi program. It deploys what Pulumi.<environment>.yaml describes.
+module.exports = require('rossoctl/stacks/program').default;

@@ -1,0 +1,2 @@
+// The Pulumi program. It deploys what Pulumi.<environment>.yaml describes.
+export { default } from 'rossoctl/stacks/program';
