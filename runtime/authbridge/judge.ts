@@ -12,7 +12,7 @@ import {
 import { conflictOf, strictConflict } from '../config/injection/conflicts.ts';
 import { type Marker, markerOf } from '../config/injection/marker.ts';
 import { spiffeDemand } from '../config/injection/spiffe-demand.ts';
-import { cachedConfigHash, runtimeConfig } from '../config/merge-cache.ts';
+import { runtimeConfig, workloadHash } from '../config/merge-cache.ts';
 import { verifyInjected } from './already-injected/verify-injected.ts';
 import { explicitWarnings } from './containers/explicit-proxy.ts';
 import { whyUntraced } from './containers/trace-variables.ts';
@@ -81,7 +81,7 @@ function judgeConfig(snapshot: Eligible, steps: readonly DecisionStep[], marker:
 
 /** The template's hash matches the valid layers alone. The broken layer thus contributed nothing, and new pods are unaffected. */
 function isAsRolled({ pod, runtime, layers }: Eligible): boolean {
-  return pod.metadata.annotations?.[annotations.configHash] === cachedConfigHash(layers, runtime.spec.type);
+  return pod.metadata.annotations?.[annotations.configHash] === workloadHash(layers, runtime);
 }
 
 function judgeClaim(facts: EligibleFacts, steps: readonly DecisionStep[], names: readonly ContainerName[]): Judgement {

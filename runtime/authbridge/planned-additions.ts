@@ -10,7 +10,7 @@ import { type IdRanges, rangesFor, sccAnnotation, sidecarIds } from '../config/i
 import { clientIdentity, registeredClientId } from '../config/injection/oauth-client.ts';
 import { portExclusions } from '../config/injection/port-exclusions.ts';
 import { volumeTaken } from '../config/injection/volume-names.ts';
-import { cachedConfigHash } from '../config/merge-cache.ts';
+import { workloadHash } from '../config/merge-cache.ts';
 import { applicationProbes } from './containers/application-probes.ts';
 import type { BuilderInput } from './containers/builder-input.ts';
 import { explicitProxyOf } from './containers/explicit-proxy.ts';
@@ -55,7 +55,7 @@ export function plannedAdditions(facts: EligibleFacts): Additions | PodRefusal {
     clientId: `${snapshot.namespace}/${name}`,
     federatedClientId: federatedClientId(facts),
     nativeSidecars: snapshot.nativeSidecars,
-    configHash: cachedConfigHash(snapshot.layers, typeOf(pod)),
+    configHash: workloadHash(snapshot.layers, snapshot.runtime, typeOf(pod)),
     following: following(facts),
     quarantine: snapshot.quarantine,
   };

@@ -4,8 +4,8 @@ import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { ConfigMap } from '../../api/kubernetes.ts';
 import { isSameTarget, type TargetRef } from '../../api/target-ref.ts';
-import { configHash } from '../../config/config-hash.ts';
 import { idRangesOf } from '../../config/injection/id-ranges.ts';
+import { workloadHash } from '../../config/merge-cache.ts';
 import type { LayerReader } from '../../config/read.ts';
 import type { AdmissionRequest, LiveReader, Reader, Watch } from '../../engine/types.ts';
 import { rowOf } from '../../workload/kinds.ts';
@@ -63,7 +63,6 @@ function enrolledBy(
   workload: Workload,
   { reader, layers, needsEnabledNamespace, namespace }: Sources & { readonly namespace: string },
 ): EnrolledBy {
-  const { type } = runtime.spec;
   const lastGood = layers.lastGood(reader, namespace);
   const configuration = configurationOf(lastGood, runtime);
   const { labels = {}, annotations } = reader.get(namespaces, { name: namespace })?.metadata ?? {};
@@ -73,7 +72,7 @@ function enrolledBy(
   return {
     runtime,
     // Pods are refused while a broken layer has no last good version. The controller writes the new hash once it is fixed.
-    configHash: configHash(lastGood, type),
+    configHash: workloadHash(lastGood, runtime),
     refusal: refusalOfNewPods(facts, workload),
   };
 }
