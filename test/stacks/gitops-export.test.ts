@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { parse } from 'yaml';
 import { gitOpsTreeOf } from '../../stacks/gitops/index.ts';
+import { isForCarrying } from '../../stacks/one-apply.ts';
 import { manifestsOf, treeOf } from '../../stacks/tree.ts';
 import { exampleApp } from '../constructs/documented-example.ts';
 
@@ -11,7 +12,7 @@ test('an app gets its tree and an Application that leads to it', () => {
   const manifests = manifestsOf(exampleApp());
   const files = gitOpsTreeOf(manifests, { ...options, namespace: 'gitops', revision: 'live' });
   const inFolder = (folder: string) => files.filter(({ path }) => path.startsWith(folder));
-  assert.equal(inFolder('manifests/').length, treeOf(manifests).length);
+  assert.equal(inFolder('manifests/').length, treeOf(manifests.filter((each) => !isForCarrying(each))).length);
   const { metadata, spec } = inFolder('argocd/')
     .map(({ text }) => parse(text))
     .find(({ kind }) => kind === 'Application');

@@ -3,7 +3,7 @@
 /* oxlint-disable no-new -- a construct adds itself to its scope */
 
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { ApiObject, App, Chart } from 'cdk8s';
@@ -89,14 +89,16 @@ describe('agents under steady calls without a token', { skip: !canRunNode() && '
   function apply(app: App): Promise<string> {
     const file = path.join(node.folder, 'app.yaml');
     writeFileSync(file, streamOf(manifestsOf(app)));
-    return node.kubectl('apply', '--server-side', '-f', file).then(() => 'applied', String);
+    // The default cache of kinds is keyed by the server's address, so it may describe an earlier lab.
+    const cache = `--cache-dir=${mkdtempSync(path.join(node.folder, 'kinds-'))}`;
+    return node.kubectl(cache, 'apply', '--server-side', '-f', file).then(() => 'applied', String);
   }
 
   async function assertOnlyRefused(namespace: string): Promise<void> {
     try {
       for (const url of urlsIn(namespace)) await untilAnswered(outside, url, 401);
     } catch (error) {
-      const { stdout } = await node.kubectl('get', 'pods,jobs,agentruntimes,events', '-n', namespace, '-o', 'wide');
+      const stdout = await node.kubectl('get', 'pods,jobs,agentruntimes,events', '-n', namespace, '-o', 'wide');
       throw new Error(stdout, { cause: error });
     }
     for (const url of urlsIn(namespace)) {
