@@ -42,7 +42,7 @@ export function constructsPage(declarations: readonly Declaration[], pulumi: rea
     title: 'Constructs',
     intro: [
       'The constructs and types that `rossoctl` exports. [Constructs](../constructs.md) explains how they fit together and what is refused at synthesis. All props',
-      'and attributes are read-only.',
+      'and attributes are read-only. The [Pulumi components](components.md) have a page of their own.',
     ].join('\n'),
     parts: [
       '## Classes',
@@ -65,7 +65,7 @@ function byName(a: Declaration, b: Declaration): number {
   return a.name < b.name ? -1 : 1;
 }
 
-function missingIn(declaration: Declaration): readonly string[] {
+export function missingIn(declaration: Declaration): readonly string[] {
   const { name, kind, text, members } = declaration;
   const without = members.flatMap((member) => {
     const where = `${name}.${member.name}`;
@@ -77,7 +77,7 @@ function missingIn(declaration: Declaration): readonly string[] {
   return [...(text === '' ? [`${name} has no text`] : []), ...without];
 }
 
-function classParts({ name, text, members }: Declaration): readonly string[] {
+export function classParts({ name, text, members }: Declaration): readonly string[] {
   const of = (kind: Member['kind']) => members.filter((member) => member.kind === kind);
   const rows = (kind: Member['kind'], shown: (member: Member) => string) =>
     of(kind).map((member) => [code(shown(member)), member.text]);
@@ -101,7 +101,7 @@ function classParts({ name, text, members }: Declaration): readonly string[] {
   ];
 }
 
-function interfaceParts(declaration: Declaration): readonly string[] {
+export function interfaceParts(declaration: Declaration): readonly string[] {
   const { name, text, members } = declaration;
   const rows = members.map((member) => [
     code(member.name),
@@ -146,5 +146,7 @@ function textOf(declaration: Declaration, member: Member): string {
 
 function defaultOf({ name }: Declaration, member: Member): string {
   if (!member.isOptional) return member.type.endsWith('| undefined') ? 'none' : 'required';
+  // The image builder's settings state their defaults in their text.
+  if (name === 'ImagesArgs') return member.byDefault ?? 'as described';
   return member.byDefault ?? (member.isFromSchema ? (resources[name] ?? '') : '');
 }

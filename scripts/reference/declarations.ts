@@ -26,6 +26,8 @@ export interface Member {
   readonly kind: 'constructor' | 'property' | 'method';
   /** Whether it is derived from a schema, which then has the description. */
   readonly isFromSchema: boolean;
+  /** Whether it is declared among the constructs. A Pulumi component inherits such members. */
+  readonly isFromConstruct: boolean;
 }
 
 /** A class, a function, an interface or a type. */
@@ -90,6 +92,7 @@ function memberOf(checker: Checker, symbol: Named): readonly Member[] {
       isOptional: (symbol.flags & SymbolFlags.Optional) !== 0,
       kind: isConstructorDeclaration(node) ? 'constructor' : isMethodDeclaration(node) ? 'method' : 'property',
       isFromSchema: type === undefined,
+      isFromConstruct: /\/constructs\/(?:[^/]+\/)?[^/]+$/.test(file),
     },
   ];
 }

@@ -2,6 +2,7 @@
 
 import { checksPage } from './checks.ts';
 import { cliPage } from './cli.ts';
+import { componentsPage } from './components.ts';
 import { conditionsPage } from './conditions.ts';
 import { constructsPage } from './constructs.ts';
 import { customResourcesPage } from './custom-resources.ts';
@@ -21,6 +22,7 @@ function readPages(sources: Sources) {
   const declarations = declarationsOf(sources, 'constructs/index.ts');
   return {
     constructs: constructsPage(declarations, declarationsOf(sources, 'stacks/kubernetes-app.ts')),
+    components: componentsPage(declarationsOf(sources, 'pulumi/index.ts')),
     settings: settingsPage(sources, declarations),
     'custom-resources': customResourcesPage(),
     metrics: metricsPage(sources),

@@ -1,0 +1,41 @@
+/** The page of the Pulumi components. Their arguments are mostly the props of the constructs, so it lists only those that differ. */
+
+import { classParts, interfaceParts, missingIn } from './constructs.ts';
+import type { Declaration } from './declarations.ts';
+import { pageText } from './markdown.ts';
+
+/** The props that each interface has besides those in its table. */
+const inherited: Readonly<Record<string, string>> = {
+  AgentArgs: 'It also has the [props of the construct](constructs.md#agentprops).',
+  PlatformArgs: 'It also has the [props of the construct](constructs.md#agentplatformprops), except `watch`.',
+};
+
+/** Exported for programs that name these types. The tables of `AgentArgs` and `PlatformArgs` hold the members of the first two. */
+const withoutTable: readonly string[] = ['PlatformProps', 'Treatment', 'PlatformFacts'];
+
+/** Documents `pulumi/index.ts`. Throws if a doc comment or an `@default` is missing. */
+export function componentsPage(exported: readonly Declaration[]): string {
+  const declarations = exported
+    .map((each) => ({ ...each, members: each.members.filter(({ isFromConstruct }) => !isFromConstruct) }))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  const classes = declarations.filter(({ kind }) => kind === 'class');
+  const interfaces = declarations.filter(({ kind, name }) => kind === 'interface' && !withoutTable.includes(name));
+  const others = declarations.filter((each) => !classes.includes(each) && !interfaces.includes(each));
+  const missing = [...classes, ...interfaces].flatMap(missingIn);
+  if (missing.length > 0) throw new Error(`docstrings are missing:\n  ${missing.join('\n  ')}`);
+  return pageText({
+    title: 'Pulumi components',
+    intro: [
+      'What `rossoctl/pulumi` exports. An argument may also be a promise or an Output, at any depth, except for `platform`,',
+      '`providerVersion`, `adopt`, `await` and `timeout`.',
+    ].join('\n'),
+    parts: [
+      '## Components',
+      ...classes.flatMap(classParts),
+      '## Arguments',
+      ...interfaces.flatMap((each) => interfaceParts(each).concat(inherited[each.name] ?? [])),
+      '## Other exports',
+      others.map(({ name, text }) => `- \`${name}\`: ${text.replaceAll('\n', ' ')}`).join('\n'),
+    ],
+  });
+}
