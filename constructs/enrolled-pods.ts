@@ -3,7 +3,7 @@
 import type { ApiObject } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import type { AgentRuntimeSpec } from '../runtime/api/agent-runtime.ts';
-import { optsOut as labelsOptOut } from '../runtime/config/injection/missing-proxy.ts';
+import { closedGate, optsOut as labelsOptOut } from '../runtime/config/injection/missing-proxy.ts';
 import { type AppSettings, appSettings } from './app-settings.ts';
 import { type PlainObject, recordAt } from './pods-in-object.ts';
 
@@ -34,7 +34,7 @@ export function enrolledPods(runtime: RuntimeConstruct, workload: ApiObject | un
 /** Without a platform in the app, the default gates are assumed. */
 export function getsProxy({ spec, gates, optsOut }: EnrolledPods): boolean {
   if (gates === undefined) return !optsOut && spec.type === 'agent';
-  return !optsOut && gates.globalEnabled && gates.envoyProxy && (spec.type === 'agent' || gates.injectTools);
+  return !optsOut && closedGate(spec.type, gates) === undefined;
 }
 
 /**

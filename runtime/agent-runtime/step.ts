@@ -127,7 +127,7 @@ interface TemplateHash {
  * configuration.
  */
 function templateHash(facts: Facts, workload: Workload): TemplateHash | undefined {
-  const { configHash, type } = enrolled(workload);
+  const { configHash } = enrolled(workload);
   const used = inForce(facts.configuration);
   const present = used && { layersHash: used.hash, podSettings: newPodSettings(facts, used, workload) };
   if (configHash === undefined) return present && { configHash: present.layersHash, settled: present };
@@ -139,17 +139,17 @@ function templateHash(facts: Facts, workload: Workload): TemplateHash | undefine
   const isFixed = !workload.row.canLabelTemplate(workload.object);
   if (present === undefined || isFixed || isCurrent(workload, present, status)) return { configHash, settled: present };
   const newPod = { configuration: facts.configuration, settings: present.podSettings };
-  const isRestart = restartsPods(workload) && type === facts.runtime.spec.type;
-  const forMs = isRestart && !isResized(status, present) ? keepsPodsForMs(facts, workload, newPod) : 0;
+  const forMs = mayKeepPods(facts, workload, present) ? keepsPodsForMs(facts, workload, newPod) : 0;
   // Nothing is settled: a pod that misses a change is still restarted, and so are all by an older operator.
   if (forMs > 0) return { configHash, settled: undefined, afterMs: Number.isFinite(forMs) ? forMs : undefined };
   return { configHash: present.layersHash, settled: present };
 }
 
-/** No running pod can take other resources for its sidecar. */
-function isResized({ podSettings: had }: AgentRuntimeStatus, { podSettings }: Settled): boolean {
-  const name = 'resources.envoyProxy';
-  return had !== undefined && had[name] !== podSettings[name];
+/** False if there are no pods to keep, or if the change is one that no running pod can take: the type, or the sidecar's resources. */
+function mayKeepPods({ runtime: { spec, status } }: Facts, workload: Workload, { podSettings }: Settled): boolean {
+  const [name, had] = ['resources.envoyProxy', status?.podSettings];
+  const isResized = had !== undefined && had[name] !== podSettings[name];
+  return restartsPods(workload) && enrolled(workload).type === spec.type && !isResized;
 }
 
 /**

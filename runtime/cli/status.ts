@@ -2,12 +2,14 @@
 
 import type { AgentState } from '../diagnosis/agent-state.ts';
 import { type AbsentOperator, agentStates, type ClusterView } from '../diagnosis/agent-states.ts';
+import type { HeldBack } from '../diagnosis/held-back.ts';
 import { unseenOf } from '../diagnosis/unseen.ts';
 import { liveReader } from '../engine/client/client.ts';
 import type { Arguments } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
 import { named } from './cluster/configuration.ts';
 import { unreadable, withApi } from './cluster/connection.ts';
+import { type ViewWithHeldBack, withHeldBack } from './cluster/held-back-read.ts';
 import { type Form, formOf, selectedNamespace, textIn, waitMsOf } from './cluster/report-flags.ts';
 import { listView, watchView } from './cluster/status-read.ts';
 import { screen } from './cluster/status-view.ts';
@@ -21,12 +23,14 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   return withApi(given, async (api) => {
     const { client } = api;
     const withCalls = callsReader(api, { namespace });
-    const listed = listView({ reader: liveReader(client), namespace }).then(withCalls);
+    const reader = liveReader(client);
+    const completed = async (view: ClusterView) => withHeldBack(await withCalls(view), reader, namespace);
+    const listed = listView({ reader, namespace }).then(completed);
     const first = snapshotOf(await withProgress(terminal, 'reading the cluster', listed), options);
     if (options.waitMs === undefined && !options.isWatching) return print(first, options, terminal);
     const watched = watchView(client, namespace);
     let last = first;
-    const next = async (ms: number) => (last = snapshotOf(await withCalls(await watched.next(ms)), options));
+    const next = async (ms: number) => (last = snapshotOf(await completed(await watched.next(ms)), options));
     const howFar = () =>
       `waiting: ${last.agents.length - last.unhealthy.length} of ${last.agents.length} AgentRuntimes are healthy`;
     try {
@@ -69,6 +73,7 @@ interface Snapshot {
   readonly agents: readonly AgentState[];
   /** Those whose state is not accepted. */
   readonly unhealthy: readonly AgentState[];
+  readonly heldBack: readonly HeldBack[];
   readonly unread: readonly string[];
   readonly unseen: readonly string[];
   readonly isOperatorAway: boolean;
@@ -76,17 +81,20 @@ interface Snapshot {
   readonly now: Date;
 }
 
-/** Throws `CliError` for a name that no AgentRuntime has. */
-function snapshotOf(view: ClusterView, { names, namespace, accepted }: StatusOptions): Snapshot {
+/** Throws `CliError` for a name that neither an AgentRuntime has nor a workload that waits for one. */
+function snapshotOf(view: ViewWithHeldBack, { names, namespace, accepted }: StatusOptions): Snapshot {
   const now = new Date();
   const { absentOperators = [], unreachableOperators = [] } = view;
-  const agents = agentStates({ ...view, runtimes: named(view.runtimes, names, namespace) }, now);
+  const heldBack = view.heldBack.filter(({ name }) => names.length === 0 || names.includes(name));
+  const awaited = heldBack.map(({ name }) => name);
+  const agents = agentStates({ ...view, runtimes: named(view.runtimes, names, namespace, awaited) }, now);
   // Without agents every operator counts: its failure may be why there are none.
   const isRelevant = ({ namespaces }: AbsentOperator) =>
     namespaces.length === 0 || agents.length === 0 || agents.some((agent) => namespaces.includes(agent.namespace));
   return {
     agents,
     unhealthy: agents.filter(({ state }) => !accepted.includes(state)),
+    heldBack,
     unread: view.unread,
     unseen: unseenOf(view, agents),
     isOperatorAway: absentOperators.some(isRelevant),
@@ -101,20 +109,23 @@ function print(snapshot: Snapshot, { form, isJudged }: StatusOptions, terminal: 
 }
 
 function textOf(snapshot: Snapshot, form: StatusOptions['form']): string {
-  const { agents, unread, unseen, isOperatorAway: operatorAway, webhookFailures } = snapshot;
+  const { agents, heldBack, unread, unseen, isOperatorAway: operatorAway, webhookFailures } = snapshot;
   const all = {
     agents,
     unread,
     operatorAway,
     ...(webhookFailures.length === 0 ? {} : { webhookFailures }),
+    ...(heldBack.length > 0 && { heldBack }),
     ...(unseen.length > 0 && { unseen }),
   };
   return form === undefined ? `${screen(agents, snapshot).join('\n')}\n` : textIn(form, all);
 }
 
 /** Without any AgentRuntime nothing is protected, which no pipeline should take for success. */
-function isHealthy({ agents, unhealthy, isOperatorAway, webhookFailures }: Snapshot): boolean {
-  return !isOperatorAway && webhookFailures.length === 0 && agents.length > 0 && unhealthy.length === 0;
+function isHealthy({ agents, unhealthy, heldBack, isOperatorAway, webhookFailures }: Snapshot): boolean {
+  return (
+    !isOperatorAway && webhookFailures.length === 0 && agents.length > 0 && unhealthy.length + heldBack.length === 0
+  );
 }
 
 type Next = (ms: number) => Promise<Snapshot>;
@@ -135,9 +146,11 @@ async function waitFor(first: Snapshot, next: Next, options: StatusOptions, term
   return print(snapshot, options, terminal);
 }
 
-function awaitedLine({ unhealthy, isOperatorAway, webhookFailures }: Snapshot): string {
+function awaitedLine({ unhealthy, heldBack: [held], isOperatorAway, webhookFailures }: Snapshot): string {
   if (isOperatorAway) return 'waiting for an operator';
   if (webhookFailures.length > 0) return 'waiting for the API server to reach the operator';
+  if (unhealthy.length === 0 && held !== undefined)
+    return `waiting for the AgentRuntime of ${held.namespace}/${held.name}`;
   const [first = 'an AgentRuntime', ...more] = unhealthy.map(({ namespace, name, troubles: [trouble] }) => {
     const why = trouble?.reason ?? trouble?.message;
     return `${namespace}/${name}${why === undefined ? '' : ` (${why})`}`;

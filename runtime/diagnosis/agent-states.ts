@@ -5,7 +5,7 @@ import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { conditionOf, unconfirmedReasons } from '../api/conditions.ts';
 import type { CallsAnswer } from '../api/fleet.ts';
 import type { NetworkPolicy, Pod } from '../api/kubernetes.ts';
-import { annotations } from '../api/names.ts';
+import { annotations, labels } from '../api/names.ts';
 import type { TargetRef } from '../api/target-ref.ts';
 import { parseFollows } from '../config/injection/follows.ts';
 import { differingPaths, parseSettingsAnnotation } from '../config/injection/pod-settings.ts';
@@ -16,6 +16,7 @@ import { rowOf } from '../workload/kinds.ts';
 import { matches, ownerOf } from '../workload/owner.ts';
 import type { PodCounts } from '../workload/pod-counts.ts';
 import { cronJobPods, isInjected, isRunning } from '../workload/pods.ts';
+import { isGated } from '../workload/scheduling-gate.ts';
 import { targetIndex } from '../workload/watches.ts';
 import type { AgentState, Trouble } from './agent-state.ts';
 import { agentTroubles, type Seen, stateOf } from './agent-troubles.ts';
@@ -36,6 +37,8 @@ export interface ClusterView {
   readonly runtimes: readonly AgentRuntime[];
   /** Pods with our type label. */
   readonly pods: readonly Pod[];
+  /** Pods that wait at our scheduling gate, with or without that label. Absent if they were not read. */
+  readonly gatedPods?: readonly Pod[];
   /** ReplicaSets with our type label, and Jobs where a CronJob is a target. */
   readonly between: readonly KubeObject[];
   /** Workloads that are targets: their status counts pods that carry no label of ours. */
@@ -71,6 +74,7 @@ export function agentStates(view: ClusterView, now: Date): readonly AgentState[]
 export function agentJudge(view: ClusterView, pods: ReturnType<typeof podsByRuntime>, now: Date) {
   const workloads = countsByTarget(view);
   const byNamespace = Map.groupBy(view.policies ?? [], ({ metadata }) => metadata.namespace);
+  const gatedPods = podsByRuntime({ ...view, pods: view.gatedPods ?? [] });
   const cards = Map.groupBy(view.cards ?? [], cardKeyOf);
   return (runtime: AgentRuntime, ofCalls: readonly Trouble[]): AgentState => {
     const target = workloads.get(keyOf(runtime.metadata.namespace, runtime.spec.targetRef));
@@ -81,7 +85,8 @@ export function agentJudge(view: ClusterView, pods: ReturnType<typeof podsByRunt
       ...(isCardKnown ? cardTroubles(runtime, target.workload, cards.get(cardKeyOf(runtime)) ?? []) : []),
     ];
     const policies = byNamespace.get(runtime.metadata.namespace) ?? [];
-    return agentState(runtime, { pods: pods.get(runtime) ?? [], target, policies, others, now });
+    const gated = gatedPods.get(runtime) ?? [];
+    return agentState(runtime, { pods: pods.get(runtime) ?? [], gated, target, policies, others, now });
   };
 }
 
@@ -94,6 +99,7 @@ function cardKeyOf(object: AgentCard | AgentRuntime): string {
 interface Around {
   /** Those that have not ended. */
   readonly pods: readonly Pod[];
+  readonly gated: readonly Pod[];
   /** Undefined: the workload is not there, or cannot be read. */
   readonly target: Counted | undefined;
   readonly policies: readonly NetworkPolicy[];
@@ -101,9 +107,11 @@ interface Around {
   readonly now: Date;
 }
 
-function agentState(runtime: AgentRuntime, { pods, target, ...around }: Around): AgentState {
+function agentState(runtime: AgentRuntime, { pods, gated, target, ...around }: Around): AgentState {
   const { metadata, spec, status } = runtime;
-  const older = Math.max(0, (target?.counts.existing ?? 0) - pods.length);
+  // A gated pod does not run, so it does not count as one without sidecars.
+  const unlabelled = gated.filter((pod) => pod.metadata.labels?.[labels.type] === undefined);
+  const older = Math.max(0, (target?.counts.existing ?? 0) - pods.length - unlabelled.length);
   const running = pods.filter(isRunning);
   const { current, other, bare } = bySettings(runtime, running);
   const troubles = agentTroubles({ runtime, pods: running, bare, older, ...rolloutOf(target, running), ...around });
@@ -164,7 +172,9 @@ function bySettings(runtime: AgentRuntime, pods: readonly Pod[]) {
   const isOutdated =
     runtime.status?.conditions?.some(({ reason }) => reason === 'PodsOutdated' || reason === 'NewPodsOnly') === true;
   const current = isOutdated && alike.length === marked.length ? 0 : alike.length;
-  const bare = pods.filter((pod) => !marked.includes(pod)).map(({ metadata }) => metadata.name ?? '');
+  const bare = pods
+    .filter((pod) => !marked.includes(pod) && !isGated(pod.spec))
+    .map(({ metadata }) => metadata.name ?? '');
   return { current, other: marked.length - current, bare: bare.sort() };
 }
 

@@ -42,6 +42,15 @@ export function uncheckedPorts(
 
 /** Says which Service lets callers in without a token, and what to do. Undefined if none does so by mistake. */
 export function bypassMessage(pod: PodShape, services: readonly Service[], setup: ProxySetup): string | undefined {
+  return bypassParts(pod, services, setup)?.join(' ');
+}
+
+/** The same in two parts, each short enough for an admission warning. */
+export function bypassParts(
+  pod: PodShape,
+  services: readonly Service[],
+  setup: ProxySetup,
+): readonly [cause: string, remedy: string] | undefined {
   const found = services
     .flatMap((service) => uncheckedPorts(pod, service, setup))
     .find(({ isIntended }) => !isIntended);
@@ -51,12 +60,15 @@ export function bypassMessage(pod: PodShape, services: readonly Service[], setup
   const cause = `Callers need no token: Service ${service.metadata.name} leads to port ${reached}`;
   const otherwise = `If that port is meant to be open, list it in the pod annotation ${annotations.inboundPortsExclude}.`;
   if (applicationPorts(pod).includes(explicitPort)) {
-    return `${cause}, and the proxy has to use another port than ${explicitPort}, which the application declares. Move the application to another port, and set targetPort: ${explicitPort} on the Service.`;
+    return [
+      `${cause}, and the proxy has to use another port than ${explicitPort}, which the application declares.`,
+      `Move the application to another port, and set targetPort: ${explicitPort} on the Service.`,
+    ];
   }
   const step = isHeadless(service)
     ? `The Service is headless, so callers connect to its port on the pod itself: set both port and targetPort to ${explicitPort}.`
     : `Set targetPort: ${explicitPort} on the Service.`;
-  return `${cause}, and mode proxy-sidecar checks tokens only at port ${explicitPort}. ${step} ${otherwise}`;
+  return [`${cause}, and mode proxy-sidecar checks tokens only at port ${explicitPort}.`, `${step} ${otherwise}`];
 }
 
 function servedPorts({ spec }: Service): readonly ServedPort[] {

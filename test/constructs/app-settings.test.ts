@@ -3,8 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ApiObject, App, Chart, JsonPatch } from 'cdk8s';
-import { ExternalPlatform } from '../../constructs/external-platform.ts';
-import { Agent, AgentNamespace, Tool } from '../../constructs/index.ts';
+import { Agent, AgentNamespace, AgentPlatform, ExternalPlatform, Tool } from '../../constructs/index.ts';
 import { addWarnings, takeWarnings } from '../../constructs/warnings.ts';
 import { manifestsOf } from '../../stacks/tree.ts';
 import { one, synthesized } from './synthesized.ts';
@@ -21,6 +20,8 @@ const orders = (steps: readonly Step[]): readonly (readonly Step[])[] =>
     : steps.flatMap((step) => orders(steps.filter((other) => other !== step)).map((rest) => [step, ...rest]));
 
 const platforms = {
+  AgentPlatform: (chart: Chart, props: object) =>
+    new AgentPlatform(chart, 'platform', { images: { registry: 'example.test' }, ...props }),
   ExternalPlatform: (chart: Chart, props: object) => new ExternalPlatform(chart, 'platform', props),
 };
 

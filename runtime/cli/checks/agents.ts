@@ -4,11 +4,12 @@ import { failed, ok, unknown, warning } from '../../api/checks.ts';
 import { conditionOf } from '../../api/conditions.ts';
 import { remedyParts } from '../../api/manual.ts';
 import { type AgentState, states } from '../../diagnosis/agent-state.ts';
-import { agentStates } from '../../diagnosis/agent-states.ts';
+import { agentStates, type ClusterView } from '../../diagnosis/agent-states.ts';
 import { withoutMarkdown } from '../../diagnosis/meanings/meanings.ts';
 import { unseenOf } from '../../diagnosis/unseen.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { ifForbidden } from '../cluster/connection.ts';
+import { withHeldBack } from '../cluster/held-back-read.ts';
 import { listView } from '../cluster/status-read.ts';
 import { summary } from '../cluster/status-view.ts';
 import { callsReader } from '../fleet/calls.ts';
@@ -56,9 +57,22 @@ async function allHave(cluster: Cluster, type: string, fine: string): Promise<Fi
 const byState = { error: failed, waiting: unknown, warning, ok } as const;
 
 export async function agents(cluster: Cluster): Promise<Finding> {
-  if ((await cluster.runtimes()).length === 0) return unknown(none);
-  const { namespace, operatorNamespace } = cluster;
-  const view = await callsReader(cluster, { namespace, operatorNamespace })(await listView(cluster));
+  const { namespace, operatorNamespace, reader } = cluster;
+  const isEmpty = (await cluster.runtimes()).length === 0;
+  const listed = isEmpty
+    ? emptyView
+    : await callsReader(cluster, { namespace, operatorNamespace })(await listView(cluster));
+  const view = await withHeldBack(listed, reader, namespace);
+  const held = view.heldBack
+    .slice(0, 3)
+    .map(({ severity, message }) => ({ ...byState[severity](message), isPending: severity === 'waiting' }));
+  if (isEmpty) return held.length === 0 ? unknown(none) : worstOf(held);
+  return worstOf([ofAgents(view), ...held]);
+}
+
+const emptyView: ClusterView = { runtimes: [], pods: [], between: [], workloads: [], unread: [] };
+
+function ofAgents(view: ClusterView): Finding {
   const all = agentStates(view, new Date());
   const worst = states.find((state) => all.some((agent) => agent.state === state)) ?? 'ok';
   const sentences = [

@@ -246,7 +246,7 @@ export const rows: readonly Row[] = [
     source: 'status',
     look: agents,
     looksAt:
-      'The state of each AgentRuntime, with its recent calls and the URL of its card. It sums up, so it also shows the faults that other checks name.',
+      'The state of each AgentRuntime, with its recent calls and the URL of its card; and workloads that wait for their AgentRuntime. It sums up, so it also shows the faults that other checks name.',
     remedy: 'See why with `rossoctl status`.',
   },
 ];

@@ -50,13 +50,16 @@ export function readConfigured(given: Arguments, operatorNamespace: string, term
   });
 }
 
-/** Filters by name, or returns all if there are no names. Throws `CliError` for an unknown name. */
+/** Filters by name, or returns all if there are no names. Throws `CliError` for a name that is neither known nor `awaited`. */
 export function named(
   runtimes: readonly AgentRuntime[],
   names: readonly string[],
   namespace: string | undefined,
+  awaited: readonly string[] = [],
 ): readonly AgentRuntime[] {
-  const missing = names.find((name) => !runtimes.some(({ metadata }) => metadata.name === name));
+  const missing = names.find(
+    (name) => !awaited.includes(name) && !runtimes.some(({ metadata }) => metadata.name === name),
+  );
   if (missing !== undefined) {
     const where = namespace === undefined ? 'the cluster' : `namespace ${namespace}`;
     throw new CliError(`${where} has no AgentRuntime ${missing}; see all with: rossoctl status`);

@@ -30,6 +30,8 @@ export interface ScreenOptions {
   readonly unread: readonly string[];
   /** Which troubles cannot be seen, and why. */
   readonly unseen?: readonly string[];
+  /** Workloads that wait for their AgentRuntime. */
+  readonly heldBack?: readonly { readonly message: string }[];
   readonly isOperatorAway?: boolean;
   /** Why the API server cannot call an operator. */
   readonly webhookFailures?: readonly string[];
@@ -39,9 +41,11 @@ export interface ScreenOptions {
 /** CURRENT, OTHER and BARE count pods: as a new one would be, with other settings, without our containers. */
 export function screen(
   agents: readonly AgentState[],
-  { unread, unseen = [], isOperatorAway, webhookFailures = [], now }: ScreenOptions,
+  { unread, unseen = [], heldBack = [], isOperatorAway, webhookFailures = [], now }: ScreenOptions,
 ): readonly string[] {
-  const failures = webhookFailures.map((message) => plainText(message, mostTroubleLength));
+  const failures = [...webhookFailures, ...heldBack.map(({ message }) => message)].map((message) =>
+    plainText(message, mostTroubleLength),
+  );
   const away = isOperatorAway === true ? [operatorAway, ...failures] : failures;
   if (agents.length === 0) return [...away, 'There are no AgentRuntimes.'];
   const of = Map.groupBy(agents, ({ state }) => state);

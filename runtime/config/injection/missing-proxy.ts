@@ -2,7 +2,7 @@
 
 import type { AgentRuntimeSpec } from '../../api/agent-runtime.ts';
 import { labels } from '../../api/names.ts';
-import type { FeatureGates } from '../schema/feature-gates.ts';
+import type { FeatureGates, GateName } from '../schema/feature-gates.ts';
 
 type StringMap = Readonly<Record<string, unknown>>;
 
@@ -34,23 +34,48 @@ export function protectingFields({ identity = {}, mtlsMode, authBridgeMode }: Ag
   ];
 }
 
+/** The first feature gate that keeps the proxy from workloads of this type. */
+export function closedGate(type: AgentRuntimeSpec['type'], gates: FeatureGates): GateName | undefined {
+  const needed: readonly GateName[] = [
+    'globalEnabled',
+    'envoyProxy',
+    ...(type === 'tool' ? (['injectTools'] as const) : []),
+  ];
+  return needed.find((name) => !gates[name]);
+}
+
 const optOut = `If it is meant to be open, label its pod template ${labels.inject}: disabled.`;
 
 /**
  * Says why callers need no token and what to do; undefined if the workload gets its proxy or does not ask for one. A workload
  * asks by one of the `protectingFields`. It also asks just by being enrolled, unless a gate or a label says otherwise.
  */
-export function missingProxy({ spec, templateLabels, gates, requiredIn }: ProxyFacts): string | undefined {
+export function missingProxy(facts: ProxyFacts): string | undefined {
+  return missingProxyParts(facts)?.join(' ');
+}
+
+/** The same in two parts, each short enough for an admission warning. */
+export function missingProxyParts({
+  spec,
+  templateLabels,
+  gates,
+  requiredIn,
+}: ProxyFacts): readonly [cause: string, remedy: string] | undefined {
   if (optsOut(templateLabels)) return undefined;
   const open = `${spec.targetRef.kind} ${spec.targetRef.name} answers callers without a token`;
   const fields = protectingFields(spec);
-  const needed = ['globalEnabled', 'envoyProxy', ...(spec.type === 'tool' ? (['injectTools'] as const) : [])] as const;
-  const gate = needed.find((name) => !gates[name]);
+  const gate = closedGate(spec.type, gates);
   if (gate !== undefined) {
     if (fields.length === 0) return undefined;
-    return `${open}, although its AgentRuntime sets ${fields.join(' and ')}: its pods get no proxy while the feature gate ${gate} is false. Set featureGates.${gate}: true on the platform. ${optOut}`;
+    return [
+      `${open}, although its AgentRuntime sets ${fields.join(' and ')}: its pods get no proxy while the feature gate ${gate} is false.`,
+      `Set featureGates.${gate}: true on the platform. ${optOut}`,
+    ];
   }
   const label = requiredIn?.[labels.enabled];
   if (requiredIn === undefined || label === 'true' || (label === 'false' && fields.length === 0)) return undefined;
-  return `${open}: this platform adds the proxy only in namespaces with the label ${labels.enabled}: "true". Give the namespace that label. ${optOut}`;
+  return [
+    `${open}: this platform adds the proxy only in namespaces with the label ${labels.enabled}: "true".`,
+    `Give the namespace that label. ${optOut}`,
+  ];
 }

@@ -10,6 +10,7 @@ export function reportWarnings(
     .flat()
     .join(', ')
     .matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)) {
-    report(quoted.replaceAll(/\\(.)/g, '$1'));
+    // The text is UTF-8, and headers are read as Latin-1.
+    report(Buffer.from(quoted.replaceAll(/\\(.)/g, '$1'), 'latin1').toString());
   }
 }

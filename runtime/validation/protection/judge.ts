@@ -4,11 +4,11 @@ import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { Service } from '../../api/kubernetes.ts';
 import { labels } from '../../api/names.ts';
 import { injectionSwitch } from '../../config/injection/injection-switch.ts';
-import { missingProxy, optsOut } from '../../config/injection/missing-proxy.ts';
+import { missingProxyParts, optsOut } from '../../config/injection/missing-proxy.ts';
 import { proxySetup } from '../../config/injection/port-exclusions.ts';
 import type { Effective } from '../../config/layers.ts';
 import { selects } from '../../workload/services.ts';
-import { bypassMessage } from '../../workload/unchecked-ports.ts';
+import { bypassParts } from '../../workload/unchecked-ports.ts';
 import type { Workload } from '../../workload/workload.ts';
 
 /** An AgentRuntime with the settings that apply to it. */
@@ -25,8 +25,7 @@ export function missingProxyWarnings(
   workload?: Workload,
 ): readonly string[] {
   const templateLabels = workload?.templateLabels ?? {};
-  const message = missingProxy({ spec: runtime.spec, templateLabels, gates: effective.gates, requiredIn });
-  return message === undefined ? [] : [message];
+  return missingProxyParts({ spec: runtime.spec, templateLabels, gates: effective.gates, requiredIn }) ?? [];
 }
 
 /** Whether its pods get a proxy that Services have to lead to, unless their labels opt out. */
@@ -46,10 +45,7 @@ export function bypassWarnings(
   if (template === undefined || !hasExplicitProxy(enrolling) || optsOut(workload.templateLabels)) return [];
   const { authBridge, proxy } = enrolling.effective.config;
   const selecting = services.filter((service) => selects(service, workload.templateLabels));
-  const message = bypassMessage(
-    template,
-    selecting,
-    proxySetup(authBridge.mode, proxy.inboundPort, workload.templateAnnotations),
+  return (
+    bypassParts(template, selecting, proxySetup(authBridge.mode, proxy.inboundPort, workload.templateAnnotations)) ?? []
   );
-  return message === undefined ? [] : [message];
 }
