@@ -78,6 +78,8 @@ spec:
       volumes:
         - emptyDir: {}
           name: tmp
+      schedulingGates:
+        - name: rossoctl.io/protection
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -159,3 +161,5 @@ spec:
       volumes:
         - emptyDir: {}
           name: tmp
+      schedulingGates:
+        - name: rossoctl.io/protection

@@ -117,3 +117,5 @@ spec:
       volumes:
         - emptyDir: {}
           name: tmp
+      schedulingGates:
+        - name: rossoctl.io/protection
