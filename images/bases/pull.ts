@@ -64,7 +64,7 @@ export class BaseSource {
       const { config, layers } = await this.#manifest(digest, architecture);
       const mebibytes = Math.ceil(layers.reduce((sum, { size }) => sum + size, 0) / 2 ** 20);
       this.#options.report(`Pulling ${this.#name} for ${architecture} (${mebibytes} MiB)`);
-      const env = this.#parsed<Configuration>(await this.#blob(config)).config?.Env ?? [];
+      const env = (this.#parsed(await this.#blob(config)) as Configuration).config?.Env ?? [];
       const plain = await Promise.all(layers.map(async (layer) => uncompressed(await this.#blob(layer))));
       return { name: this.#name, architecture, files: new FileSystem(plain), env };
     });
@@ -73,14 +73,14 @@ export class BaseSource {
   /** A mirror may hold a single manifest in place of the index. Its architecture is then checked in its programs. */
   async #manifest(digest: Digest, architecture: Architecture): Promise<Manifest> {
     const content = await this.#cached(digest, () => this.#repository.manifest(digest));
-    const { manifests, config, layers } = this.#parsed<Partial<Index & Manifest>>(content);
+    const { manifests, config, layers } = this.#parsed(content) as Partial<Index & Manifest>;
     if (config !== undefined && layers !== undefined) return { config, layers };
     const chosen = manifests?.find(
       ({ platform }) => platform?.os === 'linux' && platform.architecture === architecture,
     );
     if (chosen !== undefined) return this.#manifest(chosen.digest, architecture);
     throw new ImageError(
-      `It has no image for linux/${architecture}. Leave that out of the architectures if no node needs it.`,
+      `It has no image for linux/${architecture}. If no node needs that, leave it out of images.architectures. If the registry has got it since, remove the base's line from ${lockFileName}.`,
     );
   }
 
@@ -104,9 +104,9 @@ export class BaseSource {
     return content;
   }
 
-  #parsed<T extends object>(document: Buffer): T {
+  #parsed(document: Buffer): object {
     try {
-      return { ...(JSON.parse(document.toString()) as T) };
+      return { ...(JSON.parse(document.toString()) as object) };
     } catch (cause) {
       throw new ImageError('The answer is not JSON, so this may not be an image registry.', { cause });
     }

@@ -28,6 +28,11 @@ interface StoredLogin {
   readonly identitytoken?: string;
 }
 
+interface HelperAnswer {
+  readonly Username?: string;
+  readonly Secret?: string;
+}
+
 export const dockerFolder = (): string => process.env['DOCKER_CONFIG'] || path.join(homedir(), '.docker');
 
 /** The first file that has a login for the host decides. */
@@ -50,7 +55,7 @@ export function loginOf(host: string): Login {
 }
 
 function loginIn(file: string, host: string): Login {
-  const logins = parsed<LoginFile>(() => savedText(readFileSync(file)));
+  const logins = parsed(() => savedText(readFileSync(file))) as LoginFile | undefined;
   if (logins === undefined) return { kind: 'none', obstacle: `${file} cannot be read as JSON` };
   const entryFor = <T>(entries: Readonly<Record<string, T>> | undefined): T | undefined =>
     entries?.[host] ?? Object.entries(entries ?? {}).find(([key]) => hostOfKey(key) === host)?.[1];
@@ -80,7 +85,7 @@ function askHelper(helper: string, host: string): Login {
   const { status, stdout, stderr, error } = spawnSync(program, ['get'], { input, encoding: 'utf8', timeout: 120_000 });
   if (errorCode(error) === 'ENOENT')
     return { kind: 'none', obstacle: `the credential helper ${program} is not on the PATH` };
-  const given = status === 0 ? parsed<{ Username?: string; Secret?: string }>(() => stdout) : undefined;
+  const given = status === 0 ? (parsed(() => stdout) as HelperAnswer | undefined) : undefined;
   if (given?.Secret) {
     const { Username: user = '', Secret: secret } = given;
     return user === '<token>' ? { kind: 'token', token: secret } : { kind: 'password', user, password: secret };
@@ -90,9 +95,9 @@ function askHelper(helper: string, host: string): Login {
   return { kind: 'none', obstacle: `${program} gave no login${said === '' ? '' : ` (${said})`}` };
 }
 
-function parsed<T>(read: () => string | undefined): T | undefined {
+function parsed(read: () => string | undefined): unknown {
   try {
-    return (JSON.parse(read() ?? '') as T | null) ?? undefined;
+    return (JSON.parse(read() ?? '') as unknown) ?? undefined;
   } catch {
     return undefined;
   }

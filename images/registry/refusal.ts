@@ -12,15 +12,7 @@ export function refusal(answer: HttpAnswer, place: Place, purpose: Purpose, logi
   const { status } = answer;
   const problem =
     `${host} refused ${purpose === 'push' ? 'the image' : `to serve ${name}`}: ${status} ${reasonIn(answer)}`.trim();
-  const logIn = `docker login ${host}, or podman login ${host}`;
-  if ((status === 401 || status === 403) && login?.kind === 'none') {
-    const obstacle = login.obstacle === undefined ? '' : ` No login was found, and ${login.obstacle}.`;
-    return new ImageError(`${host} wants a login: ${logIn}. It is needed to ${purpose} ${name}.${obstacle}`);
-  }
-  if (status === 401 || status === 403) {
-    const right = `${purpose === 'push' ? 'push to' : 'pull'} ${name}`;
-    return new ImageError(`${problem}; may this login ${right}? If it has expired, renew it: ${logIn}.`);
-  }
+  if (status === 401 || status === 403) return new ImageError(loginAdvice(problem, place, purpose, login));
   if (status === 429) {
     const waitMs = Number(answer.header('retry-after')) * 1000 || 0;
     return new PassingError(`${problem}. It limits the rate of requests; a login usually raises the limit.`, waitMs);
@@ -28,6 +20,15 @@ export function refusal(answer: HttpAnswer, place: Place, purpose: Purpose, logi
   if (status === 408 || status >= 500) return new PassingError(`${problem}.`);
   const advice = purpose === 'push' ? pushAdvice[status] : undefined;
   return new ImageError(`${problem}.${advice === undefined ? '' : ` ${advice(place)}`}`);
+}
+
+function loginAdvice(problem: string, { host, name }: Place, purpose: Purpose, login: Login | undefined): string {
+  const logIn = `docker login ${host}, or podman login ${host}`;
+  if (login?.kind === 'none') {
+    const obstacle = login.obstacle === undefined ? '' : ` No login was found, and ${login.obstacle}.`;
+    return `${host} wants a login: ${logIn}. It is needed to ${purpose} ${name}.${obstacle}`;
+  }
+  return `${problem}; may this login ${purpose === 'push' ? 'push to' : 'pull'} ${name}? If it has expired, renew it: ${logIn}.`;
 }
 
 const pushAdvice: Readonly<Record<number, (place: Place) => string>> = {

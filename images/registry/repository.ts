@@ -32,7 +32,8 @@ export class Repository {
   manifest(reference: string): Promise<Buffer | undefined> {
     return this.#retrying(async () => {
       const answer = await this.#call('GET', `manifests/${reference}`, { headers: { accept } });
-      if (answer.status === 404) return undefined;
+      // Some registries refuse a question about a repository that does not exist yet. The push itself will tell.
+      if ((this.#purpose === 'push' ? [401, 403, 404] : [404]).includes(answer.status)) return undefined;
       const { body } = this.#expect(answer, 200);
       return digestPattern.test(reference) ? this.#verified(body, reference) : body;
     });
@@ -117,7 +118,10 @@ export class Repository {
     if (answer.status !== 401 || answer.url.origin !== this.#origin) return answer;
     this.#login ??= loginOf(this.place.host);
     const scope = `repository:${this.place.name}:${this.#purpose === 'push' ? 'pull,push' : 'pull'}`;
-    const authorization = await authorizationFor(answer, this.#login, scope);
+    let authorization = await authorizationFor(answer, this.#login, scope);
+    // An expired login should not keep its owner from public images.
+    if (this.#purpose === 'pull' && this.#login.kind !== 'none')
+      authorization ??= await authorizationFor(answer, { kind: 'none' }, scope);
     if (authorization === undefined) return answer;
     this.#authorization = authorization;
     return send({ method, url, ...extras, authorization });

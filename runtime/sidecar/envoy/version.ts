@@ -3,7 +3,7 @@
 /** Older releases normalise some paths differently, which the open paths rely on, and lack fields of our configuration. */
 const least = { major: 1, minor: 40 };
 
-const remedy = `use this release's sidecar image, or build yours with ENVOY_IMAGE=envoyproxy/envoy:v${least.major}.${least.minor}.0`;
+const remedy = `use this release's sidecar image, or build yours with ENVOY_IMAGE=envoyproxy/envoy:v${least.major}.${least.minor}-latest`;
 
 /** Why the Envoy that printed this for `--version` is refused, if it is. The format is `version: COMMIT/1.40.0/Clean/RELEASE/…`. */
 export function versionProblem(printed: string): string | undefined {

@@ -7,6 +7,7 @@ import test, { after } from 'node:test';
 import { envoyVersion, nodeVersion } from '../../../images/bases/official.ts';
 import { type ImageSettings, publishImages } from '../../../images/publish.ts';
 import { sbomPath } from '../../../images/sbom.ts';
+import { release } from '../../../runtime/api/release.ts';
 import { loadImage } from '../../lab/load-image.ts';
 import { reportToStderr, timed } from '../../lab/progress.ts';
 import { ensureLabRegistry } from '../../lab/registry.ts';
@@ -46,8 +47,9 @@ const script = (text: string) => ['node', '-e', `const { execFileSync: run } = r
 
 test('a node pulls the images by digest from a registry with a private authority, and every program in them runs', async () => {
   const { operator, sidecar, programs } = await publish({ registry: `${address}/team` });
-  assert.equal(await run({ image: programs['hello'] }), `hello from v${nodeVersion} 1000\n`);
   assert.match(await run({ image: operator, args: ['--help'] }), /usage/i);
+  assert.equal(await run({ image: programs['hello'] }), `hello from v${nodeVersion} 1000\n`);
+  assert.match(await run({ image: `${address}/team/rossoctl:${release}`, args: ['--help'] }), /usage/i);
   assert.ok((await run({ image: sidecar, command: ['/usr/bin/envoy', '--version'] })).includes(`/${envoyVersion}/`));
 
   const rules = [
