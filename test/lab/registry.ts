@@ -53,8 +53,15 @@ export function ensureLabRegistry(
     tls.setDefaultCACertificates([...tls.getCACertificates(), readFileSync(authority, 'utf8')]);
     const mirror = `${address}/mirror`;
     await timed(report, 'registry with base images', () => pushBaseImages(mirror, architectures, report));
-    return { address, env: { NODE_EXTRA_CA_CERTS: authority, ROSSOCTL_IMAGE_MIRROR: mirror } };
+    return { address, env: { NODE_EXTRA_CA_CERTS: withExtraAuthorities(authority), ROSSOCTL_IMAGE_MIRROR: mirror } };
   });
+}
+
+/** The variable names only one file, and npm may need the authorities that it names already. */
+function withExtraAuthorities(authority: string): string {
+  const file = `${authority}.and-extra.pem`;
+  writeFileSync(file, [readFileSync(authority, 'utf8'), ...tls.getCACertificates('extra')].join('\n'));
+  return file;
 }
 
 /** Sections of the registry's configuration file. */
