@@ -1,18 +1,26 @@
 /** The builder with the real Node, Envoy and iptables: a node pulls the images from a registry, or imports them, and runs them. */
 
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
 import path from 'node:path';
+import { pipeline } from 'node:stream';
 import test, { after } from 'node:test';
 import { envoyVersion, nodeVersion } from '../../../images/bases/official.ts';
 import { type ImageSettings, publishImages } from '../../../images/publish.ts';
 import { sbomPath } from '../../../images/sbom.ts';
 import { release } from '../../../runtime/api/release.ts';
+import { neededNode } from '../../../scripts/package-manifest.ts';
+import { downloadNode, hostArchitecture } from '../../lab/base-images.ts';
 import { loadImage } from '../../lab/load-image.ts';
 import { reportToStderr, timed } from '../../lab/progress.ts';
 import { ensureLabRegistry } from '../../lab/registry.ts';
+import { runCommand } from '../../lab/run-command.ts';
 import { setUp, startEmptyNode } from '../../node-cluster/node-bed.ts';
 import { eventually } from '../../support/engine-bed.ts';
+import { installPacked } from '../../support/packed.ts';
 
 const node = await startEmptyNode();
 after(() => node.stop());
@@ -84,6 +92,45 @@ test('a node pulls the images by digest from a registry with a private authority
     programs,
   });
   assert.deepEqual(lines, [], 'the second run builds and sends nothing');
+});
+
+test('the installed package builds the same digests as the checkout, on its oldest Node, through a proxy and with an empty cache', async (t) => {
+  const expected = await publish({ registry: `${address}/team` });
+  const project = path.join(node.folder, 'project');
+  installPacked(project);
+  const oldNode = path.join(project, 'node');
+  writeFileSync(oldNode, (await downloadNode(neededNode, hostArchitecture, project))('bin/node') ?? '', {
+    mode: 0o755,
+  });
+  const tunnels = new Set<string | undefined>();
+  const proxy = createServer().on('connect', ({ url }, client) => {
+    tunnels.add(url);
+    const registry = connect(Number(address.split(':')[1]), address.split(':')[0]);
+    client.write('HTTP/1.1 200 OK\r\n\r\n');
+    pipeline(client, registry, client, () => {});
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => void proxy.close());
+  const HTTPS_PROXY = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  const own = {
+    ...env,
+    HTTPS_PROXY,
+    https_proxy: HTTPS_PROXY,
+    no_proxy: '',
+    NO_PROXY: '',
+    XDG_CACHE_HOME: project,
+    PATH: '',
+  };
+  const command = ['node_modules/rossoctl/bin/rossoctl.js', 'image', '--push', '--registry', `${address}/other`];
+  const image = (...more: readonly string[]) =>
+    timed(reportToStderr, 'rossoctl image', () =>
+      runCommand(oldNode, [...command, ...more], { cwd: project, env: own }),
+    );
+  const printed = (...references: readonly unknown[]) => `${references.join('\n').replaceAll('/team/', '/other/')}\n`;
+  assert.equal(await image(), printed(expected.operator, expected.sidecar));
+  assert.equal(await image(), printed(expected.operator, expected.sidecar));
+  assert.equal(await image('--program', hello), printed(expected.programs['hello']));
+  assert.deepEqual([...tunnels], [address]);
 });
 
 test('containerd imports the archives that kind is given, and runs them without a registry', async () => {
