@@ -1,11 +1,15 @@
 /** Whether the operator has registered the agents' OAuth clients, by the conditions of their AgentRuntimes. */
 
-import { ok, unknown } from '../../api/checks.ts';
+import { failed, ok, unknown, warning } from '../../api/checks.ts';
 import { clientConditionTypes } from '../../api/conditions.ts';
+import { ifForbidden } from '../cluster/connection.ts';
+import { readKeycloakState } from '../keycloak/state.ts';
 import type { Cluster, Finding } from './check.ts';
 import { conditionsOf, worstCondition } from './conditions.ts';
 
 export async function oauthClients(cluster: Cluster): Promise<Finding> {
+  const ofKeycloak = await keycloakFinding(cluster);
+  if (ofKeycloak !== undefined) return ofKeycloak;
   const runtimes = await cluster.runtimes();
   const all = conditionsOf(runtimes, clientConditionTypes);
   const worst = worstCondition(all);
@@ -18,4 +22,12 @@ export async function oauthClients(cluster: Cluster): Promise<Finding> {
   return unknown(
     'The operator has registered none. It needs an AgentRuntime, and a registrar: rossoctl prepare-realm --help',
   );
+}
+
+/** A problem of the bundled Keycloak comes first, since it is the cause of whatever the conditions say. */
+async function keycloakFinding({ reader, operatorNamespace }: Cluster): Promise<Finding | undefined> {
+  const keycloak = await readKeycloakState(reader, operatorNamespace).catch(ifForbidden(undefined));
+  if (keycloak === undefined || keycloak.message === '') return undefined;
+  const { state, message } = keycloak;
+  return state === 'ready' ? warning(message) : { ...failed(message), isPending: state === 'starting' };
 }

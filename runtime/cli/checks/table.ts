@@ -176,7 +176,7 @@ export const rows: readonly Row[] = [
     source: 'status',
     look: oauthClients,
     looksAt:
-      'The condition `ClientRegistered`. An audience that is not granted shows under `agents`, once a call needs it.',
+      'The bundled Keycloak, if there is one, and the condition `ClientRegistered`. An audience that is not granted shows under `agents`, once a call needs it.',
     remedy: 'Do what the named reason says: `rossoctl help REASON`.',
   },
   {
