@@ -189,11 +189,13 @@ test('the package holds code, declarations, the operator, the sidecar, monitorin
   const files = globSync('**/*', { cwd: made.folder, withFileTypes: true }).filter((entry) => entry.isFile());
   const listed = files.map((entry) => path.relative(made.folder, path.join(entry.parentPath, entry.name)));
   const licences = ['LICENSE', 'dist/js/LICENSES.md', 'dist/command/LICENSES.md'];
+  const template = globSync('stacks/template/**/*.*', { cwd: root });
   const programs = ['operator', 'sidecar'].flatMap((name) => [
     `dist/programs/${name}.mjs`,
     `dist/programs/${name}.packages.json`,
   ]);
-  for (const file of [...licences, ...programs, 'monitoring/rules.yaml']) assert.ok(listed.includes(file), file);
+  for (const file of [...licences, ...programs, ...template, 'monitoring/rules.yaml'])
+    assert.ok(listed.includes(file), file);
   const strange = listed.filter(
     (file) =>
       !/\.(m?js|d\.m?ts|md)$|^(LICENSE|(dist\/js\/)?package\.json)$|^(monitoring|stacks\/template|dist\/programs)\//.test(
