@@ -18,6 +18,8 @@ export function refusal(answer: HttpAnswer, place: Place, purpose: Purpose, logi
     return new PassingError(`${problem}. It limits the rate of requests; a login usually raises the limit.`, waitMs);
   }
   if (status === 408 || status >= 500) return new PassingError(`${problem}.`);
+  if (status < 400)
+    return new ImageError(`${problem}. That is not an answer of an image registry; check the host and the port.`);
   const advice = purpose === 'push' ? pushAdvice[status] : undefined;
   return new ImageError(`${problem}.${advice === undefined ? '' : ` ${advice(place)}`}`);
 }
@@ -34,7 +36,7 @@ function loginAdvice(problem: string, { host, name }: Place, purpose: Purpose, l
 const pushAdvice: Readonly<Record<number, (place: Place) => string>> = {
   404: ({ host, name }) =>
     `Check that ${host} is an image registry. Some registries need the repository ${name} or its project to be created first.`,
-  405: () => 'The registry is read-only or is a cache of another one; push to one that takes images.',
+  405: () => 'It is read-only, a cache of another registry, or no registry at all. Push to one that takes images.',
   413: () =>
     'A proxy in front of the registry limits the size of uploads; it must allow the largest layer, at least 100 MB.',
 };

@@ -85,7 +85,7 @@ async function sendOnce({ method, url, headers, body, authorization }: HttpReque
       headers: { 'user-agent': 'rossoctl', ...headers, ...(authorization === undefined ? {} : { authorization }) },
       body: body ?? null,
       // A registry may hash and move a large blob before it answers an upload.
-      headersTimeout: method === 'PUT' ? 600_000 : 60_000,
+      headersTimeout: method === 'PUT' ? 600_000 : 30_000,
       bodyTimeout: 60_000,
     });
     const header = (name: string): string | undefined => [answer.headers[name]].flat()[0];

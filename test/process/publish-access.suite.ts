@@ -131,3 +131,10 @@ test('an identity token is exchanged for a token, and an expired login falls bac
   await stored(await helloOf(project(open, { registry: `${open}/expired`, mirror: `${hub.host}/mirror` })));
   assert.match(grants[0] ?? '', /^grant_type=refresh_token&refresh_token=old&.*service=hub/);
 });
+
+test('a web server that is no registry is named as such, as a destination and as a mirror', async (t) => {
+  const { host } = await front(t, (_, response) => response.end('<html>Welcome</html>'));
+  await assert.rejects(publishImages(project(host)), refusedWith(/200\. That is not an answer of an image registry/));
+  const mirrored = project(open, { registry: `${open}/unused`, mirror: host });
+  await assert.rejects(publishImages(mirrored), refusedWith(/could not be pulled.*may not be an image registry/));
+});
