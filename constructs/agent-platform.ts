@@ -10,24 +10,23 @@ import { DryRunOnly } from './admission-policies/dry-run-only.ts';
 import { LabelProtection } from './admission-policies/label-protection.ts';
 import { operatorLimits } from './admission-policies/operator-limits.ts';
 import { SignatureProtection } from './admission-policies/signature-protection.ts';
+import { checkedProps } from './agent-platform-checked.ts';
 import type { AgentPlatformImagesProps, AgentPlatformProps } from './agent-platform-props.ts';
-import { AgentPlatformImagesSchema, AgentPlatformSchema, operatorPodViolations } from './agent-platform-schema.ts';
 import { declarePlatform } from './app-settings.ts';
 import { refuseCollisions } from './collisions.ts';
 import { BundledKeycloak } from './keycloak/bundled-keycloak.ts';
-import { keycloakViolations } from './keycloak/rules.ts';
 import { keycloakOf } from './keycloak/settings.ts';
-import { configWithScrapers, MonitoringObjects, monitoringViolations } from './monitoring/monitoring.ts';
+import { configWithScrapers, MonitoringObjects } from './monitoring/monitoring.ts';
 import { CarriedResources } from './platform/carried-resources.ts';
 import { CertManagerCertificate } from './platform/certificates.ts';
 import { CustomResourceDefinitions } from './platform/crds.ts';
 import { OperatorDeployment } from './platform/deployment.ts';
 import { DeveloperRoles } from './platform/developer-roles.ts';
-import { effectiveProps, identityOf } from './platform/effective-props.ts';
+import { identityOf } from './platform/effective-props.ts';
 import { FleetAccess } from './platform/fleet.ts';
 import { unpublishedImageWarnings } from './platform/images.ts';
-import { type Install, installConflicts, installViolations } from './platform/installs.ts';
-import { leaderElectionFlags, leaderElectionViolations } from './platform/leader-election.ts';
+import { type Install, installConflicts } from './platform/installs.ts';
+import { leaderElectionFlags } from './platform/leader-election.ts';
 import { portsOf } from './platform/network.ts';
 import { oauthClientFlags, serviceAccountOf } from './platform/oauth-clients.ts';
 import { defaultResources } from './platform/operator-pod.ts';
@@ -35,22 +34,14 @@ import { allPermissions } from './platform/permissions.ts';
 import { PlatformConfigMaps } from './platform/platform-config.ts';
 import { labelInstance, platformObject } from './platform/platform-objects.ts';
 import { leaseFlowSchema, priorityQuota } from './platform/priorities.ts';
-import { ProxyInitScc, sccViolations } from './platform/proxy-init-scc.ts';
+import { ProxyInitScc } from './platform/proxy-init-scc.ts';
 import { QuarantineList } from './platform/quarantine.ts';
 import { OperatorRbac } from './platform/rbac.ts';
-import { verificationFlags, verificationViolations } from './platform/verification.ts';
-import {
-  agentNamespaceViolations,
-  ownNamespaceViolations,
-  WatchedNamespaces,
-  watchViolations,
-} from './platform/watched-namespaces.ts';
+import { verificationFlags } from './platform/verification.ts';
+import { agentNamespaceViolations, WatchedNamespaces } from './platform/watched-namespaces.ts';
 import { OperatorWebhooks } from './platform/webhooks.ts';
 import { proxyUserTaken, strictWithoutIdentity, unservedConstructs } from './platform-checks.ts';
-import { unsetImage } from './props/prop-schemas.ts';
-import { below, propViolations, refusal, refuse } from './props/refusal.ts';
-import { resourceViolations } from './props/resource-quantities.ts';
-import { strictViolations } from './props/strict-mtls.ts';
+import { refuse } from './props/refusal.ts';
 import { addWarnings } from './warnings.ts';
 
 /**
@@ -92,31 +83,17 @@ export class AgentPlatform extends Construct {
    */
   constructor(scope: Construct, id: string, given: AgentPlatformProps | AgentPlatformImagesProps) {
     super(scope, id);
-    const props = completed(this, given);
+    const props = checkedProps(this, given);
     this.config = props.config ?? {};
     this.featureGates = props.featureGates ?? {};
     ({ issuer: this.issuer, tokenUrl: this.tokenUrl } = identityOf(props));
-    this.namespace = props.namespace ?? install.namespace;
-    const watch = props.watch ?? { kind: 'cluster' };
-    refuse(this, [
-      ...unsetImage(props.image),
-      ...ownNamespaceViolations(this.namespace),
-      ...resourceViolations(props.resources),
-      ...watchViolations(watch, this.namespace),
-      ...installViolations(props, watch.kind, `set watch: { kind: 'namespaced', namespaces: […] }`),
-      ...verificationViolations(props),
-      ...operatorPodViolations(props),
-      ...leaderElectionViolations(props),
-      ...monitoringViolations(props),
-      ...sccViolations(props.proxyInitScc, this.namespace),
-      ...below('config', strictViolations(props.config, props.featureGates)),
-    ]);
+    this.namespace = props.namespace;
     refuseCollisions(this);
     const { instance, crds: definitions = 'install' } = props;
     if (instance !== undefined) labelInstance(this, instance);
     this.serviceAccountName = serviceAccountOf(props);
     this.deploymentName = props.deploymentName ?? install.deployment;
-    this.#watched = new WatchedNamespaces(watch);
+    this.#watched = new WatchedNamespaces(props.watch);
     declarePlatform(this, {
       config: this.config,
       featureGates: this.featureGates,
@@ -289,18 +266,6 @@ export class AgentPlatform extends Construct {
       annotations: certificate?.injectCaAnnotations,
     });
   }
-}
-
-/** Checks the props against their schema, and fills in what `images` and `keycloak` imply. */
-function completed(platform: Construct, given: AgentPlatformProps | AgentPlatformImagesProps): AgentPlatformProps {
-  refuse(
-    platform,
-    propViolations(given?.images === undefined ? AgentPlatformSchema : AgentPlatformImagesSchema, given),
-  );
-  refuse(platform, keycloakViolations(given));
-  const { image, ...others } = effectiveProps(given);
-  if (image !== undefined) return { ...others, image };
-  throw refusal(platform, [{ path: 'images', message: 'names no image of the operator; set registry or operator' }]);
 }
 
 function isOneOfSeveral({ instance, operators = [] }: AgentPlatformProps): boolean {

@@ -30,16 +30,16 @@ export function podHindrance({ troubles, pods }: AgentState): Hindrance | undefi
 /** For an agent whose Keycloak is ready. Undefined if it has a ready pod and a scope to ask for. */
 export function agentHindrance(state: AgentState, runtime: AgentRuntime): Hindrance | undefined {
   const hasScope = runtime.status?.identity?.loginScope !== undefined;
-  const isServing = (state.pods.ready ?? 0) > 0 && state.pods.current + state.pods.other > 0;
-  if (hasScope && isServing) return undefined;
+  const { ready = 0, current, other } = state.pods;
+  const [first] = state.troubles.filter(({ severity }) => severity === 'error' || severity === 'waiting');
+  // Pods without sidecars count only if that is intended.
+  if (hasScope && ready > 0 && (current + other > 0 || first === undefined)) return undefined;
   const error = state.troubles.find((trouble) => trouble.severity === 'error' && !isPassing(trouble));
   if (error !== undefined) return { kind: 'doubtful', message: error.message };
   const unscoped = hasScope ? undefined : scopeHindrance(runtime);
   if (unscoped !== undefined) return unscoped;
   if (state.pods.wanted === 0)
     return { kind: 'doubtful', message: `${state.target.kind} ${state.target.name} has no pods; scale it up.` };
-  const [first] = state.troubles.filter(({ severity }) => severity === 'error' || severity === 'waiting');
-  if (first === undefined && (state.pods.ready ?? 0) > 0 && hasScope) return undefined;
   return { kind: 'passing', message: first?.message ?? 'Its pods or its OAuth client are not ready yet.' };
 }
 

@@ -14,7 +14,6 @@ import { claimProblem } from './storage.ts';
 export interface KeycloakState {
   /** `stuck`: it will not become ready until somebody acts. */
   readonly state: 'ready' | 'starting' | 'stuck';
-  readonly isForDevelopment: boolean;
   /** Whole sentences. For a ready Keycloak it is a problem of its realm, or empty. */
   readonly message: string;
 }
@@ -23,15 +22,14 @@ export interface KeycloakState {
 export async function readKeycloakState(reader: LiveReader, namespace: string): Promise<KeycloakState | undefined> {
   const deployment = await reader.get(kinds.deployment, { namespace, name: bundledKeycloak.name });
   if (deployment === undefined) return undefined;
-  const isForDevelopment = deployment.metadata.labels?.[bundledKeycloak.formLabel] === 'development';
   const status = await reader.get(kinds.configMap, { namespace, name: realmStatus.name }).catch(ifForbidden(undefined));
   const problem = status?.data?.[realmStatus.problem] ?? '';
-  if ((deployment.status?.readyReplicas ?? 0) > 0) return { state: 'ready', isForDevelopment, message: problem };
+  if ((deployment.status?.readyReplicas ?? 0) > 0) return { state: 'ready', message: problem };
   const labels = selectorText({ matchLabels: keycloakPodLabels });
   const pods = (await reader.list(kinds.pod, { namespace, labels }).catch(ifForbidden([]))).filter(isRunning);
   const obstacle = (await claimProblem(reader, namespace)) ?? obstacleOf(deployment, pods, problem);
-  if (obstacle !== undefined) return { state: 'stuck', isForDevelopment, message: obstacle };
-  return { state: 'starting', isForDevelopment, message: progressOf(pods) };
+  if (obstacle !== undefined) return { state: 'stuck', message: obstacle };
+  return { state: 'starting', message: progressOf(pods) };
 }
 
 function obstacleOf({ spec, status, metadata }: Deployment, pods: readonly Pod[], problem: string): string | undefined {
@@ -55,6 +53,8 @@ function progressOf(pods: readonly Pod[]): string {
   if (pods.some(isServerReady)) return 'Keycloak is preparing the realm.';
   const unscheduled = troubled(pods).find(({ trouble }) => trouble.reason === 'NotScheduled');
   if (unscheduled !== undefined) return `Keycloak's pod has no node or no volume yet: ${unscheduled.trouble.why}.`;
+  const late = troubled(pods).find(({ trouble }) => trouble.reason === 'NotStarted' && trouble.fromMs < Date.now());
+  if (late !== undefined && pods.every(({ status }) => status?.phase === 'Pending')) return sentence(late);
   return 'Keycloak is starting, which takes a minute or more the first time.';
 }
 

@@ -22,7 +22,8 @@ export interface KeptRealm {
   prepare(): Promise<Preparation>;
   /** Why Keycloak refuses the cluster's tokens; empty if it accepts them. */
   trustProblem(): Promise<string>;
-  publish(status: { readonly preparedAt: string; readonly problem: string }): Promise<void>;
+  /** Sets one key of the status that the operator and the command line read. */
+  publish(key: 'preparedAt' | 'problem', value: string): Promise<void>;
 }
 
 export interface RealmKeeper {
@@ -45,29 +46,33 @@ export function createRealmKeeper(realm: KeptRealm, log: Log, clock: Pick<Clock,
   let serverErrors = 0;
   let silentSinceMs: number | undefined;
   let surveyDueMs = 0;
-  let preparedAt = '';
-  let published = '';
-
-  async function publish(problem: string): Promise<void> {
-    const text = JSON.stringify([preparedAt, problem]);
-    if (text === published) return;
-    if (problem === '') log.info('the realm is prepared');
-    else log.warn('the realm has a problem', { problem });
-    await realm.publish({ preparedAt, problem });
-    published = text;
-  }
+  let isNews = false;
+  /** Undefined until the problem that an earlier pod may have left is cleared. */
+  let reported: string | undefined;
 
   async function prepare(): Promise<void> {
+    surveyDueMs = 0;
     const { isUsable, isChanged, problem } = await realm.prepare();
-    if (isUsable && (isChanged || !isReady)) preparedAt = clock.now().toISOString();
+    isNews ||= isUsable && (isChanged || !isReady);
     isReady = isUsable;
-    if (isChanged) await publish(problem);
+    if (isNews) {
+      log.info('the realm is ready');
+      await realm.publish('preparedAt', clock.now().toISOString());
+      isNews = false;
+    }
     const found = problem === '' ? await realm.trustProblem() : problem;
-    await publish(found);
+    if (found !== reported && found !== '') log.warn('the realm has a problem', { problem: found });
+    // Also when it is the same, since a replica that is gone may have written another.
+    await realm.publish('problem', found);
+    reported = found;
     surveyDueMs = clock.monotonicMs() + (found === '' ? surveyMs.well : surveyMs.withProblem);
   }
 
   async function look(): Promise<number> {
+    if (reported === undefined) {
+      reported = '';
+      await realm.publish('problem', '');
+    }
     const state = await realm.serverState();
     silentSinceMs = state === 'silent' ? (silentSinceMs ?? clock.monotonicMs()) : undefined;
     if (state === 'down') [isReady, serverErrors] = [false, 0];

@@ -88,11 +88,12 @@ export function realmOf(context: PodContext): KeptRealm {
       if (!isObstacle(outcome)) return '';
       return `Keycloak does not accept the cluster's ServiceAccount tokens (${outcome.message}). It must be able to read the keys of ${cluster.issuer}; its log has the cause.`;
     },
-    publish: async ({ preparedAt, problem }) => {
+    publish: async (key, value) => {
       const metadata = { namespace, name: realmStatus.name, labels: keycloakPodLabels };
-      const data = { [realmStatus.preparedAt]: preparedAt, [realmStatus.problem]: problem };
+      const data = { [realmStatus[key]]: value };
       const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data };
-      await client.apply({ kind: kinds.configMap, body }, { fieldManager: name });
+      // A field manager for each key, so that applying one does not remove the other.
+      await client.apply({ kind: kinds.configMap, body }, { fieldManager: `${name}-${key}` });
     },
   };
 }

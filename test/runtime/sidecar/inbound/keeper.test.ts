@@ -117,6 +117,15 @@ for (const [what, reply, why] of nonsense) {
   });
 }
 
+test('a pod that starts before its issuer asks at least every six seconds, for a minute and more', async () => {
+  const { client, clock } = await started(refusesConnections);
+  for (let round = 0; round < 12; round++) {
+    const before = client.asked.length;
+    await clock.advance(6_000);
+    assert.ok(client.asked.length > before, `no fetch in round ${round}`);
+  }
+});
+
 test('a failed first fetch is retried within seconds, with back-off, and shows in metrics', async () => {
   const { keeper, client, clock, metrics } = await started(refusesConnections);
   assert.deepEqual(await keeper.keys(noSignal), { kind: 'none', retryAfterSeconds: 1 });
