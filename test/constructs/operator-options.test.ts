@@ -89,7 +89,7 @@ interface Variable {
 
 /** The settings that the operator parses from its Deployment's arguments and environment. */
 function settingsOf(props: Partial<AgentPlatformProps>): Settings {
-  const { metadata, ...deployment } = one(platform(props), 'Deployment');
+  const { metadata, ...deployment } = one(platform(props), 'Deployment', props.deploymentName ?? 'rossoctl-operator');
   const { args, env } = deployment['spec'].template.spec.containers[0] as {
     readonly args: readonly string[];
     readonly env: readonly Variable[];
