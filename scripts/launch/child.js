@@ -19,17 +19,24 @@ const signals = /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP']);
  * @param {string} program
  * @param {readonly string[]} args
  * @param {import('node:child_process').SpawnOptions} options
- * @param {(pid: number) => void} [onStart]
+ * @param {{ onStart?: (pid: number) => void, isKilledAtOnce?: boolean }} [how] `isKilledAtOnce`: any signal kills the program.
  * @returns {Promise<number>}
  */
-export function runToEnd(program, args, options, onStart) {
+export function runToEnd(program, args, options, { onStart, isKilledAtOnce = false } = {}) {
   const child = spawn(program, args, options);
-  if (child.pid !== undefined) onStart?.(child.pid);
-  const pass = (/** @type {NodeJS.Signals} */ signal) => void child.kill(signal);
+  /** @type {(typeof signals)[number] | undefined} */
+  let received;
+  const pass = (/** @type {(typeof signals)[number]} */ signal) => {
+    received = signal;
+    child.kill(isKilledAtOnce ? 'SIGKILL' : signal);
+  };
   for (const signal of signals) process.on(signal, pass);
+  if (child.pid !== undefined) onStart?.(child.pid);
   return new Promise((resolve, reject) => {
     child.on('error', (error) => reject(new LaunchError(`${program} could not be started: ${error.message}`)));
-    child.on('exit', (code, signal) => resolve(signal === null ? (code ?? 1) : 128 + constants.signals[signal]));
+    child.on('exit', (code, signal) =>
+      resolve(signal === null ? (code ?? 1) : 128 + constants.signals[received ?? signal]),
+    );
   }).finally(() => {
     for (const signal of signals) process.off(signal, pass);
   });

@@ -92,9 +92,9 @@ async function install(root, reason, onStart) {
   const PATH = folders.filter((folder) => folder !== path.join(root, 'node_modules/.bin')).join(path.delimiter);
   // Standard output is kept for the script's result.
   const options = { cwd: root, env: { ...process.env, PATH }, stdio: [0, 2, 2] };
-  const code = await runToEnd('npm', ['ci', '--ignore-scripts', ...flags], options, onStart).finally(() =>
-    clearInterval(reminder),
-  );
+  // After Ctrl-C, npm would go on downloading for a minute, only to roll that back. The next install clears up just as well.
+  const running = runToEnd('npm', ['ci', '--ignore-scripts', ...flags], options, { onStart, isKilledAtOnce: true });
+  const code = await running.finally(() => clearInterval(reminder));
   if (code !== 0) {
     const next = 'Run the same command again to repeat the install.';
     throw new LaunchError(`The dependencies are not installed: npm ci ended with exit code ${code}. ${next}`, code);

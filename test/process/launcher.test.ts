@@ -117,12 +117,19 @@ describe('the dependencies', () => {
     }
   });
 
-  test('a changed lock file is installed; a failed and a killed install are repeated, but not while npm still runs', async () => {
+  test('a changed lock file is installed; a failed, an interrupted and a killed install are repeated, but not while npm still runs', async () => {
     lock(checkout, '2.0.0');
     const withNpm = (name: string, npm: string) => ({ PATH: `${programs(name, { npm })}:${process.env['PATH']}` });
     const failed = await launch(checkout, ['script.js'], withNpm('failing', 'exit 3'));
     assert.deepEqual([failed.code, failed.out], [3, '']);
     assert.match(failed.err, /is not what package-lock\.json names[\s\S]*exit code 3\. Run the same command again/);
+
+    const stubborn = withNpm('stubborn', 'trap "" INT; echo downloading; exec sleep 600');
+    const interrupted = start(checkout, ['script.js'], stubborn);
+    await eventually(() => assert.match(interrupted.seen.err, /downloading/));
+    await eventually(() => assert.equal(fs.readdirSync(path.join(checkout, '.cache/installing')).length, 2));
+    interrupted.child.kill('SIGINT');
+    assert.equal((await interrupted.ended).code, 130);
 
     const killed = start(checkout, ['script.js'], withNpm('hanging', 'echo "npm is $$"; exec sleep 600'));
     await eventually(() => assert.match(killed.seen.err, /npm is \d+\n/));
