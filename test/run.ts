@@ -11,8 +11,10 @@ import { parseArgs } from 'node:util';
 import { bundle } from '../scripts/bundle.ts';
 import { startPool } from './lab/control-plane-pool.ts';
 import { bundleLibraries } from './lab/library-bundles.ts';
+import { ensureNodePackages } from './lab/node/packages.ts';
 import { nodeFlags, shortRunFlags } from './lab/node-flags.ts';
 import { makeOwnedDir } from './lab/owned-dir.ts';
+import { reportToStderr } from './lab/progress.ts';
 import { type Part, runAfter } from './support/after-build.ts';
 import { runWhileIdle } from './support/pool.ts';
 import { type Counts, createTally, type Tally } from './support/tally.ts';
@@ -47,7 +49,7 @@ const ioPatterns = ['test/process/io/*.test.ts'];
 const unitPatterns = [
   'test/security/*.test.ts',
   'test/*.test.ts',
-  'test/{runtime,constructs,stacks,scripts,examples}/**/*.test.ts',
+  'test/{runtime,constructs,stacks,scripts,examples,images}/**/*.test.ts',
   'test/compatibility/*.test.ts',
 ];
 /** Files with a node or a busy Keycloak. */
@@ -148,6 +150,12 @@ function runFiles(tally: Tally, chosen: readonly string[]): Promise<void> {
   );
 }
 
+/** Some of these files need iptables and ip, which the build of the lab may still be installing. If that fails, the build says so. */
+async function runWhileBuilding(tally: Tally, chosen: readonly string[]): Promise<void> {
+  if (chosen.length > 0 && process.getuid?.() === 0) await ensureNodePackages(reportToStderr).catch(() => undefined);
+  await runFiles(tally, chosen);
+}
+
 /** Builds what cluster tests need; on a new machine this takes minutes, so it starts before the pure tests. */
 function buildLab(...options: readonly string[]): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -231,7 +239,7 @@ async function main(): Promise<void> {
     ),
     setImmediate(false),
   ]);
-  if (!isBuilt) await runFiles(tally, processFiles.splice(0));
+  if (!isBuilt) await runWhileBuilding(tally, processFiles.splice(0));
   await built.catch(() => undefined);
   // Even a build with nothing to do has had no CPU so far. Taken for a real one, it would leave cores idle at the end.
   await Promise.race([Promise.allSettled(builds.map(({ done }) => done)), sleep(10_000, undefined, { ref: false })]);
