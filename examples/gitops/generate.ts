@@ -13,7 +13,7 @@ import { choices, teamApp } from './agents.ts';
 const repo = 'https://git.example/platform/ops.git';
 
 /** The operator's image for environments that require a digest. Change this line to release the platform. */
-const image = `ghcr.io/rossoctl/rossoctl@sha256:${'a0'.repeat(32)}`;
+const image = `registry.example/platform/rossoctl@sha256:${'a0'.repeat(32)}`;
 
 /** Folder below `clusters/` → the app that generates it. */
 const apps: Readonly<Record<string, () => App>> = {

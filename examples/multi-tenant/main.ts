@@ -34,8 +34,11 @@ const tenants: readonly TenantProps[] = [
   },
 ];
 
+/** Where `rossoctl image --registry … --push` has put the platform's images. */
+const registry = 'registry.example/platform';
+
 /** The image of `proxy-init`, the only container that may change the network of a tenant's pod. */
-const proxyInit = 'ghcr.io/rossoctl/rossoctl-sidecar:0.1.0';
+const proxyInit = `${registry}/rossoctl-sidecar:0.1.0`;
 
 const app = new App();
 const spaces = new Chart(app, 'tenants', { disableResourceNameHashes: true });
@@ -43,8 +46,7 @@ const namespaces = tenants.map((props) => new Tenant(spaces, props.name, props).
 
 const platform = new Chart(app, 'platform', { disableResourceNameHashes: true });
 const operator = new AgentPlatform(platform, 'rossoctl', {
-  image: 'ghcr.io/rossoctl/rossoctl:0.1.0',
-  config: { images: { proxyInit } },
+  images: { registry, sidecar: proxyInit },
   // The operator sees the tenants' namespaces and no other.
   watch: { kind: 'namespaced', namespaces },
 });

@@ -2,7 +2,6 @@
 
 import type { Container, Pod, PodSpec } from '../../runtime/api/kubernetes.ts';
 import type { Json } from '../policy-cluster/kube.ts';
-import { injectedPod } from '../runtime/authbridge/fixtures.ts';
 import { changed, envWith, withSpec } from '../runtime/authbridge/injected-pods.ts';
 
 export function runtime(name: string, identity: Json = {}): Json {
@@ -135,11 +134,15 @@ export const admittedRows: readonly (readonly [url: string, body: Json])[] = [
 /** A tenant may not name a ReplicaSet as the owner that waits for a pod's deletion. */
 const ownerless = (pod: Pod): Pod => ({ ...pod, metadata: { ...pod.metadata, ownerReferences: [] } });
 
-/** As the webhook leaves a pod. */
-export const injected: Pod = ownerless(injectedPod());
+/** The image that the example gives its platform. The fixtures have the compiled default. */
+const image = 'registry.example/platform/rossoctl-sidecar:0.1.0';
 
-const withInit = (change: object | ((container: Container) => object)) => ownerless(changed('proxy-init', change));
-const asOf = (make: (spec: PodSpec) => Partial<PodSpec>) => ownerless(withSpec(make));
+/** As the webhook leaves a pod. */
+export const injected: Pod = ownerless(changed('proxy-init', { image }));
+
+const withInit = (change: object | ((container: Container) => object)) =>
+  ownerless(changed('proxy-init', (own) => ({ image, ...(typeof change === 'function' ? change(own) : change) })));
+const asOf = (make: (spec: PodSpec) => Partial<PodSpec>) => withSpec(make, injected);
 
 /** An injected pod that a tenant wrote, with something of its own in the container that may change the pod's network. */
 export const forgedRows: readonly (readonly [title: string, pod: Pod])[] = [
