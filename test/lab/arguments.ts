@@ -26,6 +26,7 @@ export type LabCommand =
       readonly isControlPlaneOnly: boolean;
       readonly context: string | undefined;
     }
+  | { readonly verb: 'ready'; readonly name: string; readonly withPulumi: boolean }
   | { readonly verb: 'down' | 'status'; readonly name: string | undefined }
   | { readonly verb: Borrowed; readonly name: string | undefined; readonly parameters: readonly string[] }
   | LabTask
@@ -81,9 +82,12 @@ function commandOf(options: Options): LabCommand {
   const misplaced = misplacedOption(verb, options);
   if (misplaced !== undefined) return { verb: 'mistake', message: misplaced };
   if (isBare(verb)) return { verb, name };
+  const started = name ?? defaultLabName;
   switch (verb) {
     case 'up':
-      return { verb, name: name ?? defaultLabName, isControlPlaneOnly, context };
+      return { verb, name: started, isControlPlaneOnly, context };
+    case 'ready':
+      return { verb, name: started, withPulumi: target === 'pulumi' };
     case 'build':
       return { verb, target };
     case 'trace':
@@ -141,6 +145,7 @@ function misplacedOption(verb: string, { isControlPlaneOnly, context, target, to
   if (verb !== 'up' && (isControlPlaneOnly || context !== undefined)) {
     return '--control-plane-only and --context belong to "up"';
   }
+  if (verb === 'ready' && target === 'pulumi') return undefined;
   return verb !== 'build' && target !== 'cluster' ? `--${target} belongs to "build"` : undefined;
 }
 

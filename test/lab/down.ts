@@ -6,40 +6,48 @@ import { exclusively } from './exclusive.ts';
 import { labDir, labKubeconfigPath } from './locations.ts';
 import { removeCgroup } from './node/cgroups.ts';
 import { disconnectNetwork } from './node/network.ts';
+import { type Report, reportNothing } from './progress.ts';
 import { type LabState, readState } from './state.ts';
 
 /** Ends the lab and says whether there was one. */
-export async function down(name: string): Promise<boolean> {
-  return exclusively(
-    `lab ${labDir(name)}`,
-    () => {},
-    async () => {
-      const existed = readState(name) !== undefined;
-      await endLab(name, { keepsLogs: false });
-      return existed;
-    },
-  );
+export async function down(name: string, report: Report = reportNothing): Promise<boolean> {
+  const onWait = (): void => report(`Waiting for another command that changes the lab "${name}" …`);
+  return exclusively(`lab ${labDir(name)}`, onWait, async () => {
+    const existed = readState(name) !== undefined;
+    if (existed) report(`Taking the lab "${name}" down:`);
+    await endLab(name, { keepsLogs: false, report: existed ? report : reportNothing });
+    return existed;
+  });
+}
+
+interface Ending {
+  readonly keepsLogs: boolean;
+  /** Receives a line before each step. */
+  readonly report?: Report;
 }
 
 /** Ends whatever is left of a lab; the caller holds the claim on it. */
-export async function endLab(name: string, { keepsLogs }: { readonly keepsLogs: boolean }): Promise<void> {
+export async function endLab(name: string, { keepsLogs, report = reportNothing }: Ending): Promise<void> {
   // Again while the state changes: an interrupted start may still be starting something.
   let ended: string | undefined;
   for (;;) {
     const state = readState(name);
     if (state === undefined || JSON.stringify(state) === ended) break;
-    await endState(state);
+    await endState(state, report);
     ended = JSON.stringify(state);
   }
+  report('  removing its files …');
   removeFiles(name, keepsLogs);
 }
 
-async function endState(state: LabState): Promise<void> {
+async function endState(state: LabState, report: Report): Promise<void> {
   if (state.kind === 'context') return;
   // Nothing is asked politely: the data goes too. Inside a node lab the kernel ends every process with the first.
   const first = state.kind === 'node' && state.init !== undefined ? [state.init] : [];
+  report('  ending its processes …');
   await endProcesses([...first, ...state.processes, ...(state.beside ?? [])], 0);
   if (state.kind === 'control-plane') return;
+  report('  removing its network link and its cgroup …');
   await disconnectNetwork(state.linkName);
   await removeCgroup(state.cgroupRoot);
 }

@@ -16,13 +16,15 @@ import { reportToStderr, secondsSince } from './progress.ts';
 import { loadPythonImage } from './python-image.ts';
 import { existingLabs } from './state.ts';
 import { labStatus } from './status.ts';
-import { canRunNode, up } from './up.ts';
+import { canRunNode, type UpOptions, up } from './up.ts';
 import { usage } from './usage.ts';
 
 async function run(command: LabCommand): Promise<number> {
   switch (command.verb) {
     case 'up':
       return runUp(command);
+    case 'ready':
+      return runReady(command);
     case 'down':
       return runDown(meant(command));
     case 'status': {
@@ -80,15 +82,34 @@ function meant({ verb, name }: { readonly verb: string; readonly name: string | 
   return chosenLab(name, existingLabs(), verb);
 }
 
-async function runUp(command: LabCommand & { readonly verb: 'up' }): Promise<number> {
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => void cancelUp(command.name));
-  }
-  const { isStarted } = await up(command, reportToStderr);
+async function runUp(command: UpOptions): Promise<number> {
+  const isStarted = await upUnlessInterrupted(command);
   const choice = command.name === defaultLabName ? '' : ` --name ${command.name}`;
   const started = `${labStatus(command.name).text}Look around: npm run lab -- kubectl${choice} get pods -A\n`;
   process.stdout.write(isStarted ? started : `The lab "${command.name}" is already up.\n`);
   return 0;
+}
+
+async function runReady({ name, withPulumi }: LabCommand & { readonly verb: 'ready' }): Promise<number> {
+  if (!canRunNode()) throw new LabError('"ready" starts a node, which needs root on Linux.');
+  // The other commands do without the image builder, which this loads.
+  const { makeReady } = await import('./ready.ts');
+  await upUnlessInterrupted({ name, isControlPlaneOnly: false, context: undefined });
+  process.stdout.write(await makeReady(name, { withPulumi }, reportToStderr));
+  return 0;
+}
+
+/** Resolves to whether the lab was started. An interrupted start leaves nothing behind. */
+async function upUnlessInterrupted(options: UpOptions): Promise<boolean> {
+  // Ctrl-C arrives twice, from the terminal and from npm, and the second must not cut the clean-up short.
+  let cancelled: Promise<void> | undefined;
+  const cancel = (): void => void (cancelled ??= cancelUp(options.name));
+  const signals = ['SIGINT', 'SIGTERM'] as const;
+  for (const signal of signals) process.on(signal, cancel);
+  const { isStarted } = await up(options, reportToStderr);
+  await cancelled;
+  for (const signal of signals) process.off(signal, cancel);
+  return isStarted;
 }
 
 async function cancelUp(name: string): Promise<void> {
@@ -99,7 +120,7 @@ async function cancelUp(name: string): Promise<void> {
 
 async function runDown(name: string): Promise<number> {
   const startMs = performance.now();
-  const existed = await down(name);
+  const existed = await down(name, reportToStderr);
   const kubeconfig = relative(process.cwd(), labKubeconfigPath(name));
   const done = `The lab "${name}" is down after ${secondsSince(startMs)}; ${kubeconfig} is removed.`;
   process.stdout.write(`${existed ? done : noSuchLab(name, existingLabs(), 'down')}\n`);

@@ -8,6 +8,9 @@ A Kubernetes cluster on this machine, used by the tests and the demo, and to try
   up                      start it and wait until it works; says so when it is up already
     --control-plane-only  without a node: no pods run, no root needed
     --context NAME        start nothing; use that context of your own kubeconfig
+  ready                   start it if needed, and give it what "rossoctl init" expects of a cluster: a registry, the base images,
+                          Keycloak's image and a storage class. Prints variables for: eval "$(npm run -s lab -- ready)"
+    --pulumi              with the lab's Pulumi on the PATH too, and a state that goes with the lab
   down                    end it and remove everything it made
   status                  show what runs
   kubectl …               run the built kubectl against it
@@ -37,7 +40,7 @@ A Kubernetes cluster on this machine, used by the tests and the demo, and to try
     --browser             Debian's Chromium instead, unless the machine has one
     --python              the Python packages of examples/python instead
 
-  --name NAME             which lab; several run side by side. Without it "up" means "${defaultLabName}", and any
-                          other command means that one or else the only lab there is
+  --name NAME             which lab; several run side by side. Without it "up" and "ready" mean "${defaultLabName}",
+                          and any other command means that one or else the only lab there is
   --help                  show this text
 `;

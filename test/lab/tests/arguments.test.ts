@@ -9,6 +9,8 @@ const rows: readonly (readonly [string, LabCommand])[] = [
   ['up', { verb: 'up', name: 'default', isControlPlaneOnly: false, context: undefined }],
   ['up --control-plane-only', { verb: 'up', name: 'default', isControlPlaneOnly: true, context: undefined }],
   ['--name a up --context=b', { verb: 'up', name: 'a', isControlPlaneOnly: false, context: 'b' }],
+  ['ready', { verb: 'ready', name: 'default', withPulumi: false }],
+  ['ready --pulumi --name a', { verb: 'ready', name: 'a', withPulumi: true }],
   ['down --name kubectl', { verb: 'down', name: 'kubectl' }],
   ['status --name=a', { verb: 'status', name: 'a' }],
   ['down', { verb: 'down', name: undefined }],
@@ -45,6 +47,8 @@ for (const [line, command] of rows) {
 const mistakes = [
   'start',
   'up now',
+  'ready --spire',
+  'up --pulumi',
   'up --nam a',
   'up --name',
   'up --name A',

@@ -83,7 +83,7 @@ describe('node lab', { skip }, () => {
     await kubectl(first, 'wait', '--for=condition=Ready', 'pod/server', 'pod/client', '--timeout=150s');
   });
 
-  after(() => Promise.all(names.map(down)));
+  after(() => Promise.all(names.map((name) => down(name))));
 
   test('a Service answers by its name', async () => {
     await untilServed('http://server.default.svc.cluster.local');
