@@ -2,7 +2,7 @@
 
 import { ensureLabKeycloak } from '../../test/lab/keycloak/lab-keycloak.ts';
 import type { Report } from '../../test/lab/progress.ts';
-import { endSpireOfLab, type SpiffePlace, startSpireOfLab } from '../../test/lab/spire/lab-spire.ts';
+import { type SpiffePlace, startSpireOfLab } from '../../test/lab/spire/lab-spire.ts';
 import { type DemoRealm, prepareRealm } from './realm.ts';
 import { namespace, users } from './team3.ts';
 
@@ -14,22 +14,13 @@ export interface Beside {
   readonly spiffe: SpiffePlace | undefined;
 }
 
-export interface Starting {
-  readonly lab: string;
-  readonly withSpire: boolean;
-  readonly report: Report;
+/** Starts Keycloak unless it runs, and prepares its realm. It runs until the lab is removed. */
+export async function startKeycloak(lab: string, report: Report): Promise<DemoRealm> {
+  return prepareRealm(lab, await ensureLabKeycloak(lab, report));
 }
 
-/** Starts both in parallel, reusing a running Keycloak. They run until the lab is removed. */
-export async function startBeside({ lab, withSpire, report }: Starting): Promise<Beside> {
-  const [realm, spiffe] = await Promise.all([
-    ensureLabKeycloak(lab, report).then((admin) => prepareRealm(lab, admin)),
-    withSpire ? startSpire(lab, report) : endSpireOfLab(lab).then(() => undefined),
-  ]);
-  return { lab, realm, spiffe };
-}
-
-async function startSpire(lab: string, report: Report): Promise<SpiffePlace> {
+/** Starts a new SPIRE, which runs until it is ended or the lab is removed. */
+export async function startSpire(lab: string, report: Report): Promise<SpiffePlace> {
   // Rotated at half its lifetime, so that the demo can show the rotation.
   const assistant = { namespace, account: 'assistant', group: users.assistant, seconds: 90 };
   return (await startSpireOfLab(lab, report, [assistant])).place;

@@ -7,6 +7,7 @@ import { runCommand } from '../../test/lab/run-command.ts';
 import type { Beside } from './beside.ts';
 import { type Cluster, DemoFailure, labCommand, timeoutFlag, until, untilPod } from './cluster.ts';
 import type { Narration } from './narration.ts';
+import { otherAudience } from './realm.ts';
 import { agentId, namespace, toolId, workloads } from './team3.ts';
 
 export interface CallScene {
@@ -78,15 +79,11 @@ export async function show(scene: CallScene, { path, audience, status, says }: E
 /** Needs the platform and Keycloak. Throws on any unexpected result. */
 export async function showCalls(scene: CallScene): Promise<void> {
   await deploy(scene);
-  scene.tell.step('No token, a token for another agent, a token for this agent');
+  scene.tell.step('No token, a token for another application, a token for this agent');
   await show(scene, { path: '/', status: 401, says: /missing_token.*Authorization: Bearer/ });
-  await show(scene, {
-    path: '/',
-    audience: 'system:serviceaccount:team1:weather',
-    status: 401,
-    says: /team3:assistant/,
-  });
+  await show(scene, { path: '/', audience: otherAudience, status: 401, says: /team3:assistant/ });
   await show(scene, { path: '/', audience: agentId, status: 200, says: /at your service/ });
+  scene.tell.result('A valid token that was issued for another application is refused too (401).');
   await consent(scene);
   await exchange(scene);
   await noSecrets(scene);
@@ -108,6 +105,9 @@ async function deploy(scene: CallScene): Promise<void> {
   });
   const seconds = ((performance.now() - began) / 1000).toFixed(1);
   tell.say(`${seconds} s from kubectl apply to the first authenticated call`);
+  tell.result(
+    'The first protected call: an agent with no login code refuses a stranger (401) and answers alice (200).',
+  );
   for (const name of ['assistant', 'tickets']) await untilPod(cluster, { namespace, name }, 'injected');
 }
 
@@ -136,6 +136,7 @@ async function consent(scene: CallScene): Promise<void> {
   tell.say(`$ kubectl ${command.join(' ')} '${patch}'`);
   await cluster.kubectl([...command, patch]);
   tell.show(await assistantCondition(cluster, 'AudiencesGranted', 'True'));
+  tell.result('The agent gets no token for its tool until the tool names it as a caller.');
 }
 
 async function exchange(scene: CallScene): Promise<void> {
@@ -152,6 +153,7 @@ async function exchange(scene: CallScene): Promise<void> {
     return seen.test(lines) ? lines : undefined;
   });
   tell.show(printed);
+  tell.result('The sidecar exchanges alice’s token, so the tool sees both who asks and which agent acts for her.');
 }
 
 async function noSecrets({ cluster, tell }: CallScene): Promise<void> {
@@ -160,4 +162,5 @@ async function noSecrets({ cluster, tell }: CallScene): Promise<void> {
   tell.show(await cluster.kubectl(['get', 'secrets', '-A']));
   const { items } = await cluster.client.list(kinds.secret, { namespace });
   if (items.length > 0) throw new DemoFailure(`namespace ${namespace} should have no Secret`);
+  tell.result('No agent has a Secret: each logs in to Keycloak with its ServiceAccount token.');
 }

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { labels, spiffeId } from '../../runtime/api/names.ts';
 import type { Authority } from '../../test/support/svid.ts';
-import { type Cluster, DemoFailure, runScript, until, untilPod, type Workload } from './cluster.ts';
+import { type Cluster, cli, DemoFailure, runScript, until, untilPod, type Workload } from './cluster.ts';
 import { agentCard } from './images.ts';
 import type { Narration } from './narration.ts';
 
@@ -53,7 +53,7 @@ export async function sign({ cluster, authority }: CardScene, agent: Workload, s
     };
     const input = write('card.json', JSON.stringify(agentCard(agent.name, agent.namespace)));
     const files = ['--key', write('key.pem', svid.key), '--chain', write('chain.pem', svid.chain)];
-    const { code, out, err } = await runScript('runtime/cli/run.ts', ['sign', input, ...files]);
+    const { code, out, err } = await runScript(cli, ['sign', input, ...files]);
     if (code !== 0 || out === '') throw new DemoFailure(`rossoctl sign failed with exit code ${code}: ${err}`);
     const place = '/tmp/www/.well-known/agent-card.json';
     const save = ['--', 'sh', '-c', `cat > ${place}.new && mv ${place}.new ${place}`];
@@ -113,6 +113,7 @@ export async function showCards(scene: CardScene): Promise<void> {
   await verdict(cluster, billing, 'True');
   tell.show(await cluster.kubectl(['get', 'agentcards', '-A']));
   await showNetwork(scene, 'closed');
+  tell.result('An agent whose card is unsigned is cut off from other agents by a NetworkPolicy.');
 
   tell.step('weather signs its card with its identity  [rossoctl sign]');
   const signed = await sign(scene, weather, 3600);
@@ -123,11 +124,12 @@ export async function showCards(scene: CardScene): Promise<void> {
     writeFileSync(bundle, authority.pem);
     tell.say('The same, offline:  rossoctl verify CARD --bundle FILE --trust-domain lab.local');
     const args = ['verify', '-', '--bundle', bundle, '--trust-domain', trustDomain];
-    tell.show((await runScript('runtime/cli/run.ts', args, { input: signed })).out);
+    tell.show((await runScript(cli, args, { input: signed })).out);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
   tell.show(await verifiedPods(cluster));
+  tell.result('When it signs the card with its identity, the operator verifies it and the network opens.');
 
   tell.step(`Signed with a certificate that expires in ${shortLife} s: the verdict expires with it`);
   await sign(scene, weather, shortLife);
@@ -139,4 +141,5 @@ export async function showCards(scene: CardScene): Promise<void> {
   const after = await untilPod(cluster, weather, 'injected');
   if (after.metadata.uid !== before.metadata.uid) throw new DemoFailure('the pod of weather was replaced');
   tell.show(`pod ${after.metadata.name ?? ''} has been the same from the first verdict to the last`);
+  tell.result('The network closes when the certificate expires and reopens with a new signature, without a restart.');
 }

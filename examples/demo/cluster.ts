@@ -2,23 +2,26 @@
 
 import { spawn } from 'node:child_process';
 import path from 'node:path';
+import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { annotations } from '../../runtime/api/names.ts';
-import { withProgress as reporting, terminalOn } from '../../runtime/cli/progress.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
 import { kubeconfigConnection } from '../../runtime/engine/client/kubeconfig.ts';
 import { systemClock } from '../../runtime/process/clock.ts';
 import { isReady } from '../../runtime/workload/pods.ts';
 import { ensureBinaries, pathOf } from '../../test/lab/build.ts';
 import { labKubeconfigPath } from '../../test/lab/locations.ts';
-import { reportToStderr } from '../../test/lab/progress.ts';
+import { type Report, reportToStderr } from '../../test/lab/progress.ts';
 import { existingLabs } from '../../test/lab/state.ts';
 import { createBed } from '../../test/support/engine-bed.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
+
+/** The script that `npx rossoctl` runs. */
+export const cli = 'bin/rossoctl.js';
 
 /** How long the demo waits for anything. */
 const timeoutSeconds = 180;
@@ -32,30 +35,40 @@ interface Output {
 
 interface RunOptions {
   readonly input?: string | undefined;
-  /** Passes standard error through. */
-  readonly show?: boolean;
+  /** Receives each line of standard error as it is written. */
+  readonly report?: Report;
+  /** The default is the checkout's folder. */
+  readonly cwd?: string;
+  /** Added to the variables of this process. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** Runs `node script …` of this checkout. Never throws for an exit code. */
 export function runScript(script: string, args: readonly string[], options: RunOptions = {}): Promise<Output> {
-  return runProgram(process.execPath, [script, ...args], options);
+  return runProgram(process.execPath, [path.join(root, script), ...args], options);
 }
 
-/** Runs a program in the checkout's folder. Never throws for an exit code. */
+/** The same, but it returns the standard output and throws `DemoFailure` if the script fails. */
+export async function outputOf(script: string, args: readonly string[], options: RunOptions = {}): Promise<string> {
+  const { code, out, err } = await runScript(script, args, options);
+  if (code === 0) return out;
+  const printed = `${out}${options.report === undefined ? err : ''}`.trimEnd();
+  throw new DemoFailure(`node ${script} ${args.join(' ')} failed with exit code ${code}${printed && `:\n${printed}`}`);
+}
+
+/** Runs a program. Never throws for an exit code. */
 export function runProgram(program: string, args: readonly string[], options: RunOptions = {}): Promise<Output> {
   return new Promise((resolve, reject) => {
-    const child = spawn(program, args, {
-      cwd: root,
-      stdio: ['pipe', 'pipe', options.show === true ? 'inherit' : 'pipe'],
-    });
+    const child = spawn(program, args, { cwd: options.cwd ?? root, env: { ...process.env, ...options.env } });
     let out = '';
     let err = '';
-    child.stdout?.setEncoding('utf8').on('data', (text: string) => (out += text));
-    child.stderr?.setEncoding('utf8').on('data', (text: string) => (err += text));
+    child.stdout.setEncoding('utf8').on('data', (text: string) => (out += text));
+    child.stderr.setEncoding('utf8').on('data', (text: string) => (err += text));
+    if (options.report !== undefined) createInterface(child.stderr).on('line', options.report);
     child.on('error', reject);
     child.on('close', (code) => resolve({ code: code ?? 1, out, err }));
     // A program may end without reading its input; its exit code says why.
-    child.stdin?.on('error', () => {}).end(options.input);
+    child.stdin.on('error', () => {}).end(options.input);
   });
 }
 
@@ -133,11 +146,7 @@ export function untilPod(
 }
 
 /** Polls with back-off until `look` returns a value. Throws `DemoFailure` with the awaited state and the last error. */
-export function until<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
-  return withProgress(`waiting for ${what}`, poll(what, look));
-}
-
-async function poll<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
+export async function until<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
   const began = performance.now();
   for (;;) {
     let failure = '';
@@ -154,9 +163,16 @@ async function poll<T>(what: string, look: () => Promise<T | undefined>): Promis
   }
 }
 
-/** Awaits `work`, and reports progress as the command line does. */
-export function withProgress<T>(what: string, work: Promise<T>): Promise<T> {
-  const { stdin, stdout, stderr } = process;
-  // Other steps write meanwhile, so no line is rewritten.
-  return reporting(terminalOn({ stdin, stdout, stderr, env: { TERM: 'dumb' } }), what, work);
+/** Waits for both, even if one fails, so that nothing is still printing or starting servers when the failure is reported. */
+export async function both<A, B>(first: Promise<A>, second: Promise<B>): Promise<[A, B]> {
+  await Promise.allSettled([first, second]);
+  return Promise.all([first, second]);
+}
+
+/** The pods and the latest warnings of the cluster, for the report of a failure. It never throws. */
+export async function stateOf(cluster: Cluster): Promise<string> {
+  const get = (...args: readonly string[]) =>
+    cluster.kubectl(['get', ...args, '-A', '--request-timeout=10s']).catch(String);
+  const warnings = await get('events', '--field-selector=type=Warning', '--sort-by=.lastTimestamp', '--no-headers');
+  return [await get('pods'), ...warnings.trimEnd().split('\n').slice(-10)].join('\n');
 }

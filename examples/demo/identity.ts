@@ -45,6 +45,7 @@ export async function showIdentity({ cluster, tell }: CallScene): Promise<HeldSv
   const serving = '--for=jsonpath={.status.conditions[?(@.type=="Healthy")].reason}=Serving';
   await cluster.kubectl(['wait', serving, 'agentruntime/assistant', '-n', namespace, timeoutFlag]);
   tell.say('with an identity, the issuer’s keys and an OAuth client, its AgentRuntime says Healthy: Serving');
+  tell.result(`The agent’s pod holds a certificate from SPIRE for ${id}.`);
   return held;
 }
 
@@ -59,4 +60,5 @@ export async function showRotation(scene: CallScene, before: HeldSvid): Promise<
   tell.show(`${shownSvid(before)}\n${shownSvid(held)}`);
   if (held.pod !== before.pod) throw new DemoFailure('the pod of the assistant was replaced');
   await show(scene, { path: '/ask', audience: agentId, status: 200, says: /"status":200/ });
+  tell.result('The first agent’s certificate has been renewed meanwhile, and the same pod still answers.');
 }

@@ -1,134 +1,64 @@
 /** `npm run demo`: a narrated tour of the platform on a real cluster. */
 
-import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { parseCommandLine } from '../../scripts/command-line.ts';
-import { buildImage } from '../../scripts/image.ts';
 import { labAuthority } from '../../test/lab/authority.ts';
 import { spireBinaries } from '../../test/lab/binaries.ts';
 import { areBuilt } from '../../test/lab/build.ts';
-import { labKubeconfigPath } from '../../test/lab/locations.ts';
-import { ensureBusybox } from '../../test/lab/node/debian-program.ts';
+import { projectDir } from '../../test/lab/locations.ts';
 import { ensureNeeds, secondsFor } from '../../test/lab/preparation.ts';
 import { endSpireOfLab } from '../../test/lab/spire/lab-spire.ts';
 import { canRunNode } from '../../test/lab/up.ts';
-import { providerUrl } from '../../test/support/identity-provider.ts';
-import type { Authority } from '../../test/support/svid.ts';
-import { type Beside, startBeside } from './beside.ts';
-import { publishBundle } from './cards.ts';
-import { type Cluster, connect, DemoFailure, labCommand, runScript, withProgress } from './cluster.ts';
-import { writeAgentImage } from './images.ts';
-import { narration } from './narration.ts';
-import { applyPlatform, type PlatformOptions, restartOperator } from './platform.ts';
+import { type Cluster, connect, DemoFailure, outputOf, stateOf } from './cluster.ts';
+import { agentImage, loadAgentImage, loadPlatformImages, localImages } from './images.ts';
+import type { Narration } from './narration.ts';
+import { showNextSteps } from './next-steps.ts';
+import { applyPlatform } from './platform.ts';
+import { type Installed, setUpLab, setUpOwnCluster } from './set-up.ts';
+import { perform } from './stage.ts';
 import { showStory, storySteps } from './story.ts';
-import { namespace as team3 } from './team3.ts';
 
-const root = path.resolve(import.meta.dirname, '../..');
+const usage = `usage: npm run demo -- [--verbose] [--keep] [--image REF] [--lab NAME [--only-platform | --only-images] | --context NAME]
 
-const usage = `usage: npm run demo -- [--keep] [--lab NAME [--only-platform | --only-images] | --context NAME [--image REF]]
-
-Brings up a lab (or uses a cluster of yours), installs the platform, deploys agents, calls them and narrates what happens.
+Brings up a lab (or uses a cluster of yours), installs the platform, deploys agents, calls them and says what each step proves.
 When it ends, the cluster is still up and ready for your own agents. It prints the next steps and how to remove the cluster.
 Exit code 1: something was not as expected.
 
 A real Keycloak runs beside the lab, and a real SPIRE if it is built. With --context neither runs, and the calls are skipped.
 
+  --verbose        print every step with its commands and their output; they are always written to dist/logs/NAME.log too
   --keep           leave SPIRE running, like Keycloak; the first time this builds it, which takes minutes
   --lab NAME       name of the lab (default demo)
   --only-platform  bring up the lab with the platform, Keycloak and SPIRE, leave them running, and stop there
   --only-images    bring up the lab, load the images of operator, sidecar and agent, and stop there
-  --context NAME   a context of your kubeconfig instead of a lab; its nodes must have the images (dist/*.tar)
-  --image REF      image of the operator (default lab.local/rossoctl:dev, built and loaded into the lab)
+  --context NAME   a context of your kubeconfig instead of a lab; its nodes must have the images that --only-images writes
+                   (dist/*.tar)
+  --image REF      name of the operator's image on the nodes. In a lab, the images are then loaded into the node instead of
+                   being pushed to the lab's registry. With --only-images and --context the default is ${localImages.operator}
 `;
 
 const values = parseCommandLine(usage, {
+  verbose: { type: 'boolean', short: 'v', default: false },
   keep: { type: 'boolean', default: false },
   lab: { type: 'string', default: 'demo' },
   'only-platform': { type: 'boolean', default: false },
   'only-images': { type: 'boolean', default: false },
   context: { type: 'string' },
-  image: { type: 'string', default: 'lab.local/rossoctl:dev' },
+  image: { type: 'string' },
 });
+const { lab, context, keep, image, 'only-images': onlyImages, 'only-platform': onlyPlatform } = values;
 
-/** What `stacks/Pulumi.demo.yaml` injects. */
-const sidecarImage = 'lab.local/rossoctl-sidecar:dev';
-
-/** SPIRE is used if it is already built, or if a flag asks for it. */
-const withSpire = values.context === undefined && (values.keep || (await areBuilt(spireBinaries)));
-const tell = narration(process.stdout, stepsInAll());
+/** SPIRE is used if it is already built, or if a flag asks for it. If Go is missing, the first step says so. */
+const withSpire = context === undefined && (keep || (await areBuilt(spireBinaries).catch(() => false)));
 
 function stepsInAll(): number {
-  const { context, 'only-images': onlyImages, 'only-platform': onlyPlatform } = values;
   if (onlyImages) return 3;
-  // Steps before the story: cluster, images, Keycloak and SPIRE, realm, platform. After it: final settings and next steps.
+  // Steps before the story: cluster, images, platform, Keycloak and SPIRE, realm. After it: final settings and next steps.
   if (onlyPlatform) return 6;
   return context === undefined ? 7 + storySteps({ withCalls: true, withIdentity: withSpire }) : 4 + storySteps({});
 }
 
-async function script(file: string, ...args: readonly string[]): Promise<string> {
-  const { code, out } = await runScript(file, args, { show: true });
-  if (code !== 0) throw new DemoFailure(`node ${file} ${args.join(' ')} failed with exit code ${code}`);
-  return out;
-}
-
-async function bringUp(lab: string, context: string | undefined): Promise<void> {
-  if (context === undefined) {
-    if (!canRunNode()) throw new DemoFailure('a node needs root on Linux; with a cluster of yours: --context NAME');
-    const needs = ['node', 'keycloak', ...(withSpire ? ['spire' as const] : [])] as const;
-    tell.step('A real one-node cluster', await secondsFor(needs));
-    await ensureNeeds(needs, (line) => tell.say(line.trim()));
-  } else tell.step(`The cluster of context ${context}`);
-  await script('test/lab/main.ts', 'up', '--name', lab, ...(context === undefined ? [] : ['--context', context]));
-}
-
-async function loadImages(lab: string): Promise<void> {
-  tell.step('Images from this checkout: the operator and the sidecar', 25);
-  const folder = path.join(root, 'dist');
-  mkdirSync(folder, { recursive: true });
-  const made = await buildImage({ tag: values.image, out: path.join(folder, 'rossoctl-image.tar') });
-  const out = path.join(folder, 'rossoctl-sidecar-image.tar');
-  const sidecar = await buildImage({ image: 'sidecar', tag: sidecarImage, out });
-  const busybox = await ensureBusybox((line) => tell.say(line));
-  for (const file of [made.file, sidecar.file, writeAgentImage(busybox, folder)])
-    tell.show(await script('test/lab/main.ts', 'load', file, '--name', lab));
-}
-
-/** Starts Keycloak and SPIRE while the images are loaded. */
-async function prepare(cluster: Cluster, lab: string): Promise<Beside> {
-  // The story creates this namespace anew, and the pods of an earlier demo take half a minute to terminate.
-  await cluster.kubectl(['delete', 'namespace', team3, '--ignore-not-found', '--wait=false']);
-  const starting = startBeside({ lab, withSpire, report: (line) => tell.say(line.trim()) });
-  const [beside] = await withProgress('images and what runs beside the lab', Promise.all([starting, loadImages(lab)]));
-  tell.step(`Beside the cluster: Keycloak${withSpire ? ' and SPIRE' : ''}`);
-  tell.show(`${providerUrl}  for pods${beside.spiffe ? `\n${beside.spiffe.socketPath}` : ''}`);
-  if (!withSpire) {
-    tell.say('SPIRE is not built here yet, so pods get no identity and the two steps that show it are skipped.');
-    tell.say('With them:  npm run demo -- --keep  (builds it once, in minutes)');
-  }
-  tell.step('One command prepares Keycloak, once for all agents  [rossoctl prepare-realm]');
-  beside.realm.show(tell);
-  return beside;
-}
-
-async function install(cluster: Cluster, authority: Authority, options: Omit<PlatformOptions, 'image'>): Promise<void> {
-  tell.step('The platform, from the synthesized manifests and nothing else');
-  await publishBundle(cluster, authority);
-  await restartOperator(cluster);
-  tell.show(await applyPlatform(cluster, { image: values.image, ...options }));
-  tell.show(await cluster.kubectl(['get', 'pods', '-n', 'rossoctl-system']));
-}
-
-/** Turns off enforcement, so that a user's own agent works without a signed card. */
-async function leaveUsable(cluster: Cluster, beside: Beside | undefined): Promise<void> {
-  tell.step('The platform is ready for your agents: card signatures are verified and reported, but not enforced');
-  const isOver = beside !== undefined && !values.keep;
-  if (isOver) await endSpireOfLab(beside.lab);
-  const spiffe = isOver ? 'none' : beside?.spiffe;
-  await applyPlatform(cluster, { image: values.image, spiffe, hasKeycloak: beside !== undefined, areEnforced: false });
-}
-
 function checkFlags(): void {
-  const { context, keep, 'only-images': onlyImages, 'only-platform': onlyPlatform } = values;
   if (context === undefined) return;
   if (onlyImages || onlyPlatform) {
     throw new DemoFailure('--only-images and --only-platform are for a lab; in a cluster of yours: docs/install.md');
@@ -137,54 +67,79 @@ function checkFlags(): void {
     throw new DemoFailure('--keep is for a lab: with --context nothing runs beside the cluster that could be kept');
 }
 
-async function runDemo(cluster: Cluster): Promise<void> {
-  const { lab, context, 'only-images': onlyImages, 'only-platform': onlyPlatform } = values;
+async function bringUp(tell: Narration): Promise<void> {
+  if (context === undefined) {
+    if (!canRunNode()) throw new DemoFailure('a node needs root on Linux; with a cluster of yours: --context NAME');
+    const needs = ['node', 'keycloak', ...(withSpire ? ['spire' as const] : [])] as const;
+    const seconds = await secondsFor(needs);
+    tell.step('A real one-node cluster', seconds);
+    if (seconds > 0) tell.note('This machine lacks parts of the lab. They are built once, and kept for later runs:');
+    await ensureNeeds(needs, tell.note);
+  } else tell.step(`The cluster of context ${context}`);
+  const up = ['up', '--name', lab, ...(context === undefined ? [] : ['--context', context])];
+  await outputOf('test/lab/main.ts', up, { report: tell.say });
+}
+
+async function loadImagesOnly(tell: Narration): Promise<void> {
+  tell.step('Images from this checkout: the operator and the sidecar', 25);
+  await loadPlatformImages(lab, image ?? localImages.operator, tell.say);
+  await loadAgentImage(lab, tell.say);
+  tell.step(`The images are in the lab ${lab}, and nothing is installed`);
+  tell.result(`The images of the operator, the sidecar and an agent are in the lab ${lab}. Nothing is installed.`);
+}
+
+/** Turns off enforcement, so that a user's own agent works without a signed card. */
+async function leaveUsable({ installer, stack, beside }: Installed): Promise<void> {
+  installer.tell.step(
+    'The platform is ready for your agents: card signatures are verified and reported, but not enforced',
+  );
+  const endsSpire = beside !== undefined && !keep;
+  if (endsSpire) await endSpireOfLab(lab);
+  await applyPlatform(installer, { ...stack, ...(endsSpire && { spiffe: 'none' }), areEnforced: false });
+}
+
+async function runDemo(cluster: Cluster, tell: Narration): Promise<void> {
   tell.show(await cluster.kubectl(['version']));
-  if (onlyImages) {
-    await loadImages(lab);
-    tell.step(`The images are in the lab ${lab}, and nothing is installed`);
-    return;
-  }
-  const authority = await labAuthority(lab);
-  const beside = context === undefined ? await prepare(cluster, lab) : undefined;
-  const spiffe = beside === undefined ? undefined : (beside.spiffe ?? 'none');
-  await install(cluster, authority, { spiffe, hasKeycloak: beside !== undefined, areEnforced: !onlyPlatform });
+  tell.result(
+    context === undefined ? 'A real Kubernetes cluster runs on this machine.' : `The cluster of ${context} answers.`,
+  );
+  if (onlyImages) return loadImagesOnly(tell);
+  const wanted = { cluster, tell, lab, image, withSpire, areEnforced: !onlyPlatform };
+  if (context === undefined) await loadAgentImage(lab, tell.say);
+  const installed = await (context === undefined ? setUpLab(wanted) : setUpOwnCluster(wanted));
+  const { beside, sidecar } = installed;
   if (!onlyPlatform) {
-    const calls = beside && { cluster, tell, beside, nodeImage: sidecarImage };
-    await showStory({ cluster, tell, authority, agentImage: 'lab.local/demo-agent:1', calls });
-    await leaveUsable(cluster, beside);
+    const calls = beside && { cluster, tell, beside, nodeImage: sidecar };
+    await showStory({ cluster, tell, authority: await labAuthority(lab), agentImage, calls });
+    await leaveUsable(installed);
   }
-  showNextSteps(lab, beside);
+  if (beside !== undefined && !withSpire) {
+    tell.note(
+      'SPIRE is not built here, so pods have no certificates. To build it once and see them: npm run demo -- --keep',
+    );
+  }
+  const servers = withSpire && (keep || onlyPlatform) ? 'Keycloak and SPIRE' : 'Keycloak';
+  showNextSteps(tell, lab, beside && servers);
 }
 
-function showNextSteps(lab: string, beside: Beside | undefined): void {
-  const hasSpire = beside?.spiffe !== undefined && (values.keep || values['only-platform']);
-  const servers = hasSpire ? 'Keycloak and SPIRE' : 'Keycloak';
-  tell.step(`Done. The cluster is still up${beside === undefined ? '' : `, with ${servers} beside it`}`);
-  if (beside !== undefined) {
-    tell.say('an agent of your own, from its program to its first answer:  docs/first-agent.md');
-    tell.say(`the traces of its calls (run it once before them, to start Jaeger):  ${labCommand(lab, 'trace')}`);
-    tell.say(`a token for an agent:  ${labCommand(lab, 'token')} CLIENT-ID`);
-  }
-  tell.say(`look around:  ${labCommand(lab, 'kubectl')} get agentruntimes,agentcards,networkpolicies,pods -A`);
-  const rossoctl = `KUBECONFIG=${path.relative(process.cwd(), labKubeconfigPath(lab))} npx rossoctl`;
-  tell.say(`on one screen:  ${rossoctl} status`);
-  tell.say(`in a browser:  ${rossoctl} dashboard`);
-  tell.say(`why a call was refused, by the request_id of its answer:  ${rossoctl} why ID`);
-  tell.say(`what would be injected, and why:  npx rossoctl inject -f FILE --explain`);
-  tell.say(`remove all of it:  ${labCommand(lab, 'down')}`);
-}
+const log = path.join(projectDir, 'dist/logs', `${path.basename(lab)}.log`);
 
-try {
+await perform({ name: 'demo', steps: stepsInAll(), isVerbose: values.verbose, log }, async (tell) => {
   checkFlags();
-  await bringUp(values.lab, values.context);
-  const cluster = await connect(values.lab);
+  if (!values.verbose) {
+    tell.note(
+      `Each line is checked on a real cluster. For the details, add --verbose or read ${path.relative(process.cwd(), log)}.\n`,
+    );
+  }
+  await bringUp(tell);
+  const cluster = await connect(lab);
   try {
-    await runDemo(cluster);
+    await runDemo(cluster, tell);
+  } catch (error) {
+    tell.say('The pods of the cluster, and its latest warnings:');
+    tell.show(await stateOf(cluster));
+    throw error;
   } finally {
     await cluster.client.close();
   }
-} catch (error) {
-  process.stderr.write(`\ndemo: ${error instanceof Error ? error.message : String(error)}\n`);
-  process.exitCode = 1;
-}
+});

@@ -1,55 +1,52 @@
-/** The platform as the demo installs it, and as it leaves it. */
+/** Installs the platform as a user without Pulumi does: `rossoctl image --push`, `rossoctl synth` and `kubectl apply`. */
 
 import path from 'node:path';
-import { buildApp } from '../../stacks/app.ts';
-import { readSettings } from '../../stacks/environments.ts';
-import { manifestsOf, treeOf } from '../../stacks/tree.ts';
-import { writeTree } from '../../stacks/write-tree.ts';
-import type { SpiffePlace } from '../../test/lab/spire/lab-spire.ts';
-import { type Cluster, DemoFailure, timeoutFlag } from './cluster.ts';
+import { type Cluster, cli, DemoFailure, outputOf, timeoutFlag } from './cluster.ts';
+import type { Narration } from './narration.ts';
+import { environment, type StackOptions, writeProject } from './project.ts';
 
-const root = path.resolve(import.meta.dirname, '../..');
-
-export interface PlatformOptions {
-  /** Of the operator. */
-  readonly image: string;
-  /** SPIRE's location. `none`: pods get no identity. Undefined: use the environment's setting. */
-  readonly spiffe: SpiffePlace | 'none' | undefined;
-  /** Without one, the operator registers no clients. */
-  readonly hasKeycloak: boolean;
-  /** Whether an agent with an unsigned card has its network closed, rather than only being reported. */
-  readonly areEnforced: boolean;
+export interface Installer {
+  readonly cluster: Cluster;
+  readonly tell: Narration;
+  readonly lab: string;
+  /** The variables with which `rossoctl image` reaches the lab's registry. */
+  readonly variables: Readonly<Record<string, string>>;
 }
 
-/** The environment `demo`, with this run's options applied. */
-function writeManifests(out: string, { image, spiffe, hasKeycloak, areEnforced }: PlatformOptions): void {
-  const settings = readSettings('demo', { image });
-  if (!('platform' in settings)) throw new DemoFailure('stacks/Pulumi.demo.yaml is no environment of a platform');
-  const { platform } = settings;
-  const place = typeof spiffe === 'object' ? spiffe : {};
-  const gate = spiffe === 'none' ? { spiffeHelper: false } : {};
-  const clients = hasKeycloak ? {} : { oauthClients: { registrars: [] } };
-  const adjusted: typeof platform = {
-    ...platform,
-    config: { ...platform.config, ...clients, spiffe: { ...platform.config?.spiffe, ...place } },
-    featureGates: { ...platform.featureGates, ...gate },
-    verification: { ...platform.verification, audit: !areEnforced },
-  };
-  writeTree(out, treeOf(manifestsOf(buildApp({ ...settings, platform: adjusted }))), 'demo');
+/** Runs a command of rossoctl in the project's folder, and shows it. */
+function rossoctl({ tell, variables }: Installer, project: string, ...words: readonly string[]): Promise<string> {
+  const args = [...words, '--env', environment];
+  tell.say(`$ npx rossoctl ${args.join(' ')}`);
+  return outputOf(cli, args, { cwd: project, env: variables, report: (line) => tell.say(`  ${line.trim()}`) });
+}
+
+/** Builds and pushes the images that the registry lacks. Resolves to the sidecar's reference. */
+export async function pushImages(installer: Installer, options: StackOptions): Promise<string> {
+  const project = writeProject(installer.lab, options);
+  installer.tell.say(`$ cd ${path.relative(process.cwd(), project)}`);
+  const references = await rossoctl(installer, project, 'image', '--push');
+  installer.tell.show(references);
+  const sidecar = references.split('\n').find((reference) => reference.includes('/rossoctl-sidecar'));
+  if (sidecar === undefined) throw new DemoFailure('rossoctl image printed no image of the sidecar');
+  return sidecar;
 }
 
 const operator = ['deployment/rossoctl-operator', '-n', 'rossoctl-system'] as const;
 
 /** Applies the synthesized manifests and waits for the operator; resolves to kubectl's output. */
-export async function applyPlatform(cluster: Cluster, options: PlatformOptions): Promise<string> {
-  const out = path.join(root, 'dist/manifests/demo');
-  writeManifests(out, options);
-  const said = await cluster.kubectl(['apply', '--server-side', '--force-conflicts', '-R', '-f', out]);
+export async function applyPlatform(installer: Installer, options: StackOptions): Promise<string> {
+  const { cluster, tell, lab } = installer;
+  const project = writeProject(lab, options);
+  await rossoctl(installer, project, 'synth');
+  // The story edits the platform's ConfigMap by hand, and a later apply takes that field back.
+  const apply = ['apply', '--server-side', '--force-conflicts', '-R', '-f'];
+  tell.say(`$ kubectl ${apply.join(' ')} dist`);
+  const said = await cluster.kubectl([...apply, path.join(project, 'dist')]);
   await cluster.kubectl(['rollout', 'status', ...operator, timeoutFlag]);
   return said;
 }
 
-/** Restarts the operator of an earlier demo, which still runs the previous image of this tag. */
+/** Restarts the operator of an earlier demo, which still runs the previous image of the same tag. */
 export async function restartOperator(cluster: Cluster): Promise<void> {
   const found = await cluster.kubectl(['get', ...operator, '--ignore-not-found', '-o', 'name']);
   if (found !== '') await cluster.kubectl(['rollout', 'restart', ...operator]);

@@ -9,17 +9,9 @@ import { ensureNeeds, secondsFor } from '../../test/lab/preparation.ts';
 import { loadPythonImage } from '../../test/lab/python-image.ts';
 import { isUp, readState } from '../../test/lab/state.ts';
 import { canRunNode } from '../../test/lab/up.ts';
-import {
-  type Cluster,
-  connect,
-  DemoFailure,
-  labCommand,
-  runProgram,
-  runScript,
-  until,
-  withProgress,
-} from './cluster.ts';
-import { narration } from './narration.ts';
+import { type Cluster, cli, connect, DemoFailure, labCommand, outputOf, runProgram, until } from './cluster.ts';
+import type { Narration } from './narration.ts';
+import { perform } from './stage.ts';
 
 const usage = `usage: npm run example -- [--lab NAME]
 
@@ -47,48 +39,37 @@ const request = JSON.stringify({
   params: { message: { messageId: '1', role: 'ROLE_USER', parts: [{ text: question }] } },
 });
 
-const tell = narration(process.stdout, 7);
-const report = (line: string): void => tell.say(line.trim());
-
-/** Runs a script of this checkout and returns its standard output. Its progress lines are passed through. */
-async function script(file: string, ...args: readonly string[]): Promise<string> {
-  const { code, out } = await runScript(file, args, { show: true });
-  if (code !== 0) throw new DemoFailure(`${out}\nnode ${file} ${args.join(' ')} failed with exit code ${code}`);
-  return out;
-}
-
-const rossoctl = (...args: readonly string[]): Promise<string> =>
-  script('runtime/cli/run.ts', ...args, '--kubeconfig', labKubeconfigPath(lab));
+const reportTo = (tell: Narration) => (line: string) => tell.say(line.trim());
 
 async function hasPlatform(): Promise<boolean> {
   const state = readState(lab);
   if (state?.kind !== 'node' || !isUp(state)) return false;
   const operator = ['deployment/rossoctl-operator', '-n', 'rossoctl-system', '--ignore-not-found'];
-  return (await script('test/lab/main.ts', 'kubectl', '--name', lab, 'get', ...operator)) !== '';
+  return (await outputOf('test/lab/main.ts', ['kubectl', '--name', lab, 'get', ...operator])) !== '';
 }
 
-async function ensurePlatform(): Promise<void> {
+async function ensurePlatform(tell: Narration): Promise<void> {
   if (!canRunNode()) {
     throw new DemoFailure('the lab needs root on Linux. For a cluster of your own, see examples/python/README.md');
   }
   const isThere = await hasPlatform();
   const needs = ['python', 'node', 'keycloak'] as const;
   tell.step('A one-node cluster with the platform and Keycloak', (await secondsFor(needs)) + (isThere ? 0 : 50));
-  await ensureNeeds(needs, report);
+  await ensureNeeds(needs, reportTo(tell));
   if (isThere) return tell.say(`The lab "${lab}" is up already.`);
   tell.say('$ npm run demo -- --only-platform');
-  await withProgress('starting the platform', script('examples/demo/main.ts', '--only-platform', '--lab', lab));
+  await outputOf('examples/demo/main.ts', ['--only-platform', '--lab', lab]);
 }
 
-async function deploy(cluster: Cluster): Promise<void> {
+async function deploy(cluster: Cluster, tell: Narration): Promise<void> {
   tell.step('One image for the four Python programs, built without Docker', 10);
   tell.say(`$ ${labCommand(lab, 'python-image')} examples/python ${image.tag}`);
-  const isNewImage = await loadPythonImage(lab, image, report);
+  const isNewImage = await loadPythonImage(lab, image, reportTo(tell));
 
   tell.step('Two agents, a tool and a mock model  [examples/python/main.ts]', 25);
   tell.say(`$ node examples/python/main.ts | ${labCommand(lab, 'kubectl')} apply --server-side -f -`);
   const existing = await cluster.kubectl(['get', ...deployments, '-n', namespace, '--ignore-not-found', '-o', 'name']);
-  const manifests = await script('examples/python/main.ts', image.tag);
+  const manifests = await outputOf('examples/python/main.ts', [image.tag], { report: reportTo(tell) });
   await cluster.kubectl(['apply', '--server-side', '--force-conflicts', '-f', '-'], manifests);
   if (isNewImage && existing !== '') {
     tell.say('The image has changed, so the running pods are replaced.');
@@ -134,14 +115,14 @@ async function ask(user: string, token: string): Promise<string> {
   throw new DemoFailure(`${user} should have got their own notes, but got HTTP ${status} ${body}`);
 }
 
-async function showCalls(): Promise<void> {
+async function showCalls(tell: Narration): Promise<void> {
   tell.step('The sidecar refuses a call without a token');
   const refusal = await until('the orchestrator to answer', () => send());
   tell.show(`HTTP ${refusal.status} ${refusal.body}`);
   if (refusal.status !== 401) throw new DemoFailure('a call without a token should have been refused with 401');
 
   tell.step('alice asks, and her identity reaches the tool: alice → orchestrator → researcher → notes');
-  const tokenOf = (user: string) => labToken(lab, clientId('orchestrator'), report, { user });
+  const tokenOf = (user: string) => labToken(lab, clientId('orchestrator'), reportTo(tell), { user });
   const tokens = { alice: await tokenOf('alice'), bob: await tokenOf('bob') };
   tell.say(`$ TOKEN=$(${labCommand(lab, 'token')} ${clientId('orchestrator')} --user alice)`);
   tell.say(
@@ -154,31 +135,29 @@ async function showCalls(): Promise<void> {
   tell.step('alice and bob ask at the same time, three times each, and each gets only their own notes');
   const users = ['alice', 'bob', 'alice', 'bob', 'alice', 'bob'] as const;
   const answers = users.map(async (user) => `${user.padEnd(5)} ← ${await ask(user, tokens[user])}`);
-  tell.show((await withProgress('waiting for the answers', Promise.all(answers))).join('\n'));
+  tell.show((await Promise.all(answers)).join('\n'));
 }
 
-async function showNextSteps(): Promise<void> {
+async function showNextSteps(tell: Narration): Promise<void> {
   tell.step('Done. The application is still running');
   const status = `KUBECONFIG=${path.relative(process.cwd(), labKubeconfigPath(lab))} npx rossoctl status -n ${namespace}`;
   tell.say(`$ ${status}`);
   // Only these three are waited for, because the namespace may also hold an agent of the user's own.
-  tell.show(await rossoctl('status', ...enrolled, '-n', namespace, '--wait', '2m'));
+  const waiting = ['status', ...enrolled, '-n', namespace, '--wait', '2m', '--kubeconfig', labKubeconfigPath(lab)];
+  tell.show(await outputOf(cli, waiting));
   tell.say('the code, and how to add a Python agent of your own:  examples/python/README.md');
   tell.say('after you change the code:  npm run example');
   tell.say(`remove the cluster:  ${labCommand(lab, 'down')}`);
 }
 
-try {
-  await ensurePlatform();
+await perform({ name: 'example', steps: 7, isVerbose: true }, async (tell) => {
+  await ensurePlatform(tell);
   const cluster = await connect(lab);
   try {
-    await deploy(cluster);
+    await deploy(cluster, tell);
   } finally {
     await cluster.client.close();
   }
-  await showCalls();
-  await showNextSteps();
-} catch (error) {
-  process.stderr.write(`\nexample: ${error instanceof Error ? error.message : String(error)}\n`);
-  process.exitCode = 1;
-}
+  await showCalls(tell);
+  await showNextSteps(tell);
+});

@@ -3,16 +3,20 @@
 import type { KeycloakAdmin } from '../../test/lab/keycloak/admin.ts';
 import { agentsRealm } from '../../test/lab/keycloak/agents-realm.ts';
 import { prepareRealmArguments } from '../../test/lab/keycloak/lab-access.ts';
+import { labToken } from '../../test/lab/keycloak/lab-users.ts';
 import { labKubeconfigPath } from '../../test/lab/locations.ts';
 import { reportNothing } from '../../test/lab/progress.ts';
-import { DemoFailure, runScript, until } from './cluster.ts';
+import { cli, DemoFailure, runScript, until } from './cluster.ts';
 import type { Narration } from './narration.ts';
+
+/** An audience that is no agent's. */
+export const otherAudience = 'payroll';
 
 export interface DemoRealm {
   /** Shows how it was prepared. That ran earlier, while the images were built. */
   readonly show: (tell: Narration) => void;
-  /** A new token of the user alice, once the operator has registered the client. */
-  readonly userToken: (clientId: string) => Promise<string>;
+  /** A new token of the user alice for `otherAudience`, or for an agent once the operator has registered its client. */
+  readonly userToken: (audience: string) => Promise<string>;
 }
 
 export async function prepareRealm(lab: string, admin: KeycloakAdmin): Promise<DemoRealm> {
@@ -20,7 +24,7 @@ export async function prepareRealm(lab: string, admin: KeycloakAdmin): Promise<D
     readonly realm: string;
   }[];
   const args = [...(await prepareRealmArguments(lab, reportNothing)), '--apply'];
-  const { code, out, err } = await runScript('runtime/cli/run.ts', [...args, '--kubeconfig', labKubeconfigPath(lab)]);
+  const { code, out, err } = await runScript(cli, [...args, '--kubeconfig', labKubeconfigPath(lab)]);
   if (code !== 0) throw new DemoFailure(`rossoctl prepare-realm failed with exit code ${code}:\n${err}`);
   const { agentToken } = await agentsRealm(admin, 3600);
   return {
@@ -33,6 +37,9 @@ export async function prepareRealm(lab: string, admin: KeycloakAdmin): Promise<D
       );
       tell.say('which that file names in userClients. It creates nothing for any agent.');
     },
-    userToken: (clientId) => until(`the client scope for ${clientId}`, () => agentToken(clientId)),
+    userToken: (audience) =>
+      audience === otherAudience
+        ? labToken(lab, audience, reportNothing)
+        : until(`the client scope for ${audience}`, () => agentToken(audience)),
   };
 }

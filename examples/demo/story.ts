@@ -1,4 +1,4 @@
-/** The demo's steps, with real output: enrolment, refusals, a platform change, deletion. */
+/** The demo's steps, with real output: calls, enrolment, refusals, a platform change, deletion. */
 
 import type { App, Chart } from 'cdk8s';
 import { conditionOf } from '../../runtime/api/conditions.ts';
@@ -21,6 +21,11 @@ type Json = Readonly<Record<string, unknown>> & { readonly kind: string };
 
 function objectsOf(app: App): readonly Json[] {
   return app.charts.flatMap((chart: Chart) => chart.toJson() as Json[]);
+}
+
+/** `Agent` gives its pods a scheduling gate, which holds them until they are protected. A Deployment from before rossoctl has none. */
+function withoutGate(object: Json): unknown {
+  return JSON.parse(JSON.stringify(object, (key, value: unknown) => (key === 'schedulingGates' ? undefined : value)));
 }
 
 /** The kinds that the platform adds to a developer's ordinary objects. */
@@ -50,15 +55,15 @@ function containersOf({ spec }: Pod): string {
 
 async function enrolment({ cluster, tell, agentImage }: Scene): Promise<Deployment> {
   const objects = objectsOf(agentsApp({ agent: agentImage }));
-  tell.step('A developer deploys two agents composed with new Agent(…)  [examples/agents.ts]');
+  tell.step('Two more agents run as ordinary Deployments, as they would have before rossoctl  [examples/agents.ts]');
   // An earlier demo may have ended with them enrolled.
   for (const { namespace, name } of [weather, billing]) {
     await cluster.kubectl(['delete', 'agentruntime', name, '-n', namespace, '--ignore-not-found', timeoutFlag]);
   }
   tell.say(
-    'First the ordinary workloads alone, as any cluster would run them: until they are enrolled they accept every call.',
+    'They have neither an AgentRuntime nor the scheduling gate that new Agent(…) adds, so they accept every call.',
   );
-  tell.show(await cluster.apply(objects.filter(({ kind }) => !ours.has(kind))));
+  tell.show(await cluster.apply(objects.filter(({ kind }) => !ours.has(kind)).map(withoutGate)));
   const plain = await untilPod(cluster, weather, 'plain');
   const before = await cluster.client.get(kinds.deployment, weather);
   tell.show(described(before));
@@ -91,6 +96,9 @@ async function injectedPod({ cluster, tell }: Scene): Promise<void> {
     (status?.conditions ?? [])
       .map(({ type, status: value, reason, message }) => `${type.padEnd(16)} ${value.padEnd(6)} ${reason}: ${message}`)
       .join('\n'),
+  );
+  tell.result(
+    'One AgentRuntime enrols a Deployment that already runs: its pods are replaced by pods with the sidecar.',
   );
 }
 
@@ -127,6 +135,9 @@ async function refusals({ cluster, tell }: Scene): Promise<void> {
     const runtime = await cluster.client.get(kinds.agentRuntime, weather);
     return runtime.status?.phase === 'Active' ? true : undefined;
   });
+  tell.result(
+    'A label set by hand and a second AgentRuntime are refused; a misspelt setting is reported, not applied.',
+  );
 }
 
 /** The message of `ConfigPropagated`, once that is True and says something else than `before`. */
@@ -165,6 +176,7 @@ async function platformChange({ cluster, tell }: Scene): Promise<void> {
   const { metadata } = await untilPod(cluster, weather, 'injected');
   if (metadata.uid !== pod.metadata.uid) throw new Error('weather was restarted without need');
   tell.say(`The pod is still ${metadata.name}.`);
+  tell.result('A changed platform setting reaches running pods without a restart, and a team’s own value stays.');
 }
 
 async function deletion({ cluster, tell }: Scene, before: Deployment): Promise<void> {
@@ -181,6 +193,7 @@ async function deletion({ cluster, tell }: Scene, before: Deployment): Promise<v
     );
   tell.say('Its spec and labels equal what its owner wrote, byte for byte; its next pods carry one container again:');
   tell.show(containersOf(await untilPod(cluster, weather, 'plain')));
+  tell.result('Deleting the AgentRuntime leaves the Deployment exactly as its owner wrote it.');
 }
 
 /** How many steps `showStory` has. */
@@ -190,16 +203,16 @@ export function storySteps(parts: { readonly withCalls?: boolean; readonly withI
 
 /** Shows the whole story on a cluster that has the platform. Throws when anything is not as expected. */
 export async function showStory(scene: Scene): Promise<void> {
-  const before = await enrolment(scene);
-  // Early, so that its verdict is ready by the time it is shown.
-  await sign(scene, billing, 3600);
-  await injectedPod(scene);
   const { calls } = scene;
   let svid: HeldSvid | undefined;
   if (calls !== undefined) {
     await showCalls(calls);
     if (calls.beside.spiffe !== undefined) svid = await showIdentity(calls);
   }
+  const before = await enrolment(scene);
+  // Early, so that its verdict is ready by the time it is shown.
+  await sign(scene, billing, 3600);
+  await injectedPod(scene);
   await refusals(scene);
   await showCards(scene);
   await platformChange(scene);

@@ -8,8 +8,6 @@ import { runToEnd } from './run-to-end.ts';
 
 const steps = stepsOf('docs/first-agent.md');
 
-/** The packages are installed: CI does so with the page's own first command. */
-const installed = 'npm() { if [ "$1" != ci ]; then command npm "$@"; fi; }';
 const mark = '=== done ===';
 /** Asked while the agent of the page runs: whose certificate the pod's Envoy holds. */
 const identity = `lab kubectl -n kitchen exec deploy/recipes -c agent -- node -e ${JSON.stringify(certificates)}; echo '${mark}'`;
@@ -19,7 +17,7 @@ export function firstAgentSuite(checkout: string): void {
 
   before(async () => {
     const run = steps.map(({ commands }) => `${commands}echo '${mark}'`);
-    const script = [installed, ...run.slice(0, -1), identity, ...run.slice(-1)].join('\n');
+    const script = [...run.slice(0, -1), identity, ...run.slice(-1)].join('\n');
     const out = await runToEnd('bash', ['-euo', 'pipefail', '-c', script], { cwd: checkout });
     printed = out.split(`${mark}\n`);
   });
