@@ -48,7 +48,7 @@ function platformWarnings(settings: PlatformSettings): readonly Violation[] {
       path: 'proxyInitScc.namespaces',
       message: `does not list ${name}, so OpenShift will refuse its agents' pods; add it, or set authBridge.mode: proxy-sidecar in its defaults`,
     }));
-  return [...builtInImages(settings), ...sidecarPullSecrets(settings), ...unservedRealm(settings), ...unbound];
+  return [...sidecarPullSecrets(settings), ...unservedRealm(settings), ...unbound];
 }
 
 function unservedRealm({ config = {} }: PlatformSettings): readonly Violation[] {
@@ -67,21 +67,6 @@ function sidecarPullSecrets({ image, imagePullSecrets = [], config = {} }: Platf
   if (imagePullSecrets.length === 0 || pullSecrets !== undefined || !image?.startsWith(`${registry}/`)) return [];
   const message = `is not set, although the operator needs a secret for ${registry}; name one that each namespace of agents has, or write [] if their ServiceAccounts bring it`;
   return [{ path: 'config.images.pullSecrets', message }];
-}
-
-/** One image serves all injected containers, but each has its own key. Nearly every pod gets these two containers. */
-function builtInImages({ config = {} }: PlatformSettings): readonly Violation[] {
-  const { images = {}, authBridge } = config;
-  const own = images.sidecar ?? images.envoyProxy ?? images.proxyInit;
-  if (own === undefined || own === compiledDefaults.images.sidecar) return [];
-  const used =
-    authBridge?.mode === 'proxy-sidecar' ? (['envoyProxy'] as const) : (['envoyProxy', 'proxyInit'] as const);
-  return used
-    .filter((key) => images[key] === undefined)
-    .map((key) => ({
-      path: `config.images.${key}`,
-      message: `is not set, so pods still pull ${compiledDefaults.images[key]} for that container; set it to ${own} too`,
-    }));
 }
 
 type Workload = ReturnType<typeof workloadsIn>[number];

@@ -29,6 +29,8 @@ export interface PodFacts {
   readonly name: string;
   /** It carries our marker and our containers: it was injected. */
   readonly isInjected: boolean;
+  /** It waits at our scheduling gate, so it is not open even without sidecars. */
+  readonly isGated?: boolean;
   /** The hash it was built from. */
   readonly hash: string | undefined;
   /** It was built with the compiled defaults of this release. */

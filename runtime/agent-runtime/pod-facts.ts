@@ -9,6 +9,7 @@ import { parseSettingsAnnotation } from '../config/injection/pod-settings.ts';
 import { runtimeVariables } from '../workload/keep-pod.ts';
 import { isInjected } from '../workload/pods.ts';
 import { troublesOf } from '../workload/readiness/pod-trouble.ts';
+import { isGated } from '../workload/scheduling-gate.ts';
 import type { PodFacts } from './observed.ts';
 
 export function podFacts(pod: Pod): PodFacts {
@@ -16,6 +17,7 @@ export function podFacts(pod: Pod): PodFacts {
   return {
     name: metadata.name ?? '',
     isInjected: isInjected(pod),
+    ...(isGated(pod.spec) && { isGated: true }),
     hash: metadata.annotations?.[annotations.configHash],
     hasOurDefaults: metadata.annotations?.[annotations.defaultsHash] === defaultsHash,
     settings: parseSettingsAnnotation(metadata.annotations?.[annotations.settings]),

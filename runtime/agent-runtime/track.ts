@@ -58,7 +58,7 @@ export async function track(cached: ClusterState & PodObjects, asking: Asking, t
   const podObstacle = workload && trackPodObstacle(workload, state, tracker);
   const answersAwaitedMs = trackAnswers(state, tracker);
   const needsSidecars = !isDeleted && step.owns !== undefined && injectionOff(state, step.owns) === undefined;
-  const uninjected = state.pods.filter(({ isInjected }) => !isInjected).length + state.unseen;
+  const uninjected = state.pods.filter(({ isInjected, isGated }) => !isInjected && !isGated).length + state.unseen;
   tracker.setPodsWithoutSidecars(key, needsSidecars ? uninjected : 0);
 
   const slot = isDeleted ? freeSlot(key, tracker) : trackSlot(key, step, state, tracker);

@@ -193,7 +193,7 @@ export async function faultsOneByOne(bed: OperatorBed): Promise<void> {
     t.after(() => follower.stop());
     await markReady(client, pod);
     await eventually(async () =>
-      assert.match((await doctor('-n', namespace)).out, /^ok +workloads +pods-injected, in-force/m),
+      assert.match((await doctor('-n', namespace)).out, /^ok +workloads +pods-injected, protected, in-force/m),
     );
     const edit = (spec: object) => client.mergePatch({ kind: kinds.agentRuntime, ...key }, { spec });
     await edit({ authBridgeMode: 'proxy-sidecar' });

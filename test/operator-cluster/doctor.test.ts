@@ -35,12 +35,12 @@ async function checked(id: string): Promise<string> {
   return `${found?.result}: ${found?.message}`;
 }
 
-test('before an install an administrator may go on, with a warning that SPIRE is missing', async () => {
+test('before an install an administrator may go on, without a warning that SPIRE is missing', async () => {
   const { code, out } = await rossoctl('doctor', '--before-install');
   assert.equal(code, 0);
   assert.match(
     out,
-    /^ok +cluster +kubernetes-version, install-rights, openshift\nunknown +clocks .*\nwarning +spire .*csi\.spiffe\.io.*\n$/,
+    /^ok +cluster +kubernetes-version, install-rights, openshift\nunknown +clocks .*\nok +identity +spire\n$/,
   );
   assert.match(await checked('crds'), /^failed: The CRD agent\w+\.agent\.rossoctl\.dev does not exist/);
   assert.match(await checked('webhook-reachable'), /^failed: .*is not registered/);

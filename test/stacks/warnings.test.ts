@@ -3,7 +3,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { AgentProps } from '../../constructs/index.ts';
+import { buildApp } from '../../stacks/app.ts';
 import { environments, readPlatformFacts } from '../../stacks/environments.ts';
+import { notesOf } from '../../stacks/notes.ts';
 import { platformFacts } from '../../stacks/platform-facts.ts';
 import type { PlatformSettings } from '../../stacks/settings-schema.ts';
 import { namespaceNote, warningsOf } from '../../stacks/warnings.ts';
@@ -94,8 +96,6 @@ const rows: readonly (readonly [what: string, found: () => readonly string[], ..
     () => ofPlatform({ ...scc, namespaces: [{ name: 'team1' }, { name: 'b' }, { name: 'c', defaults: explicit }] }),
     /^config\.rossoctl:platform\.proxyInitScc\.namespaces: does not list b,/,
   ],
-  ['images.sidecar alone', () => images({ sidecar: 's:1' }), /envoyProxy: .*set it to s:1/, /proxyInit: is not set/],
-  ['the image of the only container', () => images({ envoyProxy: 's:1' }, explicit)],
   ['a realm that no registrar serves', () => withRegistrar('mien'), /config\.identity: names .*\/mien, .*\/mine$/],
   ['the registrar’s realm', () => withRegistrar('mine')],
   ['pull secrets alone', () => images({ pullSecrets: ['regcred'] })],
@@ -129,4 +129,11 @@ test('a pull secret for the operator alone is a warning if the sidecars come fro
   };
   assert.match(warnings('corp.example'), /config\.images\.pullSecrets: is not set/);
   assert.deepEqual([warnings('public.example'), warnings('corp.example', { pullSecrets: [] })], ['', '']);
+});
+
+test('a stack says once that some injected containers still have the default image', () => {
+  const settings = { environment: 'p', platform: { image: 'i', config: { images: { sidecar: 's:1' } } } };
+  const { warnings } = notesOf(buildApp(settings), settings, undefined);
+  assert.equal(warnings.length, 1, warnings.join('\n'));
+  assert.match(warnings.join(), /config\.images\.envoyProxy and config\.images\.proxyInit/);
 });

@@ -117,11 +117,12 @@ function injectionState(input: InjectionSummaryInput, isSettled: boolean): Desir
     return condition('False', 'InjectionOff', message);
   }
   if (borrower !== undefined) return condition('False', 'PodsWithoutSidecars', ofBorrowedTemplate(workload, borrower));
-  const uninjected = pods.filter((pod) => !pod.isInjected);
+  const uninjected = pods.filter((pod) => !pod.isInjected && !pod.isGated);
   if (uninjected.length > 0) {
     const message = `Pods that run without sidecars: ${listed(uninjected)}. Delete them, so that their successors are injected.`;
     return condition('False', 'PodsWithoutSidecars', message);
   }
+  if (pods.some((pod) => pod.isGated)) return awaited(input);
   return ofUnseen(input, isSettled) ?? ofInjected(input, isSettled);
 }
 

@@ -82,6 +82,12 @@ expectRows([
     applies: theDeployment,
   },
   {
+    reason: 'a gated pod is awaited, and not said to run without sidecars',
+    given: { target: { found: enrolledWorkload() }, pods: [pod('a', { isInjected: false, isGated: true })] },
+    says: ['PodsInjected=Unknown/PodsAwaited'],
+    events: ['Configured'],
+  },
+  {
     reason: 'bare pods are named',
     given: {
       target: { found: enrolledWorkload() },

@@ -271,3 +271,9 @@ test('only pods that followed are missed, from the first pass without them', () 
     [undefined, undefined, 2, 2, undefined, 5, undefined, undefined],
   );
 });
+
+test("an AgentRuntime's sidecarResources restart pods that follow, unless the values are those that they have", () => {
+  const hashWith = (memory: string) => hashAfter(stateOf({ spec: { sidecarResources: { limits: { memory } } } }));
+  assert.notEqual(hashWith('1Gi'), first);
+  assert.equal(hashWith('512Mi'), first);
+});
