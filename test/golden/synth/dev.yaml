@@ -515,6 +515,38 @@ spec:
                     - permissive
                     - strict
                   type: string
+                sidecarResources:
+                  description: Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Unlike other fields, a change restarts the workload’s pods.
+                  properties:
+                    limits:
+                      description: The most that the container may use. An inherited request above a limit is lowered to it.
+                      properties:
+                        cpu:
+                          description: CPU as a Kubernetes quantity in a string, for example 200m.
+                          maxLength: 32
+                          pattern: ^[0-9]+(\.[0-9]+)?([munkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
+                          type: string
+                        memory:
+                          description: Memory as a Kubernetes quantity in a string, for example 256Mi.
+                          maxLength: 32
+                          pattern: ^[0-9]+(\.[0-9]+)?([munkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
+                          type: string
+                      type: object
+                    requests:
+                      description: What the scheduler reserves for the container. An inherited limit below a request is raised to it.
+                      properties:
+                        cpu:
+                          description: CPU as a Kubernetes quantity in a string, for example 200m.
+                          maxLength: 32
+                          pattern: ^[0-9]+(\.[0-9]+)?([munkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
+                          type: string
+                        memory:
+                          description: Memory as a Kubernetes quantity in a string, for example 256Mi.
+                          maxLength: 32
+                          pattern: ^[0-9]+(\.[0-9]+)?([munkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
+                          type: string
+                      type: object
+                  type: object
                 skills:
                   description: Skills the workload offers.
                   items:
