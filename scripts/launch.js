@@ -14,11 +14,6 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** The Node that the lock file pins for this platform, or else this one if it can run the sources. */
 function chooseNode() {
-  if (Number.parseInt(process.versions.node, 10) < 20) {
-    throw new LaunchError(
-      `This is Node ${process.versions.node}. Install Node 20 or newer: https://nodejs.org/en/download`,
-    );
-  }
   const locked = lockedNode(root);
   if (locked !== undefined) return locked;
   if (process.features.typescript && import.meta.main !== undefined) return process.execPath;
@@ -30,10 +25,15 @@ function chooseNode() {
 
 /** @param {readonly string[]} words */
 async function launch(words) {
-  const node = chooseNode();
+  if (Number.parseInt(process.versions.node, 10) < 20) {
+    throw new LaunchError(
+      `This is Node ${process.versions.node}. Install Node 20 or newer: https://nodejs.org/en/download`,
+    );
+  }
   const [file, ...args] = words.slice(words.findIndex((word) => !word.startsWith('-')));
   // Before the install, so that nobody waits a minute to learn what else is missing.
   if (file !== undefined) await checkMachine(file, args);
+  const node = chooseNode();
   await ensureInstalled(root);
   if (file === undefined) return 0;
   if (!existsSync(node)) {

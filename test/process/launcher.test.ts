@@ -203,12 +203,24 @@ describe('the tools of the machine', { skip: !canRunNode() && 'the demo needs ro
     }
   });
 
+  /** Runs the demo's launcher with no tools, after `change` has altered its process. */
+  function launchAfter(change: string): void {
+    const source = `${change}; await import(${JSON.stringify(path.join(checkout, 'scripts/launch.js'))});`;
+    const args = ['--input-type=module', '-e', source, 'launch.js', demo];
+    execFileSync(process.execPath, args, { env: { ...emptyCache, PATH: '' }, stdio: 'pipe' });
+  }
+
   test('another user than root is told so at once, together with what is missing', () => {
-    const asNobody = `process.setuid(65534); await import(${JSON.stringify(path.join(checkout, 'scripts/launch.js'))});`;
-    const args = ['--input-type=module', '-e', asNobody, 'launch.js', demo];
     assert.throws(
-      () => execFileSync(process.execPath, args, { env: { ...emptyCache, PATH: '' }, stdio: 'pipe' }),
+      () => launchAfter('process.setuid(65534)'),
       /needs root on Linux, and you are not root\. .*--context NAME\n[\s\S]*Go 1\.26[\s\S]*sudo apt-get install/,
+    );
+  });
+
+  test('on another system, no tool is asked for that would not help', () => {
+    assert.throws(
+      () => launchAfter("Object.defineProperty(process, 'platform', { value: 'darwin' })"),
+      /needs root on Linux, and this is darwin\. .*--context NAME\n$/,
     );
   });
 });
