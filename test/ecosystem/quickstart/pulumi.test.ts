@@ -1,0 +1,103 @@
+/** The README's three commands with Pulumi, from the packed file to the first protected call, and then a change and the removal. */
+
+import assert from 'node:assert/strict';
+import { symlinkSync } from 'node:fs';
+import path from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { pulumiBinaries } from '../../lab/binaries.ts';
+import { ensureBinaries, pathOf } from '../../lab/build.ts';
+import { reportToStderr } from '../../lab/progress.ts';
+import { pulumiIn } from '../../lab/pulumi/pulumi.ts';
+import { provideStorage } from '../../lab/storage.ts';
+import { canRunNode } from '../../lab/up.ts';
+import { packed } from '../../support/packed.ts';
+import {
+  assertSoundInstall,
+  commands,
+  keycloakStartSeconds,
+  type Newcomer,
+  pollWithoutToken,
+  startNewcomer,
+} from './bed.ts';
+
+/** Puts the lab's Pulumi on the PATH. A provider there stands in for the release that the project's SDK would download. */
+async function installPulumi({ node, bin, env }: Newcomer): Promise<void> {
+  const binaries = await ensureBinaries(pulumiBinaries, reportToStderr);
+  for (const name of ['pulumi', 'pulumi-resource-kubernetes'] as const)
+    symlinkSync(pathOf(binaries, name), path.join(bin, name));
+  const { environment } = await pulumiIn(node.folder);
+  const [languageHost = ''] = environment.PATH.split(path.delimiter);
+  Object.assign(env, Object.fromEntries(Object.entries(environment).filter(([name]) => name.startsWith('PULUMI_'))), {
+    PATH: [languageHost, env['PATH']].join(path.delimiter),
+    PULUMI_SKIP_CONFIRMATIONS: 'true',
+    PULUMI_IGNORE_AMBIENT_PLUGINS: 'false',
+  });
+}
+
+describe('from an empty cluster with Pulumi', { skip: !canRunNode() && 'a node needs root on Linux' }, () => {
+  let user: Newcomer;
+  let poller: ReturnType<typeof pollWithoutToken>;
+  before(async () => {
+    user = await startNewcomer(packed().tarball);
+    await installPulumi(user);
+    poller = pollWithoutToken(user.node);
+  });
+  after(async () => {
+    await poller?.stop().catch(() => {});
+    await user?.node.stop();
+  });
+
+  test('init leaves a project with its stack selected', async () => {
+    assert.match((await user.run(commands.init)).all, /selected the Pulumi stack dev/);
+  });
+
+  test('without a storage class, or without the registry’s CA, up says so and changes nothing', async () => {
+    const noStorage = await user.attempt(commands.pulumiUp);
+    assert.notEqual(noStorage.code, 0);
+    assert.match(noStorage.all, /Nothing was changed\. .*StorageClass/);
+    await provideStorage(user.node.name);
+    const noAuthority = await user.attempt(`unset NODE_EXTRA_CA_CERTS; ${commands.pulumiUp}`);
+    assert.notEqual(noAuthority.code, 0);
+    assert.match(noAuthority.all, /NODE_EXTRA_CA_CERTS/);
+    assert.doesNotMatch(noStorage.all + noAuthority.all, /^\s+at .*:\d+/m);
+    assert.doesNotMatch(await user.node.kubectl('get', 'namespaces,crds'), /rossoctl|agents/);
+  });
+
+  test('up and call reach the agent', async (t) => {
+    const up = await user.run(commands.pulumiUp);
+    const call = await user.run(commands.call);
+    assert.match(call.out, /^Hello, (?!stranger).+!\n$/);
+    assert.doesNotMatch(up.all, /warning: (?!using pulumi-\S+ from \$PATH)/);
+    const keycloak = await keycloakStartSeconds(user.node);
+    t.diagnostic(
+      `${up.seconds + call.seconds} s from pulumi up to the answer; Keycloak's first start took ${keycloak} s`,
+    );
+    await assertSoundInstall(user);
+  });
+
+  test('the stack exports how to call it, and a second run changes nothing', async () => {
+    const { agents, issuer, tokenUrl } = JSON.parse((await user.run('pulumi stack output --json')).out);
+    const clientId = 'system:serviceaccount:agents:hello';
+    assert.deepEqual(agents, { hello: { url: 'http://hello.agents.svc:8080', clientId } });
+    assert.equal(tokenUrl, `${issuer}/protocol/openid-connect/token`);
+    await user.run('pulumi up --skip-preview --expect-no-changes');
+  });
+
+  test('a change to the agent’s program is built and rolled out', async () => {
+    await user.run(`sed -i 's/Hello,/Welcome,/' hello/agent.js && ${commands.pulumiUp}`);
+    assert.match((await user.run(commands.call)).out, /^Welcome, /);
+  });
+
+  test('a caller without a token was refused throughout', async () => {
+    const statuses = await poller.stop();
+    assert.ok(statuses.includes('401') && !statuses.includes('200'), [...new Set(statuses)].join());
+  });
+
+  test('destroy leaves the cluster empty', async () => {
+    await user.run('pulumi destroy --skip-preview');
+    assert.doesNotMatch(
+      await user.node.kubectl('get', 'namespaces,crds,mutatingwebhookconfigurations'),
+      /rossoctl|agents/,
+    );
+  });
+});
