@@ -8,6 +8,7 @@ import { quarantine, release } from './closing/help.ts';
 import { clusterFlags } from './cluster/flags.ts';
 import type { Command } from './command.ts';
 import { dashboard } from './dashboard/help.ts';
+import { enrol } from './enrol/help.ts';
 import { prepareRealm } from './realm/help.ts';
 import { config, proxyStatus } from './sidecars/help.ts';
 import { why } from './why/help.ts';
@@ -83,9 +84,10 @@ const status: Command = {
 CURRENT, OTHER and BARE count pods with the current settings, with other settings, and without sidecars.
 CLIENT-ID, where the operator registers OAuth clients, is the audience that a caller's token or a route needs.
 PODS-READY is ready pods / desired pods. PHASE and READY describe the enrolment, STATE the agent:
-  error    calls keep failing, the card's URL leads nowhere, pods have older settings or no sidecars, or a person must act
+  error    calls keep failing, the card's URL leads nowhere, pods have older settings or no sidecars, callers need no token although
+           the workload asks for protection, or a person must act
   waiting  pods are starting, or their sidecars have not reported yet
-  warning  it answers but lacks something, such as its SPIFFE identity
+  warning  it answers but lacks something, such as a SPIFFE identity that a setting asks for
   ok       it lacks nothing; a line that begins with - notes something that may be intended, such as an agent without a Service
 
 A second table has the calls of the last five minutes, to each agent and from it to each target: success rate, rate and latency.
@@ -94,9 +96,10 @@ The operator supplies them, which takes the rights of rossoctl dashboard. Withou
 For scripts, -o json prints {"agents": […], "unread": […], "operatorAway": false}, and "unseen": […] if troubles may be missing.
 Each agent has namespace, name, type, target {kind, name}, phase, ready, state, clientId (if it has one), pods {ready, wanted, current,
 other, bare}, troubles [{severity, type, reason, message, since, target, remedy}] and calls {inbound, targets, unmeasuredPods}.
+"heldBack": [{namespace, name, severity, message}] lists workloads that wait for their AgentRuntime, if there are any.
 
 Exit code: 0 shown, 2 wrong usage or the cluster cannot be read. With --exit-code or --wait also 1: an agent is in error or waiting,
-there is no agent, or no operator is running. With --strict a warning counts as well.`,
+a workload waits for its AgentRuntime, there is no agent, or no operator is running. With --strict a warning counts as well.`,
   argument: 'NAME',
   flags: [
     { name: 'namespace', short: 'n', value: 'NAME', help: 'only this namespace (default: all)' },
@@ -276,6 +279,7 @@ export const commands: readonly Command[] = [
   config,
   doctor,
   why,
+  enrol,
   quarantine,
   release,
   prepareRealm,

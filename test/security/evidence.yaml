@@ -208,6 +208,14 @@ promises:
   Protected from the first pod:
     operator-cluster/created.test.ts:
       - "its first pod is injected, and there is no second rollout"
+  No start before enrolment:
+    operator-cluster/any-order.test.ts:
+      - "one apply succeeds on an empty cluster, nothing starts without the operator"
+      - "in the waves of Argo CD and Flux"
+      - "in random orders"
+    ecosystem/one-apply/never-open.test.ts:
+      - "is applied once to an empty cluster"
+      - "is applied while the operator is down"
   Own clients only:
     identity-cluster/adoption.suite.ts:
       - "a workload cannot adopt the registrar"
@@ -294,6 +302,8 @@ promises:
   No pods of its own:
     policy-cluster/signature-protection.test.ts:
       - "the operator creates pods only as dry runs, and none with a verdict"
+    operator-cluster/any-order.test.ts:
+      - "the operator may delete no pod that has passed the gate"
   Limited writes:
     constructs/admission-policies/operator-limits.test.ts:
       - "the policy comes with every right to write Namespaces, or Secrets besides the certificate"
