@@ -86,7 +86,8 @@ function admissionParts(): readonly string[] {
     meaningTable(passedResourceMeanings),
     '## Requests without a decision',
     [
-      `The webhooks fail closed: the API server then refuses the request. Only ${code(webhooks.enrol.name)} fails open. In addition, 429 means too many concurrent`,
+      `The webhooks fail closed: the API server then refuses the request. Only ${code(webhooks.enrol.name)} and those that only warn fail open.`,
+      'In addition, 429 means too many concurrent',
       'requests, and 413 that the body is too large.',
     ].join('\n'),
     meaningTable(failureMeanings),
