@@ -21,9 +21,14 @@ export type WorkloadOf<Release extends PlusRelease> = Release['Deployment']['pro
   readonly container: Release['Container']['prototype'];
   /** The pods' ServiceAccount. */
   readonly serviceAccount: NonNullable<Release['Deployment']['prototype']['serviceAccount']>;
+  /** Throws, because Kubernetes refuses to change a selector. */
+  select(): never;
 };
 
-export type ServiceOf<Release extends PlusRelease> = Release['Service']['prototype'];
+export type ServiceOf<Release extends PlusRelease> = Release['Service']['prototype'] & {
+  /** Throws, because the Service would then select other pods than the agent's. */
+  select(): never;
+};
 
 /** `PlusWorkload` and `PlusService` for one release. */
 export interface PlusClasses<Release extends PlusRelease> {

@@ -134,6 +134,7 @@ test('exports, members and defaults without a docstring are refused, all by name
     isOptional: true,
     kind: 'property',
     isFromSchema: false,
+    isFromConstruct: true,
   };
   const bare: Declaration = { name: 'OddProps', kind: 'interface', text: '', definition: undefined, members: [member] };
   const message = /OddProps has no text\s+OddProps\.size has no text\s+OddProps\.size has no @default/;

@@ -87,7 +87,7 @@ test('an Agent adds at most a quarter to the memory of tsc', (t) => {
 
 test('npm run build passes with an Agent, jest included', () => {
   writeMain(...oneAgent);
-  const kinds = build().map(({ kind }) => kind);
+  const kinds = build().map(({ kind }) => String(kind));
   assert.deepEqual(kinds.sort(), ['AgentRuntime', 'Deployment', 'Service', 'ServiceAccount']);
   assert.match(readFileSync(path.join(project, '__snapshots__/main.test.ts.snap'), 'utf8'), /"kind": "AgentRuntime"/);
 });
