@@ -154,7 +154,10 @@ const errors: readonly (readonly [status: number, message: string, reason: strin
 for (const [status, message, reason] of errors) {
   test(`${status} ${message} holds the workload as ${reason}, and is quoted`, async () => {
     const error = new ApiError({ status, message, reason: '', request: 'POST', body: { message } });
-    const answer = await dryRunOf({ create: () => Promise.reject(error) })(kinds.pod, newPod(workload(), enrolment));
+    const answer = await dryRunOf({ apply: () => assert.fail(), create: () => Promise.reject(error) })(
+      kinds.pod,
+      newPod(workload(), enrolment),
+    );
     const state = of({ kind: 'StatefulSet' });
     const plan = planOf({ ...state, dryRun: await controller(answer).check(state) });
     const ready = conditionOf(plan.status, 'Ready');
