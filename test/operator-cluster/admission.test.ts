@@ -13,6 +13,7 @@ import { applyAll, kindOf } from '../support/operator-platform.ts';
 import type { OperatorProcess } from '../support/operator-process.ts';
 import { createNamespace, runtimeFor, workload } from '../support/workload-objects.ts';
 import { enrol } from './objects.ts';
+import { protectionTests } from './protection.ts';
 
 const bed = await useOperatorBed('admission-process');
 const { client } = bed;
@@ -63,6 +64,8 @@ describe('admission through the API server', () => {
     const byHand = workload('Deployment', namespace, 'by-hand', { labels: { [labels.type]: 'agent' } });
     await assert.rejects(client.create(kinds.deployment, byHand as never), /create an AgentRuntime/);
   });
+
+  describe('workloads that ask for protection', () => protectionTests(bed));
 
   test('the certificate Secret deleted, emptied, and its authority replaced under 50 admissions a second: none fails', async (t) => {
     const load = startLoad(t, dryRun);

@@ -59,7 +59,7 @@ test('JSON in, JSON out; --format decides otherwise', async () => {
 });
 
 const usage: readonly (readonly [readonly string[], RegExp])[] = [
-  [[], /no command; one of inject, explain, status/],
+  [[], /no command; one of init, image, synth, call, inject/],
   [['injct'], /unknown command injct; did you mean inject\?/],
   [['--hepl'], /unknown flag --hepl/],
   [['inject'], /name the input with -f FILE/],
@@ -80,7 +80,7 @@ const usage: readonly (readonly [readonly string[], RegExp])[] = [
   [['inject', '-f==-'], /=- cannot be read: there is no such file/],
   [['inject', '--filename==-'], /=- cannot be read: there is no such file/],
   [['inject', '-f=-', '-f=-'], /standard input can be read once only/],
-  [['install'], /^(?!.*uninstall).*pulumi up, or by npm run synth and kubectl apply/],
+  [['install'], /^(?!.*uninstall).*pulumi up, or by rossoctl synth and kubectl apply/],
   [['completion', 'tcsh'], /: name one shell: bash, zsh or fish$/m],
   [['explain'], /name the input with -f FILE/],
 ];
