@@ -22,8 +22,8 @@ export interface Project {
 }
 
 /** The project of rossoctl's own checkout, which `npm run synth` reads wherever it is started. */
-export function checkoutProject(): Project {
-  return { dir: ownPackage().root, configDir: 'stacks', extension: 'yaml', sharedKeys: [] };
+export function checkoutProject(dir: string = ownPackage().root): Project {
+  return { dir, configDir: 'stacks', extension: 'yaml', sharedKeys: [] };
 }
 
 /** Searches `start` and the folders above it, as Pulumi does. Throws `SettingsError` if there is no project or its file is invalid. */

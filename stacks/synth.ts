@@ -7,9 +7,11 @@ import { gitOpsTools, UsageError } from './gitops/flags.ts';
 import { checkoutProject } from './project.ts';
 import { synthesize } from './synthesis.ts';
 
+const project = checkoutProject(path.resolve(import.meta.dirname, '..'));
+
 const usage = () => `usage: npm run synth -- [--env ENV] [--out DIR | --stdout] [--image REF]
 
-  --env ENV     environment, from stacks/Pulumi.ENV.yaml: ${environments().join(', ')} (default local)
+  --env ENV     environment, from stacks/Pulumi.ENV.yaml: ${environments(project).join(', ')} (default local)
   --out DIR     folder to write (default dist/manifests/ENV); stale files of an earlier run are removed.
                 A folder with another environment's files is refused
   --stdout      print one YAML stream, in apply order, and write nothing
@@ -55,7 +57,6 @@ async function main(argv: readonly string[]): Promise<number> {
     return 0;
   }
   refuseRepeated(tokens.flatMap((token) => (token.kind === 'option' ? token.name : [])));
-  const project = checkoutProject();
   const defaultFolder = { path: path.join(project.dir, 'dist/manifests', values.env), isReserved: true };
   await synthesize(
     { project, flags: values, defaultFolder },

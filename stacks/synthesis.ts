@@ -1,7 +1,7 @@
 /** Turns an environment into YAML, for `rossoctl synth` in a user's project and for `npm run synth` in a checkout. */
 
 import path from 'node:path';
-import { recordedImages } from '../images/publish.ts';
+import type { PublishedImages, WantedImages } from '../images/publish.ts';
 import { buildApp } from './app.ts';
 import { withBuiltImages } from './built-images.ts';
 import { readPlatformFacts, readSettings } from './environments.ts';
@@ -74,7 +74,7 @@ async function manifestsOfEnvironment(
     throw new UsageError(`--image is the operator's, and ${env} is a layer of agents: set theirs in its settings`);
   }
   const platform = readPlatformFacts(written, project);
-  const settings = await withBuiltImages(written, { platform, project: () => project, build: recordedImages });
+  const settings = await withBuiltImages(written, { platform, project: () => project, build: recorded });
   const app = buildApp(settings, platform);
   const { warnings, notes } = notesOf(app, settings, platform);
   const manifests = manifestsOf(app);
@@ -85,4 +85,10 @@ async function manifestsOfEnvironment(
     streams.err(`note: ${env} is meant for one cluster; apply it with kubectl --context ${context}`);
   }
   return manifests;
+}
+
+/** The builder is loaded only for an environment that has built images. */
+async function recorded(wanted: WantedImages): Promise<PublishedImages> {
+  const { recordedImages } = await import('../images/publish.ts');
+  return recordedImages(wanted);
 }

@@ -177,7 +177,7 @@ test('the GitOps CI script passes on what was generated and names a file that wa
 
 test('synth warns of a pasted value with its file and path, and refuses an empty file', () => {
   cpSync(path.join(root, 'stacks'), path.join(work, 'stacks'), { recursive: true });
-  for (const name of ['constructs', 'runtime', 'node_modules', 'package.json']) {
+  for (const name of ['constructs', 'images', 'runtime', 'node_modules', 'package.json']) {
     symlinkSync(path.join(root, name), path.join(work, name));
   }
   const team = { platform: 'dev', namespace: 'team1', agents: { a: { image: 'a:1', env: { MODEL: '“small”' } } } };
