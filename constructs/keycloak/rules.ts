@@ -63,7 +63,7 @@ function realmViolations({ realm }: KeycloakSettings): readonly Violation[] {
 
 /** The options that the construct sets, or that its Service and its probes rely on. */
 const managedOption =
-  /^(db|db-url|db-url-(host|port|database)|db-username|hostname|hostname-strict|health-enabled|cache|optimized|bootstrap-admin-.*|http-(enabled|host|port|relative-path|management-.*)|https-(port|certificate-file|certificate-key-file))$/;
+  /^(db|db-url|db-url-(host|port|database)|db-username|hostname|hostname-strict|health-enabled|metrics-enabled|cache|optimized|bootstrap-admin-.*|http-(enabled|host|port|relative-path|management-.*)|https-(port|certificate-file|certificate-key-file))$/;
 
 function optionViolations({ options = {}, database }: KeycloakSettings): readonly Violation[] {
   return Object.keys(options).flatMap((name) => {

@@ -91,6 +91,8 @@ function serverOptions({ form, publicUrl, database, options }: KeycloakSettings)
   return {
     ...common,
     db: 'postgres',
+    // Only with metrics does the readiness check cover the database, which tells an outage from lost tables.
+    'metrics-enabled': 'true',
     ...(database?.caSecret !== undefined && { 'db-url-properties': verified }),
     hostname: publicUrl,
     'https-certificate-file': `${tlsMount.mountPath}/tls.crt`,

@@ -1,8 +1,6 @@
 /** Runs the pod of `rossoctl call`, follows its reports, and removes it. */
 
 import { randomBytes } from 'node:crypto';
-import { createInterface } from 'node:readline';
-import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sentence } from '../../agent-runtime/conditions/pods-ready.ts';
 import { bundledKeycloak, callerPodLabels } from '../../api/bundled-keycloak.ts';
@@ -110,7 +108,7 @@ async function follow(name: string, key: string, call: PodCall): Promise<void> {
   let [next, said] = [0, ''];
   for (let isLast = false; ; ) {
     const log = await transport.stream({ method: 'GET', path, query: { container: 'call', follow: 'true' }, signal });
-    for await (const line of createInterface({ input: Readable.from(log) })) {
+    for await (const line of linesOf(log)) {
       const found = reportIn(line, key);
       if (found === undefined) said = `${said} ${line}`.slice(-400);
       if (found === undefined || found.index < next) continue;
@@ -124,6 +122,16 @@ async function follow(name: string, key: string, call: PodCall): Promise<void> {
     if (isLast) throw new CallFailure(`the calling pod has ended before the answer was complete.${said}`);
     await sleep(pollMs, undefined, { signal });
     isLast = hasEnded(await client.get(kinds.pod, { namespace, name }, { signal }));
+  }
+}
+
+/** Leaving the loop over it closes the log, which `readline` would leave open. Reports are ASCII, so a piece may end anywhere. */
+async function* linesOf(log: AsyncIterable<Buffer>): AsyncGenerator<string> {
+  let rest = '';
+  for await (const piece of log) {
+    const lines = `${rest}${piece.toString()}`.split('\n');
+    rest = lines.pop() ?? '';
+    yield* lines;
   }
 }
 

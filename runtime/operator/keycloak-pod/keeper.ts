@@ -37,7 +37,7 @@ const waitMs = { starting: 500, unusable: 2_000, usable: 5_000 } as const;
 /** How often everything is compared while the realm exists. */
 const surveyMs = { well: 300_000, withProblem: 15_000 } as const;
 /** Keycloak creates its tables only at its start, so it is restarted after this many server errors in a row. */
-const mostServerErrors = 3;
+const mostServerErrors = 5;
 /** A server that has stopped answering its own health check for this long is restarted too. */
 const longestSilenceMs = 120_000;
 
@@ -76,6 +76,7 @@ export function createRealmKeeper(realm: KeptRealm, log: Log, clock: Pick<Clock,
     const state = await realm.serverState();
     silentSinceMs = state === 'silent' ? (silentSinceMs ?? clock.monotonicMs()) : undefined;
     if (state === 'down') [isReady, serverErrors] = [false, 0];
+    if (state === 'busy' && serverErrors < mostServerErrors) serverErrors = 0;
     if (state !== 'up' || serverErrors >= mostServerErrors) return waitMs.starting;
     if (isReady && !(await realm.exists())) isReady = false;
     if (!isReady || clock.monotonicMs() >= surveyDueMs) await prepare();

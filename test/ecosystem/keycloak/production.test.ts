@@ -115,6 +115,32 @@ it('with a caller, and pods that use the host name, call gets a token of that is
   assert.deepEqual([claims.iss, platform.issuer], Array(2).fill(`https://${hostname}/realms/rossoctl`));
 });
 
+it('while the database refuses connections, Keycloak is unready but is not restarted', async () => {
+  const server = async () => {
+    const { items } = await bed.client.list(kinds.pod, {
+      namespace: own,
+      labels: 'app.kubernetes.io/name=rossoctl-keycloak',
+    });
+    const [pod] = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+    const { ready, restartCount } = pod?.status?.containerStatuses?.find(({ name }) => name === 'keycloak') ?? {};
+    return { ready, restartCount };
+  };
+  const { restartCount } = await server();
+  await postgres.sql('alter database keycloak allow_connections false');
+  try {
+    await postgres.sql("select pg_terminate_backend(pid) from pg_stat_activity where datname = 'keycloak'");
+    await eventually(async () => assert.equal((await server()).ready, false));
+  } finally {
+    await postgres.sql('alter database keycloak allow_connections true');
+  }
+  await bed.echoed(['hello']);
+  assert.deepEqual(await server(), { ready: true, restartCount });
+  assert.doesNotMatch(
+    await bed.kubectl('logs', '-n', own, 'deployment/rossoctl-keycloak', '-c', 'realm'),
+    /so it is restarted/,
+  );
+});
+
 it('when the database is replaced by an empty one, the realm and the clients come back without anybody’s help', async () => {
   const [before, registered] = [await bed.echoed(['hello']), await clients()];
   await postgres.sql('drop database keycloak with (force)');

@@ -157,6 +157,8 @@ spec:
               value: http
             - name: KC_DB
               value: postgres
+            - name: KC_METRICS_ENABLED
+              value: "true"
             - name: KC_DB_URL_PROPERTIES
               value: ?sslmode=verify-full&sslrootcert=/etc/keycloak/database/ca.crt
             - name: KC_HOSTNAME

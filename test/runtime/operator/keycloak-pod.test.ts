@@ -75,7 +75,7 @@ test('repeated server errors ask for a restart until it has happened, even if an
   const { world, run } = keeperBed();
   await run(1);
   world.failsWith = 500;
-  assert.equal((await run(2)).needsRestart, false);
+  assert.equal((await run(4)).needsRestart, false);
   assert.equal((await run(1)).needsRestart, true);
   world.failsWith = 0;
   assert.equal((await run(5)).needsRestart, true);
