@@ -27,7 +27,8 @@ const namespace = 'agents';
 const hello = { image: sidecarImage, command: ['/usr/bin/node', '-e', tool], user: 1000, protocols: [] };
 const config = {
   'rossoctl:platform': {
-    images: { operator: operatorImage, sidecar: sidecarImage },
+    image: operatorImage,
+    config: { images: { envoyProxy: sidecarImage, proxyInit: sidecarImage, sidecar: sidecarImage } },
     keycloak: true,
     replicas: 1,
     namespaces: [{ name: namespace }],
@@ -90,7 +91,8 @@ describe('a minimal install', { skip: !canRunNode() && 'a node needs root on Lin
       await node.kubectl('get', 'events', '-A', '--field-selector=type=Warning', '-o', 'json'),
     );
     const all = items.map(
-      ({ involvedObject, reason, message }: never) => `${involvedObject['kind']} ${reason}: ${message}`,
+      (event: { involvedObject: { kind: string }; reason: string; message: string }) =>
+        `${event.involvedObject.kind} ${event.reason}: ${event.message}`,
     );
     t.diagnostic(all.join('\n'));
     // The kubelet warns whenever a probe fails, which it does while any program starts.
