@@ -23,7 +23,7 @@ import {
   treatmentSchemas,
 } from '../stacks/kubernetes-objects.ts';
 import { warnWithoutUpsert } from '../stacks/provider-options.ts';
-import { valueOf } from '../stacks/readiness/serving.ts';
+import { valueOf } from '../stacks/settled.ts';
 import { updateFailure } from '../stacks/update-failure.ts';
 import { pendingIn } from './inputs.ts';
 import { withProvider } from './provider.ts';

@@ -1,6 +1,7 @@
 /** Waits for the Outputs in a component's arguments, and notes which values are secret or not known yet. */
 
-import { type Input, isSecret, Output, output } from '@pulumi/pulumi';
+import { type Input, Output } from '@pulumi/pulumi';
+import { type Settled, settled } from '../stacks/settled.ts';
 
 /** `T`, in which any value at any depth may also be a promise or an Output. */
 export type WithInputs<T> =
@@ -24,26 +25,6 @@ export class Guarded {
     this.isSecret = isSecret;
     this.value = value;
   }
-}
-
-export interface Settled {
-  readonly isKnown: boolean;
-  readonly isSecret: boolean;
-  readonly value: unknown;
-}
-
-/** Members that every release of the SDK has, because its copies use them on each other's Outputs. Its types leave them out. */
-interface OutputInternals {
-  readonly isKnown: Promise<boolean>;
-  promise(): Promise<unknown>;
-}
-
-/** Unlike `apply`, this also answers for a value that is unknown. */
-export async function settled(input: unknown): Promise<Settled> {
-  const wrapped = output(input);
-  const internals = wrapped as unknown as OutputInternals;
-  const [isKnown, secret, value] = await Promise.all([internals.isKnown, isSecret(wrapped), internals.promise()]);
-  return { isKnown, isSecret: secret, value: isKnown ? value : undefined };
 }
 
 const isPending = (value: unknown) => Output.isInstance(value) || value instanceof Promise;

@@ -2,11 +2,11 @@
 
 import { log, output, type Resource, runtime } from '@pulumi/pulumi';
 import { Type } from 'typebox';
-import { imagesOf } from '../constructs/platform/images.ts';
 import { below, propViolations } from '../constructs/props/refusal.ts';
 import { type ImageSettings, ImageSettingsSchema } from '../images/settings.ts';
 import { Image } from '../runtime/config/schema/platform.ts';
 import { withoutUndefined } from '../runtime/encoding/json.ts';
+import { canReadCluster } from '../stacks/readiness/serving.ts';
 import { invalid } from './component.ts';
 import { isPlain } from './inputs.ts';
 
@@ -24,16 +24,21 @@ export interface ImagesArgs extends ImageSettings {
   readonly sidecar?: string;
 }
 
+type References = Readonly<Record<'operator' | 'sidecar', string | undefined>>;
+
 export const ImagesSchema = Type.Object({
   ...ImageSettingsSchema.properties,
   operator: Type.Optional(Image),
   sidecar: Type.Optional(Image),
 });
 
-/** The two references without building anything. For images that are still to be built, they are tags. */
-export function plannedImages(images: ImagesArgs = {}): ReturnType<typeof imagesOf> {
-  const registry = images.registry ?? (images.load === undefined ? undefined : 'localhost');
-  return imagesOf({ ...images, ...withoutUndefined({ registry }) });
+/** The two references without building anything. An image that is still to be built gets a digest of zeros. */
+export function plannedImages({ registry, load, operator, sidecar }: ImagesArgs = {}): References {
+  const planned = (name: string) =>
+    (registry ?? load) === undefined
+      ? undefined
+      : `${registry?.replace(/\/$/, '') ?? 'localhost'}/${name}@sha256:${'0'.repeat(64)}`;
+  return { operator: operator ?? planned('rossoctl'), sidecar: sidecar ?? planned('rossoctl-sidecar') };
 }
 
 /**
@@ -49,7 +54,7 @@ export function builtImages(images: unknown, owner: Resource, named: (error: unk
   return { operator: built.apply(({ operator }) => operator), sidecar: built.apply(({ sidecar }) => sidecar) };
 }
 
-async function publish(images: ImagesArgs, owner: Resource): Promise<ReturnType<typeof imagesOf>> {
+async function publish(images: ImagesArgs, owner: Resource): Promise<References> {
   const violations = below('images', propViolations(ImagesSchema, images));
   if (violations.length > 0) throw invalid(violations);
   const { operator, sidecar, ...settings } = withoutUndefined(images);
@@ -57,6 +62,10 @@ async function publish(images: ImagesArgs, owner: Resource): Promise<ReturnType<
     (settings.registry ?? settings.load) !== undefined && (operator === undefined || sidecar === undefined);
   // A unit test with Pulumi's mocks has no engine, and must not push anything.
   if (!isWanted || runtime.getEngine() === undefined) return plannedImages(images);
+  if (!canReadCluster()) {
+    const message = `building them needs Node 22.19 or newer, and Pulumi has found ${process.version} first on the PATH`;
+    throw invalid([{ path: 'images', message }]);
+  }
   // Programs that build nothing need not load the builder.
   const { publishImages } = await import('../images/publish.ts');
   const built = await publishImages({

@@ -98,8 +98,7 @@ function platformApp(given: PlatformProps) {
   const image = props.image ?? operator;
   if (image === undefined) throw invalid([noImage]);
   const platform = { ...props, image, ...(config && { config }) } as PlatformSettings & { readonly image: string };
-  const isBuilt = images?.registry !== undefined || images?.load !== undefined;
-  const violations = [...settingsViolations(platform), ...(isBuilt ? [] : pinningViolations(platform))];
+  const violations = [...settingsViolations(platform), ...pinningViolations(platform)];
   if (violations.length > 0) throw invalid(violations);
   const environment = getStack();
   const facts = platformFacts(environment, platform);

@@ -9,7 +9,8 @@ import { member } from '../runtime/encoding/json.ts';
 import { rowOf } from '../runtime/workload/kinds.ts';
 import type { ObjectsOptions } from '../stacks/kubernetes-objects.ts';
 import type { ObjectResource } from '../stacks/readiness/serving.ts';
-import { Guarded, isPlain, mapLeaves, settled } from './inputs.ts';
+import { settled } from '../stacks/settled.ts';
+import { Guarded, isPlain, mapLeaves } from './inputs.ts';
 import { changed } from './synthesis.ts';
 
 type Variables = Readonly<Record<string, unknown>>;

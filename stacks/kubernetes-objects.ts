@@ -12,13 +12,23 @@ import {
   type Resource,
 } from '@pulumi/pulumi';
 import { Type } from 'typebox';
-import { durationPattern, parseDuration } from '../runtime/encoding/duration.ts';
+import { durationPattern } from '../runtime/encoding/duration.ts';
 import { withoutUndefined } from '../runtime/encoding/json.ts';
+import { rowOf } from '../runtime/workload/kinds.ts';
+import { isGated } from '../runtime/workload/scheduling-gate.ts';
 import type { Placed } from './placement.ts';
-import { canReadCluster, isRealUpdate, type ObjectResource, serving, valueOf } from './readiness/serving.ts';
+import {
+  canReadCluster,
+  isRealUpdate,
+  keycloakServing,
+  type ObjectResource,
+  type ServingOptions,
+  serving,
+} from './readiness/serving.ts';
 import { ClusterSettings } from './settings-schema.ts';
+import { valueOf } from './settled.ts';
 import type { Manifest } from './tree.ts';
-import { enrollingIn, waitConditions } from './wait-for.ts';
+import { type OwnWaits, ownWaitsIn, waitConditions } from './wait-for.ts';
 
 /** How a component treats the cluster. */
 export interface Treatment {
@@ -41,7 +51,7 @@ export interface Treatment {
   /**
    * How long to wait for an agent or another object that is slow but not broken, for example `5m`. The resource option
    * `customTimeouts` takes precedence.
-   * @default '10m'
+   * @default '10m', and '30m' for the bundled Keycloak
    */
   readonly timeout?: string | undefined;
 }
@@ -97,15 +107,15 @@ export abstract class ServingComponent extends ComponentResource {
 
 const oldNode = `With Node ${process.versions.node}, the update waits only until the agents' pods run, and cannot say why an agent is broken. Use Node 22.19 or newer.`;
 
-/** An object that depends on an agent's workload is registered when that agent serves. */
+/** An object that depends on an agent's workload, or on Keycloak, is registered when that serves. */
 export function registerObjects(parent: Resource, all: readonly Placed[], options: ObjectsOptions): Registered {
   const { providerVersion, customTimeouts, timeout, adjust = (_, plain) => plain } = options;
-  const agents = (options.await ?? true) ? enrollingIn(all.map(({ manifest }) => manifest)) : [];
-  const isWatching = canReadCluster();
-  if (agents.length > 0 && !isWatching) void log.warn(oldNode, parent);
-  const conditionOf = waitConditions(isWatching ? agents : []);
-  const awaited = isWatching && isRealUpdate() ? agents : [];
-  const gates = new Map(awaited.map(({ runtime, workload }) => [workload ?? runtime, Promise.withResolvers<void>()]));
+  const awaited = awaitedIn(all, options, parent);
+  const conditionOf = waitConditions(awaited);
+  const gated = isRealUpdate()
+    ? [...awaited.agents.map(({ runtime, workload }) => workload ?? runtime), ...awaited.keycloaks]
+    : [];
+  const gates = new Map(gated.map((manifest) => [manifest, Promise.withResolvers<void>()]));
   const timeouts = withoutUndefined({ create: timeout, update: timeout, ...withoutUndefined(customTimeouts ?? {}) });
   const made = new Map<Placed, ObjectResource>();
   const heldBack = new Set<Placed>();
@@ -121,26 +131,49 @@ export function registerObjects(parent: Resource, all: readonly Placed[], option
         dependsOn: closed.length === 0 ? resources : Promise.all(closed).then(() => resources),
         retainOnDelete: isShared,
         customTimeouts: timeouts,
+        ignoreChanges: ignoredIn(manifest),
         ...(providerVersion && { version: providerVersion }),
       },
     };
     made.set(placed, new KubernetesObject(manifest, adjust(placed, plain, made)));
   }
-  const resourceOf = new Map([...made].map(([{ manifest }, resource]) => [manifest, resource]));
-  // An agent may need the app's other objects, such as a database. The update cannot end before they are ready anyway.
-  const free = awaited.length === 0 ? [] : [...made].filter(([placed]) => !heldBack.has(placed));
-  const others = Promise.all(free.map(([, resource]) => valueOf(resource.urn)));
-  const { hasKeycloak, secrets = [] } = options;
-  const timeoutsMs = { create: millisecondsOf(timeouts.create), update: millisecondsOf(timeouts.update) };
-  for (const { runtime, workload } of awaited) {
-    const agent = {
-      runtime: resourceOf.get(runtime) as ObjectResource,
-      workload: workload && resourceOf.get(workload),
-    };
-    const wait = others.then(() => serving(agent, { owner: parent, timeoutsMs, hasKeycloak, secrets }));
-    gates.get(workload ?? runtime)?.resolve(wait);
+  if (gates.size > 0) {
+    // A pod may need the app's other objects, such as a database. The update cannot end before they are ready anyway.
+    const others = Promise.all([...made].flatMap(([placed, { urn }]) => (heldBack.has(placed) ? [] : [valueOf(urn)])));
+    const how = { owner: parent, timeouts, hasKeycloak: options.hasKeycloak, secrets: options.secrets ?? [] };
+    for (const [manifest, wait] of waitsFor(awaited, made, how)) gates.get(manifest)?.resolve(others.then(wait));
   }
   return { resources: [...made.values()], served: Promise.all([...gates.values()].map(({ promise }) => promise)) };
+}
+
+/** For each gated object, the function that waits until it serves. */
+function waitsFor(
+  { agents, keycloaks }: OwnWaits,
+  made: ReadonlyMap<Placed, ObjectResource>,
+  how: Omit<ServingOptions, 'defaultTimeoutMs'>,
+): readonly (readonly [Manifest, () => Promise<void>])[] {
+  const byManifest = new Map([...made].map(([{ manifest }, resource]) => [manifest, resource]));
+  const resourceOf = (manifest: Manifest) => byManifest.get(manifest) as ObjectResource;
+  const ofAgents = agents.map(({ runtime, workload }) => {
+    const agent = { runtime: resourceOf(runtime), workload: workload && resourceOf(workload) };
+    return [workload ?? runtime, () => serving(agent, { ...how, defaultTimeoutMs: timeoutSeconds * 1000 })] as const;
+  });
+  const patient = { ...how, defaultTimeoutMs: keycloakTimeoutMs };
+  return [...ofAgents, ...keycloaks.map((each) => [each, () => keycloakServing(resourceOf(each), patient)] as const)];
+}
+
+/** A Job that an earlier release created has no scheduling gate. To add it, Pulumi would replace the Job and so run it again. */
+function ignoredIn(manifest: Manifest): string[] {
+  const isGatedJob = manifest.kind === 'Job' && isGated(rowOf(manifest)?.template(manifest)?.spec);
+  return isGatedJob ? ['spec.template.spec.schedulingGates'] : [];
+}
+
+/** What the program waits for itself. */
+function awaitedIn(all: readonly Placed[], { await: waits = true }: Treatment, parent: Resource): OwnWaits {
+  const found = ownWaitsIn(waits ? all.map(({ manifest }) => manifest) : []);
+  if (canReadCluster()) return found;
+  if (found.agents.length > 0) void log.warn(oldNode, parent);
+  return ownWaitsIn([]);
 }
 
 class KubernetesObject extends CustomResource {
@@ -161,11 +194,8 @@ export function nameOf({ metadata: { namespace, name } }: Manifest): string {
 
 /** The provider's own timeout for a Deployment. */
 const timeoutSeconds = 600;
-
-/** The engine refuses a custom timeout that is no duration. */
-function millisecondsOf(duration = ''): number {
-  return parseDuration(duration) || timeoutSeconds * 1000;
-}
+/** Keycloak builds itself at its first start, which is slow on a busy node. */
+const keycloakTimeoutMs = 1_800_000;
 
 /**
  * One field manager per stack. By default the provider generates one per resource, so a run after an interrupted one

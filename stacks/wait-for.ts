@@ -18,8 +18,20 @@ export interface Enrolling {
   readonly workload: Manifest | undefined;
 }
 
-/** The agents and tools of an app. */
-export function enrollingIn(manifests: readonly Manifest[]): readonly Enrolling[] {
+/** What the program waits for itself, because it can tell early that waiting is pointless. */
+export interface OwnWaits {
+  /** The agents and tools. */
+  readonly agents: readonly Enrolling[];
+  /** The Deployments of the bundled Keycloak. */
+  readonly keycloaks: readonly Manifest[];
+}
+
+export function ownWaitsIn(manifests: readonly Manifest[]): OwnWaits {
+  const keycloaks = manifests.filter((each) => each.kind === 'Deployment' && isBesideOperator(each));
+  return { agents: enrollingIn(manifests), keycloaks };
+}
+
+function enrollingIn(manifests: readonly Manifest[]): readonly Enrolling[] {
   const workloads = new Map(
     manifests.filter((each) => rowOf(each) !== undefined).map((each) => [workloadOf(each), each]),
   );
@@ -31,17 +43,17 @@ export function enrollingIn(manifests: readonly Manifest[]): readonly Enrolling[
 /**
  * Returns a function that gives an object's `pulumi.com/waitFor` annotation, if it needs one.
  *
- * The CLI does not end while the provider waits for something. So no condition may depend on the pods of the `awaited`
- * agents: their workloads and Services only have to exist. An AgentRuntime waits until the operator has seen it, so that
+ * The CLI does not end while the provider waits for something. So no condition may depend on the pods that the
+ * program waits for: their workloads and Services only have to exist. An AgentRuntime waits until the operator has seen it, so that
  * the first pod of the workload that follows is injected. A webhook configuration waits for its `caBundle`.
  * Keycloak's Service and claim may come before its pod, so they too only have to exist.
  */
-export function waitConditions(awaited: readonly Enrolling[]): (manifest: Manifest) => string | undefined {
-  const enrolled = new Set(awaited.flatMap(({ workload }) => workload ?? []));
+export function waitConditions({ agents, keycloaks }: OwnWaits): (manifest: Manifest) => string | undefined {
+  const enrolled = new Set(agents.flatMap(({ workload }) => workload ?? []));
   return (manifest) => {
     if (manifest.kind.endsWith('WebhookConfiguration')) return isTrusted;
     if (manifest.kind === 'AgentRuntime') return isSeenByOperator;
-    if (enrolled.has(manifest)) return exists;
+    if (enrolled.has(manifest) || keycloaks.includes(manifest)) return exists;
     if (isBesideOperator(manifest) && ['Service', 'PersistentVolumeClaim'].includes(manifest.kind)) return exists;
     if (manifest.kind !== 'Service' || ![...enrolled].some((each) => leadsTo(manifest, each))) return undefined;
     return member(manifest, 'spec', 'type') === 'LoadBalancer' ? hasAddress : exists;

@@ -1,30 +1,21 @@
-/** Reads the agents of one namespace again and again, with the credentials that the Kubernetes provider has. */
+/** Reads the agents of one namespace again and again. */
 
-import { existsSync } from 'node:fs';
-import { homedir } from 'node:os';
-import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { readyMsOf } from '../../runtime/agent-runtime/pod-facts.ts';
+import { keycloakPodLabels } from '../../runtime/api/bundled-keycloak.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { ifForbidden } from '../../runtime/cli/cluster/connection.ts';
 import { listView, watchView } from '../../runtime/cli/cluster/status-read.ts';
 import type { ClusterView } from '../../runtime/diagnosis/agent-states.ts';
-import { createClient, liveReader } from '../../runtime/engine/client/client.ts';
-import { type Connection, inClusterConnection, kubeconfigConnection } from '../../runtime/engine/client/kubeconfig.ts';
-import { unlimited } from '../../runtime/engine/client/limiter.ts';
-import { createTransport } from '../../runtime/engine/client/transport.ts';
+import { liveReader } from '../../runtime/engine/client/client.ts';
 import type { Kind, LiveReader } from '../../runtime/engine/types.ts';
 import { systemClock } from '../../runtime/process/clock.ts';
-import { createMetrics } from '../../runtime/process/metrics.ts';
 import { rowOf } from '../../runtime/workload/kinds.ts';
+import { isRunning } from '../../runtime/workload/pods.ts';
+import { selectorText } from '../../runtime/workload/selector.ts';
+import { connect, type ProviderCluster } from './connect.ts';
 import type { NamespaceView, PodEvent } from './sight.ts';
-
-/** The provider's settings that choose the cluster. */
-export interface ProviderCluster {
-  /** A path, or the text of a kubeconfig. */
-  readonly kubeconfig?: string | undefined;
-  readonly context?: string | undefined;
-  readonly cluster?: string | undefined;
-}
+import { providerReasons } from './verdict.ts';
 
 export interface NamespaceReader {
   /** The first call reads at once. Later ones return after the next change, or after a second. */
@@ -37,15 +28,7 @@ const events: Kind<PodEvent> = { apiVersion: 'v1', kind: 'Event', plural: 'event
 const eventsPeriodMs = 4_000;
 
 export async function openNamespace(cluster: ProviderCluster, namespace: string): Promise<NamespaceReader> {
-  const transport = createTransport({
-    connection: await connectionOf(cluster),
-    clock: systemClock,
-    metrics: createMetrics({ process: false }),
-    limiter: unlimited,
-    userAgent: 'rossoctl',
-    deadlineMs: 15_000,
-  });
-  const client = createClient(transport);
+  const client = await connect(cluster);
   const reader = liveReader(client);
   const watched = watchView(client, namespace);
   const eventsFor = eventsReader(reader, namespace);
@@ -58,11 +41,11 @@ export async function openNamespace(cluster: ProviderCluster, namespace: string)
       const view = await read.catch(ifForbidden(undefined));
       source = view === undefined || view.unread.length > 0 ? 'few rights' : 'watch';
       if (view === undefined || source === 'few rights') return withoutPods(reader, namespace);
-      return { ...view, hasPods: true, events: await eventsFor(view) };
+      return { ...view, hasPods: true, events: await eventsFor(view), ...(await keycloakOf(reader, view)) };
     },
     close: async () => {
       await watched.stop();
-      await transport.close();
+      await client.close();
     },
   };
 }
@@ -91,15 +74,15 @@ function eventsReader(reader: LiveReader, namespace: string): (view: ClusterView
   };
 }
 
-/** Chooses as the provider does: its own setting, then the shell's kubeconfig, then the account of the pod that it runs in. */
-function connectionOf({ kubeconfig = '', context, cluster }: ProviderCluster): Promise<Connection> {
-  const { KUBECONFIG, KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
-  if (kubeconfig !== '' && kubeconfig !== KUBECONFIG) {
-    const file = kubeconfig.replace(/^~(?=\/|$)/, homedir());
-    const source = existsSync(file) ? { path: file } : { text: kubeconfig };
-    return kubeconfigConnection({ ...source, context, cluster }, systemClock);
-  }
-  const hasFile = Boolean(KUBECONFIG) || existsSync(path.join(homedir(), '.kube', 'config'));
-  if (!hasFile && host && port) return Promise.resolve(inClusterConnection({ host, port }, systemClock));
-  return kubeconfigConnection({ context, cluster }, systemClock);
+/** After this long, the operator and the sidecars have tried a Keycloak again that was not there before. */
+const keycloakSettleMs = 60_000;
+
+/** Looks for the bundled Keycloak only while an agent has trouble with its identity provider. */
+async function keycloakOf(reader: LiveReader, { runtimes }: ClusterView): Promise<Partial<NamespaceView>> {
+  const conditions = runtimes.flatMap(({ status }) => status?.conditions ?? []);
+  if (!conditions.some(({ reason }) => providerReasons.has(reason))) return {};
+  const labels = selectorText({ matchLabels: keycloakPodLabels });
+  const pods = await reader.list(kinds.pod, { labels }).catch(ifForbidden([]));
+  const settledMs = systemClock.now().getTime() - keycloakSettleMs;
+  return { isKeycloakUp: pods.some((pod) => isRunning(pod) && (readyMsOf(pod) ?? Infinity) < settledMs) };
 }

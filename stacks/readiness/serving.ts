@@ -1,12 +1,15 @@
 /** Makes a Pulumi program wait for an agent that it has registered, and fails the update if the agent is broken. */
 
 import { setMaxListeners } from 'node:events';
-import { type CustomResource, log, Output, output, type Resource, runtime } from '@pulumi/pulumi';
+import { type CustomResource, type CustomTimeouts, log, type Output, type Resource, runtime } from '@pulumi/pulumi';
+import { parseDuration } from '../../runtime/encoding/duration.ts';
 import type { ObjectMeta } from '../../runtime/engine/types.ts';
 import { perRun } from '../per-run.ts';
+import { settled, valueOf } from '../settled.ts';
 import { updateFailure } from '../update-failure.ts';
-import type { ProviderCluster } from './namespace-reader.ts';
+import type { ProviderCluster } from './connect.ts';
 import type { Written } from './verdict.ts';
+import type { WaitOptions, WaitResult } from './waiting.ts';
 
 /** A Kubernetes object as a resource. Each of its inputs is also an output, with the value that the provider returned. */
 export type ObjectResource = CustomResource & { readonly metadata: Output<ObjectMeta | undefined> };
@@ -19,7 +22,8 @@ export interface RegisteredAgent {
 export interface ServingOptions {
   /** The component on whose row progress and warnings are shown. */
   readonly owner: Resource;
-  readonly timeoutsMs: { readonly create: number; readonly update: number };
+  readonly timeouts: CustomTimeouts;
+  readonly defaultTimeoutMs: number;
   readonly hasKeycloak: boolean;
   /** Secret values, which Kubernetes may quote in a message. */
   readonly secrets: readonly string[];
@@ -48,22 +52,50 @@ export function canReadCluster(nodeVersion: string = process.versions.node): boo
 
 /** Resolves when a call to the agent would work. Rejects if it is broken or takes too long. */
 export async function serving(agent: RegisteredAgent, options: ServingOptions): Promise<void> {
-  const { owner, timeoutsMs, hasKeycloak, secrets } = options;
-  const [own, ofWorkload] = await Promise.all([valueOf(agent.runtime.metadata), valueOf(agent.workload?.metadata)]);
-  const written = writtenOf(own);
+  const ofWorkload = await valueOf(agent.workload?.metadata);
+  const workload = writtenOf(ofWorkload);
+  if (agent.workload !== undefined && workload === undefined) return;
+  await waitFor(agent.runtime, options, async ({ namespace, name, written }, waitOptions) => {
+    // The HTTP client is large, and previews do not need it.
+    const { waitUntilServing } = await import('./agent-wait.ts');
+    const { hasKeycloak } = options;
+    return waitUntilServing({ namespace, name, runtime: written, workload, hasKeycloak }, waitOptions);
+  });
+}
+
+/** Resolves when the bundled Keycloak has prepared its realm. Rejects if it cannot start or takes too long. */
+export function keycloakServing(deployment: ObjectResource, options: ServingOptions): Promise<void> {
+  return waitFor(deployment, options, async ({ namespace }, waitOptions) => {
+    const { waitForKeycloak } = await import('./keycloak-wait.ts');
+    return waitForKeycloak(namespace, waitOptions);
+  });
+}
+
+interface Created {
+  readonly namespace: string;
+  readonly name: string;
+  readonly written: Written;
+}
+
+async function waitFor(
+  resource: ObjectResource,
+  { owner, timeouts, defaultTimeoutMs, secrets }: ServingOptions,
+  wait: (object: Created, options: WaitOptions) => Promise<WaitResult>,
+): Promise<void> {
+  const metadata = await valueOf(resource.metadata);
+  const written = writtenOf(metadata);
   // The provider only renders YAML, or `--target` has skipped the object.
-  if (written === undefined || (agent.workload !== undefined && ofWorkload?.uid === undefined)) return;
-  const { namespace = 'default', name = '', creationTimestamp = '' } = own ?? {};
+  if (written === undefined) return;
+  const { namespace = 'default', name = '', creationTimestamp = '' } = metadata ?? {};
   const { failing, beganMs } = runState();
+  // The API server's clock may be a little behind.
   const isNew = Date.parse(creationTimestamp) >= beganMs - 5_000;
   const shown = (line: string) => secrets.reduce((text, secret) => text.replaceAll(secret, '[secret]'), line);
-  // The HTTP client is large, and previews do not need it.
-  const { waitUntilServing } = await import('./wait.ts');
-  const result = await waitUntilServing(
-    { namespace, name, runtime: written, workload: writtenOf(ofWorkload), hasKeycloak },
+  const result = await wait(
+    { namespace, name, written },
     {
-      cluster: await clusterOf(agent.runtime),
-      timeoutMs: isNew ? timeoutsMs.create : timeoutsMs.update,
+      cluster: await clusterOf(resource),
+      timeoutMs: parseDuration((isNew ? timeouts.create : timeouts.update) ?? '') || defaultTimeoutMs,
       signal: failing.signal,
       report: (line) => void log.info(shown(line), owner, undefined, true),
     },
@@ -79,20 +111,14 @@ function writtenOf(metadata: ObjectMeta | undefined): Written | undefined {
   return metadata?.uid === undefined ? undefined : { uid: metadata.uid, generation: metadata.generation };
 }
 
-/** The value of an output during an update, in which every value becomes known. */
-export function valueOf<T>(value: Output<T> | undefined): Promise<T | undefined> {
-  return new Promise((resolve) => (value === undefined ? resolve(undefined) : void value.apply(resolve)));
-}
-
 /** A provider has its settings as outputs. The default provider takes them from the stack's configuration. */
-function clusterOf(resource: Resource): Promise<ProviderCluster> {
+async function clusterOf(resource: Resource): Promise<ProviderCluster> {
   const provider = resource.getProvider('kubernetes:core/v1:ConfigMap') as Record<string, unknown> | undefined;
   const config = runtime.allConfig();
-  const settings = ['kubeconfig', 'context', 'cluster'].map((key) => {
-    const value = provider === undefined ? config[`kubernetes:${key}`] : provider[key];
-    return [key, Output.isInstance(value) ? value.apply(textOf) : textOf(value)];
-  });
-  return valueOf(output(Object.fromEntries(settings))) as Promise<ProviderCluster>;
+  const settingOf = async (key: string) =>
+    textOf((await settled(provider === undefined ? config[`kubernetes:${key}`] : provider[key])).value);
+  const [kubeconfig, context, cluster] = await Promise.all(['kubeconfig', 'context', 'cluster'].map(settingOf));
+  return { kubeconfig, context, cluster };
 }
 
 /** A kubeconfig may also be given as an object. */

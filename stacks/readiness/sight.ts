@@ -22,9 +22,11 @@ export interface NamespaceView extends ClusterView {
   readonly hasPods: boolean;
   /** Read only while a pod is pending. */
   readonly events: readonly PodEvent[];
+  /** Whether the bundled Keycloak is known to have been ready for a while. */
+  readonly isKeycloakUp?: boolean;
 }
 
-export interface Sight {
+export interface Sight extends Pick<NamespaceView, 'events' | 'isKeycloakUp'> {
   readonly runtime: AgentRuntime;
   readonly workload: KubeObject | undefined;
   /** What `rossoctl status` lists for the agent, most severe first. */
@@ -33,7 +35,6 @@ export interface Sight {
   readonly pods: readonly Pod[] | undefined;
   /** The pods of earlier templates. */
   readonly replaced: readonly Pod[];
-  readonly events: readonly PodEvent[];
 }
 
 /** Returns a function that finds an agent by the name of its AgentRuntime. */
@@ -46,12 +47,12 @@ export function sightsOf(view: NamespaceView, now: Date): (name: string) => Sigh
     const runtime = runtimes.get(name);
     if (runtime === undefined) return undefined;
     const workload = workloads.get(`${runtime.spec.targetRef.kind}/${runtime.spec.targetRef.name}`);
-    const { events } = view;
+    const { events, isKeycloakUp = false } = view;
     if (!view.hasPods) return { runtime, workload, troubles: reported(runtime), pods: undefined, replaced: [], events };
     const running = (podsOf.get(runtime) ?? []).filter(isRunning);
     const pods = running.filter(isOfCurrentTemplate(workload, view.between));
     const replaced = running.filter((pod) => !pods.includes(pod));
-    return { runtime, workload, troubles: judge(runtime, []).troubles, pods, replaced, events };
+    return { runtime, workload, troubles: judge(runtime, []).troubles, pods, replaced, events, isKeycloakUp };
   };
 }
 

@@ -68,7 +68,8 @@ function missing(kind: string): Verdict {
 function withoutWorkload(agent: AwaitedAgent, { runtime, troubles }: Sight): Verdict {
   const { kind, name } = runtime.spec.targetRef;
   // Kubernetes may delete a Job that has ended.
-  if (agent.workload !== undefined) return kind === 'Job' ? { warnings: [] } : missing(kind);
+  if (kind === 'Job') return { warnings: [] };
+  if (agent.workload !== undefined) return missing(kind);
   const error = troubles.find(({ severity }) => severity === 'error');
   return error === undefined
     ? waiting(`${kind} ${name} does not exist yet.`)
@@ -139,7 +140,7 @@ function operatorsReadyMs({ status }: Sight['runtime']): number {
 }
 
 /** The reasons that an identity provider causes until it has started and its realm is prepared. */
-const providerReasons: ReadonlySet<string | undefined> = new Set([
+export const providerReasons: ReadonlySet<string | undefined> = new Set([
   'ProviderUnavailable',
   'LoginRefused',
   'RightMissing',
@@ -166,7 +167,8 @@ function faultsOf({ hasKeycloak }: AwaitedAgent, sight: Sight, now: Date): reado
     .filter(({ type }) => replaced.length === 0 || !ofRunningPods.has(type))
     .map((trouble) => ({ ...trouble, patienceMs: patienceOf(trouble) }));
   const faults = [...ofPods, ...others];
-  if (!hasKeycloak || !troubles.some(({ reason }) => providerReasons.has(reason))) return faults;
+  const mayBeStarting = hasKeycloak && sight.isKeycloakUp !== true;
+  if (!mayBeStarting || !troubles.some(({ reason }) => providerReasons.has(reason))) return faults;
   // Much else can fail only because Keycloak is not there yet.
   const isUnrelated = ({ reason }: Fault) => reason === 'ImagePullFailed' || reason === 'PodsRefused';
   return faults.map((fault) => (isUnrelated(fault) ? fault : { ...fault, patienceMs: keycloakStartMs }));

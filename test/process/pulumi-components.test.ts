@@ -7,7 +7,7 @@ import { CustomResource, isSecret, type Output, output, runtime, secret } from '
 import { App, Chart } from 'cdk8s';
 import * as constructs from '../../constructs/index.ts';
 import { Agent, Platform, Tool } from '../../pulumi/index.ts';
-import { settled } from '../../pulumi/inputs.ts';
+import { settled } from '../../stacks/settled.ts';
 import { manifestsOf } from '../../stacks/tree.ts';
 import {
   containerOf,
@@ -194,4 +194,16 @@ test('a stack of an earlier release still takes agents; one that exports the com
   );
   assert.match(run.warnings().join(), /An earlier release .* clientId have no value/);
   assert.equal(await valueOf(Platform.fromStack('platform/component').issuer), current.issuer);
+});
+
+test('the programs of the manual run', async (t) => {
+  const config = { 'team:registry': 'example.test/shop', 'team:image': image, 'team:openaiKey': 'k' };
+  const run = await start(t, { config });
+  const [shop, team] = [
+    await import('../../examples/component/shop/platform.ts'),
+    await import('../../examples/component/shop/team.ts'),
+  ];
+  const ids = await Promise.all([shop.clientId, team.clientId].map(valueOf));
+  assert.deepEqual(ids, ['system:serviceaccount:shop:weather', 'system:serviceaccount:team1:research']);
+  assert.equal(containerOf(run.of('Deployment', 'research')).env[1].value, 'http://search.team1.svc:8080');
 });

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { type Output, output, runtime, unknown } from '@pulumi/pulumi';
 import { Platform } from '../../pulumi/index.ts';
-import { settled } from '../../pulumi/inputs.ts';
 import { platformFacts } from '../../stacks/platform-facts.ts';
+import { settled } from '../../stacks/settled.ts';
 
 export type Json = ReturnType<typeof JSON.parse>;
 
@@ -21,10 +21,13 @@ const stacks: Readonly<Record<string, unknown>> = {
   }),
 };
 
+/** Resolves when the SDK has nothing left to send. Its types leave this function out. */
+export const quiet = (): Promise<void> => (runtime as Json).waitForRPCs();
+
 /** Starts a run of a program. Returns what it registers, with the requests as the engine would get them. */
 export async function start(t: TestContext, { preview = false, config = {} } = {}) {
   // The run before it may still be registering outputs.
-  await runtime.waitForRPCs();
+  await quiet();
   const warnings = t.mock.method(console, 'warn', () => {});
   const mocks: runtime.Mocks = {
     newResource: ({ name, inputs }) => ({

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { type Output, output, runtime, secret } from '@pulumi/pulumi';
+import { type Output, output, secret } from '@pulumi/pulumi';
 import { Agent, type AgentArgs, Platform, Tool } from '../../pulumi/index.ts';
-import { settled } from '../../pulumi/inputs.ts';
-import { digest, image, notYet, onDev, start } from './pulumi-mocks.ts';
+import { settled } from '../../stacks/settled.ts';
+import { digest, image, notYet, onDev, quiet, start } from './pulumi-mocks.ts';
 
 const atOnce: readonly (readonly [what: string, make: () => unknown, says: RegExp])[] = [
   ['an invalid prop', () => new Agent('a', { ...onDev(), port: 0 }), /^Agent a: \[team1\/a\] port: 0 is not allowed/],
@@ -61,7 +61,7 @@ async function failureOf(make: () => Output<unknown>): Promise<readonly string[]
   process.removeAllListeners('unhandledRejection').on('unhandledRejection', (error: Error) => errors.add(error));
   try {
     await assert.rejects(settled(make()));
-    await runtime.waitForRPCs();
+    await quiet();
     await new Promise(setImmediate);
     return [...errors].map(({ stack }) => stack ?? '');
   } finally {

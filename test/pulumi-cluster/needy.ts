@@ -25,7 +25,7 @@ async function programOf(node: LabNode, namespace: string, ...flags: readonly st
   const pulumi = await startProgram(source, dir, { KUBECONFIG: node.kubeconfig });
   return {
     /** Ends with the ready pods of this release. */
-    up: async (settings: { readonly release: string; readonly suspend: boolean }) => {
+    up: async (settings: { readonly release: string; readonly suspend: boolean; readonly gatesJob?: boolean }) => {
       const needy = { image: agentImage, namespace, providerVersion, ...settings };
       const ours = Object.entries(needy).map(([key, value]) => [`needy:${key}`, String(value)]);
       const config = { ...Object.fromEntries(ours), 'kubernetes:enableServerSideApply': 'true' };
@@ -46,7 +46,7 @@ async function programOf(node: LabNode, namespace: string, ...flags: readonly st
       const left = resources.filter((resource) => resource.namespace === namespace);
       assert.deepEqual(left.map(textOf), []);
     },
-    assertUnchanged: () => pulumi('preview', '--expect-no-changes'),
+    assertUnchanged: () => pulumi('preview', '--expect-no-changes', '--config', 'needy:gatesJob=true'),
   };
 }
 
@@ -78,8 +78,9 @@ export function testNeedyWorkloads(nodeOf: () => LabNode): void {
 
   test('one at a time: up, a new release, a Job, destroy', async () => {
     const program = await programOf(nodeOf(), 'one', '--parallel', '1');
-    await program.up({ release: 'first', suspend: true });
-    await program.up({ release: 'second', suspend: false });
+    // The Job is made as by a release without the scheduling gate. Gaining the gate must not replace it.
+    await program.up({ release: 'first', suspend: true, gatesJob: false });
+    await program.up({ release: 'second', suspend: false, gatesJob: false });
     const job = await nodeOf().client.get<Job>(kinds.job, { namespace: 'one', name: 'once' });
     assert.equal(job.status?.succeeded, 1, 'up ends when the Job has done its work');
     await program.assertUnchanged();

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Manifest } from '../../stacks/tree.ts';
-import { enrollingIn, waitConditions } from '../../stacks/wait-for.ts';
+import { ownWaitsIn, waitConditions } from '../../stacks/wait-for.ts';
 
 const exists = 'jsonpath={.metadata.uid}';
 const metadata = { namespace: 'team1', name: 'w' };
@@ -20,7 +20,7 @@ function runtimeOf({ apiVersion, kind }: Manifest): Manifest {
   return Object.assign({ apiVersion: 'agent.rossoctl.dev/v1alpha1', kind: 'AgentRuntime', metadata }, { spec });
 }
 
-const conditionIn = (app: readonly Manifest[], object: Manifest) => waitConditions(enrollingIn(app))(object);
+const conditionIn = (app: readonly Manifest[], object: Manifest) => waitConditions(ownWaitsIn(app))(object);
 
 for (const kind of ['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob']) {
   test(`an enrolled ${kind} only has to exist; the provider waits in its own way for one that nobody enrols`, () => {
@@ -35,7 +35,7 @@ for (const kind of ['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob'])
 test('a workload of the same name in another namespace is not the target', () => {
   const namesake = workload('Deployment', 'team2');
   const runtime = runtimeOf(namesake);
-  assert.deepEqual(enrollingIn([namesake, runtime]), [{ runtime, workload: undefined }]);
+  assert.deepEqual(ownWaitsIn([namesake, runtime]).agents, [{ runtime, workload: undefined }]);
 });
 
 const services: readonly (readonly [what: string, spec: object, condition: string | undefined, namespace?: string])[] =
@@ -58,10 +58,16 @@ for (const [what, spec, condition, namespace = 'team1'] of services) {
   });
 }
 
-test('Keycloak’s Service and claim only have to exist, and the provider waits for its pod', () => {
+test('Keycloak’s objects only have to exist, because the program waits for it', () => {
   const own = { namespace: 'rossoctl-system', name: 'k', labels: { 'app.kubernetes.io/name': 'rossoctl-keycloak' } };
-  const conditions = ['Service', 'PersistentVolumeClaim', 'Deployment'].map((kind) =>
-    conditionIn([], { apiVersion: 'v1', kind, metadata: own }),
+  const app = ['Service', 'PersistentVolumeClaim', 'Deployment'].map((kind) => ({
+    apiVersion: 'v1',
+    kind,
+    metadata: own,
+  }));
+  assert.deepEqual(
+    app.map((each) => conditionIn(app, each)),
+    [exists, exists, exists],
   );
-  assert.deepEqual(conditions, [exists, exists, undefined]);
+  assert.deepEqual(ownWaitsIn(app).keycloaks, [app[2]]);
 });

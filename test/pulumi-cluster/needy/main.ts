@@ -55,7 +55,11 @@ function job(chart: Chart): ApiObject {
 function others(chart: Chart): readonly Construct[] {
   return [
     new Agent(chart, 'idle', { ...props, replicas: 0 }),
-    new AgentRuntime(chart, 'once', { target: job(chart), type: 'agent' }),
+    new AgentRuntime(chart, 'once', {
+      target: job(chart),
+      type: 'agent',
+      schedulingGate: config.getBoolean('gatesJob') ?? true,
+    }),
   ];
 }
 

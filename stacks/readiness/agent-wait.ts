@@ -2,31 +2,18 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sentenceOf } from '../../runtime/process/errors.ts';
-import { type NamespaceReader, openNamespace, type ProviderCluster } from './namespace-reader.ts';
+import type { ProviderCluster } from './connect.ts';
+import { type NamespaceReader, openNamespace } from './namespace-reader.ts';
 import { follower } from './patience.ts';
 import { type Sight, sightsOf } from './sight.ts';
 import type { AwaitedAgent } from './verdict.ts';
-
-export interface WaitOptions {
-  readonly cluster: ProviderCluster;
-  readonly timeoutMs: number;
-  /** Ends the wait, which then rejects with the signal's reason. */
-  readonly signal: AbortSignal;
-  /** Receives what is awaited whenever that changes, and every half minute. */
-  readonly report: (line: string) => void;
-}
-
-/** Either the warnings about an agent that serves, or the sentence that says why it does not. */
-export type WaitResult = { readonly warnings: readonly string[] } | { readonly failure: string };
+import { isLasting, progressOf, unreadableResult, type WaitOptions, type WaitResult } from './waiting.ts';
 
 type Reading =
   | { readonly sightOf: (name: string) => Sight | undefined; readonly unread: readonly string[]; readonly now: Date }
   | { readonly problem: string };
 type Listener = (reading: Reading) => void;
 
-const reminderMs = 30_000;
-/** For how long the cluster may be unreadable. */
-const outageMs = 30_000;
 /** Node's timers hold no longer delay. */
 const longestMs = 2 ** 31 - 1;
 
@@ -39,11 +26,8 @@ export async function waitUntilServing(agent: AwaitedAgent, options: WaitOptions
   const { promise, resolve, reject } = Promise.withResolvers<WaitResult>();
   const began = new Date();
   const follow = follower(agent, began);
-  const unreadable = (problem: string) =>
-    resolve({
-      failure: `${label} was deployed, but its state cannot be read: ${problem}. Correct that, or set await to false to deploy without waiting.`,
-    });
-  let last = { why: 'The cluster has not answered yet.', atMs: began.getTime() };
+  const unreadable = (problem: string) => resolve(unreadableResult(label, problem));
+  const progress = progressOf(label, report);
   const stopListening = listen(cluster, namespace, (reading) => {
     if ('problem' in reading) return unreadable(reading.problem);
     const { sightOf, unread, now } = reading;
@@ -54,14 +38,9 @@ export async function waitUntilServing(agent: AwaitedAgent, options: WaitOptions
     if (outcome.state === 'serves') return resolve({ warnings: outcome.warnings.map((line) => `${label}: ${line}`) });
     const { why } = outcome;
     if (outcome.state === 'broken') return resolve({ failure: `${label} does not work: ${why}\n${more}` });
-    if (why === last.why && now.getTime() - last.atMs < reminderMs) return;
-    last = { why, atMs: now.getTime() };
-    report(`waiting for ${label} (${Math.round((last.atMs - began.getTime()) / 1000)} s): ${why}`);
+    progress.tell(why);
   });
-  const giveUp = () => {
-    const advice = 'If it only needs more time, raise timeout.';
-    resolve({ failure: `${label} is not ready after ${timeoutMs / 1000} s: ${last.why}\n${advice} ${more}` });
-  };
+  const giveUp = () => resolve({ failure: `${progress.timedOut(timeoutMs)} ${more}` });
   const timer = setTimeout(giveUp, Math.min(timeoutMs, longestMs));
   const abort = () => reject(signal.reason);
   signal.addEventListener('abort', abort);
@@ -109,7 +88,7 @@ async function readUntil(stopped: AbortSignal, opening: Promise<NamespaceReader>
   try {
     for (let readMs = Date.now(); !stopped.aborted; ) {
       const view = await Promise.race([reader.next(), whenStopped]).catch(async (error: unknown) => {
-        if (isRefusal(error) || Date.now() - readMs > outageMs) throw error;
+        if (isLasting(error, readMs)) throw error;
         await sleep(1_000);
       });
       if (view === undefined) continue;
@@ -120,9 +99,4 @@ async function readUntil(stopped: AbortSignal, opening: Promise<NamespaceReader>
   } finally {
     await reader.close();
   }
-}
-
-/** Asking again would not help. */
-function isRefusal(error: unknown): boolean {
-  return error instanceof Error && 'status' in error && (error.status === 403 || error.status === 404);
 }
