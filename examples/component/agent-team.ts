@@ -2,9 +2,9 @@
 
 import { all, ComponentResource, type ComponentResourceOptions, type Output } from '@pulumi/pulumi';
 import { ApiObject, App, Chart } from 'cdk8s';
-import { Agent, type AgentProps, RequireDigest } from 'rossoctl';
+import { Agent, type AgentProps, ExternalPlatform, RequireDigest } from 'rossoctl';
 import { KubernetesApp, type KubernetesAppArgs } from 'rossoctl/stacks/kubernetes-app';
-import type { PlatformFacts } from 'rossoctl/stacks/platform-facts';
+import { externalPlatformProps, type PlatformFacts } from 'rossoctl/stacks/platform-facts';
 
 /** The arguments of `AgentTeam`. */
 export interface AgentTeamArgs extends Omit<KubernetesAppArgs, 'app'> {
@@ -22,7 +22,7 @@ export interface AgentTeamArgs extends Omit<KubernetesAppArgs, 'app'> {
  * constructs refuse.
  */
 export class AgentTeam extends ComponentResource {
-  /** Agent → its in-cluster URL. Resolves once the agents are deployed. */
+  /** Agent → its in-cluster URL. Resolves once the agents serve. */
   readonly endpoints: Output<Readonly<Record<string, string>>>;
 
   constructor(team: string, args: AgentTeamArgs, opts: ComponentResourceOptions = {}) {
@@ -30,14 +30,16 @@ export class AgentTeam extends ComponentResource {
     const { platform, namespace, agents, ...treatment } = args;
     refuseUnwatched(platform, namespace);
     const app = new App();
+    new ExternalPlatform(app, 'platform', externalPlatformProps(platform));
     if (platform.requireImageDigest) app.with(new RequireDigest());
     const chart = new Chart(app, team, { namespace, disableResourceNameHashes: true });
-    for (const [name, props] of Object.entries(agents)) houseAgent(chart, name, { team, props });
-    const { urns } = new KubernetesApp(team, { app, injects: platform.injects, ...treatment }, { parent: this });
-    const endpoints = Object.entries(agents).map(([name, { port = 8080 }]) => [
+    // The operator of an earlier release does not remove the scheduling gate.
+    const schedulingGate = platform.removesGate === true;
+    const endpoints = Object.entries(agents).map(([name, props]) => [
       name,
-      `http://${name}.${namespace}.svc:${port}`,
+      houseAgent(chart, name, { team, props: { schedulingGate, ...props } }).url,
     ]);
+    const { urns } = new KubernetesApp(team, { app, ...treatment }, { parent: this });
     this.endpoints = all([...urns]).apply(() => Object.fromEntries(endpoints) as Readonly<Record<string, string>>);
     this.registerOutputs({ endpoints: this.endpoints });
   }
@@ -55,8 +57,8 @@ interface Member {
   readonly props: Omit<AgentProps, 'name' | 'namespace'>;
 }
 
-function houseAgent(chart: Chart, name: string, { team, props }: Member): void {
-  const { workload } = new Agent(chart, name, {
+function houseAgent(chart: Chart, name: string, { team, props }: Member): Agent {
+  const agent = new Agent(chart, name, {
     user: 1000,
     replicas: 2,
     enableServiceLinks: false,
@@ -71,5 +73,6 @@ function houseAgent(chart: Chart, name: string, { team, props }: Member): void {
     metadata: { name },
     spec: { maxUnavailable: 1, selector: { matchLabels: { 'app.kubernetes.io/name': name } } },
   });
-  disruption.addDependency(workload);
+  disruption.addDependency(agent.workload);
+  return agent;
 }

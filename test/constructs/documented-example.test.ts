@@ -33,6 +33,8 @@ test('every TypeScript snippet of a page is code that is compiled and run here',
     bodyShown('test/constructs/readme-example.ts'),
     // Run by the test of its page.
     shown('examples/first-agent/main.ts'),
+    // Run by the test of the Pulumi components.
+    ...['platform', 'team'].map((name) => shown(`examples/component/shop/${name}.ts`)),
     // Run by the tests of the recipes.
     ...['a2a-server', 'mcp-client', 'a2a-client'].map((name) => read(`examples/recipes/${name}.ts`)),
   ];
@@ -45,6 +47,7 @@ test('every TypeScript snippet of a page is code that is compiled and run here',
     'docs/calling-for-a-user.md',
     'docs/constructs.md',
     'docs/first-agent.md',
+    'docs/pulumi.md',
   ]);
   for (const { file, code } of found) {
     assert.ok(known.includes(code), `${file} shows other code than the files above:\n${code}`);
