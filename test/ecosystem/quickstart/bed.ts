@@ -43,6 +43,8 @@ export async function startNewcomer(source: string) {
       ...Object.fromEntries(inherited),
       ...registry.env,
       KUBECONFIG: node.kubeconfig,
+      // kubectl would remember the kinds of an earlier lab at the same address.
+      KUBECACHEDIR: path.join(node.folder, 'kubectl-cache'),
       PATH: [bin, ...outside].join(path.delimiter),
       npm_config_update_notifier: 'false',
     };

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { projectDir } from '../../lab/locations.ts';
+import { reportToStderr } from '../../lab/progress.ts';
 import { runCommand } from '../../lab/run-command.ts';
 import { provideStorage } from '../../lab/storage.ts';
 import { canRunNode } from '../../lab/up.ts';
@@ -30,14 +31,14 @@ describe('from an empty cluster with kubectl', { skip: !canRunNode() && 'a node 
     await user?.node.stop();
   });
 
-  test('one apply and call reach the agent', async (t) => {
+  test('one apply and call reach the agent', async () => {
     await user.run(commands.init);
     const apply = await user.run(commands.withoutPulumi);
     const call = await user.run(commands.call);
     assert.match(call.out, /^Hello, (?!stranger).+!\n$/);
     assert.doesNotMatch(apply.all, /warning/i);
     const keycloak = await keycloakStartSeconds(user.node);
-    t.diagnostic(
+    reportToStderr(
       `${apply.seconds + call.seconds} s from the build to the answer; Keycloak's first start took ${keycloak} s`,
     );
     await assertSoundInstall(user);

@@ -63,13 +63,17 @@ describe('from an empty cluster with Pulumi', { skip: !canRunNode() && 'a node n
     assert.doesNotMatch(await user.node.kubectl('get', 'namespaces,crds'), /rossoctl|agents/);
   });
 
-  test('up and call reach the agent', async (t) => {
+  test('up and call reach the agent', async () => {
     const up = await user.run(commands.pulumiUp);
     const call = await user.run(commands.call);
     assert.match(call.out, /^Hello, (?!stranger).+!\n$/);
-    assert.doesNotMatch(up.all, /warning: (?!using pulumi-\S+ from \$PATH)/);
+    // Pulumi remarks on the lab's own plugins.
+    const warnings = up.all.match(
+      /warning: (?!using pulumi-\S+ from \$PATH|resource plugin kubernetes is expected).*/g,
+    );
+    assert.equal(warnings, null);
     const keycloak = await keycloakStartSeconds(user.node);
-    t.diagnostic(
+    reportToStderr(
       `${up.seconds + call.seconds} s from pulumi up to the answer; Keycloak's first start took ${keycloak} s`,
     );
     await assertSoundInstall(user);
