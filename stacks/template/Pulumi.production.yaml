@@ -5,7 +5,9 @@ config:
     context: production
   rossoctl:platform:
     images: __PRODUCTION_IMAGES__
-    # Keycloak with your own PostgreSQL. Create the namespace rossoctl-system with both Secrets in it first.
+    # Create the namespace rossoctl-system yourself, with the two Secrets that Keycloak needs.
+    createNamespace: false
+    # Keycloak with your own PostgreSQL.
     keycloak:
       # Replace: the name under which people and pods reach Keycloak. Route it to the Service rossoctl-keycloak.
       hostname: login.example.com
