@@ -1,7 +1,7 @@
 /** Teams' stacks beside a platform's that tells them what it watches: refusals, the example of a component, a renaming, and the end. */
 
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Yaml } from 'cdk8s';
@@ -118,6 +118,31 @@ describe('the example of a component', () => {
     assert.deepEqual(await agentsIn('team2'), ['billing']);
     assert.match(out, /billing *: "http:\/\/billing\.team2\.svc:8080"/);
   });
+});
+
+test('a component keeps a secret out of the state and the workload, and a new one changes the pod template', async () => {
+  const { dir, kubeconfigPath } = bed.plane;
+  const [project, state] = [path.join(dir, 'components'), path.join(dir, 'pulumi-state')];
+  const env = { PULUMI_BACKEND_URL: `file://${state}`, KUBECONFIG: kubeconfigPath };
+  const pulumi = await startProgram(path.join(import.meta.dirname, 'components'), project, env);
+  const upWith = async (key: string) => {
+    writeFileSync(path.join(project, 'key.txt'), key);
+    const out = await pulumi('up', '--yes', '--skip-preview', '--diff');
+    const { data } = await bed.client.get(kinds.secret, { namespace: 'team1', name: 'keyed-secret-env' });
+    assert.deepEqual(data, { API_KEY: btoa(key) });
+    const deployment = await bed.client.get(kinds.deployment, { namespace: 'team1', name: 'keyed' });
+    const stored = globSync(path.join(state, '.pulumi/*/components/**/*.json')).map((file) =>
+      readFileSync(file, 'utf8'),
+    );
+    assert.match(stored.join(), /keyed-secret-env/);
+    for (const hidden of [key, btoa(key), 'hidden.test']) assert.ok(![out, ...stored].join().includes(hidden), hidden);
+    assert.ok(!JSON.stringify(deployment).includes(key));
+    return deployment;
+  };
+  const [first, second] = [await upWith('first-0a1b2c3d'), await upWith('second-4e5f6a7b')];
+  assert.equal(second.metadata.uid, first.metadata.uid);
+  assert.notDeepEqual(second.spec.template.metadata?.annotations, first.spec.template.metadata?.annotations);
+  await pulumi('destroy', '--yes', '--skip-preview');
 });
 
 test('a renamed agent is a new one and the old one gone, and nothing else', async () => {
