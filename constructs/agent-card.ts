@@ -9,11 +9,11 @@ import type { TargetRef } from '../runtime/api/target-ref.ts';
 import type { Violation } from '../runtime/config/violation.ts';
 import { AgentRuntime } from './agent-runtime.ts';
 import { refuseCollisions } from './collisions.ts';
+import { offerToPlatform } from './platform/carried-resources.ts';
 import type { ReadonlyDeep } from './props/readonly-deep.ts';
 import { defined, refuse } from './props/refusal.ts';
 import { targetedSchema, targetedViolations } from './props/targeted-props.ts';
 import { sameTarget, subjectOf } from './same-target.ts';
-import { offerToPlatform } from './platform/carried-resources.ts';
 import { namespaceFor, objectOf, protocolProblem, validateTarget, type WorkloadTarget } from './workload-target.ts';
 
 /** The spec of an AgentCard without its target. */

@@ -81,7 +81,8 @@ function withReferences(settings: Settings, references: PublishedImages): Settin
   };
 }
 
-function agentsWith({ images: _, ...section }: AgentsSettings, { programs }: PublishedImages): AgentsSettings {
+function agentsWith(settings: AgentsSettings, { programs }: PublishedImages): AgentsSettings {
+  const { images: _, ...section } = settings;
   const resolved = (members: AgentsSettings['agents'] = {}) =>
     Object.fromEntries(
       Object.entries(members).map(([name, { build, ...props }]) => {

@@ -52,7 +52,8 @@ export function carriedIn({ data = {} }: ConfigMap): Carried | { readonly proble
   const { key, mode: modeKey } = configMaps.carried;
   const [mode, resources] = [data[modeKey], parsed(data[key])];
   const remedy = 'Apply the synthesized manifests again.';
-  if (mode !== 'apply' && mode !== 'fallback') return { problem: `Key ${modeKey} must be apply or fallback. ${remedy}` };
+  if (mode !== 'apply' && mode !== 'fallback')
+    return { problem: `Key ${modeKey} must be apply or fallback. ${remedy}` };
   if (Array.isArray(resources) && resources.every(isCarriedResource)) return { mode, resources };
   return { problem: `Key ${key} must be a JSON list of AgentRuntimes and AgentCards with their namespaces. ${remedy}` };
 }
@@ -64,7 +65,11 @@ export function canBeCarried(object: unknown): object is CarriedResource['object
     ...['apiVersion', 'kind', 'name'].map((field) => member(object, 'spec', 'targetRef', field)),
   ];
   const isOurs = [kinds.agentRuntime, kinds.agentCard].some(({ kind }) => kind === member(object, 'kind'));
-  return isOurs && member(object, 'apiVersion') === apiVersion && texts.every((text) => typeof text === 'string' && text !== '');
+  return (
+    isOurs &&
+    member(object, 'apiVersion') === apiVersion &&
+    texts.every((text) => typeof text === 'string' && text !== '')
+  );
 }
 
 function isCarriedResource(value: unknown): value is CarriedResource {

@@ -66,7 +66,11 @@ export function createControllers(shared: Shared): readonly Controller[] {
     operatorNamespace: settings.namespace,
   };
   return [
-    createAgentRuntimeController({ ...enrolling, enrolsIstioAmbient: settings.enrolIstioAmbient, sidecars }) as Controller,
+    createAgentRuntimeController({
+      ...enrolling,
+      enrolsIstioAmbient: settings.enrolIstioAmbient,
+      sidecars,
+    }) as Controller,
     createGatedPodsController(enrolling) as Controller,
     clientRegistration(shared, sidecars) as Controller,
     createLastGoodController({ ...shared, operatorNamespace: settings.namespace }),

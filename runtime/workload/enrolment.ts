@@ -71,7 +71,10 @@ export function releaseEnrolment(workload: Workload, { removesGate = false } = {
   const body = {
     ...nested(['metadata', 'labels'], metadataLabels),
     ...nested(workload.row.templatePath, {
-      ...nested(['metadata'], { ...nested(['labels'], templateLabels), ...nested(['annotations'], templateAnnotations) }),
+      ...nested(['metadata'], {
+        ...nested(['labels'], templateLabels),
+        ...nested(['annotations'], templateAnnotations),
+      }),
       ...nested(['spec'], removesGate && mayTouchTemplate ? templateGateRemoval(workload) : {}),
     }),
   };

@@ -17,7 +17,7 @@ export async function exitCodeOf(given: Arguments, terminal: Terminal, work: () 
     return exitCodes.ok;
   } catch (error) {
     if (!(error instanceof Error) || [CliError, ...bugs].some((kind) => error instanceof kind)) throw error;
-    terminal.err(`rossoctl: ${error.message.split('\n').map((line) => plainText(line)).join('\n')}`);
+    for (const line of `rossoctl: ${error.message}`.split('\n')) terminal.err(plainText(line));
     return exitCodes.denied;
   }
 }

@@ -5,7 +5,14 @@ import { type AgentRuntime, agentTypes } from '../../api/agent-runtime.ts';
 import { annotations, labels } from '../../api/names.ts';
 import { mergePatched } from '../../encoding/merge-patch.ts';
 import type { AdmissionDecision, KubeObject } from '../../engine/types.ts';
-import { type Enrolment, enrolled, releaseEnrolment, statement, takesManagedBy, withoutTemplateGate } from '../../workload/enrolment.ts';
+import {
+  type Enrolment,
+  enrolled,
+  releaseEnrolment,
+  statement,
+  takesManagedBy,
+  withoutTemplateGate,
+} from '../../workload/enrolment.ts';
 import { hasGatedTemplate } from '../../workload/scheduling-gate.ts';
 import { type Workload, workloadOf } from '../../workload/workload.ts';
 import { wayAround } from './quarantine.ts';

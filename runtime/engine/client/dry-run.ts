@@ -21,7 +21,8 @@ export function dryRunOf(client: Pick<Client, 'create' | 'apply'>, signal?: Abor
       if (!(error instanceof ApiError)) throw error;
       const message = member(error.body, 'message');
       if (typeof message !== 'string') return { failure: `status ${error.status}` };
-      if (options !== undefined && message.includes('failed calling webhook')) return { refusal: message, isUnanswered: true };
+      if (options !== undefined && message.includes('failed calling webhook'))
+        return { refusal: message, isUnanswered: true };
       return isRefusal(error.status, message) ? { refusal: message } : { failure: message };
     }
   };

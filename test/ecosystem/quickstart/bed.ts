@@ -134,7 +134,7 @@ export async function assertSoundInstall({ run, node, registry }: Newcomer): Pro
   );
   const ours = images.filter((image) => !image?.includes('/keycloak/keycloak:'));
   assert.deepEqual(
-    [...new Set(ours.map((image) => image?.replace(/@sha256:[0-9a-f]{64}$/, '@DIGEST')))].sort(),
+    [...new Set(ours.map((image) => String(image).replace(/@sha256:[0-9a-f]{64}$/, '@DIGEST')))].sort(),
     ['hello', 'rossoctl-sidecar', 'rossoctl'].map((name) => `${registry}/team/${name}@DIGEST`),
   );
   const status = await run('npx rossoctl status -n agents --wait 2m');
