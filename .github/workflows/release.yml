@@ -115,12 +115,15 @@ jobs:
         with:
           node-version: ${{ env.NODE_VERSION }}
           package-manager-cache: false
-          registry-url: https://registry.npmjs.org
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: package
       - name: Publish the package
-        run: npm publish ./*.tgz --provenance --access public --tag "$DIST_TAG"
+        # Without a token, npm logs in as the package's trusted publisher.
+        run: |
+          registry=$(npm config get registry)
+          if [ -n "$NPM_TOKEN" ]; then npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"; fi
+          npm publish ./*.tgz --provenance --access public --tag "$DIST_TAG"
         env:
           DIST_TAG: ${{ contains(github.ref_name, '-') && 'next' || 'latest' }}
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
