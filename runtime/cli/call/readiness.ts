@@ -31,10 +31,12 @@ export function podHindrance({ troubles, pods }: AgentState): Hindrance | undefi
 export function agentHindrance(state: AgentState, runtime: AgentRuntime): Hindrance | undefined {
   const hasScope = runtime.status?.identity?.loginScope !== undefined;
   const { ready = 0, current, other } = state.pods;
-  const [first] = state.troubles.filter(({ severity }) => severity === 'error' || severity === 'waiting');
+  // Neither a wrong card nor earlier calls that failed keep this call from being made.
+  const troubles = state.troubles.filter(({ type }) => type !== 'Reachable' && type !== 'Calls');
+  const [first] = troubles.filter(({ severity }) => severity === 'error' || severity === 'waiting');
   // Pods without sidecars count only if that is intended.
   if (hasScope && ready > 0 && (current + other > 0 || first === undefined)) return undefined;
-  const error = state.troubles.find((trouble) => trouble.severity === 'error' && !isPassing(trouble));
+  const error = troubles.find((trouble) => trouble.severity === 'error' && !isPassing(trouble));
   if (error !== undefined) return { kind: 'doubtful', message: error.message };
   const unscoped = hasScope ? undefined : scopeHindrance(runtime);
   if (unscoped !== undefined) return unscoped;

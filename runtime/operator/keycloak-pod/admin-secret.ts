@@ -21,11 +21,11 @@ export async function ensureAdminSecret(context: Where & { readonly log: Log }):
   for (let attempt = 1; ; attempt += 1) {
     try {
       const added = await addMissingKeys(context);
-      if (added.length > 0) context.log.info('credentials are generated', { secret: name, keys: added });
+      if (added.length > 0) context.log.info('credentials are generated', { object: name, keys: added });
       return;
     } catch (error) {
       if (attempt === attempts) throw error;
-      context.log.warn('the Secret cannot be written yet', { secret: name, reason: sentenceOf(error) });
+      context.log.warn('the Secret cannot be written yet', { object: name, reason: sentenceOf(error) });
       await sleep(1_000);
     }
   }

@@ -40,6 +40,7 @@ export const echoProps = {
   command: ['node', '-e', echo],
   port: 8080,
   user: 1000,
+  protocols: [],
 };
 
 /** The platform with the agent `hello`, and whatever `more` adds to the agents' chart. */

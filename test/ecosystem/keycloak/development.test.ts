@@ -68,6 +68,8 @@ it('without a default StorageClass, call says what to set', async () => {
 
 it('call waits for the first start, and the agent gets a token that is for it alone', async (t) => {
   await provideStorage(bed.name);
+  // As the message advises: the scheduler may not look at the waiting pod again for five minutes.
+  await bed.kubectl('delete', 'pods', '-n', own, '-l', 'app.kubernetes.io/name=rossoctl-keycloak');
   const beganMs = Date.now();
   const { method, url, claims } = await bed.echoed(['hello', '--wait', '15m']);
   t.diagnostic(`first answer after ${Math.round((Date.now() - beganMs) / 1000)} s`);
@@ -77,12 +79,6 @@ it('call waits for the first start, and the agent gets a token that is for it al
     [platform.issuer, 'rossoctl-caller', 'system:serviceaccount:agents:hello'],
   );
   await eventually(async () => assert.equal(await leftovers(), ''));
-  if (process.env['SHOW'])
-    console.log(
-      await bed.kubectl('logs', '-n', own, 'deployment/rossoctl-keycloak', '--all-containers', '--timestamps'),
-      await bed.kubectl('logs', '-n', own, 'deployment/rossoctl-operator', '--tail=15'),
-      new Date(),
-    );
 });
 
 it('the generated password lets a person administer the realm, and is in no log', async () => {

@@ -85,6 +85,8 @@ it('two replicas start together on an empty database, and the operator registers
   });
   await eventually(async () =>
     assert.deepEqual((await clients()).trim().split('\n'), [
+      // Keycloak's own, in the realm master.
+      'rossoctl-realm',
       'rossoctl-realm-setup',
       'system:serviceaccount:agents:hello',
       'system:serviceaccount:blue-system:rossoctl-operator-blue',
