@@ -171,7 +171,11 @@ it('a deleted realm comes back with its clients, under the policy of a verified 
     networkPolicies: { enforce: true },
     config: { networkPolicy: { verifiedEgress: 'agents' } },
   } as const;
-  const settings = { ...compiledDefaults.networkPolicy, ...effectiveProps(props).config.networkPolicy };
+  const settings = {
+    ...compiledDefaults.networkPolicy,
+    ...effectiveProps(props).config.networkPolicy,
+    dns: compiledDefaults.networkPolicy.dns,
+  };
   const rules = permissiveRules({ operatorNamespace: own, settings, metricsPort: 15125 });
   const { spec } = await bed.client.get(kinds.deployment, { namespace, name: 'hello' });
   const policy = { podSelector: spec.selector, policyTypes: ['Ingress', 'Egress'], ...rules };

@@ -51,7 +51,7 @@ const pods = [
     metadata: { labels: { app: 'weather' } },
     spec: { containers: [{ name: 'a', ports: [{ name: 'web', containerPort: 3000 }] }] },
   },
-] as Pod[];
+] as unknown as Pod[];
 const service = (name: string, spec: object = {}): Service => ({
   apiVersion: 'v1',
   kind: 'Service',
