@@ -5,6 +5,7 @@ import {
   clientConditionTypes,
   conditionOf,
   type DesiredCondition,
+  passingClientReasons,
   quietClientWaitMs,
   runtimeCondition,
   stampConditions,
@@ -191,5 +192,9 @@ export function conditionEvents(
   const [old, now] = [before, after].map((all) => all.find(({ type }) => type === 'ClientRegistered'));
   if (now === undefined || now.reason === old?.reason || now.reason === 'RealmNotServed') return [];
   const { reason, message: note } = now;
-  return [{ type: reason === 'Registered' ? 'Normal' : 'Warning', reason, action: 'RegisterClient', note }];
+  // The first client of every new install waits for the identity provider to start.
+  const isAwaited = now.status === 'False' && passingClientReasons.includes(reason);
+  return [
+    { type: reason === 'Registered' || isAwaited ? 'Normal' : 'Warning', reason, action: 'RegisterClient', note },
+  ];
 }

@@ -18,7 +18,8 @@ export const oauthClientMeanings: ConditionMeanings<Reasons> = {
         'The provider calls itself something other than `identity.issuer`, so tokens are refused. Correct that setting, or start Keycloak with `--hostname` and `--hostname-backchannel-dynamic=true`.',
       RealmNotServed: 'No registrar serves this realm for this namespace. Add one, or create the client yourself.',
       ClientPending: 'The client waits for its turn, or the identity provider has asked the operator to slow down.',
-      ProviderUnavailable: 'The identity provider does not answer, or fails. The operator tries again by itself.',
+      ProviderUnavailable:
+        'The identity provider does not answer, or fails. The operator tries again by itself. Its event is a warning only if the client was registered before.',
       LoginRefused:
         "The operator cannot log in with the registrar's account. The message names the Secret or the right to correct.",
       RightMissing: "The registrar's service account lacks the role `manage-clients` of the client `realm-management`.",

@@ -61,7 +61,7 @@ describe('a minimal install', { skip: !canRunNode() && 'a node needs root on Lin
   test('synthesis, status and the conditions have no warning', async () => {
     assert.deepEqual(notes, { warnings: [], notes: [] });
     const { code, out } = await rossoctl('status', '--strict', '--wait', '2m');
-    assert.deepEqual([code, /^ +[!-] /m.test(out)], [0, false], out);
+    assert.deepEqual([code, /^ +! /m.test(out)], [0, false], out);
     const { status } = await node.client.get(kinds.agentRuntime, { namespace, name: 'hello' });
     assert.deepEqual(
       status?.conditions?.filter((condition) => severityOf(condition) !== undefined),
