@@ -1,6 +1,7 @@
 // Makes an empty lab ready for the README's three commands, and says which variables a shell needs for them.
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import { pulumiBinaries } from './binaries.ts';
 import { ensureBinaries, pathOf } from './build.ts';
 import { provideKeycloakImage } from './keycloak/image.ts';
 import { labDir, labKubeconfigPath } from './locations.ts';
@@ -49,7 +50,8 @@ function linkPrograms(lab: string, programs: Variables): string {
   return folder;
 }
 
-async function providePulumi(
+/** The folders for the PATH and the variables with which the lab's Pulumi deploys a project that `rossoctl init` made. */
+export async function providePulumi(
   lab: string,
   report: Report,
 ): Promise<{ folders: readonly string[]; variables: Variables }> {
@@ -58,5 +60,7 @@ async function providePulumi(
   // The first folder of its PATH holds the language host.
   const [languageHost = ''] = environment.PATH.split(delimiter);
   const variables = Object.fromEntries(Object.entries(environment).filter(([name]) => name.startsWith('PULUMI_')));
-  return { folders: [dirname(program), languageHost], variables };
+  // A provider on the PATH stands in for the release that the project's SDK would download.
+  const provider = pathOf(await ensureBinaries(pulumiBinaries, report), 'pulumi-resource-kubernetes');
+  return { folders: [dirname(program), dirname(provider), languageHost], variables };
 }

@@ -55,7 +55,7 @@ export async function startNewcomer(source: string) {
       return result;
     };
     await run(`npm init -y && npm install --no-audit --no-fund '${source}'`);
-    return { node, dir, bin, env, registry: registry.address, attempt, run };
+    return { node, env, registry: registry.address, attempt, run };
   });
 }
 

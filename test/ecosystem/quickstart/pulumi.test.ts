@@ -1,13 +1,10 @@
 /** The README's three commands with Pulumi, from the packed file to the first protected call, and then a change and the removal. */
 
 import assert from 'node:assert/strict';
-import { symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { pulumiBinaries } from '../../lab/binaries.ts';
-import { ensureBinaries, pathOf } from '../../lab/build.ts';
 import { reportToStderr } from '../../lab/progress.ts';
-import { pulumiIn } from '../../lab/pulumi/pulumi.ts';
+import { providePulumi } from '../../lab/ready.ts';
 import { provideStorage } from '../../lab/storage.ts';
 import { canRunNode } from '../../lab/up.ts';
 import { packed } from '../../support/packed.ts';
@@ -20,18 +17,10 @@ import {
   startNewcomer,
 } from './bed.ts';
 
-/** Puts the lab's Pulumi on the PATH. A provider there stands in for the release that the project's SDK would download. */
-async function installPulumi({ node, bin, env }: Newcomer): Promise<void> {
-  const binaries = await ensureBinaries(pulumiBinaries, reportToStderr);
-  for (const name of ['pulumi', 'pulumi-resource-kubernetes'] as const)
-    symlinkSync(pathOf(binaries, name), path.join(bin, name));
-  const { environment } = await pulumiIn(node.folder);
-  const [languageHost = ''] = environment.PATH.split(path.delimiter);
-  Object.assign(env, Object.fromEntries(Object.entries(environment).filter(([name]) => name.startsWith('PULUMI_'))), {
-    PATH: [languageHost, env['PATH']].join(path.delimiter),
-    PULUMI_SKIP_CONFIRMATIONS: 'true',
-    PULUMI_IGNORE_AMBIENT_PLUGINS: 'false',
-  });
+async function installPulumi({ node, env }: Newcomer): Promise<void> {
+  const { folders, variables } = await providePulumi(node.name, reportToStderr);
+  const PATH = [...folders, env['PATH']].join(path.delimiter);
+  Object.assign(env, variables, { PATH, PULUMI_SKIP_CONFIRMATIONS: 'true' });
 }
 
 describe('from an empty cluster with Pulumi', { skip: !canRunNode() && 'a node needs root on Linux' }, () => {
