@@ -53,7 +53,10 @@ function isObserved({ metadata: { generation }, status }: AgentRuntime): boolean
 }
 
 function unobserved(what: string): Trouble {
-  return { severity: 'waiting', message: `the operator has not looked at ${what} yet; is it running?` };
+  return {
+    severity: 'waiting',
+    message: `the operator has not looked at ${what} yet; if that lasts, check that it is running`,
+  };
 }
 
 /** Hides waiting conditions during a rollout and for a workload without pods, where they add nothing. */

@@ -82,8 +82,14 @@ export function explainedTroubles({ troubles, sidecar }: PodFacts): readonly Pod
 /** For a probe at the wrong port, the kubelet's event only says 503. */
 function withPorts(trouble: PodTrouble, sidecar: PodFacts['sidecar']): PodTrouble {
   if (trouble.isOfProbe !== true || sidecar?.kind !== 'reported' || sidecar.listening === undefined) return trouble;
-  const step = sidecar.listening.length === 0 ? `${listenEverywhere} ${trouble.step}` : trouble.step;
-  return { ...trouble, why: `${trouble.why}, and ${listensOn(sidecar.listening)}`, step };
+  const { listening } = sidecar;
+  const why = `${trouble.why}, and ${listensOn(listening)}`;
+  if (listening.length === 0) return { ...trouble, why, step: `${listenEverywhere} ${trouble.step}` };
+  const { ports = [], starting: _, ...rest } = trouble;
+  if (ports.length === 0 || ports.some((port) => listening.includes(port))) return { ...trouble, why };
+  // An application that listens elsewhere has probably started, so it gets no extra time for a slow start.
+  const step = `The container declares port ${ports.join(', ')}. If the application has started, correct that port, which is the setting port of an Agent or a Tool.`;
+  return { ...rest, why, step };
 }
 
 export const listenEverywhere =

@@ -44,7 +44,7 @@ export function withNewRoute(cause: string, call: OwnCall, route: RouteText): st
   if (where !== undefined) return withPaste(`${cause} Add this to ${where}:`, section);
   const configMap = `configmap rossoctl-defaults -n ${call.caller.metadata.namespace}`;
   return withPaste(
-    `${cause} Create the namespace's defaults with that route:`,
+    `${cause} If a stack or an app lists the namespace, add the route to its \`defaults\` there. Otherwise create the defaults with that route:`,
     `kubectl create ${configMap} --from-literal=${configMaps.namespaceDefaults.key}='${section}' && kubectl label ${configMap} ${labels.defaults}=true`,
   );
 }

@@ -14,6 +14,8 @@ export interface PodTrouble {
   readonly container?: string;
   /** A probe of that container fails. */
   readonly isOfProbe?: true;
+  /** The ports that the container of a failing probe declares, if it declares any. */
+  readonly ports?: readonly number[];
   /** It may only be a slow first start, which a startup probe limits or nothing does. */
   readonly starting?: 'startup-probe' | 'unlimited';
   /** Completes "Pod weather-1:". */
@@ -111,9 +113,11 @@ function notReady(container: ContainerStatus, pod: Pod): PodTrouble {
       : ({ starting: started === false && !isStep ? 'startup-probe' : 'unlimited' } as const);
   if (isStep) return { ...common, ...starting, what: `init container ${name} has not ended yet`, why: '', step: logs };
   const why = started === false ? 'its startup probe has not succeeded yet' : 'its readiness probe fails';
+  const { ports = [] } = pod.spec.containers.find((each) => each.name === name) ?? {};
   return {
     ...common,
     ...starting,
+    ...(ports.length > 0 && { ports: ports.map(({ containerPort }) => containerPort) }),
     what: `container ${name} runs and is not ready`,
     why,
     step: probes,
@@ -132,7 +136,10 @@ function ofWhole(pod: Pod): readonly PodTrouble[] {
   if (scheduled?.status !== 'True') {
     const why =
       scheduled === undefined ? 'no scheduler has looked at it' : messageTail(withoutCounts(scheduled.message ?? ''));
-    const step = 'Ask for less in the pod template, or add a node that fits.';
+    const step =
+      scheduled === undefined
+        ? 'That is usual for a moment; if it lasts, check the scheduler.'
+        : 'Ask for less in the pod template, or add a node that fits.';
     return [{ reason: 'NotScheduled', what: 'no node takes it', why, step, fromMs }];
   }
   if (stateOf('ContainersReady')?.status !== 'True') {

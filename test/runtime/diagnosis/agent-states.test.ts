@@ -170,7 +170,7 @@ test('status: an edit that the operator has not seen is not ok', () => {
   const [agent] = agentStates(view({ runtimes: [edited], pods: [healthy], workloads: [deployment(1)] }), now);
   assert.deepEqual(
     [agent?.state, agent?.troubles.map(({ message }) => message)],
-    ['waiting', ['the operator has not looked at its last change yet; is it running?']],
+    ['waiting', ['the operator has not looked at its last change yet; if that lasts, check that it is running']],
   );
 });
 

@@ -50,7 +50,7 @@ test('pods are counted by hash and uninjected ones named, each message once; err
     'team1      wrong  agent  Deployment/wrong  Error   False  0        0      0     -           error',
     '  ! Ready (ConfigInvalid): ConfigMap team1/defaults is wrong',
     'team1      new    agent  Deployment/new    -       -      0        0      0     -           waiting',
-    '  ! the operator has not looked at it yet; is it running?',
+    '  ! the operator has not looked at it yet; if that lasts, check that it is running',
     'team1      good   agent  Deployment/good   Active  True   1        1      0     -           ok',
     'What a reason means, and what to do: rossoctl help ConfigInvalid',
     '4 AgentRuntimes, 3 with trouble (2 in error, 1 waiting)',

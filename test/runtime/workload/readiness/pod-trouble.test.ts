@@ -92,7 +92,7 @@ expectTroubles([
     what: 'a scheduler that does not exist',
     status: { conditions: [] },
     says: [
-      'NotScheduled 60: no node takes it: no scheduler has looked at it. Ask for less in the pod template, or add a node that fits.',
+      'NotScheduled 60: no node takes it: no scheduler has looked at it. That is usual for a moment; if it lasts, check the scheduler.',
     ],
   },
   {
