@@ -2,7 +2,7 @@
 # Card signatures are verified and reported, but not enforced. SPIRE's namespace `spire` must exist.
 config:
   rossoctl:platform:
-    image: ghcr.io/rossoctl/rossoctl:0.1.0
+    image: registry.example/rossoctl:0.1.0
     mode: namespaced
     namespaces:
       - name: team1

@@ -2,7 +2,7 @@
 # agent's NetworkPolicy follows the verdict on its card. SPIRE publishes its bundle in namespace `spire`, which must exist.
 config:
   rossoctl:platform:
-    image: ghcr.io/rossoctl/rossoctl:0.1.0
+    image: registry.example/rossoctl:0.1.0
     replicas: 2
     requireNamespaceLabel: true
     namespaces:

@@ -1956,7 +1956,7 @@ spec:
                 fieldRef:
                   apiVersion: v1
                   fieldPath: status.podIP
-          image: ghcr.io/rossoctl/rossoctl:0.1.0
+          image: registry.example/rossoctl:0.1.0
           imagePullPolicy: IfNotPresent
           livenessProbe:
             failureThreshold: 4
