@@ -10,15 +10,9 @@ import {
   type AgentProps,
   Tool,
 } from '../constructs/index.ts';
+import { agentsLayerOf } from './agents-layer.ts';
 import { agentsViolations, externalPlatformProps, type PlatformFacts, platformFacts } from './platform-facts.ts';
-import {
-  type AgentsLayer,
-  agentsLayerOf,
-  type PlatformLayer,
-  refusedAgents,
-  type Settings,
-  SettingsError,
-} from './settings.ts';
+import { type AgentsLayer, type PlatformLayer, refusedAgents, type Settings, SettingsError } from './settings.ts';
 import { readFrom } from './tree.ts';
 
 /**

@@ -5,12 +5,13 @@ import path from 'node:path';
 import { configWithSidecar } from '../constructs/platform/images.ts';
 import { takeWarnings } from '../constructs/warnings.ts';
 import type { ImageSettings, PublishedImages, WantedImages } from '../images/publish.ts';
+import { agentsLayerOf } from './agents-layer.ts';
 import { buildApp } from './app.ts';
 import type { PlatformFacts } from './platform-facts.ts';
 import type { Project } from './project.ts';
-import { agentsLayerOf, buildsPlatform, refusedAgents, type Settings } from './settings.ts';
+import { refusedAgents, type Settings } from './settings.ts';
 import { workloadsIn } from './settings-rules.ts';
-import type { AgentsSettings } from './settings-schema.ts';
+import type { AgentsSettings, PlatformSettings } from './settings-schema.ts';
 import { objectsOf } from './tree.ts';
 
 export interface Builder {
@@ -40,6 +41,12 @@ export async function withBuiltImages(settings: Settings, { platform, project, b
   const wanted = { settings: destination, platform: isPlatformBuilt, programs, projectDir: dir };
   checkApp(withReferences(settings, standIns(wanted)), platform);
   return withReferences(settings, await build(wanted));
+}
+
+/** Whether the platform's images are built, because the settings say where to send them and do not name them all. */
+function buildsPlatform({ images, image, config }: PlatformSettings): boolean {
+  const { envoyProxy, proxyInit, sidecar } = config?.images ?? {};
+  return images !== undefined && [image, envoyProxy, proxyInit, sidecar].includes(undefined);
 }
 
 function destinationOf(settings: Settings): ImageSettings | undefined {

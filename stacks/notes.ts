@@ -2,8 +2,9 @@
 
 import type { App } from 'cdk8s';
 import { takeWarnings, warningText } from '../constructs/warnings.ts';
+import { agentsLayerOf } from './agents-layer.ts';
 import { type PlatformFacts, platformFacts } from './platform-facts.ts';
-import { agentsLayerOf, type Settings } from './settings.ts';
+import type { Settings } from './settings.ts';
 import { namespaceNote, warningsOf } from './warnings.ts';
 
 export interface Notes {

@@ -118,19 +118,6 @@ export function settingsOf(
   return { ...always, platform, ...(agentsKey in config ? { team } : {}) };
 }
 
-/** The agents of an environment as a layer of their own, also where they stand beside the platform. */
-export function agentsLayerOf(settings: Settings): AgentsLayer | undefined {
-  if (!('platform' in settings)) return settings;
-  const { platform: _, team, ...environment } = settings;
-  return team === undefined ? undefined : { ...environment, agents: team };
-}
-
-/** Whether the platform's images are built, because the settings say where to send them and do not name them all. */
-export function buildsPlatform({ images, image, config }: PlatformSettings): boolean {
-  const { envoyProxy, proxyInit, sidecar } = config?.images ?? {};
-  return images !== undefined && [image, envoyProxy, proxyInit, sidecar].includes(undefined);
-}
-
 /** Builds the error for violations whose paths are relative to the agents section. */
 export function refusedAgents(where: string, violations: readonly Violation[]): SettingsError {
   return refused(where, below(agentsPath, violations));
