@@ -16,7 +16,7 @@ const withoutTable: readonly string[] = ['PlatformProps', 'Treatment', 'Platform
 /** Documents `pulumi/index.ts`. Throws if a doc comment or an `@default` is missing. */
 export function componentsPage(exported: readonly Declaration[]): string {
   const declarations = exported
-    .map((each) => ({ ...each, members: each.members.filter(({ isFromConstruct }) => !isFromConstruct) }))
+    .map((each) => ({ ...each, members: ownMembers(each) }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const classes = declarations.filter(({ kind }) => kind === 'class');
   const interfaces = declarations.filter(({ kind, name }) => kind === 'interface' && !withoutTable.includes(name));
@@ -38,4 +38,11 @@ export function componentsPage(exported: readonly Declaration[]): string {
       others.map(({ name, text }) => `- \`${name}\`: ${text.replaceAll('\n', ' ')}`).join('\n'),
     ],
   });
+}
+
+/** The arguments come from several interfaces, so they have no order of their own. The required ones are listed first. */
+function ownMembers({ kind, members }: Declaration): Declaration['members'] {
+  const own = members.filter(({ isFromConstruct }) => !isFromConstruct);
+  if (kind !== 'interface') return own;
+  return own.sort((a, b) => Number(a.isOptional) - Number(b.isOptional) || (a.name < b.name ? -1 : 1));
 }
