@@ -29,7 +29,7 @@ export async function untilDoctorSays(
 export async function findsNewInstallSound(bed: NodeBed): Promise<void> {
   const sound =
     'crds operator-ready operator-health leader rights webhook-certificate webhook-reachable configuration clocks';
-  const unset = { issuer: 'warning', 'issuer-keys': 'unknown', collector: 'ok' };
+  const unset = { issuer: 'warning', 'issuer-keys': 'unknown', collector: 'warning' };
   await untilDoctorSays(bed, { ...Object.fromEntries(sound.split(' ').map((id) => [id, 'ok'])), ...unset }, 0);
 }
 
