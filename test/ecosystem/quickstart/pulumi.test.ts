@@ -56,11 +56,13 @@ describe('from an empty cluster with Pulumi', { skip: !canRunNode() && 'a node n
     const up = await user.run(commands.pulumiUp);
     const call = await user.run(commands.call);
     assert.match(call.out, /^Hello, (?!stranger).+!\n$/);
-    // Pulumi remarks on the lab's own plugins.
-    const warnings = up.all.match(
-      /warning: (?!using pulumi-\S+ from \$PATH|resource plugin kubernetes is expected).*/g,
+    // Pulumi remarks on the lab's own plugins, and its provider shows every Deployment that is starting as a warning.
+    const notOurs =
+      /using pulumi-\S+ from \$PATH|resource plugin kubernetes is expected|\[MinimumReplicasUnavailable\]/;
+    assert.deepEqual(
+      (up.all.match(/warning: .*/g) ?? []).filter((line) => !notOurs.test(line)),
+      [],
     );
-    assert.equal(warnings, null);
     const keycloak = await keycloakStartSeconds(user.node);
     reportToStderr(
       `${up.seconds + call.seconds} s from pulumi up to the answer; Keycloak's first start took ${keycloak} s`,
