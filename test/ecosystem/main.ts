@@ -10,7 +10,7 @@ import { createTally } from '../support/tally.ts';
 
 const usage = `usage: npm run test:ecosystem -- [FILE…]
 
-Runs rossoctl with agent frameworks and trace back ends, one test file at a time.
+Runs the README's first commands, and rossoctl with the bundled Keycloak, agent frameworks and trace back ends, one test file at a time.
 Needs root on Linux and Python 3.11 or newer. The first run installs the programs, which takes several minutes.
 `;
 
