@@ -8,6 +8,7 @@ groups:
         labels:
           severity: critical
           install: rossoctl-system
+          namespace: rossoctl-system
         annotations:
           summary: No replica of the operator answers Prometheus; without one, no agent pod can start.
           action: Run kubectl -n rossoctl-system describe pods.
@@ -17,6 +18,7 @@ groups:
         labels:
           severity: critical
           install: rossoctl-system
+          namespace: rossoctl-system
         annotations:
           summary: No replica of the operator holds the Lease, so no change and no quarantine takes effect.
           action: Run kubectl -n rossoctl-system describe lease rossoctl-operator.
@@ -26,6 +28,7 @@ groups:
         labels:
           severity: critical
           install: rossoctl-system
+          namespace: rossoctl-system
         annotations:
           summary: "{{ with $labels.name }}The webhook configuration {{ . }} is absent or wrong{{ else }}The API server cannot reach the webhooks{{ end }}."
           action: Run rossoctl doctor.
@@ -35,6 +38,7 @@ groups:
         labels:
           severity: critical
           install: rossoctl-system
+          namespace: rossoctl-system
         annotations:
           summary: The webhook {{ $labels.webhook }} fails to decide.
           action: Search the operator's log for "admission review failed".
@@ -44,6 +48,7 @@ groups:
         labels:
           severity: warning
           install: rossoctl-system
+          namespace: rossoctl-system
         annotations:
           summary: The webhooks' certificate ends in {{ $value | humanizeDuration }}.
           action: Run rossoctl doctor.
@@ -53,6 +58,7 @@ groups:
         labels:
           severity: warning
           install: rossoctl-system
+          namespace: rossoctl-system
         annotations:
           summary: "{{ with $labels.file }}The file {{ . }} is invalid{{ else }}The configuration of {{ $value }} pods is held back{{ end }}; the last good one stays in force."
           action: Run rossoctl status -A.
@@ -62,6 +68,7 @@ groups:
         labels:
           severity: warning
           install: rossoctl-system
+          namespace: rossoctl-system
         annotations:
           summary: "{{ $labels.kind }} {{ $labels.name }} is absent, outdated or left by another install."
           action: Run rossoctl doctor.
@@ -71,6 +78,7 @@ groups:
         labels:
           severity: warning
           install: rossoctl-system
+          namespace: rossoctl-system
         annotations:
           summary: "{{ $value }} AgentRuntimes are in phase Error."
           action: Run rossoctl status -A.
@@ -89,6 +97,7 @@ groups:
         labels:
           severity: warning
           install: rossoctl-system
+          namespace: rossoctl-system
         annotations:
           summary: "{{ $value }} workloads wait for a restart, and the queue does not move."
           action: Check rollout.paused in the platform configuration.
@@ -98,6 +107,7 @@ groups:
         labels:
           severity: critical
           install: rossoctl-system
+          namespace: rossoctl-system
         annotations:
           summary: "Changes do not take effect in {{ $value }} pods: {{ $labels.state }}."
           action: Run rossoctl proxy-status -A.
@@ -107,6 +117,7 @@ groups:
         labels:
           severity: warning
           install: rossoctl-system
+          namespace: rossoctl-system
         annotations:
           summary: The operator cannot register OAuth clients in {{ $labels.realm }}.
           action: Read the condition ClientRegistered of the AgentRuntimes.

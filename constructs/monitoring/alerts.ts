@@ -12,6 +12,8 @@ export interface Alert {
   readonly summary: string;
   /** The first thing to do. */
   readonly action: string;
+  /** For an alert of the operator: `expr` gives the label `namespace` of an agent, which is kept. */
+  readonly isOfAgent?: true;
 }
 
 const own = 'install="$install"';
@@ -91,6 +93,7 @@ export const operatorAlerts: readonly Alert[] = [
     severity: 'warning',
     summary: '{{ $value }} pods of {{ $labels.namespace }}/{{ $labels.agentruntime }} take calls without a token.',
     action: 'Run rossoctl status -n {{ $labels.namespace }}, and restart the pods.',
+    isOfAgent: true,
   },
   {
     name: 'RolloutStuck',

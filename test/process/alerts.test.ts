@@ -24,7 +24,9 @@ function bothWays({ alert, fires, quiet, labels = {}, summary, minute = 35 }: Ca
     /\{\{ \$labels\.(\w+) \}\}/g,
     (_, name: string) => labels[name] ?? '',
   );
-  const firing = { exp_labels: { ...rule.labels, ...labels }, exp_annotations: { summary, action } };
+  // An AlertmanagerConfig gets only the alerts of its own namespace, so one that names no agent's must name the operator's.
+  const all = { severity: rule.labels.severity, install: 'rossoctl-system', namespace: 'rossoctl-system', ...labels };
+  const firing = { exp_labels: all, exp_annotations: { summary, action } };
   const run = (own: Inputs, other: Inputs, expected: readonly object[]) => ({
     interval: '1m',
     input_series: [...seriesOf('rossoctl-system', own), ...seriesOf('other', other)],
