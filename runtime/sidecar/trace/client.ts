@@ -1,9 +1,10 @@
 /** The only file that uses OpenTelemetry's SDK: its batches, and OTLP by gRPC or HTTP. */
 
-import { type HrTime, SpanKind, SpanStatusCode, TraceFlags } from '@opentelemetry/api';
+import { DiagLogLevel, diag, type HrTime, SpanKind, SpanStatusCode, TraceFlags } from '@opentelemetry/api';
 import { ExportResultCode } from '@opentelemetry/core';
 import { type Resource, resourceFromAttributes } from '@opentelemetry/resources';
 import { BatchSpanProcessor, type ReadableSpan, type SpanExporter } from '@opentelemetry/sdk-trace';
+import { member } from '../../encoding/json.ts';
 import { type Attributes, schemaUrl } from './attributes.ts';
 import type { Span } from './span.ts';
 import type { SpanContext } from './traceparent.ts';
@@ -17,7 +18,13 @@ export interface ClientOptions {
   /** Default: a batch every 2 s, and the SDK's 10 s for its export. */
   readonly timing?: { readonly everyMs: number; readonly withinMs: number };
   /** Every span that was added is told once. */
-  readonly onExported: (spans: number, error: Error | undefined) => void;
+  readonly onExported: (spans: number, error: Error | undefined, partial?: PartialSuccess) => void;
+}
+
+/** What a collector says beside its success. A message without rejected spans is a warning. */
+export interface PartialSuccess {
+  readonly rejected: number;
+  readonly message: string;
 }
 
 export interface Client {
@@ -31,6 +38,23 @@ export interface Client {
 /** Encoding holds up every call. The SDK's default of 512 would do so for milliseconds. */
 const batchSize = 64;
 
+/** The SDK reports a partial success only to its diagnostic log, immediately before it calls back with the export's result. */
+let lastPartial: PartialSuccess | undefined;
+
+function notePartialSuccess(text: string, json?: unknown): void {
+  if (!text.includes('Partial Success') || typeof json !== 'string') return;
+  const answer: unknown = JSON.parse(json);
+  const [rejected, message] = [member(answer, 'rejectedSpans'), member(answer, 'errorMessage')];
+  lastPartial = { rejected: Number(rejected ?? 0), message: typeof message === 'string' ? message : '' };
+}
+
+const ignore = (): undefined => undefined;
+
+diag.setLogger(
+  { warn: notePartialSuccess, error: ignore, info: ignore, debug: ignore, verbose: ignore },
+  DiagLogLevel.WARN,
+);
+
 export async function openClient(options: ClientOptions): Promise<Client> {
   const { onExported, timing } = options;
   const otlp = await exporterOf(options);
@@ -40,7 +64,9 @@ export async function openClient(options: ClientOptions): Promise<Client> {
     export: (spans, done) => {
       const tell: typeof done = (result) => {
         const isTaken = result.code === ExportResultCode.SUCCESS;
-        onExported(spans.length, isTaken ? undefined : (result.error ?? new Error('the export failed')));
+        const partial = lastPartial;
+        lastPartial = undefined;
+        onExported(spans.length, isTaken ? undefined : (result.error ?? new Error('the export failed')), partial);
         done(result);
       };
       if (isAbandoned) tell({ code: ExportResultCode.FAILED });
@@ -70,8 +96,6 @@ export async function openClient(options: ClientOptions): Promise<Client> {
     },
   };
 }
-
-const ignore = (): undefined => undefined;
 
 async function exporterOf({ endpoint, protocol, timing }: ClientOptions): Promise<SpanExporter> {
   const timeoutMillis = timing?.withinMs;

@@ -6,7 +6,7 @@ import type { Clock } from '../../process/clock.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Log } from '../../process/types.ts';
 import type { FindAddresses } from '../outbound/find.ts';
-import type { Client, ClientOptions } from './client.ts';
+import type { Client, ClientOptions, PartialSuccess } from './client.ts';
 import type { Span } from './span.ts';
 
 export const spanResults = ['exported', 'dropped', 'failed', 'no-collector'] as const;
@@ -32,6 +32,7 @@ export interface Export {
 
 const maxWaiting = 1_024;
 const failuresBeforePause = 3;
+const partialLogEveryMs = 300_000;
 const pauses: BackOff = { baseMs: 30_000, capMs: 300_000, jitter: 0.1 };
 
 export function startExport(options: ExportOptions): Export {
@@ -48,6 +49,7 @@ export function startExport(options: ExportOptions): Export {
   /** Both since the last success. */
   const trouble = { failures: 0, pauses: 0 };
   let paused: { readonly why: Failure; readonly untilMs: number } | undefined;
+  let partialLoggedAtMs = Number.NEGATIVE_INFINITY;
   const pausedFor = () => (paused !== undefined && clock.monotonicMs() < paused.untilMs ? paused.why : undefined);
 
   function settle(result: SpanResult, spans: number): void {
@@ -65,8 +67,21 @@ export function startExport(options: ExportOptions): Export {
     client = undefined;
   }
 
-  function onExported(spans: number, error: Error | undefined): void {
-    settle(error === undefined ? 'exported' : 'failed', spans);
+  /** Returns how many of the spans were rejected. That begins no pause, since the collector may well take the next ones. */
+  function notePartial(spans: number, { rejected, message }: PartialSuccess): number {
+    const failed = Math.min(Math.max(rejected, 0), spans);
+    if ((failed > 0 || message !== '') && clock.monotonicMs() - partialLoggedAtMs >= partialLogEveryMs) {
+      partialLoggedAtMs = clock.monotonicMs();
+      const what = failed > 0 ? 'the collector rejects spans' : 'the collector takes spans with a warning';
+      log.warn(what, { collector, sent: spans, rejected: failed, reason: message });
+    }
+    return failed;
+  }
+
+  function onExported(spans: number, error: Error | undefined, partial?: PartialSuccess): void {
+    const rejected = partial === undefined ? 0 : notePartial(spans, partial);
+    settle('failed', rejected);
+    settle(error === undefined ? 'exported' : 'failed', spans - rejected);
     if (client === undefined) return;
     if (error === undefined) {
       if (trouble.pauses > 0) log.info('the collector takes spans again', { collector });
