@@ -88,6 +88,7 @@ export const agentRuntimeReasons = {
     'CrashLooping',
     'NotScheduled',
     'NotReady',
+    'WrongPort',
     'PodsRefused',
     'RolloutStalled',
   ],

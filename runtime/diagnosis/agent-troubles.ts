@@ -87,6 +87,8 @@ function podTrouble(seen: Seen, conditions: readonly Condition[]): readonly Trou
   const found = worstOfPods(seen.pods, seen.now);
   if (found === undefined) return [];
   const { reason } = found.trouble;
+  // That condition has a line of its own, which says more about the same probe.
+  if (reason === 'NotReady' && conditions.some((condition) => condition.reason === 'WrongPort')) return [];
   const reported = conditions.find((condition) => isOfPods(condition) && condition.status === 'False');
   if (reported?.reason === reason) return troubleOf(reported, seen);
   const since = reported && { since: reported.lastTransitionTime };
@@ -95,7 +97,7 @@ function podTrouble(seen: Seen, conditions: readonly Condition[]): readonly Trou
 
 /** Reads pod rejections from the workload, because an operator that is down cannot report that it causes them. */
 function rolling({ runtime, refusal }: Seen, conditions: readonly Condition[]): readonly Trouble[] {
-  if (conditions.some(({ reason }) => reason === 'PodsRefused')) return [];
+  if (conditions.some(({ reason }) => reason === 'PodsRefused' || reason === 'WrongPort')) return [];
   const { kind, name } = runtime.spec.targetRef;
   const type = 'PodsReady';
   if (refusal !== undefined) {

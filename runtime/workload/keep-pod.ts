@@ -83,8 +83,9 @@ function keepVariables(env: Container['env'], names: readonly string[]): Pick<Co
 /** Only native sidecars keep their ports. Other init containers have exited when the pod is ready. */
 function keepInitContainer(container: Container, hasSettings: boolean): Container {
   const { name, restartPolicy } = container;
-  const kept = restartPolicy === 'Always' ? keepContainer(container, hasSettings) : { name };
-  return kept.ports === undefined ? kept : { ...kept, restartPolicy };
+  if (restartPolicy !== 'Always') return { name };
+  const kept = keepContainer(container, hasSettings);
+  return kept.ports === undefined && ourContainers.has(name) ? kept : { ...kept, restartPolicy };
 }
 
 function keepPort({ name, containerPort }: ContainerPort): ContainerPort {

@@ -30,7 +30,15 @@ export function podFaults(sight: Sight, now: Date): readonly Fault[] {
       return patienceMs === undefined ? [] : [faultOf(sight, pod, { ...trouble, why }, patienceMs)];
     });
   });
-  return [...faults, ...stuckPods(sight)];
+  return [...faults, ...wrongPort(sight), ...stuckPods(sight)];
+}
+
+/** Only the operator knows the ports on which a pod listens. It may still report a pod that this update replaces. */
+function wrongPort({ troubles, pods = [] }: Sight): readonly Fault[] {
+  const unready = pods.filter((pod) => troublesOf(pod).length > 0).map(({ metadata }) => metadata.name);
+  return troubles
+    .filter(({ reason, message }) => reason === 'WrongPort' && unready.some((name) => message.includes(` ${name}:`)))
+    .map((trouble) => ({ ...trouble, patienceMs: 10_000 }));
 }
 
 /** The operator's sentence about the same pod is preferred, as in `rossoctl status`, because it has the sidecar's report. */

@@ -163,14 +163,15 @@ function faultsOf({ hasKeycloak }: AwaitedAgent, sight: Sight, now: Date): reado
   const ofPods = podFaults(sight, now);
   const others = troubles
     .filter(({ severity, reason }) => severity === 'error' || reason === 'ProviderUnavailable')
-    .filter((trouble) => pods === undefined || !isOfPod(trouble))
+    .filter((trouble) => pods === undefined || !(isOfPod(trouble) || trouble.reason === 'WrongPort'))
     .filter(({ type }) => replaced.length === 0 || !ofRunningPods.has(type))
     .map((trouble) => ({ ...trouble, patienceMs: patienceOf(trouble) }));
   const faults = [...ofPods, ...others];
   const mayBeStarting = hasKeycloak && sight.isKeycloakUp !== true;
   if (!mayBeStarting || !troubles.some(({ reason }) => providerReasons.has(reason))) return faults;
   // Much else can fail only because Keycloak is not there yet.
-  const isUnrelated = ({ reason }: Fault) => reason === 'ImagePullFailed' || reason === 'PodsRefused';
+  const isUnrelated = ({ reason }: Fault) =>
+    reason === 'ImagePullFailed' || reason === 'PodsRefused' || reason === 'WrongPort';
   return faults.map((fault) => (isUnrelated(fault) ? fault : { ...fault, patienceMs: keycloakStartMs }));
 }
 

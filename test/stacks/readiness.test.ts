@@ -128,6 +128,8 @@ const job = (type: string) => ({
   kind: 'Job',
   status: { conditions: [{ type, status: 'True', message: 'Limit reached' }] },
 });
+const starting = { started: false, state: { running: { startedAt: at(0).toISOString() } } };
+const wrongPortOf = (name: string) => ({ ...condition('PodsReady', 'False', 'WrongPort'), message: `Pod ${name}: …` });
 const old = { revision: 1, createdAt: -100 };
 
 const rows: readonly (readonly [what: string, scene: Scene, outcome: RegExp])[] = [
@@ -209,6 +211,16 @@ const rows: readonly (readonly [what: string, scene: Scene, outcome: RegExp])[] 
         condition('ClientRegistered', 'True', 'Registered'),
       ],
     },
+    /^waiting at 600/,
+  ],
+  [
+    'an application that listens on another port',
+    { pods: [pod(starting)], conditions: [wrongPortOf('w-2-a')] },
+    /^broken at 10: PodsReady \(WrongPort\): Pod w-2-a/,
+  ],
+  [
+    'a wrong port in the pod that the update replaces',
+    { pods: [pod(starting), pod(starting, old)], conditions: [wrongPortOf('w-1-a')] },
     /^waiting at 600/,
   ],
   ['a closed port', { conditions: [condition('ServiceReady', 'False', 'PortClosed')] }, /^broken at 35: ServiceReady/],

@@ -79,7 +79,10 @@ function readyState(input: ReadinessInput, first: Troubled | undefined): Desired
   const { obstacle, previous, workload, pods, counts } = input;
   const { kind, name } = workload.ref;
   if (obstacle !== undefined) return blockedBy(type, obstacle);
-  if (first !== undefined) return condition('False', first.trouble.reason, sentence(first, previous));
+  if (first !== undefined) {
+    const reason = first.trouble.isWrongPort === true ? 'WrongPort' : first.trouble.reason;
+    return condition('False', reason, sentence(first, previous));
+  }
   // `AllReady` is not newly reported in the middle of a rollout.
   const isSettled = workload.rollout === 'finished' || counts.wanted === 0;
   if (isSettled && counts.ready >= counts.wanted && pods.every(isReady)) {

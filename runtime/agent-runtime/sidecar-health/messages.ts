@@ -85,12 +85,18 @@ function withPorts(trouble: PodTrouble, sidecar: PodFacts['sidecar']): PodTroubl
   const { listening } = sidecar;
   const why = `${trouble.why}, and ${listensOn(listening)}`;
   if (listening.length === 0) return { ...trouble, why, step: `${listenEverywhere} ${trouble.step}` };
-  const { ports = [], starting: _, ...rest } = trouble;
-  if (ports.length === 0 || ports.some((port) => listening.includes(port))) return { ...trouble, why };
+  const { application: { ports = [], startedMs = 0 } = {}, starting: _, ...rest } = trouble;
+  const own = listening.filter((port) => !ztunnelPorts.includes(port));
+  if (ports.length === 0 || own.length === 0 || ports.some((port) => own.includes(port))) return { ...trouble, why };
   // An application that listens elsewhere has probably started, so it gets no extra time for a slow start.
-  const step = `The container declares port ${ports.join(', ')}. If the application has started, correct that port, which is the setting port of an Agent or a Tool.`;
-  return { ...rest, why, step };
+  const step = `The container declares port ${ports.join(', ')}. Correct that number ("port" of an Agent or a Tool). If the application opens that port later, declare its other ports too.`;
+  return { ...rest, why, step, isWrongPort: true, fromMs: Math.min(rest.fromMs, startedMs + otherPortMs) };
 }
+
+/** Istio's node proxy listens on these inside every pod of an ambient mesh. */
+const ztunnelPorts: readonly number[] = [15001, 15006, 15008];
+/** An application has this long to open its declared port if it opens another one first. */
+const otherPortMs = 20_000;
 
 export const listenEverywhere =
   'If the application has started, make it listen on 0.0.0.0 instead of 127.0.0.1 or localhost.';

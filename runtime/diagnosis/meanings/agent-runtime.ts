@@ -116,6 +116,8 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
         'No node has taken a pod for a minute. Ask for less in `resources.requests`, correct `nodeSelector` or tolerations, or add a node.',
       NotReady:
         'A container runs, and its probe has failed for a minute after the start, or for ten seconds later on. Or all its containers are ready and the pod is not: its node does not answer, or a readiness gate waits.',
+      WrongPort:
+        'The pod’s only application container has run for 20 seconds, its probe fails, and it listens only on ports that it does not declare. Correct the port. If the application is slow and opens another port first, declare that one too.',
       PodsRefused: podsRefused,
       RolloutStalled: rolloutStalled,
     },

@@ -1,7 +1,7 @@
 /** Explains from a pod's status why it is not ready, and what to do next. */
 
 import type { ContainerStatus, Pod } from '../../api/kubernetes.ts';
-import { protectionGate } from '../../api/names.ts';
+import { containers, protectionGate } from '../../api/names.ts';
 import { isGated } from '../scheduling-gate.ts';
 import { crashOf, messageTail, settingOf } from './crash.ts';
 
@@ -14,8 +14,10 @@ export interface PodTrouble {
   readonly container?: string;
   /** A probe of that container fails. */
   readonly isOfProbe?: true;
-  /** The ports that the container of a failing probe declares, if it declares any. */
-  readonly ports?: readonly number[];
+  /** Present if the probe is that of the pod's only application container, so that every open port belongs to it. */
+  readonly application?: { readonly ports: readonly number[]; readonly startedMs: number };
+  /** The application listens only on ports that its container does not declare. */
+  readonly isWrongPort?: true;
   /** It may only be a slow first start, which a startup probe limits or nothing does. */
   readonly starting?: 'startup-probe' | 'unlimited';
   /** Completes "Pod weather-1:". */
@@ -113,16 +115,25 @@ function notReady(container: ContainerStatus, pod: Pod): PodTrouble {
       : ({ starting: started === false && !isStep ? 'startup-probe' : 'unlimited' } as const);
   if (isStep) return { ...common, ...starting, what: `init container ${name} has not ended yet`, why: '', step: logs };
   const why = started === false ? 'its startup probe has not succeeded yet' : 'its readiness probe fails';
-  const { ports = [] } = pod.spec.containers.find((each) => each.name === name) ?? {};
   return {
     ...common,
     ...starting,
-    ...(ports.length > 0 && { ports: ports.map(({ containerPort }) => containerPort) }),
+    ...asOnlyApplication(container, pod),
     what: `container ${name} runs and is not ready`,
     why,
     step: probes,
     isOfProbe: true,
   };
+}
+
+const injected: ReadonlySet<string> = new Set(Object.values(containers));
+
+function asOnlyApplication({ name, state }: ContainerStatus, { spec }: Pod): Pick<PodTrouble, 'application'> {
+  const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
+  const [only, ...others] = [...sidecars, ...spec.containers].filter((each) => !injected.has(each.name));
+  if (only?.name !== name || only.ports === undefined || others.length > 0) return {};
+  const ports = only.ports.map(({ containerPort }) => containerPort);
+  return { application: { ports, startedMs: Date.parse(state?.running?.startedAt ?? '') || 0 } };
 }
 
 /** Troubles that no container status explains. */

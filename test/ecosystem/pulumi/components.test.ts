@@ -140,6 +140,11 @@ describe('the components', { skip: !canRunNode() && 'a node needs root on Linux'
       { command: ['sh', '-c', 'exit 3'] },
       /\(CrashLooping\): Pod crashing-\S+: container agent ends again and again: exit code 3/,
     ],
+    [
+      'wrong-port',
+      { command: ['sh', '-c', 'exec httpd -f -p 3000 -h /www'] },
+      /\(WrongPort\): Pod wrong-port-\S+: .* listens on 3000\. The container declares port 8080/,
+    ],
     ['refused', { priorityClassName: 'nosuch' }, /\(PodsRefused\): .*no PriorityClass with name nosuch/],
     ['no-client', { namespace: 'lost' }, /lost\/no-client does not work: (TokensReady|ClientRegistered) \(/],
   ];

@@ -212,16 +212,22 @@ test('a probe that fails is reported with the ports on which the application lis
 
 test('a new pod that listens beside its declared port gets no extra time to start, and the port is named', () => {
   const words = { what: 'container agent is not ready', why: 'its probe fails', step: 'See.' };
-  const probe = { reason: 'NotReady', isOfProbe: true, starting: 'startup-probe', fromMs: 0, ports: [8000] } as const;
+  const application = { ports: [8000], startedMs: 0 };
+  const probe = {
+    reason: 'NotReady',
+    isOfProbe: true,
+    starting: 'startup-probe',
+    fromMs: Infinity,
+    application,
+  } as const;
   const readyOf = (listening: readonly number[]) => {
     const sidecar = { kind: 'reported', failedChecks: [], listening } as const;
     const serving = pod('old', { revision: '1', readyMs: 0, createdAt: '2020-01-01T00:00:00Z' });
     const starting = pod('new', { revision: '2', troubles: [{ ...probe, ...words }], sidecar });
     return conditionOf(statusOf({ pods: [serving, starting] }), 'PodsReady');
   };
-  assert.match(
-    readyOf([3000])?.message ?? '',
-    /listens on 3000\. The container declares port 8000\. .* the setting port/,
-  );
-  for (const listening of [[], [3000, 8000]]) assert.equal(readyOf(listening)?.reason, 'PodsStarting');
+  assert.equal(readyOf([3000])?.reason, 'WrongPort');
+  assert.match(readyOf([3000])?.message ?? '', /listens on 3000\. The container declares port 8000\. Correct that/);
+  for (const listening of [[], [3000, 8000], [15001, 15006, 15008]])
+    assert.equal(readyOf(listening)?.reason, 'PodsStarting');
 });

@@ -151,3 +151,17 @@ test('only the end of a long message is cached and reported', () => {
   assert.equal(trouble?.why.length, 300);
   assert.match(trouble.why, /^…x+: no such host$/);
 });
+
+test('open ports are attributed to a container only if the pod has no other application container', () => {
+  const agent = { name: 'agent', ports: [{ containerPort: 8000 }] };
+  const startedAt = '2026-01-01T12:00:00Z';
+  const status = {
+    containerStatuses: [{ name: 'agent', ready: false, restartCount: 0, state: { running: { startedAt } } }],
+  };
+  const applicationIn = (spec: object) =>
+    troublesOf(keepPod({ metadata: {}, spec: { containers: [agent], ...spec }, status } as never))[0]?.application;
+  const initContainers = [{ name: 'migrate' }, { name: 'envoy-proxy', restartPolicy: 'Always' }];
+  assert.deepEqual(applicationIn({ initContainers }), { ports: [8000], startedMs: Date.parse(startedAt) });
+  assert.equal(applicationIn({ containers: [agent, { name: 'database' }] }), undefined);
+  assert.equal(applicationIn({ initContainers: [{ name: 'collector', restartPolicy: 'Always' }] }), undefined);
+});
