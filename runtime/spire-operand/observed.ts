@@ -12,6 +12,8 @@ export interface OperandSettings {
   /** For a configuration that does not set `spiffe.trustDomain`. Empty: the compiled default. */
   readonly trustDomain: string;
   readonly clusterName: string;
+  /** The issuer of JWT-SVIDs, whose host is also that of the discovery provider's Route. Default: derived from the trust domain. */
+  readonly jwtIssuer?: string;
 }
 
 export interface Observed extends OperandSettings {

@@ -20,7 +20,7 @@ export function configuredSpecs(observed: Observed, live: Operands): Readonly<Re
   const actual = live.parent?.spec?.['trustDomain'];
   const trustDomain = typeof actual === 'string' ? actual : configuredTrustDomain(observed);
   const socketPath = path.dirname(mergeLayers(observed.layers).config.spiffe.socketPath.replace(/^unix:\/\//, ''));
-  const jwtIssuer = `https://oidc-discovery-provider.${trustDomain}`;
+  const jwtIssuer = observed.jwtIssuer || `https://oidc-discovery-provider.${trustDomain}`;
   return {
     parent: { trustDomain, clusterName: observed.clusterName, bundleConfigMap: 'spire-bundle' },
     driver: { agentSocketPath: socketPath, pluginName: spiffeCsiDriver },

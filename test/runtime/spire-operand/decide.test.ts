@@ -134,3 +134,12 @@ test('a bundleConfigMap that cannot be changed is not tried', () => {
     {},
   );
 });
+
+test('the server and the discovery provider get the issuer that is set, also when they exist already', () => {
+  const jwtIssuer = 'https://spire.apps.example.com';
+  const issuers = ({ server, provider }: Operands) => [server?.spec?.['jwtIssuer'], provider?.spec?.['jwtIssuer']];
+  assert.deepEqual(issuers(created({ jwtIssuer })), [jwtIssuer, jwtIssuer]);
+  assert.equal(issuers(created({ jwtIssuer: '' }))[0], 'https://oidc-discovery-provider.cluster.local');
+  const [patch] = decide({ ...empty, live: ours, jwtIssuer }).plan.patch ?? [];
+  assert.deepEqual(member(patch?.body, 'spec'), { jwtIssuer });
+});
