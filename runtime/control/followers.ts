@@ -1,5 +1,6 @@
-/** The pods that follow: accepts their streams, keeps what they should have current, and passes their answers to the ledger. */
+/** The pods that follow: accepts their streams, keeps what they should have current, and passes their answers and health to the ledger. */
 
+import { readHealth } from '../api/sidecar-health.ts';
 import { readAnswer, readHello } from '../api/sidecar-messages.ts';
 import { type Hello, type Topic, topics } from '../api/sidecar-stream.ts';
 import type { Clock, Stream, StreamHandler, StreamListener, StreamPod } from '../engine/types.ts';
@@ -14,7 +15,7 @@ export interface FollowersOptions {
   readonly fanOut: FanOut;
   readonly clock: Clock;
   readonly observe: (pod: Parameters<typeof observe>[0]) => ReturnType<typeof observe>;
-  /** Any message but an answer. */
+  /** Any message but an answer or a health report. */
   readonly onReport?: ((pod: StreamPod, runtime: Observed['runtime'], message: unknown) => void) | undefined;
   /** A change is in force in one more pod. */
   readonly onPropagated: (topic: Topic, seconds: number) => void;
@@ -72,6 +73,8 @@ export function createFollowers(options: FollowersOptions): Followers {
 
   function hear(follower: Follower, message: unknown): void {
     if (follower.stream === undefined) return;
+    const failedChecks = readHealth(message);
+    if (failedChecks !== undefined) return ledger.noteHealth(follower.uid, failedChecks);
     const answer = readAnswer(message);
     if (answer === undefined) return onReport?.(follower, follower.observed.runtime, message);
     fanOut.answered(follower, answer);

@@ -86,10 +86,10 @@ export function createControllers(shared: Shared): readonly Controller[] {
 }
 
 /** Concurrency is low, because no reconcile waits for the answers. */
-function sidecarsOf({ clock }: Shared): Sidecars {
+function sidecarsOf({ clock, ledger }: Shared): Sidecars {
   const timeoutMs = 2_000;
   const asking = { ask: createSidecarFetcher({ timeoutMs }), time: clock, timeoutMs, quickMs: 500, limit: 8 };
-  return createSidecars(createPoller(asking), () => clock.now());
+  return createSidecars(createPoller(asking), () => clock.now(), ledger);
 }
 
 function clientRegistration({ settings, ...shared }: Shared, sidecars: Sidecars) {

@@ -22,7 +22,7 @@ import { member } from '../../runtime/encoding/json.ts';
 import { type Client, liveReader } from '../../runtime/engine/client/client.ts';
 import type { Transport } from '../../runtime/engine/client/transport.ts';
 import { type Clock, systemClock } from '../../runtime/process/clock.ts';
-import type { Check } from '../../runtime/process/health.ts';
+import type { Check, HealthReport } from '../../runtime/process/health.ts';
 import { portOf } from '../../runtime/process/listen.ts';
 import { createMetrics } from '../../runtime/process/metrics.ts';
 import { followOperator } from '../../runtime/sidecar/live/client.ts';
@@ -53,6 +53,8 @@ export interface SidecarOptions {
   readonly clock?: Clock;
   /** Default: it sends none. */
   readonly reports?: Reports;
+  /** Its health report. Default: it sends none, as released sidecars. */
+  readonly readyz?: () => HealthReport;
 }
 
 export interface FollowOptions extends SidecarOptions {
@@ -121,6 +123,7 @@ export function startSidecar(directory: string, env: Readonly<Record<string, str
     reports: options.reports,
     find: () => Promise.resolve(['127.0.0.1']),
     health: {
+      ...(options.readyz && { readyz: options.readyz }),
       degraded: (_, given) => {
         check = given;
         return () => {};

@@ -1,4 +1,4 @@
-/** Polls each sidecar's health: soon after its start, often while it is unhealthy, and rarely otherwise. */
+/** Knows each sidecar's health from its stream, and from polls: soon after its start, often while it is unhealthy, and rarely otherwise. */
 
 import type { Pod } from '../../api/kubernetes.ts';
 import { containers, healthPort } from '../../api/names.ts';
@@ -8,15 +8,20 @@ import { hostAndPort } from '../../polling/failure.ts';
 import type { PodEndpoint, Poller, PollState } from '../../polling/types.ts';
 import { isReady } from '../../workload/pods.ts';
 import { declaredPortOf } from '../../workload/ports.ts';
-import type { SidecarReport } from './report.ts';
+import type { LedgerReader } from '../../workload/sidecars/ledger-types.ts';
+import type { FailedCheck, SidecarReport } from './report.ts';
 
 /**
  * `new`: just started and not polled yet. `predatesReady`: reported before the pod became ready; a refresh is pending.
- * `silent`: unreachable.
+ * `silent`: unreachable. `unpolled`: only the stream has reported, and it carries no ports; the value says why no poll has.
  */
 export type SidecarHealth =
   | { readonly kind: 'new' }
-  | ({ readonly kind: 'reported'; readonly predatesReady?: true } & SidecarReport)
+  | ({
+      readonly kind: 'reported';
+      readonly predatesReady?: true;
+      readonly unpolled?: 'new' | 'old' | 'silent';
+    } & SidecarReport)
   | { readonly kind: 'silent'; readonly why: string };
 
 export interface Sidecars {
@@ -47,7 +52,7 @@ const newMs = 120_000;
 /** Periods without an answer for which a report stays valid. */
 const validPeriods = 3;
 
-export function createSidecars(poller: Poller, now: () => Date): Sidecars {
+export function createSidecars(poller: Poller, now: () => Date, ledger?: Pick<LedgerReader, 'of'>): Sidecars {
   /** When each pod was first seen ready, in epoch milliseconds. */
   const ready = new Map<string, number>();
 
@@ -66,6 +71,26 @@ export function createSidecars(poller: Poller, now: () => Date): Sidecars {
     return found?.kind === 'reported' && predatesReady ? { ...found, predatesReady } : found;
   }
 
+  /** What the pod said on its stream. Once that is lost, this holds only until a poll answers or the pod counts as silent. */
+  function streamed(uid: string): readonly FailedCheck[] | undefined {
+    const entry = ledger?.of(uid);
+    if (entry === undefined || entry.isConnected) return entry?.failedChecks;
+    const state = poller.of(uid);
+    const isOutdated = (state?.answeredAt?.getTime() ?? 0) > entry.sinceMs || healthIn(state)?.kind === 'silent';
+    return isOutdated ? undefined : entry.failedChecks;
+  }
+
+  /** A pod that reports on an open stream is polled only for its ports, so an outage of all pods causes no polls. */
+  function isCalm(uid: string, pod: Pod): boolean {
+    const state = poller.of(uid);
+    const polled = healthIn(state);
+    const isStreamed = streamed(uid) !== undefined;
+    if (isStreamed && ledger?.of(uid)?.isConnected !== true) return false;
+    if (polled?.kind !== 'reported') return polled === undefined;
+    const isWell = isStreamed || polled.failedChecks.length === 0;
+    return isWell && state?.failure === undefined && !isStillToListen(polled, pod);
+  }
+
   return {
     of: (pod, key) => {
       const { uid = '', creationTimestamp = '' } = pod.metadata;
@@ -73,11 +98,11 @@ export function createSidecars(poller: Poller, now: () => Date): Sidecars {
       if (endpoint === undefined) return undefined;
       const isNew = now().getTime() - Date.parse(creationTimestamp) < newMs;
       const healthyMs = periodMs.healthy * Math.max(1, Math.ceil(ready.size / maxPodsPerPeriod));
-      const everyMs = isHealthy(poller.of(uid), pod) ? healthyMs : periodMs.unhealthy;
+      const everyMs = isCalm(uid, pod) ? healthyMs : periodMs.unhealthy;
       const timing = { periodMs: everyMs, lostAfterMs: validPeriods * everyMs, isNew, firstMs };
       poller.keep(uid, key, { endpoints: [endpoint], ...timing });
       followReadiness(uid, pod);
-      return health(uid) ?? (isNew ? { kind: 'new' } : undefined);
+      return withStreamed(health(uid) ?? (isNew ? { kind: 'new' } : undefined), streamed(uid));
     },
     readsNextSecret: (uid) => {
       const found = healthIn(poller.of(uid));
@@ -102,10 +127,13 @@ function endpointOf({ metadata: { name = '' }, spec, status }: Pod): PodEndpoint
   return { pod: name, revision: '', address, port, host, via: `container ${sidecar.name}` };
 }
 
-function isHealthy(state: PollState | undefined, pod: Pod): boolean {
-  const health = healthIn(state);
-  if (health?.kind !== 'reported') return health === undefined;
-  return state?.failure === undefined && health.failedChecks.length === 0 && !isStillToListen(health, pod);
+function withStreamed(
+  polled: SidecarHealth | undefined,
+  failedChecks: readonly FailedCheck[] | undefined,
+): SidecarHealth | undefined {
+  if (failedChecks === undefined) return polled;
+  if (polled?.kind === 'reported') return { ...polled, failedChecks };
+  return { kind: 'reported', failedChecks, unpolled: polled?.kind ?? 'old' };
 }
 
 function isStillToListen({ listening }: SidecarReport, pod: Pod): boolean {

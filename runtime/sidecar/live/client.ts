@@ -17,6 +17,7 @@ import type { Metrics } from '../../process/metrics.ts';
 import type { Log } from '../../process/types.ts';
 import { type FindAddresses, openFinder } from '../outbound/find.ts';
 import { createDocuments, type Documents } from './documents.ts';
+import { createHealthSender, type SendHealth } from './health.ts';
 import { type Reports, sendReports } from './reports.ts';
 import { createRetries, type Ending } from './retries.ts';
 import type { TopicHandlers } from './topic.ts';
@@ -32,7 +33,8 @@ export interface FollowOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
-  readonly health: Pick<Health, 'degraded'>;
+  /** Without `readyz` no health report is sent. */
+  readonly health: Pick<Health, 'degraded'> & Partial<Pick<Health, 'readyz'>>;
   /** Default: the pod's resolver files as they are now. */
   readonly find?: FindAddresses;
 }
@@ -43,6 +45,7 @@ export interface Following {
 
 interface Link extends Pick<FollowOptions, 'clock' | 'reports'> {
   readonly documents: Documents;
+  readonly sendHealth: SendHealth | undefined;
   readonly signal: AbortSignal;
   readonly onAccepted: () => void;
 }
@@ -65,6 +68,8 @@ export function followOperator(options: FollowOptions): Following {
   const stopping = new AbortController();
   const { signal } = stopping;
   const documents = createDocuments(options.handlers, metrics);
+  const readHealth = options.health.readyz?.bind(options.health);
+  const sendHealth = readHealth && createHealthSender(readHealth, clock);
   let problem: string | undefined = 'not connected yet';
   metrics.gauge({
     name: 'rossoctl_sidecar_operator_connected',
@@ -84,7 +89,7 @@ export function followOperator(options: FollowOptions): Following {
     const find = options.find ?? (await openFinder());
     const retries = createRetries(() => clock.monotonicMs(), Math.random);
     while (!signal.aborted) {
-      const ending = await round(options, find, { clock, documents, reports, signal, onAccepted }).catch(
+      const ending = await round(options, find, { clock, documents, reports, sendHealth, signal, onAccepted }).catch(
         (error: unknown): Ending => ({ kind: 'failed', why: sentenceOf(error) }),
       );
       if (signal.aborted) return;
@@ -162,6 +167,7 @@ function converse(address: string, { host, port, token, secureContext }: Target,
       acceptedMs = clock.monotonicMs();
       link.onAccepted();
       if (link.reports !== undefined) socket.once('close', sendReports(link.reports, clock, write));
+      if (link.sendHealth !== undefined) socket.once('close', link.sendHealth(write));
     }
   };
   const parse = createLineParser(read, longestLine.fromServer);

@@ -1,5 +1,6 @@
 /** What the holder of the Lease knows of the sidecars that follow it. */
 
+import type { FailedCheck } from '../../api/sidecar-health.ts';
 import type { Fault, Topic } from '../../api/sidecar-stream.ts';
 import type { ObjectKey, Source } from '../../engine/types.ts';
 
@@ -25,6 +26,8 @@ export interface PodEntry {
   readonly sinceMs: number;
   /** Those that the pod named. */
   readonly topics: Readonly<Partial<Record<Topic, TopicEntry>>>;
+  /** From its last health report. Undefined while it starts, and for releases that send none. */
+  readonly failedChecks?: readonly FailedCheck[] | undefined;
 }
 
 export interface FollowingPod {
@@ -55,7 +58,7 @@ export interface LedgerReader {
   openedMs(): number | undefined;
   /**
    * A source for one controller. It enqueues an AgentRuntime when all of its connected pods have answered, when one is waiting or has
-   * refused, and when one has connected or lost its stream.
+   * refused, when the health of one has changed, and when one has connected or lost its stream.
    */
   source(): Source;
 }

@@ -1,5 +1,6 @@
 /** Records in memory what each sidecar should have and what it has confirmed, and wakes its AgentRuntime. */
 
+import type { FailedCheck } from '../../api/sidecar-health.ts';
 import { type Answer, type Hello, type Topic, topics } from '../../api/sidecar-stream.ts';
 import { isEqualJson } from '../../encoding/json.ts';
 import type { Clock, ObjectKey } from '../../engine/types.ts';
@@ -25,6 +26,7 @@ export interface Ledger extends LedgerReader {
   /** The wanted version cannot be sent. */
   refuse(podUid: string, topic: Topic, sentence: string): void;
   answer(podUid: string, answer: Answer): void;
+  noteHealth(podUid: string, failedChecks: readonly FailedCheck[]): void;
   /** By `NAMESPACE/NAME`; undefined: that ConfigMap is gone. */
   noteSources(versions: ReadonlyMap<string, string | undefined>): void;
 }
@@ -69,8 +71,8 @@ export function createLedger(clock: Pick<Clock, 'now'>): Ledger {
       for (const { pod } of rows.list()) rows.set(pod.uid, undefined);
     },
     connect: (pod, { release, level, has }, runtime, wanted) => {
-      const before = rows.get(pod.uid)?.pod.topics ?? {};
-      const listed = { ...pod, runtime, release, level, isConnected: true, sinceMs: nowMs(), topics: before };
+      const before = rows.get(pod.uid)?.pod ?? { topics: {} };
+      const listed = { ...before, ...pod, runtime, release, level, isConnected: true, sinceMs: nowMs() };
       const progress = mapTopics(has, (inForce, topic) => ({ inForce, wanted: wanted[topic], isPending: false }));
       rows.set(pod.uid, rowOf(listed, progress, nowMs()));
     },
@@ -97,6 +99,10 @@ export function createLedger(clock: Pick<Clock, 'now'>): Ledger {
         return { ...before, last: { topic, version, has, outcome: 'refused', fault: { sentence } } };
       }),
     answer: (uid, answer) => change(uid, answer.topic, (before) => afterAnswer(before, answer)),
+    noteHealth: (uid, failedChecks) => {
+      const row = rows.get(uid);
+      if (row !== undefined) rows.set(uid, { ...row, pod: { ...row.pod, failedChecks } });
+    },
     noteSources: (versions) => {
       for (const [name, version] of versions) {
         if (version === undefined) sources.delete(name);
@@ -146,7 +152,7 @@ function createRows(wake: (key: ObjectKey) => void) {
       count(before, -1);
       count(now, 1);
       const isSameStream = before !== undefined && now !== undefined && streamOf(before) === streamOf(now);
-      if (isSameStream && !hasNewFault(before, now) && (awaited.has(runtimeName(now)) || isEqualJson(before, now))) {
+      if (isSameStream && !hasNews(before, now) && (awaited.has(runtimeName(now)) || isEqualJson(before, now))) {
         return;
       }
       for (const pod of isSameStream ? [now] : [before, now]) {
@@ -164,7 +170,9 @@ function isAwaited({ isConnected, topics: entries }: ListedPod): boolean {
   return isConnected && Object.values(entries).some(({ state, wanted }) => state === 'behind' && wanted !== undefined);
 }
 
-function hasNewFault(before: ListedPod, now: ListedPod): boolean {
+/** A change of health or a new fault does not wait for the answers of other pods. */
+function hasNews(before: ListedPod, now: ListedPod): boolean {
+  if (!isEqualJson(before.failedChecks, now.failedChecks)) return true;
   return topics.some((topic) => {
     const [was, is] = [before.topics[topic], now.topics[topic]];
     return is?.fault !== undefined && (was?.state !== is.state || !isEqualJson(was.fault, is.fault));

@@ -9,6 +9,7 @@ import type { Reader } from '../../../../runtime/engine/types.ts';
 import { createPoller } from '../../../../runtime/polling/poller.ts';
 import type { FetchResult } from '../../../../runtime/polling/types.ts';
 import { keepPod } from '../../../../runtime/workload/keep-pod.ts';
+import { createLedger } from '../../../../runtime/workload/sidecars/ledger.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 
 const key = { namespace: 'team1', name: 'weather' };
@@ -30,9 +31,10 @@ function bed(answer: () => FetchResult) {
       return Promise.resolve(answer());
     },
   });
-  const sidecars = createSidecars(poller, () => clock.now());
+  const ledger = createLedger(clock);
+  const sidecars = createSidecars(poller, () => clock.now(), ledger);
   const stop = sidecars.source.start(({ name }) => woken.push(name), undefined as unknown as Reader);
-  return { clock, poller, sidecars, stop, asked: () => asked.splice(0), woken: () => woken.splice(0) };
+  return { clock, ledger, poller, sidecars, stop, asked: () => asked.splice(0), woken: () => woken.splice(0) };
 }
 
 /** As the cache keeps it. */
@@ -160,4 +162,46 @@ test('a sidecar reads the next secret only if its last report says so, and the q
   said = {};
   await clock.advance(600_000);
   assert.equal(sidecars.readsNextSecret('u1'), false);
+});
+
+function streaming(answer: () => FetchResult) {
+  const made = bed(answer);
+  const { ledger, sidecars, clock } = made;
+  const hello = { release: 'r', level: 2, has: {} };
+  ledger.connect({ ...key, uid: 'u1' }, hello, key, { quarantine: undefined, settings: undefined });
+  const mine = pod(clock.now());
+  return { ...made, health: () => sidecars.of(mine, key) };
+}
+
+test('what a pod says on its stream counts at once, and a trouble there causes no further polls', async () => {
+  const { clock, ledger, health, asked } = streaming(() => document([noKeys]));
+  ledger.noteHealth('u1', [noKeys]);
+  assert.deepEqual(health(), { kind: 'reported', failedChecks: [noKeys], unpolled: 'new' });
+  await clock.advance(15_000);
+  health();
+  await clock.advance(200_000);
+  assert.equal(asked().length, 1);
+  ledger.noteHealth('u1', []);
+  assert.deepEqual(health(), { kind: 'reported', failedChecks: [] });
+});
+
+test('after the stream is lost its last word holds until the next poll, which comes soon', async () => {
+  const { clock, ledger, health } = streaming(() => document([]));
+  health();
+  await clock.advance(20_000);
+  ledger.noteHealth('u1', [noKeys]);
+  ledger.disconnect('u1');
+  assert.deepEqual(health(), { kind: 'reported', failedChecks: [noKeys] });
+  await clock.advance(34_000);
+  assert.deepEqual(health(), { kind: 'reported', failedChecks: [] });
+});
+
+test('a pod that cannot be polled is known for as long as its stream is open', async () => {
+  const { clock, ledger, health } = streaming(() => ({ kind: 'failed', reason: 'Timeout', message: 'blocked' }));
+  ledger.noteHealth('u1', [noKeys]);
+  health();
+  await clock.advance(3_600_000);
+  assert.deepEqual(health(), { kind: 'reported', failedChecks: [noKeys], unpolled: 'silent' });
+  ledger.disconnect('u1');
+  assert.deepEqual(health(), { kind: 'silent', why: 'blocked' });
 });

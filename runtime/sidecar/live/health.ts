@@ -1,0 +1,58 @@
+/** When the sidecar sends its health report to the operator. */
+
+import { type FailedCheck, healthTopic, readFailedChecks } from '../../api/sidecar-health.ts';
+import type { Clock } from '../../process/clock.ts';
+import type { HealthReport } from '../../process/health.ts';
+
+/** Sends the report on one stream, first at once and then whenever it has changed. Returns how to stop. */
+export type SendHealth = (send: (line: string) => void) => () => void;
+
+/** Checks do not announce their changes, but reading them costs only microseconds. */
+const lookMs = 500;
+/** Identity, keys and credentials normally arrive within seconds. Until then their absence is no trouble. */
+const startingMs = 15_000;
+/** Each report causes a reconcile, so a check that flaps is reported only every five seconds. */
+const pace = { burst: 5, refillMs: 5_000 };
+/** If the same checks fail and only their sentences keep changing, they are reported this far apart. */
+const rewordedMs = 30_000;
+
+/** Call it once, when the sidecar starts. */
+export function createHealthSender(read: () => HealthReport, clock: Clock): SendHealth {
+  const isStarting = watchStart(readFailedChecks(read()) ?? [], clock);
+  return (send) => {
+    let sent: { readonly names: string; readonly text: string } | undefined;
+    /** When the whole burst is available again. */
+    let refilledMs = -Infinity;
+    let rewordedAtMs = -Infinity;
+    let cancel = (): void => {};
+
+    function look(): void {
+      cancel = clock.after(lookMs, look);
+      const [health, nowMs] = [read(), clock.monotonicMs()];
+      const failed = readFailedChecks(health) ?? [];
+      const text = JSON.stringify(failed);
+      if (isStarting(failed) || text === sent?.text) return;
+      const names = failed.map(({ check, isBlocking }) => `${check} ${isBlocking}`).join();
+      const isReworded = names === sent?.names;
+      if (isReworded && nowMs < rewordedAtMs + rewordedMs) return;
+      if (nowMs < refilledMs - (pace.burst - 1) * pace.refillMs) return;
+      send(`${JSON.stringify({ topic: healthTopic, health })}\n`);
+      sent = { names, text };
+      refilledMs = Math.max(refilledMs, nowMs) + pace.refillMs;
+      rewordedAtMs = isReworded ? nowMs : -Infinity;
+    }
+
+    look();
+    return () => cancel();
+  };
+}
+
+/** The start is over when no check fails, when one fails that did not at first, or after `startingMs`. */
+function watchStart(first: readonly FailedCheck[], clock: Clock): (failed: readonly FailedCheck[]) => boolean {
+  const untilMs = clock.monotonicMs() + startingMs;
+  const awaited = new Set(first.map(({ check }) => check));
+  let isStarting = true;
+  return (failed) =>
+    (isStarting &&=
+      clock.monotonicMs() < untilMs && failed.length > 0 && failed.every(({ check }) => awaited.has(check)));
+}
