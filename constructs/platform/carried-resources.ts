@@ -5,11 +5,11 @@ import { Construct, type IConstruct } from 'constructs';
 import { type CarriedResource, canBeCarried, carriedData } from '../../runtime/api/carried-resources.ts';
 import { configMaps } from '../../runtime/api/names.ts';
 import { carrierWritePermissions } from '../../runtime/permissions.ts';
-import { warnOfChartOrder } from '../chart-order.ts';
+import { writeNamespacesFirst } from '../chart-order.ts';
 import { isInApp } from '../same-target.ts';
 import { hasSchedulingGate } from '../scheduling-gate.ts';
+import { addBoundRole } from './bound-role.ts';
 import { platformObject } from './platform-objects.ts';
-import { policyRules, reasons } from './policy-rules.ts';
 import type { WatchedNamespaces } from './watched-namespaces.ts';
 
 /** The label `app.kubernetes.io/component` of the ConfigMap and its roles. Outputs for tools that retry or keep an order leave them out. */
@@ -47,7 +47,6 @@ export function offerToPlatform(resource: ApiObject, workload: ApiObject | undef
 
 /** Client-side `kubectl apply` copies an object into an annotation, which holds 256 KiB. */
 const mostBytes = 128 * 1024;
-const rbac = 'rbac.authorization.k8s.io';
 
 /**
  * On an empty cluster kubectl refuses the custom resources, because their definitions do not exist yet. The operator then creates them
@@ -60,7 +59,7 @@ export class CarriedResources extends Construct {
     super(scope, id);
     this.#props = props;
     // The operator can create a missing AgentRuntime, but no workload that was applied before its namespace.
-    if (appOf(this).carriers.length === 0) warnOfChartOrder(scope);
+    if (appOf(this).carriers.length === 0) writeNamespacesFirst(scope);
     appOf(this).carriers.push(this);
     this.update();
   }
@@ -108,14 +107,12 @@ export class CarriedResources extends Construct {
     const id = `${scope}-${namespace ?? 'cluster'}`;
     if (this.node.tryFindChild(`${id}-role`) !== undefined) return;
     const { prefix, serviceAccountName, namespace: own } = this.#props;
-    const wanted = carrierWritePermissions.filter((permission) => permission.scope === scope);
-    const kind = namespace === undefined ? 'ClusterRole' : 'Role';
-    const name = `${prefix}-resources-role`;
-    const common = { apiVersion: `${rbac}/v1`, namespace, component: carrierComponent };
-    const annotations = { 'rossoctl.io/why': reasons(wanted) };
-    platformObject(this, `${id}-role`, { ...common, kind, name, annotations, content: { rules: policyRules(wanted) } });
-    const subjects = [{ kind: 'ServiceAccount', name: serviceAccountName, namespace: own }];
-    const content = { roleRef: { apiGroup: rbac, kind, name }, subjects };
-    platformObject(this, `${id}-binding`, { ...common, kind: `${kind}Binding`, name: `${name}binding`, content });
+    addBoundRole(this, id, {
+      name: `${prefix}-resources-role`,
+      namespace,
+      component: carrierComponent,
+      permissions: carrierWritePermissions.filter((permission) => permission.scope === scope),
+      account: { name: serviceAccountName, namespace: own },
+    });
   }
 }

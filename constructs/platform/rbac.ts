@@ -3,8 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Construct } from 'constructs';
 import type { Permission } from '../../runtime/engine/types.ts';
-import { platformObject } from './platform-objects.ts';
-import { policyRules, reasons } from './policy-rules.ts';
+import { addBoundRole } from './bound-role.ts';
 import type { WatchedNamespaces } from './watched-namespaces.ts';
 
 export interface OperatorRbacProps {
@@ -17,12 +16,6 @@ export interface OperatorRbacProps {
   readonly watched: WatchedNamespaces;
   readonly permissions: readonly Permission[];
 }
-
-/** The annotation that lists each permission with its reason. */
-const whyAnnotation = 'rossoctl.io/why';
-
-const rbac = 'rbac.authorization.k8s.io';
-const component = 'rbac';
 
 /**
  * Roles and bindings of the operator's account: what is not used is not granted.
@@ -61,26 +54,15 @@ export class OperatorRbac extends Construct {
     const { serviceAccountName, prefix, permissions, namespace: ownNamespace } = this.#props;
     const wanted = permissions.filter((permission) => isDeepStrictEqual(permission.scope, scope));
     if (wanted.length === 0) return;
-    const kind = namespace === undefined ? 'ClusterRole' : 'Role';
     const of = typeof scope === 'string' ? scope : 'named';
     const id = namespace === undefined ? of : `${of}-${namespace}`;
-    const name = `${prefix}-${word}-role`;
-    const common = { apiVersion: `${rbac}/v1`, namespace, component };
-    platformObject(this, `${id}-role`, {
-      ...common,
-      kind,
-      name,
-      annotations: { [whyAnnotation]: reasons(wanted) },
-      content: { rules: policyRules(wanted) },
-    });
-    platformObject(this, `${id}-binding`, {
-      ...common,
-      kind: `${kind}Binding`,
-      name: `${name}binding`,
-      content: {
-        roleRef: { apiGroup: rbac, kind, name },
-        subjects: [{ kind: 'ServiceAccount', name: serviceAccountName, namespace: ownNamespace }],
-      },
+    const account = { name: serviceAccountName, namespace: ownNamespace };
+    addBoundRole(this, id, {
+      name: `${prefix}-${word}-role`,
+      namespace,
+      component: 'rbac',
+      permissions: wanted,
+      account,
     });
   }
 }

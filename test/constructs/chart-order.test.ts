@@ -1,13 +1,13 @@
-/** The warning about charts whose files sort before their namespace, checked against the files that cdk8s writes. */
+/** Charts whose files sort before their namespace, checked against the files that cdk8s writes. */
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { App, Chart } from 'cdk8s';
+import { parseAllDocuments } from 'yaml';
 import { Agent, AgentNamespace, AgentPlatform } from '../../constructs/index.ts';
-import { manifestsOf } from '../../stacks/tree.ts';
 
 function shop(t: TestContext) {
   const outdir = mkdtempSync(path.join(tmpdir(), 'chart-order-'));
@@ -21,29 +21,24 @@ function shop(t: TestContext) {
     new Agent(chart, 'agent', { image: 'example.test/agent:1' });
     return chart;
   });
-  const write = t.mock.method(process.stderr, 'write', () => true);
-  const warnings = () =>
-    write.mock.calls.map((call) => String(call.arguments[0])).filter((line) => line.includes('addDependency'));
-  return { app, platform, front, warnings, files: () => readdirSync(outdir).sort() };
+  const read = (name: string) => readFileSync(path.join(outdir, name), 'utf8');
+  return { app, platform, front, read, files: () => readdirSync(outdir).sort() };
 }
 
-test('a chart that kubectl reads before its namespace is named, and no file is renamed', (t) => {
-  const { app, warnings, files } = shop(t);
+test('a namespace that kubectl would read too late is copied whole into the first file, and no file is renamed', (t) => {
+  const { app, read, files } = shop(t);
   app.synth();
-  assert.deepEqual(files(), ['front.k8s.yaml', 'platform.k8s.yaml', 'tools.k8s.yaml']);
-  assert.equal(warnings().length, 1);
-  assert.match(warnings().join(), /chart front before chart platform, which creates its namespace front/);
+  assert.deepEqual(files(), ['0-namespaces.json', 'front.k8s.yaml', 'platform.k8s.yaml', 'tools.k8s.yaml']);
+  const objects = parseAllDocuments(read('platform.k8s.yaml')).map((document) => document.toJS());
+  const front = objects.filter(({ kind, metadata }) => kind === 'Namespace' && metadata.name === 'front');
+  assert.deepEqual(JSON.parse(read('0-namespaces.json')).items, front);
+  assert.match(read('0-namespaces.json'), /\+argocd:skip-file-rendering/);
 });
 
-test('the advice puts the platform first', (t) => {
-  const { app, platform, front, warnings, files } = shop(t);
+test('the copy is removed once the user orders the charts', (t) => {
+  const { app, platform, front, files } = shop(t);
+  app.synth();
   front.addDependency(platform);
   app.synth();
-  assert.deepEqual([files()[0], warnings()], ['0000-platform.k8s.yaml', []]);
-});
-
-test('an output with its own order gets no warning', (t) => {
-  const { app, warnings } = shop(t);
-  manifestsOf(app);
-  assert.deepEqual(warnings(), []);
+  assert.equal(files()[0], '0000-platform.k8s.yaml');
 });

@@ -32,9 +32,9 @@ const urlsIn = (namespace: string) => [...names, 'weather-pod'].map((name) => ur
 const control = urlOf('outside', 'plain');
 
 /** A Deployment, a Job and a DaemonSet. Their Services also lead to pods that are not ready, as a pod's own address does. */
-function addTeam(app: App, namespace: string): void {
+function addTeam(app: App, namespace: string, platform?: Chart): void {
   const chart = new Chart(app, namespace, { namespace });
-  new AgentNamespace(chart, 'namespace', { name: namespace });
+  new AgentNamespace(platform ?? chart, 'namespace', { name: namespace });
   const identity = { allowedAudiences: ['agents'] };
   const command = ['/usr/bin/node', '-e', tool];
   new Agent(chart, 'weather', {
@@ -89,6 +89,10 @@ describe('agents under steady calls without a token', { skip: !canRunNode() && '
   function apply(app: App): Promise<string> {
     const file = path.join(node.folder, 'app.yaml');
     writeFileSync(file, streamOf(manifestsOf(app)));
+    return applyFrom(file);
+  }
+
+  function applyFrom(file: string): Promise<string> {
     // The default cache of kinds is keyed by the server's address, so it may describe an earlier lab.
     const cache = `--cache-dir=${mkdtempSync(path.join(node.folder, 'kinds-'))}`;
     return node.kubectl(cache, 'apply', '--server-side', '-f', file).then(() => 'applied', String);
@@ -108,12 +112,14 @@ describe('agents under steady calls without a token', { skip: !canRunNode() && '
     assert.equal((await node.client.get(kinds.job, { namespace, name: 'once' })).status?.failed, undefined);
   }
 
-  test('an app’s own output is applied once to an empty cluster', async () => {
-    const app = new App();
+  test('an app’s own output is applied once to an empty cluster, with the agents’ chart before that of their namespace', async () => {
+    const app = new App({ outdir: path.join(node.folder, 'dist') });
+    const platform = new Chart(app, 'platform');
     const images = { operator: operatorImage, sidecar: sidecarImage };
-    new AgentPlatform(new Chart(app, 'platform'), 'rossoctl', { images, replicas: 1 });
-    addTeam(app, 'first');
-    assert.match(await apply(app), /no matches for kind "AgentRuntime"/);
+    new AgentPlatform(platform, 'rossoctl', { images, replicas: 1 });
+    addTeam(app, 'first', platform);
+    app.synth();
+    assert.match(await applyFrom(app.outdir), /no matches for kind "AgentRuntime"/);
     await assertOnlyRefused('first');
   });
 
