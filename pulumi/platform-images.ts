@@ -4,9 +4,9 @@ import { log, output, type Resource, runtime } from '@pulumi/pulumi';
 import { Type } from 'typebox';
 import { below, propViolations } from '../constructs/props/refusal.ts';
 import { type ImageSettings, ImageSettingsSchema } from '../images/settings.ts';
+import { canReadCluster } from '../runtime/cli/node-version.ts';
 import { Image } from '../runtime/config/schema/platform.ts';
 import { withoutUndefined } from '../runtime/encoding/json.ts';
-import { canReadCluster } from '../stacks/readiness/serving.ts';
 import { invalid } from './component.ts';
 import { isPlain } from './inputs.ts';
 

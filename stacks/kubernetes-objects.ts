@@ -12,13 +12,13 @@ import {
   type Resource,
 } from '@pulumi/pulumi';
 import { Type } from 'typebox';
+import { canReadCluster } from '../runtime/cli/node-version.ts';
 import { durationPattern } from '../runtime/encoding/duration.ts';
 import { withoutUndefined } from '../runtime/encoding/json.ts';
 import { rowOf } from '../runtime/workload/kinds.ts';
 import { isGated } from '../runtime/workload/scheduling-gate.ts';
 import type { Placed } from './placement.ts';
 import {
-  canReadCluster,
   isRealUpdate,
   keycloakServing,
   type ObjectResource,

@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import type { PublishedImages, WantedImages } from '../images/publish.ts';
+import { shellWord } from '../runtime/encoding/shell-word.ts';
 import { buildApp } from './app.ts';
 import { withBuiltImages } from './built-images.ts';
 import { readPlatformFacts, readSettings } from './environments.ts';
@@ -82,7 +83,7 @@ async function manifestsOfEnvironment(
   for (const line of notes) streams.err(`note: ${line}`);
   const context = settings.cluster?.context;
   if (context !== undefined) {
-    streams.err(`note: ${env} is meant for one cluster; apply it with kubectl --context ${context}`);
+    streams.err(`note: ${env} is meant for one cluster; apply it with kubectl --context ${shellWord(context)}`);
   }
   return manifests;
 }

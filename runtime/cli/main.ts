@@ -7,6 +7,7 @@ import { type Flag, flagLines, parseFlags } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
 import type { Command, Terminal } from './command.ts';
 import { commands as declared } from './commands.ts';
+import { canReadCluster } from './node-version.ts';
 
 const commonFlags: readonly Flag[] = [
   { name: 'help', short: 'h', help: 'show this text' },
@@ -47,8 +48,7 @@ async function dispatch([first, ...rest]: readonly string[], terminal: Terminal)
 
 /** The HTTP client needs this version, and so do the offline commands. */
 function refuseOldNode(): void {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major > 22 || (major === 22 && minor >= 19)) return;
+  if (canReadCluster()) return;
   throw new CliError(`the command line needs Node 22.19 or newer (this is ${process.versions.node})`);
 }
 

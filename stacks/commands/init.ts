@@ -1,8 +1,9 @@
 /** `rossoctl init`: writes a project into the current folder, and gets it ready for `pulumi up`. */
 
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ImageSettings } from '../../images/settings.ts';
+import { writeWhole } from '../../images/store.ts';
 import { type Arguments, valueOf } from '../../runtime/cli/arguments.ts';
 import { CliError } from '../../runtime/cli/cli-error.ts';
 import type { Terminal } from '../../runtime/cli/command.ts';
@@ -92,8 +93,7 @@ function write(dir: string, { path: name, text }: ProjectFile): string {
       : `kept     ${name}, which differs from what these flags would write; edit it, or delete it and run init again`;
   }
   mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(`${file}.partial`, text);
-  renameSync(`${file}.partial`, file);
+  writeWhole(file, text);
   return `created  ${name}`;
 }
 

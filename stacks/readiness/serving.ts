@@ -44,12 +44,6 @@ export function isRealUpdate(): boolean {
   return true;
 }
 
-/** The HTTP client needs Node 22.19, but Pulumi programs also run on earlier releases. */
-export function canReadCluster(nodeVersion: string = process.versions.node): boolean {
-  const [major = 0, minor = 0] = nodeVersion.split('.').map(Number);
-  return major > 22 || (major === 22 && minor >= 19);
-}
-
 /** Resolves when a call to the agent would work. Rejects if it is broken or takes too long. */
 export async function serving(agent: RegisteredAgent, options: ServingOptions): Promise<void> {
   const ofWorkload = await valueOf(agent.workload?.metadata);

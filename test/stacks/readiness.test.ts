@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { canReadCluster } from '../../runtime/cli/node-version.ts';
 import { follower } from '../../stacks/readiness/patience.ts';
-import { canReadCluster } from '../../stacks/readiness/serving.ts';
 import { type NamespaceView, sightsOf } from '../../stacks/readiness/sight.ts';
 
 const beganMs = Date.parse('2026-01-01T12:00:00Z');

@@ -97,7 +97,7 @@ async function installOf(
   if ((await readKeycloakState(reader, operatorNamespace)) === undefined) {
     if (namespace === undefined) return undefined;
     throw new CliError(
-      `the platform in namespace ${operatorNamespace} has no Keycloak of its own, and call gets its tokens only from that. Set keycloak: true on the platform, or name another install with --operator-namespace. With your own Keycloak, rossoctl prepare-realm --caller-file creates a client for calls: get a token with it, and send it from a pod, as docs/identity.md shows`,
+      `the platform in namespace ${operatorNamespace} has no Keycloak of its own, so call cannot get a token. For your own Keycloak, create a client with rossoctl prepare-realm --caller-file, and call from a pod as docs/identity.md shows`,
     );
   }
   const { config } = await readPlatformSettings(reader, operatorNamespace);

@@ -1,0 +1,5 @@
+/** Quotes text for a command that a person will paste into a POSIX shell. */
+
+export function shellWord(text: string): string {
+  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+}
