@@ -44,6 +44,7 @@ const byReason: Readonly<Record<string, Severity | 'none'>> = {
   NotManaged: 'none',
   // Routes are shared by a namespace, so this agent may never use the one at fault. If it does, its refused calls are the trouble.
   NotGranted: 'none',
+  TokenRefused: 'none',
   OptedOut: 'none',
   SidecarMode: 'none',
   // `Ready` and `PodsInjected` report these when there is something to do.

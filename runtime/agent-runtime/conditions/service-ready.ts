@@ -21,9 +21,11 @@ const condition = runtimeCondition('ServiceReady');
 export function serviceReady(input: ServiceInput): DesiredCondition | undefined {
   const { pods, previous } = input;
   const reported = pods.flatMap(({ name, targets, sidecar }) =>
-    targets !== undefined && sidecar?.kind === 'reported' ? [{ ...sidecar, name, targets }] : [],
+    targets !== undefined && sidecar?.kind === 'reported' && sidecar.unpolled === undefined
+      ? [{ ...sidecar, name, targets }]
+      : [],
   );
-  if (reported.length === 0) return pods.some(({ sidecar }) => sidecar === undefined) ? previous : undefined;
+  if (reported.length === 0) return pods.some(awaitsPoll) ? previous : undefined;
   if (pods.every(({ targets = [] }) => targets.length === 0)) return unselected(input);
   const known = reported.flatMap(({ listening, ...pod }) => (listening === undefined ? [] : [{ ...pod, listening }]));
   if (known.length === 0) {
@@ -46,6 +48,11 @@ export function serviceReady(input: ServiceInput): DesiredCondition | undefined 
   if (served.every(({ closed }) => closed.length > 0))
     return condition('Unknown', 'SidecarsSilent', 'No ready pod has told its ports yet.');
   return condition('True', 'PortOpen', 'A Service leads to a port on which the application listens.');
+}
+
+/** A new leader has not polled this pod yet. Its stream tells no ports. */
+function awaitsPoll({ sidecar }: ServiceInput['pods'][number]): boolean {
+  return sidecar === undefined || (sidecar.kind === 'reported' && sidecar.unpolled === 'old');
 }
 
 interface Ports {
