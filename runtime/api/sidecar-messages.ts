@@ -2,7 +2,7 @@
 
 import { isObject, type JsonRecord, member } from '../encoding/json.ts';
 import { plainText } from '../encoding/plain-text.ts';
-import { type Answer, type Hello, type Topic, type TopicBodies, topics } from './sidecar-stream.ts';
+import { type Answer, type HandedKeys, type Hello, type Topic, type TopicBodies, topics } from './sidecar-stream.ts';
 
 const longestSentence = 300;
 
@@ -11,11 +11,16 @@ const isVersion = (value: unknown): value is string => typeof value === 'string'
 const topicOf = (message: unknown): Topic | undefined => topics.find((topic) => topic === member(message, 'topic'));
 
 /** Undefined if it is malformed. */
-export function readHello({ release, level, has }: JsonRecord): Hello | undefined {
+export function readHello({ release, level, has, takesKeys }: JsonRecord): Hello | undefined {
   if (typeof release !== 'string' || typeof level !== 'number' || !isObject(has)) return undefined;
   const named = topics.filter((topic) => has[topic] !== undefined).map((topic) => [topic, has[topic]] as const);
   if (!Number.isInteger(level) || level < 1 || !named.every(([, version]) => isVersion(version))) return undefined;
-  return { release: plainText(release, 64), level, has: Object.fromEntries(named) };
+  return {
+    release: plainText(release, 64),
+    level,
+    has: Object.fromEntries(named),
+    ...(takesKeys === true && { takesKeys }),
+  };
 }
 
 /** Undefined for anything but an answer about a known topic. The pod's words are cleaned and cut. */
@@ -44,6 +49,13 @@ export interface Document {
 export function readDocument(message: unknown): Document | undefined {
   const [topic, version] = [topicOf(message), member(message, 'version')];
   return topic !== undefined && isVersion(version) ? { topic, version, body: member(message, 'body') } : undefined;
+}
+
+/** Undefined for any other message. The key set has not been checked. */
+export function readHandedKeys(message: unknown): HandedKeys | undefined {
+  const [source, keySet, ageMs] = ['source', 'keySet', 'ageMs'].map((name) => member(message, 'issuerKeys', name));
+  const isWhole = typeof source === 'string' && typeof keySet === 'string' && typeof ageMs === 'number';
+  return isWhole ? { source, keySet, ageMs } : undefined;
 }
 
 /** A missing body is not null: it must not open a closed agent. */

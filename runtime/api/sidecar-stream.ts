@@ -65,6 +65,23 @@ export interface Hello {
   readonly level: number;
   /** The version in force, for each topic that it follows. */
   readonly has: Readonly<Partial<Record<Topic, string>>>;
+  /** It understands `HandedKeys`. No other pod is sent them. */
+  readonly takesKeys?: boolean | undefined;
+}
+
+/** An issuer's keys as somebody else has fetched them. This is no topic: it is not answered, and no status waits for it. */
+export interface HandedKeys {
+  /** By `keySourceOf`. */
+  readonly source: string;
+  /** A JSON Web Key Set, as JSON. */
+  readonly keySet: string;
+  /** Since they were fetched. An age does not depend on two clocks being the same. */
+  readonly ageMs: number;
+}
+
+/** Names all that a fetch of keys depends on: the address, and the PEM of the further authorities that may vouch for it. */
+export function keySourceOf(url: string, authorities: string): string {
+  return sha256Hex(canonicalJson([url, authorities.trim()]));
 }
 
 /** What became of a document. `has` is the version in force at that moment. */

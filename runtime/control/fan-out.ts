@@ -1,11 +1,11 @@
 /** Sends the documents that are due, the most urgent topic first, and no faster than pods answer. */
 
-import { type Answer, type Topic, topics } from '../api/sidecar-stream.ts';
+import { type Answer, type HandedKeys, type Topic, topics } from '../api/sidecar-stream.ts';
 import { lineOf, longestLine } from '../encoding/line-stream.ts';
-import type { Clock } from '../engine/types.ts';
+import type { Clock, Stream } from '../engine/types.ts';
 import type { Ledger } from '../workload/sidecars/ledger.ts';
 import type { Follower } from './follower.ts';
-import type { WantedDocument } from './observe.ts';
+import type { FetchedKeys, WantedDocument } from './observe.ts';
 
 export interface FanOutOptions {
   readonly ledger: Pick<Ledger, 'isDue' | 'sent' | 'refuse' | 'answer'>;
@@ -15,7 +15,7 @@ export interface FanOutOptions {
 }
 
 export interface FanOut {
-  /** Queues what is due for the pod. */
+  /** Queues what is due for the pod, and sends it the issuer's keys after each fetch. */
   offer(follower: Follower): void;
   answered(follower: Follower, answer: Answer): void;
   /** Its stream has ended. */
@@ -48,6 +48,7 @@ export function createFanOut({ ledger, clock, isLeading }: FanOutOptions): FanOu
   type Lane = (typeof lanes)[number];
   let taken = 0;
   let isPlanned = false;
+  const handed = new WeakMap<Stream, FetchedKeys>();
 
   const hasRoom = ({ topic, due }: Lane): boolean => due.size > 0 && (topic === 'quarantine' || taken < places);
 
@@ -101,7 +102,17 @@ export function createFanOut({ ledger, clock, isLeading }: FanOutOptions): FanOu
     free(entry, entry.places);
   }
 
+  /** They take no place, because they are not answered. */
+  function handKeys({ stream, observed: { keys } }: Follower): void {
+    if (stream === undefined || keys === undefined || handed.get(stream) === keys || !isLeading()) return;
+    handed.set(stream, keys);
+    const { source, keySet, fetchedMs } = keys;
+    const issuerKeys: HandedKeys = { source, keySet, ageMs: Math.ceil(clock.monotonicMs() - fetchedMs) };
+    stream.send(lineOf({ issuerKeys }));
+  }
+
   function offer(follower: Follower): void {
+    handKeys(follower);
     for (const { topic, due } of lanes) if (ledger.isDue(follower.uid, topic)) due.add(follower);
     soon();
   }

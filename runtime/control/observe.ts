@@ -4,10 +4,19 @@ import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { kinds } from '../api/kinds.ts';
 import type { Pod } from '../api/kubernetes.ts';
 import { known } from '../api/readable.ts';
-import { sidecarLevel, type Topic, type TopicBodies, versionOf } from '../api/sidecar-stream.ts';
+import {
+  type Hello,
+  keySourceOf,
+  sidecarLevel,
+  type Topic,
+  type TopicBodies,
+  versionOf,
+} from '../api/sidecar-stream.ts';
+import { jwksUrlSetting } from '../config/injection/authbridge-data.ts';
 import { wantedSettingsIn } from '../config/injection/wanted-settings.ts';
+import { runtimeConfig } from '../config/merge-cache.ts';
 import type { ConfigWatches, LayerReader } from '../config/read.ts';
-import type { Reader, StreamPod } from '../engine/types.ts';
+import type { Live, Reader, StreamPod } from '../engine/types.ts';
 import { rowOf } from '../workload/kinds.ts';
 import { matches, ownerOf } from '../workload/owner.ts';
 import { firstRuntime } from '../workload/precedence.ts';
@@ -17,6 +26,16 @@ import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../workload/wa
 export interface Observing {
   readonly layers: LayerReader;
   readonly watches: ConfigWatches;
+  /** By their source. Default: none are handed on. */
+  readonly issuerKeys?: Live<ReadonlyMap<string, FetchedKeys>> | undefined;
+}
+
+/** The last keys that this replica has fetched from one source. */
+export interface FetchedKeys {
+  readonly source: string;
+  readonly keySet: string;
+  /** By the monotonic clock. */
+  readonly fetchedMs: number;
 }
 
 export interface WantedDocument {
@@ -28,6 +47,8 @@ export interface Observed {
   readonly runtime: AgentRuntime;
   /** Undefined: nothing may be sent, and the pod keeps what it has. */
   readonly documents: Readonly<Record<Topic, WantedDocument | undefined>>;
+  /** Those of the pod's own issuer, if it takes any. */
+  readonly keys?: FetchedKeys | undefined;
 }
 
 /** Between a CronJob and its pods. */
@@ -37,7 +58,7 @@ const open: WantedDocument = { version: versionOf(null), body: null };
 
 /** Nothing that the pod has said chooses the workload. A terminating pod counts, since it must still be closed by a quarantine. */
 export function observe(
-  { namespace, name, uid, level }: StreamPod & { readonly level: number },
+  { namespace, name, uid, level, takesKeys }: StreamPod & Pick<Hello, 'level' | 'takesKeys'>,
   reader: Reader,
   by: Observing,
 ): Observed | { readonly why: string } {
@@ -50,6 +71,7 @@ export function observe(
   const settings = known(() => wantedSettingsIn(by.layers.read(reader, namespace), runtime, of));
   return {
     runtime,
+    keys: takesKeys === true ? known(() => keysOf(runtime, reader, by)) : undefined,
     documents: {
       quarantine: quarantineDocument(reader, by.watches, runtime),
       settings: settings !== undefined && 'body' in settings ? settings : undefined,
@@ -66,6 +88,14 @@ function runtimeOf(pod: Pod, reader: Reader): AgentRuntime | undefined {
   if ('none' in owner) return undefined;
   const named = reader.list(agentRuntimes, { namespace, index: { name: 'targetName', value: owner.name } });
   return firstRuntime(named.filter(({ spec }) => matches(owner, spec.targetRef)));
+}
+
+/** By the last good configuration, which new pods are built from. */
+function keysOf(runtime: AgentRuntime, reader: Reader, { layers, issuerKeys }: Observing): FetchedKeys | undefined {
+  const effective = runtimeConfig(layers.lastGood(reader, runtime.metadata.namespace ?? ''), runtime);
+  if ('message' in effective) return undefined;
+  const { config } = effective;
+  return issuerKeys?.current.get(keySourceOf(jwksUrlSetting.value(config), config.identity.ca));
 }
 
 function quarantineDocument(reader: Reader, watches: ConfigWatches, runtime: AgentRuntime): WantedDocument | undefined {

@@ -18,6 +18,8 @@ export interface StatusServerOptions {
   readonly healthOf?: (request: IncomingMessage) => Promise<HealthReport> | undefined;
   /** Further members of the answer to `/readyz?verbose`. */
   readonly details?: () => Promise<object>;
+  /** Names of checks that count only for `/readyz?serving` and `/readyz?verbose`. A startup probe asks without a query. */
+  readonly servingChecks?: readonly string[];
   /** Further pages as JSON, by path. */
   readonly pages?: Readonly<Record<string, (query: Readonly<Record<string, unknown>>) => object>>;
   /** How long metrics and details are cached, for a port that untrusted clients can reach. Default 0. */
@@ -53,7 +55,7 @@ export async function serveStatus(options: StatusServerOptions): Promise<StatusS
   );
   const details = options.details && remembered(options.details, metricsAgeMs);
   app.get('/readyz', async ({ query }, reply) =>
-    send(reply, { ...health.readyz(), ...(asksVerbose(query) && (await details?.())) }, query),
+    send(reply, { ...readiness(options, query), ...(asks(query, 'verbose') && (await details?.())) }, query),
   );
   app.get('/metrics', async (_request, reply) => reply.type(metrics.contentType).send(await scrape()));
   for (const [path, page] of Object.entries(options.pages ?? {})) {
@@ -74,12 +76,19 @@ function remembered<T>(make: () => Promise<T>, ageMs: number): () => Promise<T> 
   };
 }
 
-function asksVerbose(query: unknown): boolean {
-  return typeof query === 'object' && query !== null && 'verbose' in query;
+function readiness({ health, servingChecks = [] }: StatusServerOptions, query: unknown): HealthReport {
+  const report = health.readyz();
+  if (asks(query, 'serving') || asks(query, 'verbose')) return report;
+  const checks = report.checks.filter(({ name }) => !servingChecks.includes(name));
+  return { ...report, checks, ok: checks.every(({ ok }) => ok) };
+}
+
+function asks(query: unknown, word: string): boolean {
+  return typeof query === 'object' && query !== null && word in query;
 }
 
 function send(reply: FastifyReply, report: HealthReport, query: unknown): FastifyReply {
-  const isVerbose = asksVerbose(query);
+  const isVerbose = asks(query, 'verbose');
   return reply
     .code(report.ok ? 200 : 503)
     .header('cache-control', 'no-store')

@@ -23,6 +23,7 @@ import { serveProcessor } from './ext-proc/server.ts';
 import { settingsHandler } from './live/apply.ts';
 import { followOperator } from './live/client.ts';
 import { savedIn } from './live/files.ts';
+import { keyStoreIn } from './live/key-store.ts';
 import { gatedRules, quarantineHandler } from './live/quarantine.ts';
 import { closedRules } from './live/refusals.ts';
 import { type PodState, quarantineAtStart, settingsAtStart } from './live/start.ts';
@@ -30,6 +31,7 @@ import type { TopicHandlers } from './live/topic.ts';
 import { envoyHeapMiB } from './memory.ts';
 import { askApplication } from './probes/client.ts';
 import { readListeningPorts, readLoopbackPorts } from './probes/read.ts';
+import { checkServing, servingChecks } from './readiness.ts';
 import { openStatus, type Running } from './running.ts';
 import { readsNextSecret, workDirectory } from './settings.ts';
 import { createWorkloadApi } from './spiffe/client.ts';
@@ -56,8 +58,8 @@ export interface RunningProxy extends Running {
 }
 
 /**
- * Starts the processor and discovery before Envoy. The pod is ready once Envoy serves the latest configuration and, with strict
- * mutual TLS, has an identity. Throws `SIDECAR_SETTINGS_INVALID`.
+ * Starts the processor and discovery before Envoy. The container has started once Envoy serves the latest configuration and, with
+ * strict mutual TLS, has an identity. `readiness.ts` says what else it needs to be ready. Throws `SIDECAR_SETTINGS_INVALID`.
  */
 export async function startProxy(env: Environment, host: ProxyHost): Promise<RunningProxy> {
   const { log, output } = host;
@@ -66,7 +68,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   // Only for what no document changes.
   const { settings } = state.inForce;
   await checkEnvoyVersion(settings.envoy);
-  const status = await openStatus(settings.healthPort, aboutApplication(state));
+  const status = await openStatus(settings.healthPort, { ...aboutApplication(state), servingChecks });
   const { health, metrics } = status;
   exportAgent(metrics, settings.agent);
   const parts = { clock: systemClock, log, metrics, health };
@@ -76,7 +78,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
     spiffe && createIdentityKeeper({ ...spiffe, ...parts, api: createWorkloadApi(spiffe.socketPath), pod });
   const identity = keeper?.identity;
   const keeping = keeper?.run(ending.signal);
-  const traffic = await openTraffic(settings, { ...parts, identity });
+  const traffic = await openTraffic(settings, { ...parts, identity, keyStore: keyStoreIn(saved, systemClock) });
   const sockets = socketsIn(folder);
   const rules = gatedRules(state, { open: traffic.rules, closed: closedRules(settings.probes) });
   const recording = { ...parts, settings: () => state.inForce.settings };
@@ -94,10 +96,12 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   const handlers = {
     quarantine: quarantineHandler({ ...parts, state, envoy, saved }),
     settings: settingsHandler({ ...parts, state, env, traffic, envoy, identity, saved }),
+    issuerKeys: traffic.offerKeys,
   };
   health.ready('envoy', () => envoy.failure);
   health.degraded('saved-state', saved.problem);
   if (identity !== undefined) checkIdentity(health, identity, state);
+  checkServing({ health, state, traffic, identity });
   const following = settings.operator && followOperator({ ...parts, ...settings.operator, handlers, reports });
   status.begun();
   return {

@@ -1,5 +1,7 @@
 /** Wires up the inbound and outbound rules of one version of the settings, with their keys and caches. */
 
+import { type HandedKeys, keySourceOf } from '../api/sidecar-stream.ts';
+import { compiledDefaults } from '../config/schema/platform.ts';
 import { createIdpClient } from '../oauth/fetch.ts';
 import type { Clock } from '../process/clock.ts';
 import type { Metrics } from '../process/metrics.ts';
@@ -40,6 +42,8 @@ export interface RuleParts {
   readonly resolve: FindAddresses;
   readonly placeOf: PlaceOf;
   readonly skew: ClockSkew;
+  /** Hears of the keys of all rules, in force or not. */
+  readonly onKeys: (keys: HandedKeys) => void;
 }
 
 export interface Rules extends Readonly<Record<Direction, Decide>> {
@@ -55,6 +59,10 @@ export interface Rules extends Readonly<Record<Direction, Decide>> {
 interface IssuerKeys {
   /** Not started yet. */
   readonly keeper: Keeper;
+  /** By `keySourceOf`. */
+  readonly source: string;
+  /** No identity provider is installed: the address is the default one, and its name has never been found. */
+  readonly isAbsent: () => boolean;
   close(): Promise<void>;
 }
 
@@ -118,11 +126,25 @@ function audiencesOf({ routes, fallback }: ProxySettings): readonly string[] {
 }
 
 function openKeys({ jwksUrl: url, idpAuthorities: authorities }: ProxySettings, parts: RuleParts): IssuerKeys {
-  const { resolve, clock, log, metrics } = parts;
+  const { clock, log, metrics } = parts;
+  let isFound: boolean | undefined;
+  const resolve: FindAddresses = async (host) => {
+    try {
+      const addresses = await parts.resolve(host);
+      isFound = true;
+      return addresses;
+    } finally {
+      isFound ??= false;
+    }
+  };
   const client = parts.skew.watched(createIdpClient({ resolve, authorities }), url);
-  const keeper = createKeeper({ url, client, clock, log, metrics });
+  const source = keySourceOf(url, authorities);
+  const onKeys = (keySet: string, ageMs: number): void => parts.onKeys({ source, keySet, ageMs });
+  const keeper = createKeeper({ url, client, clock, log, metrics, onKeys });
   return {
     keeper,
+    source,
+    isAbsent: () => isFound === false && url.startsWith(`${compiledDefaults.identity.url}/`),
     close: () => {
       keeper.stop();
       return client.close();
@@ -176,7 +198,7 @@ function outboundRules(
 }
 
 /** `CLIENT_ID`, else the id from the credentials file or, with `jwt-spiffe`, the SPIFFE ID. */
-function clientIdOf(
+export function clientIdOf(
   { clientAuth, clientId, pod, credentialsSecret }: ProxySettings,
   { credentials, identity }: RuleParts,
 ): ClientId {

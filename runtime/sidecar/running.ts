@@ -26,7 +26,7 @@ export interface Status {
 /** Listens on the port where the kubelet and Prometheus ask. */
 export async function openStatus(
   port: number,
-  more: Pick<StatusServerOptions, 'healthOf' | 'details'> = {},
+  more: Pick<StatusServerOptions, 'healthOf' | 'details' | 'servingChecks'> = {},
 ): Promise<Status> {
   const metrics = createMetrics();
   const health = createHealth();

@@ -1,18 +1,28 @@
 /** Holds the rules in force, reports their health, and replaces them while calls go on. */
 
-import type { Health } from '../process/health.ts';
+import type { HandedKeys } from '../api/sidecar-stream.ts';
+import type { Check, Health } from '../process/health.ts';
 import { createClockSkew } from './audit/clock-skew.ts';
 import type { Decide, Direction } from './decision.ts';
+import { maxKeyAgeMs } from './inbound/keeper.ts';
 import { createAddresses } from './outbound/addresses.ts';
 import { type Credentials, makerOf } from './outbound/credentials.ts';
 import { ownFamilyFirst } from './outbound/explicit.ts';
 import { openCredentials } from './outbound/files.ts';
 import { openFinder } from './outbound/find.ts';
-import { createRules, type RuleParts, type Rules } from './rules.ts';
+import { clientIdOf, createRules, type RuleParts, type Rules } from './rules.ts';
 import type { ProxySettings } from './settings.ts';
 
 export interface TrafficParts extends Pick<RuleParts, 'clock' | 'log' | 'metrics' | 'identity'> {
   readonly health: Health;
+  /** Default: a restart of the container loses the keys. */
+  readonly keyStore?: KeyStore;
+}
+
+/** Holds the last keys that were in use. */
+export interface KeyStore {
+  read(): HandedKeys | undefined;
+  write(keys: HandedKeys): void;
 }
 
 export interface Traffic extends Pick<RuleParts, 'resolve'> {
@@ -20,6 +30,10 @@ export interface Traffic extends Pick<RuleParts, 'resolve'> {
   readonly rules: Readonly<Record<Direction, Decide>>;
   /** The issuer's clock less the pod's, if it is known. */
   readonly clockSkewMs: () => number | undefined;
+  /** What a new pod still lacks before it can accept a token. */
+  readonly needs: Readonly<Record<'keys' | 'client', Check>>;
+  /** Passes over keys that are too old, or of any other source than the one in force. */
+  readonly offerKeys: (keys: HandedKeys) => void;
   /** Builds rules beside those in force. End one before preparing the next. */
   prepare(settings: ProxySettings): PreparedRules;
   close(): Promise<void>;
@@ -41,9 +55,21 @@ const retireMs = 10_000;
 
 /** Waits for neither the issuer's keys nor the credentials; health reports missing ones as degraded. */
 export async function openTraffic(settings: ProxySettings, given: TrafficParts): Promise<Traffic> {
-  const { clock, health } = given;
-  const parts = await openParts(settings, given);
+  const { clock, health, keyStore } = given;
+  const parts: RuleParts = { ...(await openParts(settings, given)), onKeys };
   let current = createRules(settings, parts);
+
+  function onKeys(keys: HandedKeys): void {
+    if (keys.source === current.keys.source) keyStore?.write(keys);
+  }
+
+  function offerKeys({ source, keySet, ageMs }: HandedKeys): void {
+    if (source === current.keys.source) current.keys.keeper.offer(keySet, ageMs);
+  }
+
+  // Keys that are too old check no token, but they show that the pod has had some.
+  const saved = keyStore?.read();
+  if (saved !== undefined) offerKeys(saved);
   current.keys.keeper.start();
   const removals = report(() => current, { ...parts, health });
   const retiring = new Set<() => Promise<unknown>>();
@@ -67,6 +93,8 @@ export async function openTraffic(settings: ProxySettings, given: TrafficParts):
       outbound: (head, signal) => current.outbound(head, signal),
     },
     clockSkewMs: parts.skew.ms,
+    needs: { keys: () => awaitedKeys(current, parts), client: () => awaitedClient(current, parts) },
+    offerKeys: (keys) => (keys.ageMs < maxKeyAgeMs ? offerKeys(keys) : undefined),
     prepare: (wanted) => {
       const before = current;
       const next = createRules(wanted, parts, before);
@@ -75,6 +103,7 @@ export async function openTraffic(settings: ProxySettings, given: TrafficParts):
         fetchKeys: next.keys === before.keys ? undefined : { setting, once: (signal) => firstKeys(next, signal) },
         swap: () => {
           current = next;
+          if (next.keys !== before.keys) next.keys.keeper.announce();
           next.tokens.tasks.setLimit(wanted.taskMinutes);
         },
         end: () => (current === next ? retire(before, retireMs) : retire(next, 0)),
@@ -88,7 +117,7 @@ export async function openTraffic(settings: ProxySettings, given: TrafficParts):
   };
 }
 
-async function openParts(settings: ProxySettings, given: TrafficParts): Promise<RuleParts> {
+async function openParts(settings: ProxySettings, given: TrafficParts): Promise<Omit<RuleParts, 'onKeys'>> {
   const { credentialsDir: directory, pod, explicit } = settings;
   const { clock, log } = given;
   const resolve = await openFinder();
@@ -109,6 +138,21 @@ async function firstKeys({ keys: { keeper } }: Rules, signal: AbortSignal): Prom
   keeper.start();
   await keeper.keys(signal);
   return keeper.outage() && `the issuer's keys cannot be fetched: ${keeper.lastFailure()}`;
+}
+
+/** Keys that have grown too old do not count as awaited. Nor do any in a pod that could accept no token with them either. */
+function awaitedKeys({ settings, keys }: Rules, parts: RuleParts): string | undefined {
+  if (keys.keeper.ageSeconds() !== undefined || keys.isAbsent()) return undefined;
+  const hasAudience = settings.audiences.length > 0 || clientIdOf(settings, parts).kind === 'known';
+  const hasInbound = settings.explicit === undefined || settings.explicit.application !== undefined;
+  return hasAudience && hasInbound ? keys.keeper.outage() : undefined;
+}
+
+/** A pod that registers itself learns its audience only from the identity provider. A Secret reaches old and new pods alike. */
+function awaitedClient({ settings, keys }: Rules, { credentials }: RuleParts): string | undefined {
+  const registersItself = settings.credentialsSecret === undefined;
+  if (!registersItself || settings.audiences.length > 0 || keys.isAbsent()) return undefined;
+  return missing(settings, credentials?.current);
 }
 
 /** Returns the functions that remove the checks. */

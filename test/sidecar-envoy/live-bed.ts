@@ -8,7 +8,7 @@ import type { Server } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { status } from '@grpc/grpc-js';
-import type { Outcome, Topic, TopicBodies } from '../../runtime/api/sidecar-stream.ts';
+import type { HandedKeys, Outcome, Topic, TopicBodies } from '../../runtime/api/sidecar-stream.ts';
 import { ensureEnvoy } from '../../scripts/envoy.ts';
 import { type Once, type Streams, scriptedAgent } from '../process/io/scripted-agent.ts';
 import { listening, type Owner, tempDir, until } from '../runtime/process/fixtures.ts';
@@ -43,6 +43,7 @@ export type LivePod = Awaited<ReturnType<typeof startLivePod>>;
 
 const keys = { a: await testKey('a'), b: await testKey('b') };
 export type Realm = keyof typeof keys;
+export const keySetOf = (realm: Realm): string => jwksOf(keys[realm]);
 export const issuerOf = (realm: Realm): string => `https://login.example/realms/${realm}`;
 
 export function tokenOf(realm: Realm, claims: Readonly<Record<string, unknown>> = {}): Promise<string> {
@@ -115,6 +116,8 @@ export async function startLivePod({ env = {}, identity, envoyFlags = '' }: Live
     beginToEnd: () => container.signal('SIGUSR2'),
     settingsPage: async () => JSON.parse((await page(9_901, '/settings')).body ?? '') as Record<string, unknown>,
     offer: <T extends Topic>(topic: T, body: TopicBodies[T]) => container.offer(topic, body),
+    /** As the operator does. Resolves once the sidecar has dealt with them. */
+    handKeys: (handed: HandedKeys) => container.offer('issuerKeys', handed).first(() => true),
     /** Resolves with the answer that it is in force, and rejects if it is refused. */
     put: async <T extends Topic>(topic: T, body: TopicBodies[T]): Promise<Answer> => {
       const answer = await container.offer(topic, body).first(({ outcome }) => outcome !== 'waiting');
@@ -209,7 +212,7 @@ async function startContainer(namespace: Namespace, env: Variables) {
     stdout: child.stdout,
     envoyPid,
     signal: (name: NodeJS.Signals) => void child.kill(name),
-    offer: (topic: Topic, body: TopicBodies[Topic]) => {
+    offer: (topic: Topic | 'issuerKeys', body: TopicBodies[Topic] | HandedKeys) => {
       const id = (count += 1);
       child.send({ id, topic, body });
       const all = () => answers.filter((answer) => answer.id === id);

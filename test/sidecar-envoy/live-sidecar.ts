@@ -13,7 +13,13 @@ const output = openOutput();
 const log = createLog({ name: 'envoy-proxy', level: 'info', write: output.write });
 const proxy = await startProxy(process.env, { log, output, ipv6: true, memoryBytes: 0 });
 
-process.on('message', ({ id, topic, body }: { readonly id: number; readonly topic: Topic; readonly body: never }) => {
+type Message = { readonly id: number; readonly topic: Topic | 'issuerKeys'; readonly body: never };
+
+process.on('message', ({ id, topic, body }: Message) => {
+  if (topic === 'issuerKeys') {
+    proxy.handlers.issuerKeys?.(body);
+    return void process.send?.({ id, outcome: { outcome: 'in-force' } });
+  }
   const handler = proxy.handlers[topic];
   const begunMs = performance.now();
   handler.offer(body, (outcome) => {

@@ -36,7 +36,8 @@ export function envoyProxy(build: BuilderInput): Sidecar {
       terminationMessagePolicy: 'FallbackToLogsOnError',
       startupProbe: probe('/readyz', ports.health, { periodSeconds: 1, failureThreshold: 120 }),
       livenessProbe: probe('/healthz', ports.health, { periodSeconds: 10, failureThreshold: 3 }),
-      readinessProbe: probe('/readyz', ports.health, { periodSeconds: 5, failureThreshold: 3 }),
+      // A query, because the sidecars of earlier releases ignore it, and would answer another path with 404.
+      readinessProbe: probe('/readyz?serving', ports.health, { periodSeconds: 5, failureThreshold: 3 }),
       ...(nativeSidecars ? { restartPolicy: 'Always', lifecycle: { preStop: podEnds } } : {}),
     },
     [

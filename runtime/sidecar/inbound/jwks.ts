@@ -11,6 +11,8 @@ export interface KeySet {
   /** Changes when any usable key does. */
   readonly fingerprint: string;
   readonly count: number;
+  /** The usable keys as JSON, which `readKeySet` reads again. */
+  readonly text: string;
 }
 
 const limits = { bytes: 262_144, depth: 8 };
@@ -28,7 +30,8 @@ export function readKeySet(body: Uint8Array): { readonly keys: KeySet } | { read
   try {
     // jose checks each member when it imports a key. It would refuse a public key whose `key_ops` also has `sign`.
     const keyFor = createLocalJWKSet({ keys: usable.map((key) => ({ ...(key as JWK), key_ops: ['verify'] })) });
-    return { keys: { keyFor, fingerprint: sha256Hex(JSON.stringify(usable)), count: usable.length } };
+    const text = JSON.stringify({ keys: usable });
+    return { keys: { keyFor, fingerprint: sha256Hex(text), count: usable.length, text } };
   } catch {
     return { problem: 'is no key set: a key in it has members that no key has' };
   }

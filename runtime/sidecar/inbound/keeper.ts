@@ -14,8 +14,11 @@ export interface KeeperOptions {
   readonly url: string;
   readonly client: IdpClient;
   readonly clock: Clock;
-  readonly log: Log;
-  readonly metrics: Metrics;
+  readonly log: Pick<Log, 'info' | 'warn'>;
+  /** Default: fetches are not counted. */
+  readonly metrics?: Metrics;
+  /** Called with the keys in use after each fetch and each offer. */
+  readonly onKeys?: (keySet: string, ageMs: number) => void;
   /** The interval after a successful fetch. Default 300,000. */
   readonly refreshMs?: number;
   /** How long keys serve after they were last fetched. Default 3,600,000. */
@@ -35,6 +38,13 @@ export interface Keeper {
   keys(signal: AbortSignal): Keys | Promise<Keys>;
   /** Fetches again for an unknown key, unless cooling down. `isDoubtful`: the fetch failed, so the key may exist. */
   refetched(signal: AbortSignal): Promise<{ readonly keys: Keys; readonly isDoubtful: boolean }>;
+  /**
+   * Takes keys that somebody else fetched from the same URL `ageMs` ago. They serve only while there are no fetched ones, and end at the
+   * same age.
+   */
+  offer(keySet: string, ageMs: number): void;
+  /** Calls `onKeys` with the keys in use, if there are any. */
+  announce(): void;
   /** Why no token can be checked now, in a sentence; undefined: they can. */
   outage(): string | undefined;
   /** The URL, and why its last fetch failed. */
@@ -46,15 +56,24 @@ export interface Keeper {
   stop(): void;
 }
 
+export const maxKeyAgeMs = 3_600_000;
+
+interface Held {
+  readonly keys: KeySet;
+  /** When they were fetched, by the monotonic clock. */
+  readonly atMs: number;
+}
+
 const retries: BackOff = { baseMs: 1_000, capMs: 30_000, jitter: 0.5 };
-/** For about two minutes, a pod that has never had keys tries more often: its issuer may have been installed with it. */
+/** For about two minutes, a pod that has never fetched keys tries more often: its issuer may have been installed with it. */
 const firstRetries = { backOff: { ...retries, capMs: 6_000 }, count: 30 } as const;
 const refreshJitter = 0.1;
 
 /** Fetches are shared between requests, and a cancelled request does not abort one. */
 export function createKeeper(options: KeeperOptions): Keeper {
-  const { url, log, clock, refreshMs = 300_000, maxAgeMs = 3_600_000, coolDownMs = 30_000 } = options;
-  let held: { readonly keys: KeySet; readonly atMs: number } | undefined;
+  const { url, log, clock, refreshMs = 300_000, maxAgeMs = maxKeyAgeMs, coolDownMs = 30_000 } = options;
+  let fetched: Held | undefined;
+  let offered: Held | undefined;
   let failure: string | undefined;
   let failures = 0;
   let inFlight: Promise<void> | undefined;
@@ -63,8 +82,32 @@ export function createKeeper(options: KeeperOptions): Keeper {
   let nextAtMs = 0;
   let cancel = (): void => undefined;
   let isStopped = false;
-  const ageSeconds = () => (held === undefined ? undefined : (clock.monotonicMs() - held.atMs) / 1000);
-  const meter = keysMeter(options.metrics);
+  const meter = options.metrics && keysMeter(options.metrics);
+  const ageMsOf = (held: Held | undefined): number => clock.monotonicMs() - (held?.atMs ?? -Infinity);
+
+  /** They may be too old. */
+  function inUse(): Held | undefined {
+    return ageMsOf(fetched) > maxAgeMs && offered !== undefined && offered.atMs > (fetched?.atMs ?? -Infinity)
+      ? offered
+      : fetched;
+  }
+
+  const ageSeconds = () => (inUse() === undefined ? undefined : ageMsOf(inUse()) / 1000);
+
+  function announce(): void {
+    const held = inUse();
+    if (held !== undefined && !isStopped) options.onKeys?.(held.keys.text, ageMsOf(held));
+  }
+
+  function offer(keySet: string, ageMs: number): void {
+    // A negative age means that a clock was set back, so the true age is not known.
+    if (ageMs < 0 || ageMs >= ageMsOf(offered)) return;
+    const read = readKeySet(Buffer.from(keySet));
+    if ('problem' in read) return log.warn('offered issuer keys cannot be used', { url, why: read.problem });
+    if (inUse() === undefined) log.info('issuer keys taken over', { url, ageSeconds: Math.round(ageMs / 1000) });
+    offered = { keys: read.keys, atMs: clock.monotonicMs() - ageMs };
+    announce();
+  }
 
   function fetchShared(): Promise<void> {
     cancel();
@@ -80,14 +123,14 @@ export function createKeeper(options: KeeperOptions): Keeper {
   }
 
   function settle(outcome: Outcome): void {
-    meter.fetched('keys' in outcome);
+    meter?.fetched('keys' in outcome);
     if ('keys' in outcome) {
-      const isNew = outcome.keys.fingerprint !== held?.keys.fingerprint;
+      const isNew = outcome.keys.fingerprint !== fetched?.keys.fingerprint;
       if (isNew || failure !== undefined) log.info('issuer keys fetched', { url, count: outcome.keys.count, isNew });
-      held = { keys: outcome.keys, atMs: clock.monotonicMs() };
+      fetched = { keys: outcome.keys, atMs: clock.monotonicMs() };
       failure = undefined;
       failures = 0;
-      return;
+      return announce();
     }
     if (outcome.problem !== failure)
       log.warn('issuer keys could not be fetched', { url, why: outcome.problem, answered: outcome.answered });
@@ -99,7 +142,7 @@ export function createKeeper(options: KeeperOptions): Keeper {
   function scheduleNext(waitMs: number): void {
     if (isStopped) return;
     coolUntilMs = Math.max(coolUntilMs, clock.monotonicMs() + waitMs);
-    const backOff = held === undefined && failures <= firstRetries.count ? firstRetries.backOff : retries;
+    const backOff = fetched === undefined && failures <= firstRetries.count ? firstRetries.backOff : retries;
     const ms =
       failure === undefined
         ? refreshMs * (1 - refreshJitter * Math.random())
@@ -109,14 +152,15 @@ export function createKeeper(options: KeeperOptions): Keeper {
   }
 
   function known(): Keys {
-    if (held !== undefined && clock.monotonicMs() - held.atMs <= maxAgeMs) return { kind: 'held', ...held.keys };
+    const held = inUse();
+    if (held !== undefined && ageMsOf(held) <= maxAgeMs) return { kind: 'held', ...held.keys };
     return { kind: 'none', retryAfterSeconds: Math.max(1, Math.ceil((nextAtMs - clock.monotonicMs()) / 1000)) };
   }
 
   const lastFailure = (): string => `${url} ${failure ?? 'has not answered yet'}`;
   const outage = (): string | undefined => {
     if (known().kind === 'held') return undefined;
-    const state = held === undefined ? 'were never fetched' : `are older than ${maxAgeMs / 60_000} min`;
+    const state = inUse() === undefined ? 'were never fetched' : `are older than ${maxAgeMs / 60_000} min`;
     return `no token can be checked: the issuer's keys ${state}: ${lastFailure()}`;
   };
 
@@ -135,6 +179,8 @@ export function createKeeper(options: KeeperOptions): Keeper {
       }
       return { keys: known(), isDoubtful: failure !== undefined };
     },
+    offer,
+    announce,
     outage,
     lastFailure,
     ageSeconds,

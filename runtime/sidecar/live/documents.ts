@@ -1,15 +1,16 @@
 /** Checks the operator's documents, offers each to the handler of its topic, and words the answers. */
 
-import { isBodyOf, readDocument } from '../../api/sidecar-messages.ts';
+import { isBodyOf, readDocument, readHandedKeys } from '../../api/sidecar-messages.ts';
 import { type Answer, type Hello, type Outcome, type Topic, topics } from '../../api/sidecar-stream.ts';
 import { truncated } from '../../encoding/plain-text.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Metrics } from '../../process/metrics.ts';
-import type { TopicHandlers } from './topic.ts';
+import type { ByTopic, TopicHandlers } from './topic.ts';
 
 export interface Documents {
   versions(): Hello['has'];
-  /** Passes over anything but a document of a known topic. */
+  readonly takesKeys: Hello['takesKeys'];
+  /** Passes over anything but a document of a known topic and the issuer's keys. */
   take(message: unknown, answer: (answer: Answer) => void): void;
   /** The stream has ended: what is not in force must not come into force unseen. */
   withdraw(): void;
@@ -26,7 +27,10 @@ export function createDocuments(handlers: TopicHandlers, metrics: Metrics): Docu
   });
   return {
     versions: () => Object.fromEntries(topics.map((topic) => [topic, handlers[topic].version()])),
+    takesKeys: handlers.issuerKeys && true,
     take: (message, answer) => {
+      const keys = readHandedKeys(message);
+      if (keys !== undefined) return handlers.issuerKeys?.(keys);
       const document = readDocument(message);
       if (document === undefined) return;
       const { topic, version, body } = document;
@@ -40,7 +44,7 @@ export function createDocuments(handlers: TopicHandlers, metrics: Metrics): Docu
 }
 
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- it ties the handler to the check of the body
-function offer<T extends Topic>(handlers: TopicHandlers, topic: T, body: unknown, answer: (outcome: Outcome) => void) {
+function offer<T extends Topic>(handlers: ByTopic, topic: T, body: unknown, answer: (outcome: Outcome) => void) {
   const isBody: (typeof isBodyOf)[T] = isBodyOf[topic];
   try {
     if (isBody(body)) return handlers[topic].offer(body, answer);

@@ -1,6 +1,6 @@
 /** What the stream to the operator needs of the parts that put its documents in force. */
 
-import type { Outcome, Topic, TopicBodies } from '../../api/sidecar-stream.ts';
+import type { HandedKeys, Outcome, Topic, TopicBodies } from '../../api/sidecar-stream.ts';
 
 export interface TopicHandler<Body> {
   /** The version in force. */
@@ -14,4 +14,9 @@ export interface TopicHandler<Body> {
   withdraw(): void;
 }
 
-export type TopicHandlers = { readonly [T in Topic]: TopicHandler<TopicBodies[T]> };
+export type ByTopic = { readonly [T in Topic]: TopicHandler<TopicBodies[T]> };
+
+export interface TopicHandlers extends ByTopic {
+  /** Default: the pod does not ask for the issuer's keys. */
+  readonly issuerKeys?: (keys: HandedKeys) => void;
+}

@@ -353,7 +353,7 @@ spec:
         failureThreshold: 3
       readinessProbe:
         httpGet:
-          path: /readyz
+          path: /readyz?serving
           port: 15127
         timeoutSeconds: 2
         periodSeconds: 5

@@ -342,7 +342,7 @@ spec:
         failureThreshold: 3
       readinessProbe:
         httpGet:
-          path: /readyz
+          path: /readyz?serving
           port: 15125
         timeoutSeconds: 2
         periodSeconds: 5

@@ -1,0 +1,121 @@
+/** Keeps the keys of the platform's identity providers, for new pods that cannot fetch them. Every replica does, so a failover loses none. */
+
+import { known } from '../api/readable.ts';
+import { keySourceOf } from '../api/sidecar-stream.ts';
+import { jwksUrlSetting } from '../config/injection/authbridge-data.ts';
+import type { Layers } from '../config/layers.ts';
+import { mergeLayers } from '../config/merge.ts';
+import { perLayers } from '../config/merge-cache.ts';
+import type { ConfigWatches, LayerReader } from '../config/read.ts';
+import { registrarsIn } from '../config/registrars.ts';
+import type { FetchedKeys } from '../control/observe.ts';
+import type { Cache } from '../engine/cache/cache.ts';
+import type { Live, Log } from '../engine/types.ts';
+import { createIdpClient } from '../oauth/fetch.ts';
+import type { Clock } from '../process/clock.ts';
+import { createKeeper } from '../sidecar/inbound/keeper.ts';
+import { agentRuntimes } from '../workload/watches.ts';
+
+export interface IssuerKeysOptions {
+  readonly cache: Cache;
+  readonly layers: LayerReader;
+  readonly watches: ConfigWatches;
+  /** The mounted files, by name. */
+  readonly files: Readonly<Record<string, Live<unknown>>>;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** By `keySourceOf`. */
+export interface IssuerKeys extends Live<ReadonlyMap<string, FetchedKeys>> {
+  stop(): void;
+}
+
+interface KeyAddress {
+  readonly url: string;
+  readonly authorities: string;
+}
+
+/** A set goes to every pod, so it is smaller than the largest that a sidecar would fetch. Keycloak's has about 3,000 bytes. */
+const maxBytes = 65_536;
+/** Changes come in bursts. */
+const quietMs = 200;
+
+/** Only the platform's own layers name these addresses, so no namespace decides where the operator sends a request. */
+export const keyAddressesOf: (layers: Layers) => ReadonlyMap<string, KeyAddress> = perLayers((layers) => {
+  const { config } = mergeLayers({
+    ...layers,
+    config: layers.config.filter(({ source }) => source.layer !== 'namespace'),
+  });
+  const realms = registrarsIn(config)
+    .filter(({ provider, isImplied }) => provider === 'keycloak' && !isImplied)
+    .map(({ url, realm }) => ({ ...config, identity: { ...config.identity, url, realm, jwksUrl: '' } }));
+  const authorities = config.identity.ca.trim();
+  const urls = [config, ...realms].map(jwksUrlSetting.value);
+  return new Map(urls.map((url) => [keySourceOf(url, authorities), { url, authorities }]));
+});
+
+/** Fetches nothing while there is no AgentRuntime. */
+export function keepIssuerKeys({ cache, layers, watches, files, clock, log }: IssuerKeysOptions): IssuerKeys {
+  const current = new Map<string, FetchedKeys>();
+  const stops = new Map<string, () => void>();
+  const listeners = new Set<(value: typeof current) => void>();
+  let cancel: (() => void) | undefined;
+
+  function start(source: string, { url, authorities }: KeyAddress): () => void {
+    const client = createIdpClient({ authorities, maxBytes, userAgent: 'rossoctl-operator' });
+    const keeper = createKeeper({
+      url,
+      client,
+      clock,
+      // The sidecars and `rossoctl doctor` report an outage, and an install may have no identity provider at all.
+      log: { info: (...line) => log.info(...line), warn: (...line) => log.info(...line) },
+      onKeys: (keySet, ageMs) => {
+        current.set(source, { source, keySet, fetchedMs: clock.monotonicMs() - ageMs });
+        for (const listener of listeners) listener(current);
+      },
+    });
+    keeper.start();
+    return () => {
+      keeper.stop();
+      void client.close();
+      current.delete(source);
+      stops.delete(source);
+    };
+  }
+
+  /** Undefined while the configuration cannot be read. Any namespace will do, since its own layer is left out. */
+  function wanted(): ReadonlyMap<string, KeyAddress> | undefined {
+    const namespace = cache.list(agentRuntimes)[0]?.metadata.namespace;
+    if (namespace === undefined) return new Map();
+    const used = layers.lastGood(cache, namespace);
+    return used.problems.some(({ source }) => source.layer !== 'namespace') ? undefined : keyAddressesOf(used);
+  }
+
+  function follow(): void {
+    cancel = undefined;
+    const addresses = known(wanted);
+    if (addresses === undefined) return;
+    for (const [source, stop] of stops) if (!addresses.has(source)) stop();
+    for (const [source, address] of addresses) if (!stops.has(source)) stops.set(source, start(source, address));
+  }
+
+  const soon = (): void => void (cancel ??= clock.after(quietMs, follow));
+  const ends = [
+    cache.subscribe(watches.platform, soon),
+    cache.subscribe(agentRuntimes, ({ old, now }) => (old === undefined || now === undefined ? soon() : undefined)),
+    cache.onState(soon),
+    ...Object.values(files).map((file) => file.subscribe(soon)),
+  ];
+  return {
+    current,
+    subscribe: (listener) => {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+    stop: () => {
+      for (const end of [...ends, ...stops.values()]) end();
+      cancel?.();
+    },
+  };
+}
