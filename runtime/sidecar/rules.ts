@@ -166,7 +166,7 @@ function openTokens(settings: ProxySettings, parts: RuleParts): Tokens {
     issuer: settings.issuer,
   });
   const fetcher = createTokenFetcher({ client, clock, log, metrics, auth, tokenUrl: settings.tokenUrl });
-  const watched = watchClient(fetcher, () => credentials?.current);
+  const watched = watchClient(fetcher, () => credentials?.current, clock);
   const { fetchToken, expect } = awaitGrants(watched.fetchToken, clock);
   const clientId = (): string => {
     const own = clientIdOf(settings, parts);
@@ -177,6 +177,7 @@ function openTokens(settings: ProxySettings, parts: RuleParts): Tokens {
   tasks.setLimit(settings.taskMinutes);
   const close = (): Promise<void> => {
     tasks.stop();
+    watched.stop();
     return client.close();
   };
   return { tokenFor, tasks, refusal: watched.problem, expect, close };
