@@ -20,9 +20,9 @@ const artifact = `org.keycloak:keycloak-quarkus-dist:${keycloakVersion}:zip`;
 const copyGoal = 'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy';
 
 /** What is compiled into the server. */
-const buildOptions = [
+const buildOptions = (features: readonly string[]) => [
   '--db=dev-mem',
-  '--features=spiffe,client-auth-federated',
+  `--features=${['spiffe', 'client-auth-federated', ...features].join(',')}`,
   '--health-enabled=true',
   '--metrics-enabled=true',
 ];
@@ -52,6 +52,20 @@ export async function ensureKeycloak(report: Report): Promise<string> {
   return home;
 }
 
+/** The folder of a second build, which has these features too. It starts on the same empty database. */
+export async function ensureKeycloakWith(features: readonly string[], report: Report): Promise<string> {
+  await ensureKeycloak(report);
+  const dir = `${place()}-${features.join('-')}`;
+  const [home, built] = [join(dir, `keycloak-${keycloakVersion}`), join(dir, 'built')];
+  const onWait = (): void => report('  waiting for another process that builds Keycloak');
+  await exclusively(`build ${dir}`, onWait, async () => {
+    if (existsSync(built)) return;
+    await build(dir, home, report, features);
+    writeFileSync(built, '');
+  });
+  return home;
+}
+
 /** Gives `dir` an empty database, unless it has one. Creating the tables would double the time of a start. */
 export function ensureDatabase(dir: string): void {
   if (existsSync(join(dir, adminFile))) return;
@@ -75,11 +89,13 @@ async function createTemplate(home: string): Promise<void> {
   owner.release();
 }
 
-async function build(dir: string, home: string, report: Report): Promise<void> {
+async function build(dir: string, home: string, report: Report, features: readonly string[] = []): Promise<void> {
   rmSync(dir, { recursive: true, force: true });
   mkdirSync(dir, { recursive: true });
   await unpackDistribution(dir, report);
-  await timed(report, 'building Keycloak', () => runCommand(join(home, 'bin', 'kc.sh'), ['build', ...buildOptions]));
+  await timed(report, 'building Keycloak', () =>
+    runCommand(join(home, 'bin', 'kc.sh'), ['build', ...buildOptions(features)]),
+  );
 }
 
 /** Puts the distribution into `dir` as it was released, and returns its folder. */

@@ -8,7 +8,7 @@ import { signalProcess } from '../process-identity.ts';
 import { reportToStderr } from '../progress.ts';
 import { type KeycloakAdmin, keycloakAdmin } from './admin.ts';
 import { runKeycloak } from './command.ts';
-import { adminClient, adminFile, ensureDatabase, ensureKeycloak } from './distribution.ts';
+import { adminClient, adminFile, ensureDatabase, ensureKeycloak, ensureKeycloakWith } from './distribution.ts';
 
 /** A running Keycloak. It ends with `stop()` or with the process that started it, whichever comes first. */
 export interface Keycloak {
@@ -40,12 +40,16 @@ export interface KeycloakOptions {
   readonly serving?: { readonly certificate: string; readonly key: string };
   /** PEM files of authorities that it trusts, besides Java's own, such as that of a SPIFFE bundle's endpoint. */
   readonly trusted?: readonly string[];
+  /** Further features, for which it is built a second time. */
+  readonly features?: readonly string[];
+  /** Variables of its process, as `NAME=value`. */
+  readonly environment?: readonly string[];
 }
 
 /** Starts it and resolves when it is ready. The first time it is fetched and built. */
 export async function startKeycloak(options: KeycloakOptions = {}): Promise<Keycloak> {
-  const { host = '127.0.0.1', hostname, serving, trusted = [] } = options;
-  const home = await ensureKeycloak(reportToStderr);
+  const { host = '127.0.0.1', hostname, serving, trusted = [], features, environment = [] } = options;
+  const home = await (features ? ensureKeycloakWith(features, reportToStderr) : ensureKeycloak(reportToStderr));
   const owner = options.owner ?? thisProcess('keycloak');
   const { dir } = owner;
   ensureDatabase(dir);
@@ -53,7 +57,7 @@ export async function startKeycloak(options: KeycloakOptions = {}): Promise<Keyc
   writeAdmin(dir, { secret });
   const [port, management] = [await findFreePort(), await findFreePort()];
   const secure = serving === undefined ? undefined : { port: await findFreePort(), ...writeServing(dir, serving) };
-  const run = () => runKeycloak(home, owner, { host, hostname, port, secure, management, trusted });
+  const run = () => runKeycloak(home, owner, { host, hostname, port, secure, management, trusted, environment });
   let server = await run();
   const end = (): Promise<void> => endProcesses([server], 0);
   const url = `http://${host}:${port}`;
