@@ -129,6 +129,7 @@ export const agentRuntimeReasons = {
     'NoAudience',
     'OAuthClientMissing',
     'OAuthClientRefused',
+    'TokenRefused',
     'SidecarsSilent',
   ],
   /** Present only where the platform has a registrar. */
@@ -143,6 +144,7 @@ export const agentRuntimeReasons = {
     'RightMissing',
     'RealmMissing',
     'ClientRefused',
+    'ClientDisabled',
     'ClientTaken',
     'ClientConflict',
     'ClientIdTooLong',

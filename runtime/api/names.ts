@@ -72,6 +72,10 @@ export const annotations = {
   podSecurityExempt: 'rossoctl.io/pod-security-exempt',
   /** On an AgentRuntime: each new value rotates its client secret, at most once an hour. */
   rotateClientSecret: 'rossoctl.io/rotate-client-secret',
+  /** On an AgentRuntime: each new value has its OAuth client checked at once. */
+  checkClient: 'rossoctl.io/check-client',
+  /** On a pod: when the operator last wrote its client's Secret. The kubelet refreshes the volumes of a pod that has changed. */
+  credentialsWrittenAt: 'rossoctl.io/credentials-written-at',
   /** On the Secret of a dynamic registration: how many clients the provider may hold that the operator cannot manage. */
   unconfirmedClients: 'rossoctl.io/unconfirmed-clients',
   /** On the Secret of a dynamic registration: `NAMESPACE/KIND/NAME`. */

@@ -214,7 +214,9 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       IssuerMismatch:
         "No token has passed yet, and one was refused for its `iss` alone, though the issuer's keys signed it. That is usual where callers reach Keycloak under another address than pods do: set `identity.issuer`.",
       OAuthClientRefused:
-        "The identity provider refused the agent's own credentials, so its calls that need a token fail. Where the operator registers clients, see `ClientRegistered`. Otherwise correct the client, or the Secret with `client-id.txt` and `client-secret.txt`.",
+        "The identity provider refused the agent's own credentials, so its calls that need a token fail. Where the operator registers clients, it checks this one at once; see `ClientRegistered`. Otherwise correct the client, or the Secret with `client-id.txt` and `client-secret.txt`.",
+      TokenRefused:
+        "Within the last half minute, the identity provider refused a token for one of the agent's routes, because of its audience, its scopes or the grant type. Other calls may work. Where the operator registers clients, it checks this client and those that it calls at once; see `AudiencesGranted`, and `ClientRegistered` of both sides.",
       NoAudience:
         'Every call is answered 503: no token can be for this agent. Set `identity.allowedAudiences` of the AgentRuntime, or provide the Secret that the message names: where the operator registers clients, `ClientRegistered` says what it waits for.',
       OAuthClientMissing:

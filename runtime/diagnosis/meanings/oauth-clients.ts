@@ -19,13 +19,15 @@ export const oauthClientMeanings: ConditionMeanings<Reasons> = {
       RealmNotServed: 'No registrar serves this realm for this namespace. Add one, or create the client yourself.',
       ClientPending: 'The client waits for its turn, or the identity provider has asked the operator to slow down.',
       ProviderUnavailable:
-        'The identity provider does not answer, or fails. The operator tries again by itself. Its event is a warning only if the client was registered before.',
+        'The identity provider does not answer or fails, or a proxy refuses its admin API. The operator tries again by itself. Its event is a warning only if the client was registered before.',
       LoginRefused:
         "The operator cannot log in with the registrar's account. The message names the Secret or the right to correct.",
       RightMissing: "The registrar's service account lacks the role `manage-clients` of the client `realm-management`.",
       RealmMissing: 'The realm does not exist. `rossoctl prepare-realm` creates it.',
       ClientRefused:
         "A client policy of the realm refuses the client, in the words of the message; or the SPIFFE trust domain is not the platform's.",
+      ClientDisabled:
+        'Somebody has [disabled the client](../identity.md#stop-a-client-after-a-leak) at the identity provider, and the operator leaves it so. With dynamic registration the client may also have been deleted. The message says how to put the workload back to work.',
       ClientTaken:
         'A client with this ID belongs to another install, or to another identity. The operator never changes it.',
       ClientConflict:
@@ -35,7 +37,7 @@ export const oauthClientMeanings: ConditionMeanings<Reasons> = {
       ClientUnconfirmed:
         'The provider has not confirmed three [dynamic registrations](dynamic-registration.md#registrations-without-an-answer), so the operator sends no more. Delete the clients that they may have made, then remove the annotation that the message names.',
       SecretExpired:
-        'The secret of a dynamically registered client has expired, and the provider issues no new one. The message says how to register a new client.',
+        'The secret of the client has expired, and the operator cannot get a new one: the provider of a dynamically registered client issues none, or somebody else made the Secret. The message says what to do.',
       SecretTaken:
         "Somebody else made the workload's Secret, for another client. Pods go on using it. [Hand it over](../identity.md#adopt-existing-clients), or opt out.",
       SecretForbidden:
