@@ -66,6 +66,10 @@ export const annotations = {
   follows: 'rossoctl.io/follows',
   /** `"true"` on a Job that the operator has suspended in order to enrol it, and will resume. */
   suspended: 'rossoctl.io/suspended-for-enrolment',
+  /** On a closed workload: `AGENTRUNTIME: REASON`. A list of closed agents that has lost the entry is rebuilt from it. */
+  quarantine: 'rossoctl.io/quarantine',
+  /** On the list of closed agents: the quarantines that it holds or has held (`heldQuarantines`). */
+  heldQuarantines: 'rossoctl.io/held-quarantines',
   /** `"true"` on an AgentRuntime: its workload is restarted without a dry run of a new pod. */
   skipDryRun: 'rossoctl.io/skip-dry-run',
   /** `"true"` on an AgentRuntime: the API server exempts its pods from the namespace's Pod Security level. */
@@ -131,9 +135,13 @@ export const configMaps = {
   namespaceDefaults: { key: 'config.yaml' },
   /**
    * Created in each enrolled namespace. It holds the effective values that injected environment variables reference,
-   * and under `lastGood` the namespace's last valid configuration.
+   * under `lastGood` the namespace's last valid configuration, and under `lastGoodDefaults` the part that its own defaults set.
    */
-  authBridge: { name: 'rossoctl-authbridge-config', lastGood: 'last-good-config.yaml' },
+  authBridge: {
+    name: 'rossoctl-authbridge-config',
+    lastGood: 'last-good-config.yaml',
+    lastGoodDefaults: 'last-good-defaults.yaml',
+  },
   /** Created in the operator's namespace. It holds the platform's last valid configuration. */
   lastGood: { name: 'rossoctl-last-good-config' },
   /** Exists in the operator's namespace while the API server cannot call its webhooks. */
