@@ -15,7 +15,7 @@ export interface FanOutOptions {
 }
 
 export interface FanOut {
-  /** Queues what is due for the pod, and sends it the issuer's keys after each fetch. */
+  /** Queues what is due for the pod, and sends it the issuer's keys if there are newer ones. */
   offer(follower: Follower): void;
   answered(follower: Follower, answer: Answer): void;
   /** Its stream has ended. */

@@ -38,6 +38,10 @@ interface KeyAddress {
 
 /** A set goes to every pod, so it is smaller than the largest that a sidecar would fetch. Keycloak's has about 3,000 bytes. */
 const maxBytes = 65_536;
+/** Sidecars fetch as soon as a token names a new key. The operator sees no tokens, so it asks often to keep up with them. */
+const refreshMs = 30_000;
+/** Connected pods are sent an unchanged set only this often. A pod that connects gets the latest. */
+const resendMs = 300_000;
 /** Changes come in bursts. */
 const quietMs = 200;
 
@@ -64,14 +68,20 @@ export function keepIssuerKeys({ cache, layers, watches, files, clock, log }: Is
 
   function start(source: string, { url, authorities }: KeyAddress): () => void {
     const client = createIdpClient({ authorities, maxBytes, userAgent: 'rossoctl-operator' });
+    let toldMs = -Infinity;
     const keeper = createKeeper({
       url,
+      refreshMs,
       client,
       clock,
       // The sidecars and `rossoctl doctor` report an outage, and an install may have no identity provider at all.
       log: { info: (...line) => log.info(...line), warn: (...line) => log.info(...line) },
       onKeys: (keySet, ageMs) => {
-        current.set(source, { source, keySet, fetchedMs: clock.monotonicMs() - ageMs });
+        const fetchedMs = clock.monotonicMs() - ageMs;
+        const isSame = current.get(source)?.keySet === keySet;
+        current.set(source, { source, keySet, fetchedMs });
+        if (isSame && fetchedMs - toldMs < resendMs) return;
+        toldMs = fetchedMs;
         for (const listener of listeners) listener(current);
       },
     });

@@ -6,7 +6,7 @@ import { decodeJwt } from 'jose';
 import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
-import { annotations, containers, credentialFiles, credentialsSecretName } from '../../runtime/api/names.ts';
+import { annotations, containers, credentialFiles, credentialsSecretName, install } from '../../runtime/api/names.ts';
 import { allContainers } from '../../runtime/config/injection/components.ts';
 import type { PartialConfig } from '../../runtime/config/schema/platform.ts';
 import { isReady } from '../../runtime/workload/pods.ts';
@@ -17,7 +17,7 @@ import { credentialsSecret, type Provider, providerUrl, realm } from '../support
 import { applyAll } from '../support/operator-platform.ts';
 import { untilFound, untilSucceeds } from '../support/until.ts';
 import { namespaceDefaults, putConfigMap, runtimeFor } from '../support/workload-objects.ts';
-import { type Answer, bedIn, type SidecarBed } from './bed.ts';
+import { type Answer, assertEcho, bedIn, type SidecarBed } from './bed.ts';
 import { deployment, service } from './objects.ts';
 import { prepareRealm, type Started, serve } from './prepared-realm.ts';
 import { agent, tool } from './programs.ts';
@@ -115,7 +115,7 @@ export function registrationSuite(started: () => Started): () => void {
     });
 
   test('with a client secret, an AgentRuntime and a Deployment are enough for a token that the tool accepts', async () => {
-    await deploy(bySecret);
+    await deploy(bySecret, { terminationGracePeriodSeconds: 8 });
     const first = await bed.untilInjected('agent');
     assert.deepEqual(await claimsAtTool(bySecret), { aud: toolId, azp: `${bySecret}/agent`, sub: provider.userId });
     const same = await bed.untilInjected('agent');
@@ -168,8 +168,8 @@ export function registrationSuite(started: () => Started): () => void {
   const agentsIn = async (namespace: string) =>
     (await bed.podsOf(namespace, 'agent')).map(({ metadata }) => metadata.name);
 
-  /** After `change` there is a further pod, which is injected and ready, and has no keys to verify `token` with. */
-  async function assertNewPodIsClosed(namespace: string, token: string, change: () => Promise<unknown>) {
+  /** After `change` there is a further pod, which is injected and ready, and checks tokens. */
+  async function assertNewPodServes(namespace: string, token: string, change: () => Promise<unknown>) {
     const old = await agentsIn(namespace);
     await change();
     const { status } = await untilFound(async () => {
@@ -180,26 +180,44 @@ export function registrationSuite(started: () => Started): () => void {
     const answers = [await ask('/.well-known/agent-card.json'), await ask('/x'), await ask('/x', token)];
     assert.deepEqual(
       answers.map((answer) => answer.status),
-      [200, 401, 503],
+      [200, 401, 200],
     );
-    assert.match(answers[2]?.body ?? '', /"error":"keys_unavailable"/);
     await untilRegistered(namespace);
   }
 
+  /** The realm's keys were rotated by a test before. Each replica must follow, since any may hold the Lease. */
+  const untilOperatorHasRotatedKeys = () =>
+    untilSucceeds(async () => {
+      for (const { metadata } of await bed.podsOf(install.namespace)) {
+        if (!metadata.name?.startsWith(install.deployment)) continue;
+        const log = await started().node.kubectl('logs', '-n', install.namespace, metadata.name);
+        assert.equal(log.match(/"isNew":true/g)?.length, 2, `${metadata.name} has not fetched two key sets`);
+      }
+    });
+
   return () => {
-    test('with Keycloak frozen, then gone, pods are replaced, added and rolled; new ones serve only open paths', async () => {
+    test('with Keycloak frozen, then gone, pods are added, deleted and rolled, and no call is lost', async (t) => {
+      await untilOperatorHasRotatedKeys();
       const token = await provider.userToken();
+      const url = `http://agent.${bySecret}.svc:8080/x`;
+      await bed.untilServed('plain', url, token);
       const [name = ''] = await agentsIn(bySecret);
+      const call = async () => assertEcho(await bed.ask('plain', url, token), '/x', token);
+      const calls = constantCalls(t, call, 300);
       provider.freeze();
-      await assertNewPodIsClosed(bySecret, token, () =>
+      const scaled = { kind: kinds.deployment, namespace: bySecret, name: 'agent' };
+      await assertNewPodServes(bySecret, token, () => bed.client.mergePatch(scaled, { spec: { replicas: 2 } }));
+      await provider.end();
+      await assertNewPodServes(bySecret, token, () =>
         bed.client.remove({ kind: kinds.pod, namespace: bySecret, name }),
       );
-      await provider.end();
-      const scaled = { kind: kinds.deployment, namespace: bySecret, name: 'agent' };
       await Promise.all([
-        assertNewPodIsClosed(bySecret, token, () => bed.client.mergePatch(scaled, { spec: { replicas: 2 } })),
-        assertNewPodIsClosed(bySvid, token, () => configure(bySvid, { ...svidConfig(), resources })),
+        assertNewPodServes(bySecret, token, () => bed.kubectl('rollout', 'restart', 'deployment/agent')),
+        assertNewPodServes(bySvid, token, () => configure(bySvid, { ...svidConfig(), resources })),
       ]);
+      await bed.kubectl('rollout', 'status', 'deployment/agent');
+      await calls.assertNoneRefused();
+      await calls.stop();
     });
   };
 }

@@ -5,6 +5,7 @@ import { after, before, test } from 'node:test';
 import { App, Chart } from 'cdk8s';
 import { Agent, type AgentProps } from '../../constructs/index.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
+import { isReady } from '../../runtime/workload/pods.ts';
 import { manifestsOf } from '../../stacks/tree.ts';
 import { cli } from '../runtime/cli/run-cli.ts';
 import { eventually } from '../support/engine-bed.ts';
@@ -75,9 +76,29 @@ export function rolloutSuite(node: () => SidecarNode): void {
     await untilSucceeds(async () => assert.match((await rossoctl('doctor', '--verbose')).out, /^ok +pods-injected/m));
   });
 
-  test('a rollout loses no call', async (t) => {
-    const sinceMs = Date.now();
+  /** The namespace has chosen its issuer itself, so the operator has no keys to hand on. */
+  async function rollOutWithoutIssuer(): Promise<void> {
+    await bed.kubectl('scale', 'deployment/idp', '--replicas=0');
+    await bed.kubectl('wait', '--for=delete', 'pod', '-l', 'app=idp', '--timeout=2m');
     await deploy('2', 'slow');
+    await eventually(async () => {
+      const { items } = await bed.client.list(kinds.pod, { namespace, labels: 'app.kubernetes.io/name=slow' });
+      const states = items.map(
+        (pod) => `application ${pod.status?.containerStatuses?.[0]?.ready}, pod ${isReady(pod)}`,
+      );
+      assert.deepEqual(states.sort(), ['application true, pod false', 'application true, pod true']);
+    });
+    await untilSucceeds(async () => {
+      const { out } = await rossoctl('status', 'slow');
+      assert.match(out, /keys were never fetched: http:\/\/idp\.rolling\.svc:8080\/realms\/agents\//);
+    });
+    await bed.kubectl('scale', 'deployment/idp', '--replicas=1');
+    await untilHealthy('True OAuthClientMissing');
+  }
+
+  test('a rollout loses no call, and waits while its new pod cannot get the keys of the issuer', async (t) => {
+    const sinceMs = Date.now();
+    await rollOutWithoutIssuer();
     await untilWell();
     await eventually(async () => {
       const { items } = await bed.client.list(kinds.pod, { namespace, labels: 'app.kubernetes.io/name=slow' });
