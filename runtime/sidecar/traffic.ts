@@ -141,7 +141,7 @@ async function firstKeys({ keys: { keeper } }: Rules, signal: AbortSignal): Prom
 }
 
 /** Keys that have grown too old do not count as awaited. Nor do any in a pod that could accept no token with them either. */
-function awaitedKeys({ settings, keys }: Rules, parts: RuleParts): string | undefined {
+export function awaitedKeys({ settings, keys }: Rules, parts: RuleParts): string | undefined {
   if (keys.keeper.ageSeconds() !== undefined || keys.isAbsent()) return undefined;
   const hasAudience = settings.audiences.length > 0 || clientIdOf(settings, parts).kind === 'known';
   const hasInbound = settings.explicit === undefined || settings.explicit.application !== undefined;
@@ -149,7 +149,7 @@ function awaitedKeys({ settings, keys }: Rules, parts: RuleParts): string | unde
 }
 
 /** A pod that registers itself learns its audience only from the identity provider. A Secret reaches old and new pods alike. */
-function awaitedClient({ settings, keys }: Rules, { credentials }: RuleParts): string | undefined {
+export function awaitedClient({ settings, keys }: Rules, { credentials }: RuleParts): string | undefined {
   const registersItself = settings.credentialsSecret === undefined;
   if (!registersItself || settings.audiences.length > 0 || keys.isAbsent()) return undefined;
   return missing(settings, credentials?.current);

@@ -1,6 +1,6 @@
 /** Faults of the issuer, of the Workload API, which the test serves, and of the way to the pod. */
 
-import { chownSync } from 'node:fs';
+import { chownSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, test } from 'node:test';
 import { kubeTime } from '../../runtime/encoding/time.ts';
@@ -58,6 +58,8 @@ export function identitySuite(bed: AlertsBed): void {
       alerts: { IssuerKeysMissing: agent },
       make: () => {
         pod.namespace.run('iptables', ['-A', ...rule]);
+        // As in a new pod.
+        rmSync(path.join(pod.folder, 'issuer-keys.json'), { force: true });
         return pod.restart();
       },
       mend: () => pod.namespace.run('iptables', ['-D', ...rule]),

@@ -138,3 +138,26 @@ test('a failed first fetch is retried within seconds, with back-off, and shows i
   assert.match(text, /rossoctl_sidecar_jwks_fetches_total\{result="failure"\} \d+/);
   assert.equal(keeper.ageSeconds(), undefined);
 });
+
+test('offered keys serve only while there are no fetched ones, and end an hour after they were fetched', async () => {
+  const { keeper, client, clock } = await started(refusesConnections);
+  const inUse = async () => {
+    const keys = await keeper.keys(noSignal);
+    return keys.kind === 'held' ? /k\d(?=")/.exec(keys.text.split('"kid":')[1] ?? '')?.[0] : undefined;
+  };
+  keeper.offer(jwksOf(second), 3_000_000);
+  keeper.offer(jwksOf(first), 3_100_000);
+  assert.equal(await inUse(), 'k2', 'an older offer does not replace a newer one');
+  await clock.advance(600_001);
+  assert.equal(await inUse(), undefined);
+
+  keeper.offer(jwksOf(second), 0);
+  client.say(good);
+  await clock.advance(30_000);
+  client.say(refusesConnections);
+  await clock.advance(600_000);
+  keeper.offer(jwksOf(second), 0);
+  assert.equal(await inUse(), 'k1');
+  await clock.advance(3_000_001);
+  assert.equal(await inUse(), 'k2');
+});
