@@ -242,6 +242,14 @@ promises:
       - "a pod gets the changes of its own layers and AgentRuntime, and no document that is meant for another"
       - "a token of another audience or install, of no pod, or of a pod that is not enrolled gets no stream"
       - "its token does not pass for its successor"
+  Handed keys:
+    runtime/operator/issuer-keys.test.ts:
+      - "the operator fetches the keys of the platform's realm and of its registrars, whatever a namespace sets"
+      - "a pod is handed only the keys of its own address and authorities"
+    runtime/sidecar/inbound/keeper.test.ts:
+      - "offered keys serve only while there are no fetched ones, and end an hour after they were fetched"
+    sidecar-envoy/readiness.test.ts:
+      - "keys of the operator serve only if they are of this address and authority, and not too old"
   Single-purpose token:
     process/io/streams.test.ts:
       - "the token goes only to a server that the pod’s own authority vouches for"
@@ -363,7 +371,9 @@ promises:
     identity-cluster/outage.suite.ts:
       - "while Keycloak is down, only first enrolments that need a client and changes of client wait"
     sidecar-cluster/registration.suite.ts:
-      - "with Keycloak frozen, then gone, pods are replaced, added and rolled; new ones serve only open paths"
+      - "with Keycloak frozen, then gone, pods are added, deleted and rolled, and no call is lost"
+    sidecar-cluster/rollout.suite.ts:
+      - "a rollout loses no call, and waits while its new pod cannot get the keys of the issuer"
   SPIRE outage:
     runtime/sidecar/spiffe/keeper.test.ts:
       - "while the agent is down the last SVID stays and is degraded, and it expires without a further message"
