@@ -18,7 +18,8 @@ type Message = { readonly id: number; readonly topic: Topic | 'issuerKeys'; read
 process.on('message', ({ id, topic, body }: Message) => {
   if (topic === 'issuerKeys') {
     proxy.handlers.issuerKeys?.(body);
-    return void process.send?.({ id, outcome: { outcome: 'in-force' } });
+    process.send?.({ id, outcome: { outcome: 'in-force' } });
+    return;
   }
   const handler = proxy.handlers[topic];
   const begunMs = performance.now();

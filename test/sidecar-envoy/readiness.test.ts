@@ -51,7 +51,11 @@ test('keys of the operator serve only if they are of this address and authority,
   ];
   for (const change of wrong) {
     await pod.handKeys({ ...handed, ...change });
-    assert.deepEqual([await call(), /^issuer-keys/.test(await readiness())], [503, true], JSON.stringify(change));
+    assert.deepEqual(
+      [await call(), (await readiness()).startsWith('issuer-keys')],
+      [503, true],
+      JSON.stringify(change),
+    );
   }
   await pod.handKeys(handed);
   assert.deepEqual([await call(), await readiness()], [200, 'ok\n']);
