@@ -23,6 +23,7 @@ import { type LiveCredentials, serviceAccountToken } from './outbound/files.ts';
 import type { FindAddresses } from './outbound/find.ts';
 import { awaitGrants } from './outbound/new-audiences.ts';
 import { watchClient } from './outbound/refused-client.ts';
+import { watchTargets } from './outbound/refused-targets.ts';
 import { createRenew } from './outbound/renewal.ts';
 import { providerRoutes } from './outbound/routes.ts';
 import { createTasks, type Tasks, withTasks } from './outbound/tasks.ts';
@@ -71,6 +72,8 @@ interface Tokens {
   readonly tasks: Tasks;
   /** Why the identity provider refuses the pod's own credentials. */
   readonly refusal: () => string | undefined;
+  /** Why it has just refused a token for a route. */
+  readonly targetRefusal: () => string | undefined;
   /** These audiences may not be granted yet. */
   readonly expect: (audiences: readonly string[]) => void;
   close(): Promise<void>;
@@ -167,7 +170,8 @@ function openTokens(settings: ProxySettings, parts: RuleParts): Tokens {
   });
   const fetcher = createTokenFetcher({ client, clock, log, metrics, auth, tokenUrl: settings.tokenUrl });
   const watched = watchClient(fetcher, () => credentials?.current, clock);
-  const { fetchToken, expect } = awaitGrants(watched.fetchToken, clock);
+  const { fetchToken: patient, expect } = awaitGrants(watched.fetchToken, clock);
+  const { fetchToken, problem: targetRefusal } = watchTargets(patient, clock);
   const clientId = (): string => {
     const own = clientIdOf(settings, parts);
     return own.kind === 'known' ? own.id : '';
@@ -180,7 +184,7 @@ function openTokens(settings: ProxySettings, parts: RuleParts): Tokens {
     watched.stop();
     return client.close();
   };
-  return { tokenFor, tasks, refusal: watched.problem, expect, close };
+  return { tokenFor, tasks, refusal: watched.problem, targetRefusal, expect, close };
 }
 
 function outboundRules(

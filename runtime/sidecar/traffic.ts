@@ -168,6 +168,7 @@ function report(rules: () => Rules, { health, metrics, credentials }: RuleParts 
     health.degraded('issuer-keys', () => keeper().outage() ?? keeper().degraded()),
     health.degraded('oauth-client', () => missing(rules().settings, credentials?.current)),
     health.degraded('client-authentication', () => rules().tokens.refusal()),
+    health.degraded('token-requests', () => rules().tokens.targetRefusal()),
   ];
 }
 
