@@ -246,6 +246,12 @@ export interface AgentPlatformProps extends Scheduling {
    */
   readonly spireOperands?: 'auto' | false;
   /**
+   * The JWT issuer of the SPIRE that `spireOperands` sets up. Its host is that of the discovery provider's Route, where Keycloak reads
+   * SPIRE's keys.
+   * @default derived from the trust domain, as https://oidc-discovery-provider.TRUST-DOMAIN
+   */
+  readonly spireJwtIssuer?: string;
+  /**
    * The fleet page, which `rossoctl dashboard` opens and `why` and `doctor` ask. With `false` the operator serves none, and its Service,
    * account and roles are left out.
    * @default served, without links to traces

@@ -1,6 +1,7 @@
 /** The schemas of the props of `AgentPlatform`. They also validate an environment's settings. */
 
 import { type TSchema, Type } from 'typebox';
+import { HttpUrl } from '../runtime/api/agent-runtime.ts';
 import { oneOf } from '../runtime/api/schema.ts';
 import { Image } from '../runtime/config/schema/platform.ts';
 import type { Violation } from '../runtime/config/violation.ts';
@@ -54,6 +55,7 @@ export const platformPropSchemas = {
   oauthClients: optional(OAuthClients),
   proxyInitScc: optional(ProxyInitSccSchema),
   spireOperands: optional(Type.Unsafe<'auto' | false>({ enum: ['auto', false] })),
+  spireJwtIssuer: optional(HttpUrl),
   fleet: optional(Fleet),
   ...installSchemas,
   ...verificationSchemas,

@@ -209,6 +209,7 @@ export class AgentPlatform extends Construct {
         'kube-api-burst': props.apiRequests?.burst,
         ...(props.requireNamespaceLabel === true ? { 'require-namespace-label': 'true' } : {}),
         'manage-spire-operands': props.spireOperands?.toString(),
+        'spire-jwt-issuer': props.spireJwtIssuer,
         ...(props.istioAmbient === true ? { 'enrol-istio-ambient': 'true' } : {}),
         ...leaderElectionFlags(props),
         ...verificationFlags(props),

@@ -153,7 +153,7 @@ function agentCards({ settings, clock, ...shared }: Shared, verdicts: CardVerdic
 function spireOperands({ settings, ...shared }: Shared): readonly Controller[] {
   const { spireOperands: mode, namespace: operatorNamespace, trustDomain, spireClusterName: clusterName } = settings;
   if (!managesSpireOperands(mode === '' ? undefined : mode, settings.namespaces.length > 0)) return [];
-  const own = { operatorNamespace, trustDomain, clusterName };
+  const own = { operatorNamespace, trustDomain, clusterName, jwtIssuer: settings.spireJwtIssuer };
   return [createSpireOperandController({ ...shared, settings: own }) as Controller];
 }
 

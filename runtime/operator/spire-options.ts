@@ -1,5 +1,6 @@
 /** The options of the SPIRE operand controller. */
 
+import { httpUrlPattern } from '../api/agent-runtime.ts';
 import { nameOption, oneOf, option } from './option-values.ts';
 
 export const spireOptions = {
@@ -15,5 +16,15 @@ export const spireOptions = {
     env: 'ROSSOCTL_SPIRE_CLUSTER_NAME',
     default: 'agent-platform',
     help: 'cluster name of the SPIRE that the operator sets up',
+  }),
+  spireJwtIssuer: option<string>({
+    flag: 'spire-jwt-issuer',
+    default: '',
+    placeholder: 'URL',
+    help: 'JWT issuer of the SPIRE that the operator sets up; default: https://oidc-discovery-provider.TRUST-DOMAIN',
+    parse: (value) => {
+      if (!new RegExp(`^${httpUrlPattern}$`).test(value)) throw new Error('an http or https URL is expected');
+      return value;
+    },
   }),
 } as const;

@@ -33,6 +33,7 @@ const carried: Readonly<Record<OptionName, Carried | string>> = {
   bundledKeycloak: { props: { keycloak: true }, value: true },
   clientOwner: { props: { oauthClients: { owner: 'production/' } }, value: 'production/' },
   spireOperands: { props: { spireOperands: false }, value: false },
+  spireJwtIssuer: { props: { spireJwtIssuer: 'https://spire.example' }, value: 'https://spire.example' },
   spireClusterName: 'for those who come from the Go operator; others create the parent with the name that they want',
   podName: 'the pod says it',
   podIp: 'the pod says it',
