@@ -49,7 +49,7 @@ const ioPatterns = ['test/process/io/*.test.ts'];
 const unitPatterns = [
   'test/security/*.test.ts',
   'test/*.test.ts',
-  'test/{runtime,constructs,stacks,scripts,examples,images}/**/*.test.ts',
+  'test/{runtime,constructs,stacks,scripts,examples,images,chaos}/**/*.test.ts',
   'test/compatibility/*.test.ts',
 ];
 /** Files with a node or a busy Keycloak. */
@@ -57,6 +57,7 @@ const heavy = [
   'sidecar-cluster/sidecar',
   'identity-cluster/identity',
   'examples-cluster/newcomer',
+  'chaos-cluster/node',
   'pulumi-cluster/platform',
   'node-cluster/operator',
   'node-cluster/network-policies',
@@ -94,7 +95,7 @@ const slowParts = [
   {
     options: ['--python', '--keycloak'],
     patterns: [
-      'test/{sidecar-keycloak,identity-cluster}/**/*.test.ts',
+      'test/{sidecar-keycloak,identity-cluster,chaos-cluster}/**/*.test.ts',
       // They need Jaeger and SPIRE too, which are built before.
       'test/sidecar-cluster/**/*.test.ts',
       'test/examples-cluster/newcomer.test.ts',

@@ -117,6 +117,8 @@ const scripts = {
     withNode('For a cluster of your own, see examples/python/README.md.', 'python'),
   'test/run.ts': test,
   'test/lab/main.ts': lab,
+  'test/chaos/main.ts': (args) =>
+    has(args, '--node') ? withNode('Without --node, only the operator and its API server are harmed.') : { tools: [] },
   'test/check-python/main.ts': () => ({ tools: toolsOf('python') }),
 };
 

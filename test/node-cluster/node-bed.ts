@@ -48,9 +48,8 @@ const sidecarStandIn = {
 /** Timing of a readiness probe that passes soon, and that a stalled machine does not fail. */
 export const patientProbe = { periodSeconds: 2, timeoutSeconds: 10, failureThreshold: 60 };
 
-/** A lab with a node, without images of ours. */
-export async function startEmptyNode() {
-  const name = `node-${randomBytes(3).toString('hex')}`;
+/** A lab with a node, without images of ours. A lab of that name that is up already is used as it is. */
+export async function startEmptyNode(name = `node-${randomBytes(3).toString('hex')}`) {
   const kubectl = pathOf(await ensureBinaries(['kubectl'], reportToStderr), 'kubectl');
   await up({ name, isControlPlaneOnly: false, context: undefined }, reportToStderr);
   const kubeconfig = labKubeconfigPath(name);

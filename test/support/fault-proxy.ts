@@ -25,8 +25,8 @@ export interface FaultProxy {
   close(): Promise<void>;
 }
 
-/** Listens on a free loopback port. */
-export async function startFaultProxy(upstreamPort: number): Promise<FaultProxy> {
+/** Listens on a free port of the address that the server has. */
+export async function startFaultProxy(upstreamPort: number, host = '127.0.0.1'): Promise<FaultProxy> {
   let fault: Fault = { mode: 'pass' };
   let connections = 0;
   const pairs = new Set<Pair>();
@@ -36,11 +36,11 @@ export async function startFaultProxy(upstreamPort: number): Promise<FaultProxy>
       cutSocket(client);
       return;
     }
-    const pair = join(client, net.connect(upstreamPort, '127.0.0.1'), () => fault);
+    const pair = join(client, net.connect(upstreamPort, host), () => fault);
     pairs.add(pair);
     client.once('close', () => pairs.delete(pair));
   });
-  server.listen(0, '127.0.0.1');
+  server.listen(0, host);
   await once(server, 'listening');
   const address = server.address();
   if (address === null || typeof address === 'string') throw new Error('no port');

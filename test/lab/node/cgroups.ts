@@ -17,6 +17,16 @@ export function existingCgroupDirs(cgroupRoot: string): readonly string[] {
   return cgroupDirs(cgroupRoot).filter(existsSync);
 }
 
+/** On a busy machine all pods together get the CPU time of one process. This gives them that of `processes`. */
+export function weighCgroup(cgroupRoot: string, processes: number): void {
+  const weights = { 'cpu.weight': 100, 'cpu.shares': 1024 };
+  for (const dir of existingCgroupDirs(cgroupRoot)) {
+    for (const [file, weight] of Object.entries(weights)) {
+      if (existsSync(join(dir, file))) writeFileSync(join(dir, file), String(weight * processes));
+    }
+  }
+}
+
 /** Removes the cgroup and those below it; the kernel may take a moment to count its ended processes out. */
 export async function removeCgroup(cgroupRoot: string): Promise<void> {
   const deadline = performance.now() + 60_000;
