@@ -28,6 +28,12 @@ export function ensurePrometheus(program: 'prometheus' | 'promtool', report: Rep
   return ensureProgram({ debianPackage: 'prometheus', anyOf: [`usr/bin/${program}`] }, report);
 }
 
+/** The path of libfaketime. A process that preloads it has another clock. */
+export function ensureFaketime(report: Report): Promise<string> {
+  const anyOf = ['x86_64', 'aarch64'].map((machine) => `usr/lib/${machine}-linux-gnu/faketime/libfaketimeMT.so.1`);
+  return ensureProgram({ debianPackage: 'libfaketime', anyOf }, report);
+}
+
 async function ensureProgram({ debianPackage, anyOf }: DebianProgram, report: Report): Promise<string> {
   const name = basename(anyOf[0] ?? debianPackage);
   const path = join(cacheDir(), name, name);
