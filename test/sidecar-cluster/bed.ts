@@ -80,7 +80,7 @@ export async function bedIn(node: SidecarNode, namespace: string, labels: Readon
       const query = { container, ...(tailLines && { tailLines: String(tailLines) }) };
       return text(await node.transport.stream({ method: 'GET', path, query }));
     },
-    /** Waits for a 200: a pod is ready before its Service leads to it, and before its sidecar has the issuer's keys. */
+    /** Waits for a 200: a pod is ready before its Service leads to it. */
     untilServed: (from: string, url: string, token = ''): Promise<Answer> =>
       untilSucceeds(async () => {
         const answer = await ask(from, url, token);

@@ -65,7 +65,7 @@ test('a withdrawn audience is not accepted, while other tokens are', () => {
 const refused = { error: 'ECONNREFUSED' };
 const noKeys = { status: 503, error: 'keys_unavailable' };
 const hop = (onward: Call['onward']) => ({ kind: 'hop', status: 200, onward }) as const;
-const noExchange = hop({ status: 503, error: 'temporarily_unavailable' });
+const noExchange = hop({ status: 503, error: 'idp_unavailable' });
 const noStock = hop({ status: 503, error: 'destination_unavailable' });
 
 const failures: [string, Partial<Call>, Span, isExcused: boolean][] = [

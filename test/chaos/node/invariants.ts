@@ -48,8 +48,7 @@ function lacksProcessor(call: Call, agent: AgentName | undefined): boolean {
   return isInvolved && status === 503 && (error === undefined || body.includes('made no decision'));
 }
 
-const isExchangeRefused = ({ onward }: Call): boolean =>
-  onward?.status === 503 && onward.error === 'temporarily_unavailable';
+const isExchangeRefused = ({ onward }: Call): boolean => onward?.status === 503 && onward.error === 'idp_unavailable';
 
 /** A Service does not tell its caller which pod it chose, so a limit of one pod covers the agent's calls while that pod is gone. */
 export const limits: readonly Limit[] = [
