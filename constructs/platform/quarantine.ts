@@ -1,7 +1,7 @@
 /** The list of closed agents, and the Role for those who may edit it. */
 
 import { Construct } from 'constructs';
-import { configMaps } from '../../runtime/api/names.ts';
+import { configMaps, install } from '../../runtime/api/names.ts';
 import { platformObject } from './platform-objects.ts';
 
 /**
@@ -25,7 +25,12 @@ export class QuarantineList extends Construct {
       apiVersion: 'rbac.authorization.k8s.io/v1',
       kind: 'Role',
       content: {
-        rules: [{ apiGroups: [''], resources: ['configmaps'], resourceNames: [name], verbs: ['get', 'patch'] }],
+        rules: [
+          { apiGroups: [''], resources: ['configmaps'], resourceNames: [name], verbs: ['get', 'patch'] },
+          // With these the commands see whether an operator is at work.
+          { apiGroups: ['coordination.k8s.io'], resources: ['leases'], resourceNames: [install.lease], verbs: ['get'] },
+          { apiGroups: ['apps'], resources: ['deployments'], resourceNames: [install.deployment], verbs: ['get'] },
+        ],
       },
     });
   }

@@ -2,12 +2,14 @@
 
 import { isAboutQuarantine } from '../api/frozen-messages.ts';
 import { type QuarantineEntry, quarantineKey, quarantineText } from '../api/quarantine.ts';
+import type { TargetRef } from '../api/target-ref.ts';
 import { suggestion } from '../config/suggest.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import { type Arguments, required } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
 import { type Found, patchList, withList } from './closing/list.ts';
-import { awaitPods, unanswered } from './closing/wait.ts';
+import { otherWay } from './closing/other-way.ts';
+import { awaitPods } from './closing/wait.ts';
 import type { Terminal } from './command.ts';
 
 /** Leaves room for the time in what the operator reads of a reason. */
@@ -16,40 +18,57 @@ const longestReason = 250;
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const said = plainText(required(given, 'reason', 'why the agent is closed'), longestReason);
   if (said === '') throw new CliError('--reason is empty; say why the agent is closed');
-  return await withList(given, terminal, async (found) => {
-    const agent = `${found.namespace}/${found.name}`;
-    const { reason } = await putOnList(found, said);
-    terminal.err(`${agent} is on the list of closed agents`);
-    const { isConfirmed, line } = await awaitPods(found, terminal, (condition) => {
-      if (condition === undefined || !isAboutQuarantine(condition, reason)) return unanswered(found);
+  return await withList(
+    given,
+    terminal,
+    (found) => close(found, said, terminal),
+    (namespace, target) => `The agent is not known to be closed. ${otherWay(namespace, target).join(' ')}`,
+  );
+}
+
+async function close(found: Found, said: string, terminal: Terminal): Promise<number> {
+  const agent = `${found.namespace}/${found.name}`;
+  const target = targetOf(found);
+  const { reason } = await putOnList(found, target, said);
+  terminal.err(`${agent} is on the list of closed agents`);
+  const { isConfirmed, line } = await awaitPods(found, terminal, {
+    meanwhile: 'the agent may still be open',
+    advice: otherWay(found.namespace, target),
+    read: (condition) => {
+      if (condition === undefined || !isAboutQuarantine(condition, reason)) return undefined;
       const isFinal = condition.status === 'True' || condition.reason === 'NotCaptured';
-      return { line: condition.message, ...(isFinal && { isConfirmed: condition.status === 'True' }) };
-    });
-    if (isConfirmed !== true) {
-      terminal.err(
-        `${agent} is not known to be closed. It stays on the list; run the command again to see how far it is`,
-      );
-      return exitCodes.denied;
-    }
-    terminal.out(`${agent} is closed. ${line}\n`);
-    terminal.err(
-      'not closed: probes, UDP, calls inside the pod, a container with NET_ADMIN, and tokens that others hold',
-    );
-    return exitCodes.ok;
+      const isHindered = condition.reason === 'PodsSilent';
+      return { line: condition.message, isHindered, ...(isFinal && { isConfirmed: condition.status === 'True' }) };
+    },
   });
+  if (isConfirmed !== true) {
+    terminal.err(
+      `${agent} is not known to be closed. It stays on the list; run the command again to see how far it is`,
+    );
+    return exitCodes.denied;
+  }
+  terminal.out(`${agent} is closed. ${line}\n`);
+  terminal.err(
+    'not closed: probes, UDP, calls inside the pod, a container with NET_ADMIN, and tokens that others hold',
+  );
+  return exitCodes.ok;
+}
+
+function targetOf({ namespace, name, runtimes }: Found): TargetRef {
+  const target = runtimes.find(({ metadata }) => metadata.name === name)?.spec.targetRef;
+  if (target !== undefined) return target;
+  const similar = suggestion(
+    name,
+    runtimes.flatMap(({ metadata }) => metadata.name ?? []),
+  );
+  throw new CliError(
+    `namespace ${namespace} has no AgentRuntime ${name}${similar ? `; did you mean ${similar}?` : ''}`,
+  );
 }
 
 /** The same command again changes nothing, so that no pod is told or replaced twice. */
-async function putOnList(found: Found, said: string): Promise<QuarantineEntry> {
-  const { namespace, name, runtimes, entries } = found;
-  const target = runtimes.find(({ metadata }) => metadata.name === name)?.spec.targetRef;
-  if (target === undefined) {
-    const close = suggestion(
-      name,
-      runtimes.flatMap(({ metadata }) => metadata.name ?? []),
-    );
-    throw new CliError(`namespace ${namespace} has no AgentRuntime ${name}${close ? `; did you mean ${close}?` : ''}`);
-  }
+async function putOnList(found: Found, target: TargetRef, said: string): Promise<QuarantineEntry> {
+  const { namespace, name, entries } = found;
   const key = quarantineKey(namespace, name);
   const own = (all: readonly QuarantineEntry[]) => all.find((entry) => entry.key === key);
   const known = own(entries);

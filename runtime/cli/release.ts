@@ -5,7 +5,7 @@ import { entriesClosing } from '../api/quarantine.ts';
 import type { Arguments } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
 import { type Found, patchList, withList } from './closing/list.ts';
-import { awaitPods, unanswered } from './closing/wait.ts';
+import { awaitPods } from './closing/wait.ts';
 import type { Terminal } from './command.ts';
 
 export function run(given: Arguments, terminal: Terminal): Promise<number> {
@@ -26,13 +26,16 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
     terminal.err(`${agent} is ${keys.length > 0 ? 'off' : 'not on'} the list of closed agents`);
     if (runtime === undefined) {
       terminal.err(
-        'no AgentRuntime is left to confirm it. If its workload still exists, the pods are replaced by ones without sidecars',
+        'no AgentRuntime is left to confirm it. If the operator saw it deleted, the pods are replaced by ones without sidecars. Otherwise they stay closed until it is back',
       );
       return exitCodes.denied;
     }
-    const { isConfirmed } = await awaitPods({ ...found, name: runtime.metadata.name ?? '' }, terminal, (condition) => {
-      if (condition === undefined) return { isConfirmed: true, line: '' };
-      return condition.reason === 'Opening' ? { line: condition.message } : unanswered(found);
+    const { isConfirmed } = await awaitPods({ ...found, name: runtime.metadata.name ?? '' }, terminal, {
+      meanwhile: 'the agent may still be closed',
+      read: (condition) => {
+        if (condition === undefined) return { isConfirmed: true, line: '' };
+        return condition.reason === 'Opening' ? { line: condition.message } : undefined;
+      },
     });
     if (isConfirmed === true) terminal.out(`${agent} is open in every pod\n`);
     else terminal.err(`${agent} is not known to be open in every pod; run the command again to see how far it is`);

@@ -4,6 +4,7 @@ import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { kinds } from '../../api/kinds.ts';
 import { configMaps, fieldManagers } from '../../api/names.ts';
 import { type QuarantineEntry, quarantineEntries } from '../../api/quarantine.ts';
+import type { TargetRef } from '../../api/target-ref.ts';
 import { parseDuration } from '../../encoding/duration.ts';
 import { type Client, liveReader } from '../../engine/client/client.ts';
 import { ApiError } from '../../engine/errors.ts';
@@ -26,22 +27,22 @@ export interface Found {
   readonly entries: readonly QuarantineEntry[];
 }
 
-/** Throws `CliError` for wrong usage and for what the API server refuses. */
+/** Throws `CliError` for wrong usage and for what the API server refuses. `ifFailed` continues the message of the latter. */
 export async function withList(
   given: Arguments,
   terminal: Terminal,
   use: (found: Found) => Promise<number>,
+  ifFailed?: (namespace: string, target: TargetRef | undefined) => string,
 ): Promise<number> {
   const asked = askedOf(given);
   const { namespace } = asked;
   const named = givenNamespace(given, 'operator-namespace');
   let doing = 'reading the cluster';
+  let runtimes: readonly AgentRuntime[] | undefined;
   const find = async ({ client }: Api): Promise<number> => {
     try {
-      const [{ items: runtimes }, operatorNamespace] = await Promise.all([
-        client.list(kinds.agentRuntime, { namespace }),
-        named ?? findOperatorNamespace(client, namespace),
-      ]);
+      runtimes = (await client.list(kinds.agentRuntime, { namespace })).items;
+      const operatorNamespace = named ?? (await findOperatorNamespace(client, namespace));
       const entries = await readEntries(client, operatorNamespace);
       doing = `waiting for the pods of ${namespace}/${asked.name}`;
       return await use({ ...asked, client, operatorNamespace, runtimes, entries });
@@ -49,7 +50,12 @@ export async function withList(
       throw unreadable(error, namespace);
     }
   };
-  return await withApi(given, (api) => withProgress(terminal, () => doing, find(api)));
+  return await withApi(given, (api) => withProgress(terminal, () => doing, find(api))).catch((error: unknown) => {
+    const target = runtimes?.find(({ metadata }) => metadata.name === asked.name)?.spec.targetRef;
+    const isMisspelt = runtimes !== undefined && target === undefined;
+    if (!(error instanceof CliError) || isMisspelt || ifFailed === undefined) throw error;
+    throw new CliError(`${error.message.replace(/\.$/, '')}. ${ifFailed(namespace, target)}`);
+  });
 }
 
 /** Sets or removes keys and leaves all others, so two people can edit at once. Returns the entries as they are stored. */

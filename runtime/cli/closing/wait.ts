@@ -1,8 +1,9 @@
-/** Waits for what the operator reports of an agent's pods in the condition `Quarantined`. */
+/** Waits for what the operator reports of an agent's pods in the condition `Quarantined`, and says so if no operator is at work. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Condition, conditionOf } from '../../api/conditions.ts';
 import { kinds } from '../../api/kinds.ts';
+import { install } from '../../api/names.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Terminal } from '../command.ts';
@@ -12,30 +13,72 @@ import type { Found } from './list.ts';
 export interface Reading {
   readonly isConfirmed?: boolean;
   readonly line: string;
+  /** Something is known to be in the way, so waiting may not help. */
+  readonly isHindered?: boolean;
+}
+
+export interface Waiting {
+  /** Undefined for a condition that is not yet about the command's change. */
+  readonly read: (condition: Condition | undefined) => Reading | undefined;
+  /** What holds without an operator, such as `the agent is still open`. */
+  readonly meanwhile: string;
+  /** Printed once: when something is in the way, when the pods take long, or when the wait ends without their confirmation. */
+  readonly advice?: readonly string[];
 }
 
 const pollMs = 200;
+/** An operator at work answers sooner, and so do its pods. */
+const patienceMs = 5_000;
 
 /** Prints each new line but the confirming one. A failed read is tried again: the list has been changed already. */
-export async function awaitPods(
-  { client, namespace, name, waitMs }: Found,
-  terminal: Terminal,
-  read: (condition: Condition | undefined) => Reading,
-): Promise<Reading> {
-  const endMs = performance.now() + waitMs;
+export async function awaitPods(found: Found, terminal: Terminal, waiting: Waiting): Promise<Reading> {
+  const startMs = performance.now();
+  let { advice = [] } = waiting;
   for (let shown = ''; ; await sleep(pollMs)) {
-    const reading = await client.get(kinds.agentRuntime, { namespace, name }).then(
-      ({ status }) => read(conditionOf(status, 'Quarantined')),
-      (error: unknown): Reading => ({ line: `AgentRuntime ${namespace}/${name} cannot be read: ${sentenceOf(error)}` }),
-    );
+    const reading = await readOnce(found, waiting, performance.now() - startMs >= patienceMs);
     const line = plainText(reading.line);
-    if (reading.isConfirmed !== true && line !== shown) terminal.err(line);
+    if (reading.isConfirmed === true) return { ...reading, line };
+    if (line !== shown) terminal.err(line);
     shown = line;
-    if (reading.isConfirmed !== undefined || performance.now() >= endMs) return { ...reading, line };
+    const waitedMs = performance.now() - startMs;
+    const isOver = reading.isConfirmed === false || waitedMs >= found.waitMs;
+    if (isOver || reading.isHindered === true || waitedMs >= patienceMs) {
+      for (const each of advice) terminal.err(each);
+      advice = [];
+    }
+    if (isOver) return { ...reading, line };
   }
 }
 
-/** For a condition that is not yet about the command's change. */
-export function unanswered({ operatorNamespace }: Found): Reading {
-  return { line: `waiting for the operator in ${operatorNamespace}` };
+async function readOnce(found: Found, { read, meanwhile }: Waiting, isLate: boolean): Promise<Reading> {
+  const { client, namespace, name, operatorNamespace } = found;
+  let reading: Reading | undefined;
+  try {
+    const { status } = await client.get(kinds.agentRuntime, { namespace, name }, { retries: 0 });
+    reading = read(conditionOf(status, 'Quarantined'));
+  } catch (error) {
+    return { line: `AgentRuntime ${namespace}/${name} cannot be read: ${sentenceOf(error)}`, isHindered: true };
+  }
+  if (reading?.isConfirmed !== undefined) return reading;
+  const next = 'The change takes effect when the operator is at work; rossoctl doctor says what it lacks.';
+  if (await isOperatorAbsent(found)) {
+    return { line: `No operator is at work in ${operatorNamespace}, so ${meanwhile}. ${next}`, isHindered: true };
+  }
+  if (reading !== undefined) return reading;
+  if (!isLate) return { line: `waiting for the operator in ${operatorNamespace}` };
+  return { line: `The operator in ${operatorNamespace} has not answered, so ${meanwhile}. ${next}` };
+}
+
+/** False if that cannot be seen. A wrong clock on this machine can only cause a wrong line: the command goes on waiting. */
+async function isOperatorAbsent({ client, operatorNamespace: namespace }: Found): Promise<boolean> {
+  const unseen = () => undefined;
+  const [lease, deployment] = await Promise.all([
+    client.get(kinds.lease, { namespace, name: install.lease }, { retries: 0 }).catch(unseen),
+    client.get(kinds.deployment, { namespace, name: install.deployment }, { retries: 0 }).catch(unseen),
+  ]);
+  if (deployment?.spec.replicas === 0) return true;
+  // An operator without leader election has no Lease.
+  if (lease === undefined) return deployment !== undefined && (deployment.status?.readyReplicas ?? 0) === 0;
+  const { holderIdentity = '', renewTime = '', leaseDurationSeconds = 0 } = lease.spec ?? {};
+  return holderIdentity === '' || Date.now() - Date.parse(renewTime) > leaseDurationSeconds * 1000;
 }

@@ -1,0 +1,25 @@
+/** What to do when the list of closed agents cannot close an agent. */
+
+import type { TargetRef } from '../../api/target-ref.ts';
+import { stopCommand } from '../../workload/stop-command.ts';
+
+const scalers =
+  'Argo CD, Flux and KEDA scale a stopped workload up again unless you suspend them; a HorizontalPodAutoscaler does not.';
+
+const cautions: Readonly<Record<string, string>> = {
+  Deployment: scalers,
+  StatefulSet: `${scalers} If its persistentVolumeClaimRetentionPolicy has whenScaled: Delete, change that first, or it loses its volumes.`,
+};
+
+/** Lines for standard error. The command has the last one to itself, to be copied. `target` is undefined if it could not be read. */
+export function otherWay(namespace: string, target: TargetRef | undefined): readonly string[] {
+  const command = target && stopCommand(namespace, target);
+  if (target === undefined || command === undefined) {
+    return [
+      `To stop it now, somebody who can reach the cluster and may change namespace ${namespace} has to scale its workload to zero, or suspend its Job. Failing that, stop its containers on their nodes, and disable its OAuth client at the identity provider.`,
+    ];
+  }
+  const caution =
+    cautions[target.kind] ?? 'Argo CD and Flux may start a stopped workload again unless you suspend them.';
+  return [`${caution} To stop the agent now, which ends its pods:`, command];
+}

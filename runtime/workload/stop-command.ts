@@ -1,0 +1,21 @@
+/** The command that ends the pods of a workload without the operator, and without deleting the workload. */
+
+import type { TargetRef } from '../api/target-ref.ts';
+
+const suspend = `-p '{"spec":{"suspend":true}}'`;
+/** No node has this label, so a DaemonSet removes its pods from all of them. */
+const noNode = `-p '{"spec":{"template":{"spec":{"nodeSelector":{"rossoctl.io/stopped":"true"}}}}}'`;
+
+/** Undefined for a kind that cannot be enrolled. The schema of `targetRef` allows no character that a shell would interpret. */
+export function stopCommand(namespace: string, { kind, name }: Pick<TargetRef, 'kind' | 'name'>): string | undefined {
+  const kubectl = `kubectl -n ${namespace}`;
+  const runs = `$(${kubectl} get cronjob ${name} -o jsonpath='{.status.active[*].name}')`;
+  const commands: Readonly<Record<string, string>> = {
+    Deployment: `${kubectl} scale deployment ${name} --replicas=0`,
+    StatefulSet: `${kubectl} scale statefulset ${name} --replicas=0`,
+    DaemonSet: `${kubectl} patch daemonset ${name} ${noNode}`,
+    Job: `${kubectl} patch job ${name} ${suspend}`,
+    CronJob: `${kubectl} patch cronjob ${name} ${suspend} && for job in ${runs}; do ${kubectl} patch job "$job" ${suspend}; done`,
+  };
+  return commands[kind];
+}
