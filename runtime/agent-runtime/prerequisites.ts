@@ -4,6 +4,7 @@ import { kinds } from '../api/kinds.ts';
 import { configMaps, labels, managedBy } from '../api/names.ts';
 import { operatorAccess } from '../api/sidecar-stream.ts';
 import { authBridgeData } from '../config/injection/authbridge-data.ts';
+import { defaultsText } from '../config/last-good.ts';
 import { isEqualJson } from '../encoding/json.ts';
 import type { Fragment, KubeObject, ObjectRef } from '../engine/types.ts';
 import type { Workload } from '../workload/workload.ts';
@@ -34,6 +35,7 @@ export function settingsFor(observed: Observed): readonly Fragment[] {
   const data = {
     ...authBridgeData(used.shared),
     [configMaps.authBridge.lastGood]: used.lastGood,
+    [configMaps.authBridge.lastGoodDefaults]: defaultsText(used.layers),
     ...(ca === undefined ? {} : { [operatorAccess.caKey]: ca }),
   };
   if (authBridge !== undefined && isEqualJson(authBridge.data ?? {}, data)) return [];

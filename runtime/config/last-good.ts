@@ -45,11 +45,17 @@ export function namespaceText({ config }: Layers): string {
   return canonicalJson(filtered(mergedValues(config), (path) => !isPlatformOnly(path)));
 }
 
+/** What the namespace's own defaults set. */
+export function defaultsText({ config }: Layers): string {
+  return canonicalJson(config.find((layer) => !isOfPlatform(layer))?.values ?? {});
+}
+
 /**
  * Replaces unusable layers with their last good values. Layers without a fallback stay in `problems`.
  *
  * - A platform layer falls back to its own last good values.
- * - If namespace defaults are invalid or conflict with a platform change, everything that a namespace may set is frozen there.
+ * - So do namespace defaults, and changes of the platform still reach that namespace.
+ * - If a platform change conflicts even with those values, everything that a namespace may set is frozen there.
  * - A layer that did not exist before sets nothing.
  *
  * The namespace's stored copy is held to the limits of namespace defaults, so editing it grants nothing extra.
@@ -71,10 +77,17 @@ function withNamespace(layers: Layers, stored: Stored['namespace']): Layers {
   if (stored === 'none') return without;
   const text = stored?.data?.[configMaps.authBridge.lastGood];
   if (text === namespaceText(without)) return without;
-  const own = text === undefined ? problem : parseConfig(text, problem.source);
-  if (isProblem(own)) return layers;
-  const config = [...below.map(platformOnlyPart), own];
-  return crossCheck(config).problems.length > 0 ? layers : { ...layers, config, problems: [] };
+  const config =
+    stacked(below, stored?.data?.[configMaps.authBridge.lastGoodDefaults], problem.source) ??
+    stacked(below.map(platformOnlyPart), text, problem.source);
+  return config === undefined ? layers : { ...layers, config, problems: [] };
+}
+
+/** The layers with the stored text on top. Undefined if the text is missing or invalid, or conflicts with them. */
+function stacked(below: Layers['config'], text: string | undefined, source: LayerSource): Layers['config'] | undefined {
+  const own = text === undefined ? undefined : parseConfig(text, source);
+  if (own === undefined || isProblem(own)) return undefined;
+  return crossCheck([...below, own]).problems.length > 0 ? undefined : [...below, own];
 }
 
 /** What a problem means for new pods, as a sentence. */

@@ -61,7 +61,10 @@ function cachedParser<V>(
   };
 }
 
-/** Conflicting layers fall back to the last consistent set, provided that it has the same sources. */
+/**
+ * Conflicting layers fall back to the last consistent set, provided that it has the same sources. If only one layer has to go back,
+ * the others stay current, so that a mistake in one does not hold up a change in another.
+ */
 function cachedCrossCheck(limit: number) {
   const agreed = createLru<CrossChecked>(limit);
   return (namespace: string, layers: readonly Layer<PartialConfig>[]): { now: CrossChecked; good: CrossChecked } => {
@@ -71,7 +74,12 @@ function cachedCrossCheck(limit: number) {
       return { now, good: now };
     }
     const known = agreed.get(namespace);
-    return { now, good: known !== undefined && sourcesOf(known.config) === sourcesOf(layers) ? known : now };
+    if (known === undefined || sourcesOf(known.config) !== sourcesOf(layers)) return { now, good: now };
+    const mixed = layers.map((layer, at) => (now.config.includes(layer) ? layer : (known.config[at] ?? layer)));
+    const checked = parsers.together(namespace, mixed);
+    if (checked.problems.length > 0) return { now, good: known };
+    agreed.set(namespace, checked);
+    return { now, good: checked };
   };
 }
 

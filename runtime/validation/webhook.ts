@@ -11,6 +11,7 @@ import type { AdmissionDecision, AdmissionRequest, LiveReader, Webhook } from '.
 import { targetOf } from '../workload/cards/agent-cards.ts';
 import { rowOf } from '../workload/kinds.ts';
 import { winnerOf } from '../workload/precedence.ts';
+import { heldEditWarnings } from './held-edit.ts';
 import { type ProtectionSources, runtimeWarnings } from './protection/gather.ts';
 import { agentCardRules, agentRuntimeRules, type Targeted, type ValidationRules } from './rules.ts';
 import { judgeResources } from './sidecar-resources.ts';
@@ -45,7 +46,8 @@ async function againstSettings(
   const { refusal, warnings } = judgeResources(object, oldObject, bounds);
   if (refusal !== undefined) return deny('SpecRefused', refusal);
   const unprotected = await runtimeWarnings(object, namespace, settings);
-  return { ...decision, warnings: [...(decision.warnings ?? []), ...warnings, ...unprotected] };
+  const held = heldEditWarnings(object, oldObject, layers);
+  return { ...decision, warnings: [...(decision.warnings ?? []), ...warnings, ...unprotected, ...held] };
 }
 
 /** The reasons with which a new or changed spec is admitted. */

@@ -71,6 +71,8 @@ function having({ states }: PropagationInput, wanted: SidecarState): readonly Po
   return states.filter(({ state }) => state === wanted);
 }
 
+const exceptAccess = ', except those of audiences, routes and open paths';
+
 function blocked(input: PropagationInput, state: 'refused' | 'waiting'): DesiredCondition | undefined {
   const pods = having(input, state);
   const { pod, blocked: first } = pods[0] ?? {};
@@ -81,23 +83,34 @@ function blocked(input: PropagationInput, state: 'refused' | 'waiting'): Desired
   const why = `${pods.length > 1 ? `${pod?.name} says: ` : ''}${blame}${fault.sentence.replace(/\.$/, '')}.`;
   const version = `Version ${wanted} of the ${topic}`;
   if (state === 'refused') {
-    const message = `${version} was refused by ${named(pods)}, where the last good one stays in force: ${why} Correct or revert the change: later ones wait for it.`;
+    const message = `${version} was refused by ${named(pods)}, where the last good one stays in force: ${why} Correct or revert the change: later ones wait for it${exceptAccess}.`;
     return condition('False', 'Refused', message);
   }
-  const message = `${version} does not work yet in ${named(pods)}, where the last good one stays in force: ${why} Mend that, or revert the change: later ones wait for it.`;
+  const message = `${version} does not work yet in ${named(pods)}, where the last good one stays in force: ${why} Mend that, or revert the change: later ones wait for it${exceptAccess}.`;
   return condition('False', 'Waiting', message);
 }
 
 function heldBack(input: PropagationInput): DesiredCondition | undefined {
   const { heldBy } = input;
   if (heldBy !== undefined) {
-    const message = `A change is held back, and pods keep what they have. Condition Ready says why, with reason ${heldBy.reason}.`;
+    const message = `A change is held back. Condition Ready says why, with reason ${heldBy.reason}. ${otherChanges(input)}`;
     return condition('False', 'HeldBack', message);
   }
   if (having(input, 'held-back').length === 0) return undefined;
   const message =
     'The operator cannot read all that it should send, and pods keep what they have. See why: rossoctl doctor';
   return condition('False', 'HeldBack', message);
+}
+
+/** The pods are sent all that does not depend on the obstacle, on top of the last good values of a broken layer. */
+function otherChanges({ states, current }: PropagationInput): string {
+  if (current === undefined)
+    return "Of later changes, running pods are sent only those of the AgentRuntime's audiences, open paths and task time.";
+  const lacking = states.filter(({ pod: { hasProxy: isProxied, entry, wanted, fallback } }) => {
+    const version = (wanted ?? fallback)?.version;
+    return isProxied === true && (version === undefined || entry?.topics.settings?.inForce !== version);
+  });
+  return `All other live settings are ${lacking.length === 0 ? 'in force in every pod' : `not confirmed by ${named(lacking)}`}.`;
 }
 
 function behind(input: PropagationInput): DesiredCondition | undefined {

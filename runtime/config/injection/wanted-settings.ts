@@ -40,7 +40,7 @@ interface Configured {
 
 type CachedPod = Pick<KubeObject, 'metadata'>;
 
-/** `layers` are the current ones, not the last good: while one is broken, nothing is sent. */
+/** The whole document, which needs valid layers and a valid AgentRuntime. `settingsToSend` says what is sent otherwise. */
 export function wantedSettingsIn(
   layers: Layers,
   runtime: AgentRuntime,

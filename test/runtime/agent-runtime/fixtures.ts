@@ -10,7 +10,7 @@ import type { ConfigMap } from '../../../runtime/api/kubernetes.ts';
 import { annotations, apiVersion, configMaps, labels, managedBy } from '../../../runtime/api/names.ts';
 import { configHash } from '../../../runtime/config/config-hash.ts';
 import { authBridgeData } from '../../../runtime/config/injection/authbridge-data.ts';
-import { namespaceText } from '../../../runtime/config/last-good.ts';
+import { defaultsText, namespaceText } from '../../../runtime/config/last-good.ts';
 import type { Layers } from '../../../runtime/config/layers.ts';
 import { mergeLayers } from '../../../runtime/config/merge.ts';
 import { mergePatched } from '../../../runtime/encoding/merge-patch.ts';
@@ -150,7 +150,11 @@ export function authBridge(layers: Layers = noLayers, isForeign = false): Config
       uid: 'uid-cm',
       ...(isForeign ? {} : { labels: { [labels.managedBy]: managedBy } }),
     },
-    data: { ...authBridgeData(mergeLayers(layers)), [configMaps.authBridge.lastGood]: namespaceText(layers) },
+    data: {
+      ...authBridgeData(mergeLayers(layers)),
+      [configMaps.authBridge.lastGood]: namespaceText(layers),
+      [configMaps.authBridge.lastGoodDefaults]: defaultsText(layers),
+    },
   };
 }
 

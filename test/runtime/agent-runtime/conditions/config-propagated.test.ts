@@ -51,7 +51,7 @@ test('Refused names the field, its layer and the pod, once as an event, and ends
   );
   assert.equal(
     fleet.message(),
-    `Version ${fleet.pod('a').has()} of the settings was refused by pod b, where the last good one stays in force: identity.clockSkewSeconds (platform): it is no number. Correct or revert the change: later ones wait for it.`,
+    `Version ${fleet.pod('a').has()} of the settings was refused by pod b, where the last good one stays in force: identity.clockSkewSeconds (platform): it is no number. Correct or revert the change: later ones wait for it, except those of audiences, routes and open paths.`,
   );
   assert.equal(fleet.says('Healthy'), 'False Refused');
   assert.deepEqual(fleet.pass().events, []);

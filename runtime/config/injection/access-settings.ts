@@ -1,0 +1,63 @@
+/** The settings that say who may call an agent and whom it may call. They reach a running pod even if the others cannot. */
+
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
+import { withoutUndefined } from '../../encoding/json.ts';
+import type { Layers } from '../layers.ts';
+import { memoized, runtimeConfig } from '../merge-cache.ts';
+import { authBridgeSettings } from './authbridge-data.ts';
+import { type WantedSettings, wantedSettings, wantedSettingsIn } from './wanted-settings.ts';
+
+type Document = Pick<WantedSettings, 'body' | 'version'>;
+type Recipient = Parameters<typeof wantedSettingsIn>[2];
+
+const accessVariables: readonly string[] = [
+  'ALLOWED_AUDIENCES',
+  'BYPASS_PATHS',
+  'INBOUND_OPEN_POST_PATHS',
+  'INBOUND_PREFLIGHTS',
+  'ROUTES',
+  'TARGET_AUDIENCE',
+  'TARGET_SCOPES',
+  'OUTBOUND_TASK_MINUTES',
+  'PLAIN_TCP',
+];
+
+/** The access settings of a document that `isKept` accepts. Undefined if there are none. A sidecar leaves the other variables as they are. */
+export function accessPart(
+  whole: TopicBodies['settings'],
+  isKept: (variable: string) => boolean = () => true,
+): Document | undefined {
+  const entries = Object.entries(whole).filter(([name]) => accessVariables.includes(name) && isKept(name));
+  const body = Object.fromEntries(entries);
+  return entries.length === 0 ? undefined : { body, version: versionOf(body) };
+}
+
+/**
+ * What a pod is sent, given the last good layers. If the AgentRuntime is invalid, that is the access settings alone. If a layer has no
+ * last good values, it is only those of them that the AgentRuntime sets, since the layer might have set the others.
+ */
+export function settingsToSend(lastGood: Layers, runtime: AgentRuntime, to: Recipient): Document | undefined {
+  const whole = wantedSettingsIn(lastGood, runtime, to);
+  if ('body' in whole) return whole;
+  const effective = runtimeConfig(lastGood, withAccessOnly(runtime));
+  if ('message' in effective) return undefined;
+  const wanted = wantedSettings({ effective, registrars: [] }, to.pod, to.level);
+  if ('why' in wanted) return undefined;
+  const own = authBridgeSettings.filter(({ path }) => effective.origins.get(path)?.layer === 'agent-runtime');
+  return accessPart(
+    wanted.body,
+    (variable) => lastGood.problems.length === 0 || own.some(({ name }) => name === variable),
+  );
+}
+
+/** The fields of an AgentRuntime that set access settings. */
+export function accessFieldsOf({ spec }: AgentRuntime) {
+  const { allowedAudiences, openPostPaths, taskMinutes } = spec.identity ?? {};
+  return withoutUndefined({ allowedAudiences, openPostPaths, taskMinutes });
+}
+
+const withAccessOnly = memoized(new WeakMap<AgentRuntime, AgentRuntime>(), (runtime: AgentRuntime): AgentRuntime => {
+  const { type, targetRef } = runtime.spec;
+  return { ...runtime, spec: { type, targetRef, identity: accessFieldsOf(runtime) } };
+});
