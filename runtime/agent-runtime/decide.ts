@@ -2,9 +2,11 @@
 
 import type { AgentRuntimeStatus } from '../api/agent-runtime.ts';
 import { conditionOf, quietClientWaitMs, stampConditions } from '../api/conditions.ts';
+import { recordOf } from '../api/quarantine-record.ts';
 import { withoutUndefined } from '../encoding/json.ts';
 import type { MergePatch, Plan } from '../engine/types.ts';
 import { deliberateRelease, enrolled, enrolment, releaseEnrolment } from '../workload/enrolment.ts';
+import type { Workload } from '../workload/workload.ts';
 import { healthy } from './conditions/healthy.ts';
 import { istioMeshEnrolled } from './conditions/istio-mesh-enrolled.ts';
 import { soonest } from './conditions/pods-injected.ts';
@@ -165,15 +167,19 @@ function earliest(...times: readonly (number | undefined)[]): { readonly afterMs
 /** A missing target, an unsupported kind or a spec that is no longer valid leaves nothing to do, and never blocks the finalizer. */
 export function release(observed: Observed): Plan<AgentRuntimeStatus> {
   const { target, siblings } = observed;
-  // Its pods would come back without sidecars. The controller of strays releases it when it is opened.
-  const isClosed = observed.quarantine?.kind === 'closed' && observed.runtime.metadata.deletionTimestamp !== undefined;
-  const current = 'found' in target && siblings.length === 0 && !isClosed ? target.found : undefined;
+  const current =
+    'found' in target && siblings.length === 0 && !isClosed(observed, target.found) ? target.found : undefined;
   const ofPrevious = previousTargetRelease(observed);
   const patch = [
     ...(current === undefined ? [] : deliberateRelease(current)),
     ...(ofPrevious === undefined ? [] : [ofPrevious]),
   ];
   return { patch, remove: leftovers(observed) };
+}
+
+/** A closed workload is not released, not even by an uninstall: its pods would come back without sidecars. */
+function isClosed({ quarantine }: Observed, { object }: Workload): boolean {
+  return quarantine?.kind === 'closed' || (quarantine?.kind === 'unreadable' && recordOf(object) !== undefined);
 }
 
 interface ApplyGate {

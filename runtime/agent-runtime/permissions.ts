@@ -109,10 +109,10 @@ export const permissions: readonly Permission[] = [
   {
     apiGroup: '',
     resources: ['configmaps'],
-    verbs: ['list', 'watch'],
+    verbs: ['list', 'watch', 'create', 'patch'],
     resourceNames: [configMaps.quarantine.name],
     scope: 'own',
-    why: 'The list of closed agents. The operator only reads it.',
+    why: 'The list of closed agents. The operator puts back the entries that it loses in a reinstall or a restore, and removes none.',
   },
   {
     apiGroup: '',

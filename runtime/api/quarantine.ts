@@ -22,7 +22,7 @@ export interface QuarantineSubject {
 }
 
 const maxKey = 253;
-const maxReason = 300;
+export const maxReason = 300;
 const workloadLine = /^workload: *(\S+) *$/m;
 
 /** `team1.weather`. A longer one than a ConfigMap takes is cut, and ends in `_` and a hash; no object's name has a `_`. */
@@ -32,8 +32,12 @@ export function quarantineKey(namespace: string, runtime: string): string {
 }
 
 /** The value for an agent that is closed at `now`. The time tells this quarantine from an earlier one for the same reason. */
-export function quarantineText(reason: string, { kind, name }: NonNullable<QuarantineSubject['workload']>, now: Date) {
-  return `${reason} (since ${kubeTime(now)})\nworkload: ${kind}/${name}\n`;
+export function quarantineText(reason: string, workload: NonNullable<QuarantineSubject['workload']>, now: Date) {
+  return entryText(`${reason} (since ${kubeTime(now)})`, workload);
+}
+
+export function entryText(reason: string, { kind, name }: NonNullable<QuarantineSubject['workload']>): string {
+  return `${reason}\nworkload: ${kind}/${name}\n`;
 }
 
 /** Sorted by key. Every key closes, whatever its value. */

@@ -2,7 +2,7 @@
 
 import { kinds } from '../api/kinds.ts';
 import type { ConfigMap } from '../api/kubernetes.ts';
-import { configMaps, labels } from '../api/names.ts';
+import { annotations, configMaps, labels } from '../api/names.ts';
 import { known } from '../api/readable.ts';
 import { withoutUndefined } from '../encoding/json.ts';
 import { createLru } from '../encoding/lru.ts';
@@ -22,6 +22,8 @@ export interface ConfigWatches {
   readonly kept: Watch<ConfigMap>;
   /** The list of closed agents. The roles of an earlier release may forbid it, so nothing may wait for it then. */
   readonly quarantine: Watch<ConfigMap>;
+  /** The primary object of controllers whose ConfigMap may be missing. */
+  readonly ownNamespace: Watch;
 }
 
 /** The controller creates one in each namespace with agents. It also stores the namespace's last good configuration. */
@@ -62,6 +64,12 @@ export function configWatches(operatorNamespace: string): ConfigWatches {
     gates: Object.freeze({ id: 'gates-configmap', name: configMaps.gates.name, ...own }),
     quarantine: Object.freeze({ id: 'quarantine-configmap', name: configMaps.quarantine.name, ...own }),
     defaults: Object.freeze({ id: 'defaults-configmaps', kind, labels: `${labels.defaults}=true`, keep }),
+    ownNamespace: Object.freeze({
+      id: 'own-namespace',
+      kind: kinds.namespace,
+      name: operatorNamespace,
+      metadataOnly: true,
+    }),
     kept: Object.freeze({
       id: 'last-good-configmap',
       name: configMaps.lastGood.name,
@@ -165,7 +173,9 @@ function isSameVersion(a: ConfigMap | undefined, b: ConfigMap | undefined): bool
 
 function keep(configMap: ConfigMap): ConfigMap {
   const { name, namespace, uid, resourceVersion, labels } = configMap.metadata;
-  const metadata = withoutUndefined({ name, namespace, uid, resourceVersion, labels });
+  const held = configMap.metadata.annotations?.[annotations.heldQuarantines];
+  const ours = held === undefined ? undefined : { [annotations.heldQuarantines]: held };
+  const metadata = withoutUndefined({ name, namespace, uid, resourceVersion, labels, annotations: ours });
   const { apiVersion, kind, data, binaryData } = configMap;
   const binaryKeys = binaryData && Object.fromEntries(Object.keys(binaryData).map((key) => [key, '']));
   return { apiVersion, kind, metadata, ...(data && { data }), ...(binaryKeys && { binaryData: binaryKeys }) };

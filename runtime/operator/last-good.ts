@@ -31,17 +31,11 @@ const { name } = configMaps.lastGood;
 /** The only primary object is the operator's namespace, which always exists. */
 export function createLastGoodController({ layers, watches, files, operatorNamespace }: Options): Controller {
   const own: readonly ObjectKey[] = [{ name: operatorNamespace }];
-  const primary: Watch = {
-    id: 'own-namespace',
-    kind: kinds.namespace as Watch['kind'],
-    name: operatorNamespace,
-    metadataOnly: true,
-  };
   const ofConfigMap = (watch: Watch<ConfigMap>) => trigger(watch, (change) => (isNewData(change) ? own : []));
   const controller: Controller<KubeObject, Observed> = {
     name: 'last-good-configuration',
     fieldManager: fieldManagers.configuration,
-    primary,
+    primary: watches.ownNamespace,
     triggers: [watches.platform, watches.gates, watches.kept].map(ofConfigMap),
     sources: fileSources(files, () => own),
     wakeOn: 'spec',

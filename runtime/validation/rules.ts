@@ -55,6 +55,9 @@ export const agentRuntimeRules: ValidationRules<AgentRuntime> = {
 function deletionWarning({ spec, status }: AgentRuntime): string | undefined {
   const { kind, name } = spec.targetRef;
   const reasonOf = (asked: string) => conditionOf(status, asked)?.reason;
+  if (![undefined, 'Opening'].includes(reasonOf('Quarantined'))) {
+    return `${kind} ${name} is in quarantine, so it keeps its pods and gets no new ones; after rossoctl release it runs without its proxy, unless it has an AgentRuntime again`;
+  }
   const injected = reasonOf('PodsInjected');
   if (injected === undefined || injected === 'InjectionOff' || kind === kinds.job.kind) return undefined;
   const how = kind === kinds.cronJob.kind ? 'runs without its proxy from now on' : 'restarts without its proxy';

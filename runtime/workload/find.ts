@@ -1,9 +1,12 @@
-/** Finds the workload a `targetRef` names, in the cache. */
+/** Finds the workload that a `targetRef` or a pod names. */
 
+import type { Pod } from '../api/kubernetes.ts';
+import { annotations } from '../api/names.ts';
 import { readable } from '../api/readable.ts';
 import type { TargetRef } from '../api/target-ref.ts';
-import type { Reader } from '../engine/types.ts';
-import { rowOf, unsupportedTarget } from './kinds.ts';
+import type { LiveReader, Reader } from '../engine/types.ts';
+import { enrolled } from './enrolment.ts';
+import { rowOf, unsupportedTarget, workloadRows } from './kinds.ts';
 import { type Workload, workloadOf } from './workload.ts';
 
 export type Target =
@@ -24,4 +27,18 @@ export function findTarget(reader: Reader, namespace: string, ref: TargetRef): T
 export function lookUpTarget(reader: Reader, namespace: string, ref: TargetRef): Target {
   const result = readable(() => findTarget(reader, namespace, ref));
   return 'value' in result ? result.value : result;
+}
+
+/** Whether a new pod comes from an enrolled template, and its workload is still enrolled. Only the leader caches workloads. */
+export async function readIsEnrolled(
+  pod: Pod,
+  owner: Pick<TargetRef, 'kind' | 'name'> | undefined,
+  namespace: string,
+  live: LiveReader,
+): Promise<boolean> {
+  const row = workloadRows.find(({ kind }) => kind === owner?.kind);
+  if (row === undefined || owner === undefined || pod.metadata.annotations?.[annotations.configHash] === undefined)
+    return false;
+  const object = await live.get(row.watch.kind, { namespace, name: owner.name });
+  return object !== undefined && enrolled(workloadOf(row, object)).complete;
 }

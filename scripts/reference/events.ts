@@ -71,7 +71,19 @@ const others: readonly EventRow[] = [
     reasons: ['EnrolmentWithdrawn'],
     type: 'Warning',
     regarding: 'workload',
-    when: 'it is marked as enrolled, but no AgentRuntime targets it: it was created from an export while the webhook was down, or its AgentRuntime was removed without releasing it',
+    when: 'no AgentRuntime targets it, and the operator saw one deleted without releasing it, or its own type label was removed, or all of its pods run without sidecars',
+  },
+  {
+    reasons: ['NoAgentRuntime'],
+    type: 'Warning',
+    regarding: 'workload',
+    when: 'it is enrolled, but no AgentRuntime targets it, as after a restore or a reinstall. Its pods keep their sidecars, and new ones wait',
+  },
+  {
+    reasons: ['Quarantined'],
+    type: 'Warning',
+    regarding: 'workload',
+    when: 'the list of closed agents had lost it, and the operator has put it back',
   },
   {
     reasons: ['ClientCorrected'],

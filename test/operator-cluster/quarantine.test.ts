@@ -191,7 +191,7 @@ describe('quarantine', () => {
     assert.deepEqual((await client.get(kinds.configMap, list)).data ?? {}, {});
   });
 
-  test('the list outlasts kubectl apply and holds an uninstall back; the operator may not write it', async () => {
+  test('the list outlasts kubectl apply and holds an uninstall back; the operator may not delete it', async () => {
     const admin = ['--kubeconfig', bed.plane.kubeconfigPath];
     assert.equal((await cli(['quarantine', 'weather', '-n', namespace, '--reason', 'again', ...admin])).code, 0);
     const file = path.join(bed.dir, 'list.yaml');
@@ -203,7 +203,7 @@ describe('quarantine', () => {
       await kubectl(bed.plane, ['apply', '-f', file, ...flags]);
     const { code, err } = await cli(['uninstall', '--yes', ...admin]);
     assert.deepEqual([code, /in quarantine.*: team1\.weather\./.test(err)], [1, true], err);
-    for (const verb of ['patch', 'update', 'delete']) {
+    for (const verb of ['update', 'delete']) {
       const attributes = { namespace: list.namespace, name: list.name, resource: 'configmaps', verb };
       assert.equal(await isAllowed(client, install.serviceAccount, attributes), false);
     }

@@ -14,6 +14,7 @@ import {
   withoutTemplateGate,
 } from '../../workload/enrolment.ts';
 import { hasGatedTemplate } from '../../workload/scheduling-gate.ts';
+import { strayNote } from '../../workload/stray.ts';
 import { type Workload, workloadOf } from '../../workload/workload.ts';
 import { wayAround } from './quarantine.ts';
 
@@ -58,11 +59,12 @@ export function judge(request: WorkloadRequest): AdmissionDecision {
     const note = `${closed}, and ${why}. Wait until rossoctl release opens it. The reason of the quarantine: ${quarantine}`;
     return { kind: 'deny', reason: 'Quarantined', note };
   }
-  return enrolledBy === undefined ? unchanged('Quarantined', `${closed} and stays enrolled`) : judgeEnrolment(request);
+  const isKept = enrolledBy === undefined && before !== undefined;
+  return isKept ? unchanged('Quarantined', `${closed} and stays enrolled`) : judgeEnrolment(request);
 }
 
 function judgeEnrolment({ workload: given, before: stored, enrolledBy }: WorkloadRequest): AdmissionDecision {
-  const workload = stored === undefined ? asNew(given) : withStoredGate(given, stored);
+  const workload = stored === undefined ? asNew(given) : withStoredRecord(withStoredGate(given, stored), stored);
   const before = stored !== undefined && hasHash(stored) ? stored : undefined;
   if (before === undefined && stored !== undefined && !hasHash(workload)) {
     return unchanged('NotEnrolled', 'the workload is there already: the controller enrols it');
@@ -70,7 +72,9 @@ function judgeEnrolment({ workload: given, before: stored, enrolledBy }: Workloa
   if (before === undefined && isPrinted(workload)) {
     return unchanged('AlreadyInjected', 'the template is what rossoctl inject has printed');
   }
-  return enrolledBy === undefined ? released(workload, before) : retained(workload, before, enrolledBy);
+  return enrolledBy === undefined
+    ? (awaiting(workload, before) ?? released(workload, before))
+    : retained(workload, before, enrolledBy);
 }
 
 function retained(workload: Workload, before: Workload | undefined, by: EnrolledBy): AdmissionDecision {
@@ -101,6 +105,14 @@ function asNew(workload: Workload): Workload {
 function withStoredGate(workload: Workload, stored: Workload): Workload {
   const isFixed = !stored.row.canLabelTemplate(stored.object) && !hasGatedTemplate(stored);
   return isFixed ? workloadOf(workload.row, withoutTemplateGate(workload)) : workload;
+}
+
+/** Only the operator removes the record of a quarantine. `kubectl replace` would drop it. */
+function withStoredRecord(workload: Workload, stored: Workload): Workload {
+  const record = stored.object.metadata.annotations?.[annotations.quarantine];
+  if (record === undefined) return workload;
+  const metadata = { annotations: { [annotations.quarantine]: record } };
+  return workloadOf(workload.row, mergePatched(workload.object, { metadata }));
 }
 
 const noRuntimeNote = 'no AgentRuntime names the workload';
@@ -152,6 +164,26 @@ function withStoredVerifiedLabel(workload: Workload, before: Workload | undefine
   const label = labels.signatureVerified;
   if (!hasHash(workload) || workload.labels[label] === undefined) return workload.object;
   return mergePatched(workload.object, { metadata: { labels: { [label]: before?.labels[label] ?? null } } });
+}
+
+/**
+ * Without an AgentRuntime, an export keeps its enrolment, and so does a workload that is replaced by its plain manifest. Undefined if
+ * there is no whole enrolment to keep, which is how a person ends one: by removing the workload's own type label.
+ */
+function awaiting(workload: Workload, before: Workload | undefined): AdmissionDecision | undefined {
+  const source = hasHash(workload) ? workload : before;
+  if (source === undefined) return undefined;
+  const { type: label, configHash, complete } = enrolled(source);
+  const type = agentTypes.find((each) => each === label);
+  if (!complete || type === undefined || configHash === undefined) return undefined;
+  const kept = statement(workload.row, { type, configHash, managedBy: false });
+  return {
+    kind: 'mutate',
+    reason: 'NoAgentRuntime',
+    note: noRuntimeNote,
+    object: mergePatched(withStoredVerifiedLabel(workload, before), kept),
+    warnings: [strayNote(workload.namespace, workload.ref)],
+  };
 }
 
 function released(workload: Workload, before: Workload | undefined): AdmissionDecision {

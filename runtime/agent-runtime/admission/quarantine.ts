@@ -2,12 +2,16 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { annotations, labels } from '../../api/names.ts';
+import { enrolled } from '../../workload/enrolment.ts';
 import type { Workload } from '../../workload/workload.ts';
 
 /** Anything else may change, so that the agent can be mended before it is released. `before` is undefined on CREATE. */
 export function wayAround(workload: Workload, before: Workload | undefined, hasRuntime: boolean): string | undefined {
   const templateOf = ({ row, object }: Workload) => row.template(object);
-  if (!hasRuntime && !isDeepStrictEqual(templateOf(workload), before && templateOf(before))) {
+  // An export is restored with its enrolment, so the injection webhook refuses its pods until the AgentRuntime is back.
+  const isRestored =
+    before === undefined && enrolled(workload).complete && !(annotations.injected in workload.templateAnnotations);
+  if (!hasRuntime && !isRestored && !isDeepStrictEqual(templateOf(workload), before && templateOf(before))) {
     return 'no AgentRuntime names it, so its new pods would have no sidecars';
   }
   const isOptedOut = (one: Workload | undefined) => one?.templateLabels[labels.inject] === 'disabled';

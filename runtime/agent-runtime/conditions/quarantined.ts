@@ -5,6 +5,7 @@ import { quarantineCount } from '../../api/frozen-messages.ts';
 import { annotations } from '../../api/names.ts';
 import { streamPort } from '../../api/sidecar-stream.ts';
 import { enrolled } from '../../workload/enrolment.ts';
+import { stopCommand } from '../../workload/stop-command.ts';
 import { injectionOff } from '../injection-off.ts';
 import type { Observed } from '../observed.ts';
 import type { PodState } from '../quarantine/pods.ts';
@@ -24,7 +25,7 @@ export function quarantined(observed: Observed): readonly DesiredCondition[] {
 function closing(observed: Observed, all: readonly PodProgress[], reason: string): DesiredCondition {
   const pods = all.filter(({ state }) => state !== 'starting');
   const left = pods.filter(({ state }) => state !== 'confirmed');
-  const count = quarantineCount(pods.length - left.length, pods.length, reason);
+  const count = `${quarantineCount(pods.length - left.length, pods.length, reason)}${restored(observed)}`;
   const gap = gapOf(observed);
   if (gap !== undefined) return condition('False', 'NotCaptured', `${count} ${gap}${scaleDown(observed)}`);
   if (left.length === 0) return condition('True', 'Closed', `${count}${excludedPorts(observed)}`);
@@ -64,6 +65,11 @@ function gapOf(observed: Observed): string | undefined {
   return off && `Its pods get no sidecars: ${off}.`;
 }
 
+function restored({ quarantine }: Observed): string {
+  const wasLost = quarantine?.kind === 'closed' && quarantine.wasLost === true;
+  return wasLost ? ' The list of closed agents had lost it, and the record on its workload has kept it closed.' : '';
+}
+
 function excludedPorts({ target }: Observed): string {
   const names = [annotations.inboundPortsExclude, annotations.outboundPortsExclude];
   const set = names.filter((name) => 'found' in target && target.found.templateAnnotations[name]);
@@ -72,10 +78,7 @@ function excludedPorts({ target }: Observed): string {
 
 function scaleDown({ target }: Observed): string {
   if (!('found' in target)) return '';
-  const { namespace, name, ref } = target.found;
-  const object = `${ref.kind.toLowerCase()} ${name}`;
-  const isScaled = ref.kind === 'Deployment' || ref.kind === 'StatefulSet';
-  return ` Only this is sure: kubectl -n ${namespace} ${isScaled ? `scale ${object} --replicas=0` : `delete ${object}`}`;
+  return ` Only this is sure: ${stopCommand(target.found.namespace, target.found.ref)}`;
 }
 
 const mostNames = 10;

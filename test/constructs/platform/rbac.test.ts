@@ -157,7 +157,7 @@ for (const watch of modes) {
     for (const role of roles) assert.deepEqual(broadBesideNarrow(role['rules']), [], role.metadata.name);
   });
 
-  test(`${watch.kind} mode: of its own namespace's ConfigMaps the operator lists the five it reads, writes the two it keeps, and answers in one`, () => {
+  test(`${watch.kind} mode: of its own namespace's ConfigMaps the operator lists the five it reads, writes the two it keeps and the list of closed agents, and answers in one`, () => {
     const own = roles.filter(({ metadata }) => metadata.name === 'rossoctl-operator-own-role');
     assert.equal(own.length, 1);
     for (const { resourceNames, verbs } of rulesAbout(own, 'configmaps')) {
@@ -169,7 +169,7 @@ for (const watch of modes) {
         ['rossoctl-resources', 'rossoctl-resources-status'],
       ].find(([first]) => resourceNames?.includes(first));
       const read = verbs.includes('update') ? ['rossoctl-client-removal'] : listed;
-      const names = isWritten ? [kept] : read;
+      const names = isWritten && !resourceNames?.includes('rossoctl-quarantine') ? [kept] : read;
       assert.deepEqual(resourceNames, names);
     }
   });

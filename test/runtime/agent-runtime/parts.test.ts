@@ -162,7 +162,7 @@ test('permissions: no wildcard, no change to workloads’ pods or to any ConfigM
   );
   assert.deepEqual(
     writes.map(({ resourceNames }) => resourceNames),
-    [['rossoctl-authbridge-config']],
+    [['rossoctl-authbridge-config'], ['rossoctl-quarantine']],
   );
 });
 

@@ -254,9 +254,12 @@ for (const [sentence, { pods, shape, over, said, message, isReplaced = false }] 
   });
 }
 
-test('deleting the AgentRuntime of a closed agent leaves its workload enrolled; an uninstall does not', () => {
+test('deleting the AgentRuntime of a closed agent leaves its workload enrolled, and so does an uninstall', () => {
   const patches = (quarantine: Quarantine, deleted: boolean) =>
     release(observed({ runtime: runtime({ deleted }), target: { found: enrolledWorkload() }, quarantine })).patch
       ?.length;
-  assert.deepEqual([patches(closed, true), patches(open, true), patches(closed, false)], [0, 1, 1]);
+  assert.deepEqual(
+    [patches(closed, true), patches(open, true), patches(closed, false), patches(open, false)],
+    [0, 1, 0, 1],
+  );
 });

@@ -62,15 +62,22 @@ const rows: readonly Row[] = [
     warns: /^the label rossoctl\.io\/type is agent, not tool: AgentRuntime weather says agent$/,
   },
   {
-    reason: 'an export without an AgentRuntime becomes an ordinary workload, with a warning',
+    reason: 'an export without an AgentRuntime keeps its enrolment, with a warning',
     given: enrolledWorkload(),
-    stored: nothingCarried,
-    warns: /^no AgentRuntime names Deployment weather-agent, so it is not enrolled .* as soon as there is one$/,
+    stored: asAgent,
+    warns: /^no AgentRuntime names Deployment weather-agent, so new pods wait .* rossoctl\.io\/type-$/,
+  },
+  {
+    reason: 'so does one that is replaced by its plain manifest',
+    given: workload(image),
+    before: enrolledWorkload(),
+    stored: { ...asAgent, managedBy: undefined },
+    warns: /so new pods wait/,
   },
   {
     reason: 'the same of a Job that is to run at once',
     given: enrolledWorkload({ kind: 'Job', spec: { suspend: false } }),
-    stored: nothingCarried,
+    stored: asAgent,
     warns: /no AgentRuntime names Job/,
   },
   {
@@ -228,6 +235,11 @@ const whileClosed: readonly (readonly [string, Omit<WorkloadRequest, 'quarantine
     'deny',
   ],
   [
+    'may be restored before its AgentRuntime',
+    { workload: enrolledWorkload(), before: undefined, enrolledBy: undefined },
+    'mutate',
+  ],
+  [
     'may not drop its enrolment without one',
     { workload: workload(), before: enrolledWorkload(), enrolledBy: undefined },
     'deny',
@@ -245,3 +257,10 @@ for (const [sentence, request, kind] of whileClosed) {
     assert.notEqual(judge(request).kind, 'deny');
   });
 }
+
+test('an update keeps the record of a quarantine', () => {
+  const { row, object } = enrolledWorkload();
+  const record = { [annotations.quarantine]: 'weather: leaks' };
+  const before = workloadOf(row, { ...object, metadata: { ...object.metadata, annotations: record } });
+  assert.deepEqual(judged({ given: workload(image), before, by: agent }).stored.metadata.annotations, record);
+});
