@@ -13,6 +13,7 @@ import { markerOf } from '../config/injection/marker.ts';
 import type { LayerReader } from '../config/read.ts';
 import { defaultCollector } from '../config/schema/telemetry.ts';
 import type { AdmissionRequest, KubeObject, LiveReader, OwnerReference, Reader, Watch } from '../engine/types.ts';
+import { readIsEnrolled } from '../workload/find.ts';
 import { declaredController, matches, type Owner, ownerOf } from '../workload/owner.ts';
 import { firstRuntime } from '../workload/precedence.ts';
 import { closedBecause, closesAnyIn } from '../workload/quarantine.ts';
@@ -76,6 +77,7 @@ export async function gather(request: AdmissionRequest<Pod>, sources: Sources): 
     idRanges: idRangesOf(found?.metadata.annotations),
     owner: podOwner(owner),
     runtime,
+    isStray: runtime === undefined && (await readIsEnrolled(pod, podOwner(owner), namespace, sources.live)),
     quarantine: closedBecause(reader, sources.quarantine, { namespace, runtime, workload: podOwner(owner) }),
     csiDriver: driver !== undefined && csiRefusal === undefined,
     csiRefusal,

@@ -32,6 +32,8 @@ export interface Snapshot {
   readonly owner: PodOwner | undefined;
   /** The AgentRuntime that targets the pod's workload; the oldest when there are several. */
   readonly runtime: AgentRuntime | undefined;
+  /** There is no AgentRuntime, but the pod's workload is still enrolled, as in the middle of a restore. */
+  readonly isStray?: boolean;
   /** Why the pod's workload is closed, if it is. */
   readonly quarantine?: string | undefined;
   readonly layers: Layers;

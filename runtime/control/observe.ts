@@ -12,8 +12,8 @@ import {
   type TopicBodies,
   versionOf,
 } from '../api/sidecar-stream.ts';
+import { settingsToSend } from '../config/injection/access-settings.ts';
 import { jwksUrlSetting } from '../config/injection/authbridge-data.ts';
-import { wantedSettingsIn } from '../config/injection/wanted-settings.ts';
 import { runtimeConfig } from '../config/merge-cache.ts';
 import type { ConfigWatches, LayerReader } from '../config/read.ts';
 import type { Live, Reader, StreamPod } from '../engine/types.ts';
@@ -68,13 +68,13 @@ export function observe(
   const runtime = known(() => runtimeOf(pod, reader));
   if (runtime === undefined) return { why: `no AgentRuntime targets the workload of pod ${namespace}/${name}` };
   const of = { pod, level: Math.min(level, sidecarLevel) };
-  const settings = known(() => wantedSettingsIn(by.layers.read(reader, namespace), runtime, of));
+  const settings = known(() => settingsToSend(by.layers.lastGood(reader, namespace), runtime, of));
   return {
     runtime,
     keys: takesKeys === true ? known(() => keysOf(runtime, reader, by)) : undefined,
     documents: {
       quarantine: quarantineDocument(reader, by.watches, runtime),
-      settings: settings !== undefined && 'body' in settings ? settings : undefined,
+      settings,
     },
   };
 }

@@ -27,3 +27,13 @@ for (const [kind, reason, hasRuntime, isLetGo] of [
     if (decision.kind === 'mutate') assert.deepEqual(decision.object.spec.schedulingGates, [own]);
   });
 }
+
+test('the pod of an enrolled workload without an AgentRuntime gets the gate, or is refused if it names its node', () => {
+  const decided = (more: object, isStray = true) => {
+    const snapshot = { pod: { ...pod, spec: { containers: [], ...more } }, isStray } as unknown as Snapshot;
+    return withGateDecided({ kind: 'allow', reason: 'NoAgentRuntime', note: '' }, snapshot);
+  };
+  const gated = decided({ schedulingGates: [own] });
+  assert.deepEqual(gated.kind === 'mutate' && gated.object.spec.schedulingGates, spec.schedulingGates.toReversed());
+  assert.deepEqual([decided({ nodeName: 'a' }).kind, decided({}, false).kind], ['deny', 'allow']);
+});
