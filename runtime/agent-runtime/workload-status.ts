@@ -11,13 +11,15 @@ import { networkOpen } from './conditions/network-open.ts';
 import { type Previous, soonest, summarizeInjection } from './conditions/pods-injected.ts';
 import { readiness } from './conditions/pods-ready.ts';
 import { proxyBypassed, proxyMissing } from './conditions/protected.ts';
+import { restartHold } from './conditions/restart-hold.ts';
 import { serviceReady } from './conditions/service-ready.ts';
 import { skillsResolved } from './conditions/skills-resolved.ts';
 import { spiffeReady } from './conditions/spiffe-ready.ts';
 import { tokensReady } from './conditions/tokens-ready.ts';
 import { trafficCaptured } from './conditions/traffic-captured.ts';
+import type { RestartChecked } from './dry-run/restart-check.ts';
 import { injectionOff } from './injection-off.ts';
-import type { Observed } from './observed.ts';
+import type { Observed, PodFacts } from './observed.ts';
 import { type EnrolmentObstacle, holdsBackSettings } from './obstacles.ts';
 import { nextChangeMs, podStates } from './propagation/pod-states.ts';
 import { currentOf } from './rollout/outdated.ts';
@@ -49,7 +51,7 @@ export interface Reported {
   readonly now: Date;
 }
 
-export function workloadStatusOf(observed: Observed, reported: Reported): WorkloadStatus {
+export function workloadStatusOf(observed: RestartChecked, reported: Reported): WorkloadStatus {
   const { workload, written, isPending, now } = reported;
   const hash = written?.configHash ?? enrolled(workload).configHash;
   if (hash === undefined) return emptyStatus;
@@ -64,9 +66,9 @@ export function workloadStatusOf(observed: Observed, reported: Reported): Worklo
   const current = currentOf(observed, workload, hash);
   const used = current?.configuration;
   const states = podStates({ ...observed, current, now }).filter(({ pod }) => pod.isInjected);
-  const compared = { workload, current, states, isRolling };
-  const isClientAwaited = reported.blockedBy?.reason === 'ClientAwaited';
-  const pods = summarizeInjection({ ...observed, ...compared, off, hash, isPending, isClientAwaited, previous, now });
+  const hold = restartHold({ ...observed, ...reported, current, states });
+  const compared = { workload, current, states, isRolling, hold };
+  const pods = summarizeInjection({ ...observed, ...compared, off, hash, isPending, previous, now });
   const propagated = configPropagated({
     ...compared,
     heldBy: holdsBackSettings(reported.blockedBy) ? reported.blockedBy : undefined,
@@ -89,7 +91,7 @@ export function workloadStatusOf(observed: Observed, reported: Reported): Worklo
     ),
     status: { ...own, ...more.status },
     obstacle,
-    afterMs: soonest(pods.afterMs, ready.afterMs, nextChangeMs(states, now)),
+    afterMs: soonest(pods.afterMs, ready.afterMs, nextChangeMs(states, now), observed.restartCheck?.retryMs),
   };
 }
 
@@ -114,7 +116,7 @@ interface ConfiguredInput {
 
 function configuredPart(observed: Observed, { workload, effective, off, before }: ConfiguredInput): Part {
   const { hasCsiDriver, csiRefusal, runtime, pods, sameNameService, services = [] } = observed;
-  const injected = pods.filter(({ isInjected }) => isInjected);
+  const injected = pods.filter(({ isInjected }) => isInjected).map(asNewUntilStarted);
   const facts = { workload, effective, off, pods: injected, isLasting: workload.row.restartsPods };
   const id = spiffeReady({ ...facts, hasCsiDriver, csiRefusal, previous: conditionOf(before, 'SpiffeReady') });
   const tokens = tokensReady({ ...facts, previous: conditionOf(before, 'TokensReady') });
@@ -134,6 +136,11 @@ function configuredPart(observed: Observed, { workload, effective, off, before }
     conditions: [...conditions, condition],
     status: { identity: id.identity, ...(linkedSkills === undefined ? {} : { linkedSkills: [...linkedSkills] }) },
   };
+}
+
+/** A pod that never starts never reports, so what its predecessor reported must not wait for it. */
+function asNewUntilStarted(pod: PodFacts): PodFacts {
+  return pod.isStarted === false && pod.sidecar === undefined ? { ...pod, sidecar: { kind: 'new' } } : pod;
 }
 
 /** These keep their previous values while the configuration is unreadable. */

@@ -4,10 +4,12 @@ import type { Deployment, StatefulSet } from '../../api/kubernetes.ts';
 import { annotations, proxyInitScc, webhooks } from '../../api/names.ts';
 import { webhookFailureOf } from '../../api/webhook-failure.ts';
 import type { PlatformConfig } from '../../config/schema/platform.ts';
+import { member } from '../../encoding/json.ts';
 import type { OwnerReference } from '../../engine/types.ts';
 import type { PodCounts } from '../../workload/pod-counts.ts';
 import { isRolling } from '../../workload/rollout.ts';
 import type { Workload } from '../../workload/workload.ts';
+import { addsPodFirst } from '../dry-run/quota.ts';
 import { type EnrolmentObstacle, error } from '../obstacles.ts';
 
 /** Quotes the API server's refusal, which may come from a webhook. */
@@ -108,16 +110,34 @@ export interface OutdatedPod {
 
 const settingsShown = 8;
 
+/** Says why pods must stay for now. `cause` is whole sentences; `see` is a clause that says where to learn more. */
+export function notYet(cause: string, see?: string): string {
+  return `${cause} Do not restart them yet${see === undefined ? '' : `: ${see}`}.`;
+}
+
+/** For pods that were created while the webhook was not called. `hold` is the result of `restartHold`. */
+export function deletionAdvice(workload: Workload, count: number, hold: string | undefined): string {
+  if (hold !== undefined) return hold;
+  const { wanted } = workload.row.pods(workload.object);
+  const isOnly = workload.row.restartsPods && wanted === 1;
+  const pace = workload.row.restartsPods && count > 1 ? ' one at a time' : '';
+  return `${isOnly ? outage('it has only one pod') : ''}Delete them${pace}, so that their successors are injected.`;
+}
+
 /** Names settings instead of pods, so that the message stays the same while pods are replaced. */
-export function outdatedPods(workload: Workload, pods: readonly OutdatedPod[], isClientAwaited = false): string {
+export function outdatedPods(workload: Workload, pods: readonly OutdatedPod[], hold?: string): string {
   const { kind, name } = workload.ref;
-  const step = isClientAwaited ? 'Do not restart them yet: condition Ready says why.' : replacement(workload, pods);
-  return `Pods of ${kind} ${name} are from before a change of ${changed(pods)}. ${step}`;
+  return `Pods of ${kind} ${name} are from before a change of ${changed(pods)}. ${replacement(workload, pods, hold)}`;
 }
 
 /** For pods that take other changes while they run. */
-export function newPodsMessage(workload: Workload, pods: readonly OutdatedPod[], isRolling: boolean): string {
-  const step = isRolling ? 'The running ones are being replaced.' : replacement(workload, pods);
+export function newPodsMessage(
+  workload: Workload,
+  pods: readonly OutdatedPod[],
+  isRolling: boolean,
+  hold?: string,
+): string {
+  const step = isRolling ? (hold ?? 'The running ones are being replaced.') : replacement(workload, pods, hold);
   return `Only new pods take the change of ${changed(pods)}. ${step}`;
 }
 
@@ -128,19 +148,32 @@ function changed(pods: readonly OutdatedPod[]): string {
 }
 
 /** How to replace the pods, ending in the command if there is one. */
-function replacement(workload: Workload, pods: readonly OutdatedPod[]): string {
+function replacement(workload: Workload, pods: readonly OutdatedPod[], hold: string | undefined): string {
   const { row, ref, namespace, templateAnnotations } = workload;
   const kind = ref.kind.toLowerCase();
+  if (hold !== undefined && row.restartsPods) return hold;
   if (templateAnnotations[annotations.injected] !== undefined) {
     return 'Their template holds the injected containers; print it anew: npx rossoctl inject';
   }
   if (ref.kind === 'CronJob') return 'The next run has what is set now.';
   if (!row.restartsPods) return 'They end with their Job.';
+  const isOnly = row.pods(workload.object).wanted === 1;
   if (isReplacedByHand(workload)) {
-    const names = pods.map(({ name }) => name).sort();
-    return `Replace them: kubectl delete pod -n ${namespace} ${names.slice(0, 10).join(' ')}`;
+    const [first, ...more] = pods.map(({ name }) => name).sort();
+    const pace = more.length === 0 ? '' : ' one at a time, each when all others are ready';
+    return `${isOnly ? outage('it has only one pod') : ''}Replace them${pace}: kubectl delete pod -n ${namespace} ${first}`;
   }
-  return `Restart them: kubectl rollout restart ${kind}/${ref.name} -n ${namespace}`;
+  return `${rolloutOutage(workload, isOnly)}Restart them: kubectl rollout restart ${kind}/${ref.name} -n ${namespace}`;
+}
+
+function outage(why: string): string {
+  return `Replacing them takes the agent down until a new pod is ready, because ${why}. `;
+}
+
+/** Empty if some pod serves throughout a rollout. */
+function rolloutOutage(workload: Workload, isOnly: boolean): string {
+  if (member(workload.object, 'spec', 'strategy', 'type') === 'Recreate') return outage('its strategy is Recreate');
+  return isOnly && !addsPodFirst(workload) ? outage('its only pod ends before the next one starts') : '';
 }
 
 /** True if `rollout restart` would fail or skip some pods. Deleting a pod replaces it under any strategy. */

@@ -7,7 +7,7 @@ import { blockedBy, type EnrolmentObstacle } from '../obstacles.ts';
 import { outdatedAmong, type PodState } from '../propagation/pod-states.ts';
 import type { Current } from '../rollout/outdated.ts';
 import type { PodObstacle } from '../rollout/stuck-pods.ts';
-import { ofBorrowedTemplate, ofOlderPods, outdatedPods, refused, stalled } from './pod-messages.ts';
+import { deletionAdvice, ofBorrowedTemplate, ofOlderPods, outdatedPods, refused, stalled } from './pod-messages.ts';
 
 export interface InjectionSummary {
   readonly configuredPods: number;
@@ -30,8 +30,8 @@ export interface InjectionSummaryInput
   readonly states: readonly PodState[];
   /** A configuration change is waiting for a rollout slot. */
   readonly isPending: boolean;
-  /** New pods would lack their OAuth client. */
-  readonly isClientAwaited?: boolean;
+  /** Why pods must not be restarted now; see `restartHold`. */
+  readonly hold: string | undefined;
   readonly isRolling: boolean;
   /** What the status last reported for this same workload. */
   readonly previous: Previous;
@@ -119,7 +119,7 @@ function injectionState(input: InjectionSummaryInput, isSettled: boolean): Desir
   if (borrower !== undefined) return condition('False', 'PodsWithoutSidecars', ofBorrowedTemplate(workload, borrower));
   const uninjected = pods.filter((pod) => !pod.isInjected && !pod.isGated);
   if (uninjected.length > 0) {
-    const message = `Pods that run without sidecars: ${listed(uninjected)}. Delete them, so that their successors are injected.`;
+    const message = `Pods that run without sidecars: ${listed(uninjected)}. ${deletionAdvice(workload, uninjected.length, input.hold)}`;
     return condition('False', 'PodsWithoutSidecars', message);
   }
   if (pods.some((pod) => pod.isGated)) return awaited(input);
@@ -136,11 +136,22 @@ function ofUnseen(input: InjectionSummaryInput, isSettled: boolean): DesiredCond
   }
   const isAwaited = reported?.reason === 'PodsAwaited' && !isSettled;
   if (!isAwaited && unseen === 0 && (counts.wanted === 0 || pods.length > 0)) return undefined;
-  return reported !== undefined && stickyReasons.includes(reported.reason) ? reported : awaited(input);
+  return stillTrue(input, isSettled) ?? awaited(input);
 }
 
-/** These reasons remain while replacement pods are awaited. */
-const stickyReasons: readonly string[] = ['AllInjected', 'OlderDefaults', 'PodsOutdated', 'PodsWithoutSidecars'];
+/** The reported reason remains while replacement pods are awaited, unless the pods that it was about are gone. */
+function stillTrue(input: InjectionSummaryInput, isSettled: boolean): DesiredCondition | undefined {
+  const {
+    workload,
+    unseen,
+    previous: { condition: reported },
+  } = input;
+  if (reported?.reason === 'PodsOutdated') return ofOutdated(input, isSettled);
+  if (reported?.reason === 'PodsWithoutSidecars') {
+    return unseen > 0 ? condition('False', 'PodsWithoutSidecars', ofOlderPods(workload)) : undefined;
+  }
+  return reported?.status === 'True' ? reported : undefined;
+}
 
 /** One message for the whole rollout: a DaemonSet deletes pods before it creates their replacements, a Deployment afterwards. */
 function awaited({ workload: { ref } }: InjectionSummaryInput): DesiredCondition {
@@ -165,11 +176,14 @@ function ofInjected(input: InjectionSummaryInput, isSettled: boolean): DesiredCo
 function ofOutdated(input: InjectionSummaryInput, isSettled: boolean) {
   const { workload, states, current, isPending, previous } = input;
   const wasReported = previous.condition?.reason === 'PodsOutdated' ? previous.condition : undefined;
-  if (current === undefined) return wasReported;
+  if (current === undefined) {
+    if (wasReported === undefined || states.length === 0) return undefined;
+    return condition('False', 'PodsOutdated', outdatedPods(workload, [], input.hold));
+  }
   if ((!isSettled || isPending) && wasReported === undefined && !previous.isEdited) return undefined;
   const found = outdatedAmong(states);
   if (found.length === 0) return undefined;
-  const message = outdatedPods(workload, found, input.isClientAwaited);
+  const message = outdatedPods(workload, found, input.hold);
   return condition('False', 'PodsOutdated', message);
 }
 

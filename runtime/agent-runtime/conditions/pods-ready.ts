@@ -28,6 +28,8 @@ export interface ReadinessInput extends Pick<Observed, 'pods' | 'counts'> {
 const type = 'PodsReady';
 const condition = runtimeCondition(type);
 
+type NamedPod = StartingPod & { readonly name: string };
+
 export interface Troubled {
   readonly pod: string;
   readonly trouble: PodTrouble;
@@ -36,7 +38,7 @@ export interface Troubled {
 export function readiness(input: ReadinessInput): Readiness {
   const { pods, now } = input;
   const atMs = now.getTime();
-  const all = troubledOf(pods.map((pod) => ({ ...pod, troubles: explainedTroubles(pod) })));
+  const all = troubledOf(pods.map(explained));
   const lasting = all.filter(({ trouble: { untilMs = Infinity } }) => untilMs > atMs);
   const mostSevere = worst(all, now);
   const changes = lasting.flatMap(({ trouble: { fromMs, untilMs = 0 } }) => [fromMs, untilMs]);
@@ -45,6 +47,15 @@ export function readiness(input: ReadinessInput): Readiness {
     condition: readyState(input, mostSevere),
     afterMs: Number.isFinite(next) ? next - atMs : undefined,
   };
+}
+
+/** A ready pod is in trouble only for a recent crash. A report of its sidecar from before it was ready does not explain that. */
+function explained(pod: PodFacts): PodFacts {
+  return isReady(pod) ? pod : { ...pod, troubles: explainedTroubles(pod) };
+}
+
+export function worstOfFacts(pods: readonly NamedPod[], now: Date): Troubled | undefined {
+  return worst(troubledOf(pods), now);
 }
 
 /** The most severe trouble in the status of these pods. */
@@ -56,10 +67,10 @@ export function worstOfPods(pods: readonly Pod[], now: Date): Troubled | undefin
     readyMs: readyMsOf(pod),
     troubles: troublesOf(pod),
   }));
-  return worst(troubledOf(facts), now);
+  return worstOfFacts(facts, now);
 }
 
-function troubledOf(pods: readonly (StartingPod & { readonly name: string })[]): readonly Troubled[] {
+function troubledOf(pods: readonly NamedPod[]): readonly Troubled[] {
   return pods.flatMap((pod) => withTimeToStart(pod, pods).map((trouble) => ({ pod: pod.name, trouble })));
 }
 

@@ -150,7 +150,11 @@ for (const [release, change] of [
     const withdrawn = edited(settled({ spec, pods: [old] }), { identity: { allowedAudiences: ['a'] } });
     const reported = reconciled(withdrawn);
     assert.equal(said(reported)?.reason, 'PodsOutdated');
-    const fresh = { ...injected({ identity: { allowedAudiences: ['a'] } }, change), createdAt: now.toISOString() };
+    const fresh = {
+      ...injected({ identity: { allowedAudiences: ['a'] } }, change),
+      createdAt: now.toISOString(),
+      troubles: [],
+    };
     const found = 'found' in reported.target ? reported.target.found : workload();
     const rolling = { ...reported, target: { found: { ...found, rollout: 'running' as const } }, pods: [old, fresh] };
     assert.deepEqual(said(rolling), said(reported), 'not a word changes while they are replaced');
