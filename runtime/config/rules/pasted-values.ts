@@ -1,7 +1,8 @@
-/** Detects valid values that look like copy-and-paste accidents. They only cause warnings, since stored objects may contain them. */
+/** Detects valid values that look like accidents, mostly of copy and paste. They only cause warnings, since stored objects may contain them. */
 
 import { stringsOf } from '../overlay.ts';
 import { anyBlank } from '../yaml-errors.ts';
+import { lowMemory } from './low-memory.ts';
 
 /** One warning per value, starting with its path. */
 export function pastedValues(value: unknown, path = ''): readonly string[] {
@@ -10,7 +11,7 @@ export function pastedValues(value: unknown, path = ''): readonly string[] {
   const isOidc = (url: string) =>
     strings.some(([at, text]) => text === 'oidc' && at === url.replace(/(keycloak\.)?url$/, 'provider'));
   return strings.flatMap(([at, text]) => {
-    const problem = problemIn(text, /(identity|keycloak)\.url$/.test(at) && !isOidc(at));
+    const problem = problemIn(text, /(identity|keycloak)\.url$/.test(at) && !isOidc(at)) ?? lowMemory(at, text);
     return problem === undefined ? [] : [`${at}: ${problem}`];
   });
 }

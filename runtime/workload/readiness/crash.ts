@@ -20,16 +20,32 @@ export function crashOf(container: ContainerStatus, pod: string): Crash | undefi
   const last = endInLoop(container);
   if (last === undefined) return undefined;
   const { name, state: { running } = {} } = container;
-  const what = `container ${name} ends again and again`;
+  const what =
+    container.ready && running?.startedAt !== undefined
+      ? `container ${name} runs again since ${running.startedAt}, but has ended again and again`
+      : `container ${name} ends again and again`;
   const until = running === undefined ? {} : { untilMs: (Date.parse(running.startedAt ?? '') || 0) + 2 * runMs(last) };
   const setting = settingOf(name);
-  if (last.reason === 'OOMKilled') {
-    const why = 'it needs more memory than it may have (OOMKilled)';
-    const limit = setting === undefined ? 'its resources.limits.memory' : `resources.${setting} of the configuration`;
-    return { what, why, step: `Raise ${limit}.`, ...until };
+  const shortage = memoryShortage(last, setting !== undefined);
+  if (shortage !== undefined) {
+    const why = `it needs more memory than it may have (${shortage})`;
+    return { what, why, step: `Raise ${limitOf(name)}.`, ...until };
   }
   const step = `See its last words: kubectl logs ${pod} -c ${name} --previous`;
   return { what, why: exitSummary(last, setting !== undefined), step, ...until };
+}
+
+/** Node's heap is a share of the container's limit. When it is full, Node says so, prints a native stack trace and aborts. */
+function memoryShortage({ reason, message = '' }: Terminated, isOurs: boolean): string | undefined {
+  if (reason === 'OOMKilled') return reason;
+  return isOurs && /heap out of memory|OOMErrorHandler/.test(message) ? 'Node ran out of heap' : undefined;
+}
+
+function limitOf(container: string): string {
+  const setting = settingOf(container);
+  if (setting === undefined) return 'its resources.limits.memory';
+  const own = container === containers.envoyProxy ? ', or sidecarResources of the AgentRuntime' : '';
+  return `resources.${setting} of the configuration${own}`;
 }
 
 /** A first exit is not a loop: many applications exit while a dependency is not ready. */

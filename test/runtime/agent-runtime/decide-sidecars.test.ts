@@ -231,3 +231,28 @@ test('a new pod that listens beside its declared port gets no extra time to star
   for (const listening of [[], [3000, 8000], [15001, 15006, 15008]])
     assert.equal(readyOf(listening)?.reason, 'PodsStarting');
 });
+
+test('a sidecar that is ready again is reported for its crash, not by what it said while it started', () => {
+  const crash: PodTrouble = {
+    reason: 'CrashLooping',
+    container: 'envoy-proxy',
+    what: 'it runs again',
+    why: '',
+    step: '',
+    fromMs: 0,
+    untilMs: Date.parse('2027-01-01'),
+  };
+  const pods = [{ ...reporting('a', failed('envoy', 'Envoy is pre initializing', true)), troubles: [crash] }];
+  const { reason, message } = conditionOf(statusOf({ pods }), 'PodsReady') ?? {};
+  assert.deepEqual([reason, message], ['CrashLooping', 'Pod a: it runs again.']);
+});
+
+test('a memory limit at which the sidecar cannot run is a warning', () => {
+  const reported = (memory: string) => {
+    const of = runtime({ spec: { sidecarResources: { limits: { memory } } } });
+    return conditionOf(statusOf({ runtime: of, configuration: configuration(noLayers, of) }), 'ConfigResolved');
+  };
+  assert.equal(reported('64Mi')?.status, 'True');
+  assert.match(reported('64Mi')?.message ?? '', /^spec.sidecarResources.limits.memory: 64Mi .* run out of memory/);
+  assert.equal(reported('128Mi')?.reason, 'ConfigResolved');
+});

@@ -5,6 +5,15 @@ import { at, container, ended, expectTroubles, running, waiting } from '../pod-t
 const logs = 'See its last words: kubectl logs weather-1 -n team1 -c agent --previous';
 const describe = 'kubectl describe pod weather-1 -n team1';
 
+/** The sidecar's output with the 12 MiB of heap that it gets from a limit of 40Mi, without some frames. */
+const heapFull = `FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory
+----- Native stack trace -----
+
+ 1: 0x841e50  [node]
+ 2: 0x8420bd node::OOMErrorHandler(char const*, v8::OOMDetails const&) [node]
+ 8: 0x1ae3a76  [node]
+`;
+
 expectTroubles([
   {
     what: 'a first end is none',
@@ -35,7 +44,9 @@ expectTroubles([
         }),
       ],
     },
-    says: [`CrashLooping 0 140: container agent ends again and again: exit code 1. ${logs}`],
+    says: [
+      `CrashLooping 0 140: container agent runs again since ${at(100)}, but has ended again and again: exit code 1. ${logs}`,
+    ],
   },
   {
     what: 'the same, and not ready either',
@@ -71,6 +82,22 @@ expectTroubles([
     },
     says: [
       'CrashLooping 0: container agent ends again and again: it needs more memory than it may have (OOMKilled). Raise its resources.limits.memory.',
+    ],
+  },
+  {
+    what: 'the sidecar’s heap is full, as Node reports it',
+    status: {
+      initContainerStatuses: [
+        {
+          ...waiting('CrashLoopBackOff'),
+          name: 'envoy-proxy',
+          restartCount: 2,
+          lastState: ended(139, [1, 2], { message: heapFull }),
+        },
+      ],
+    },
+    says: [
+      'CrashLooping 0: container envoy-proxy ends again and again: it needs more memory than it may have (Node ran out of heap). Raise resources.envoyProxy of the configuration, or sidecarResources of the AgentRuntime.',
     ],
   },
   {
