@@ -36,7 +36,8 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
       `warning: namespace ${flags.operatorNamespace} has no ConfigMap of the platform; if the operator is elsewhere, give --operator-namespace`,
     );
   }
-  const page = { namespace: key.namespace, pod: key.name, port: sidecar.port, path: '/settings' };
+  const runtimeClass = pod.spec.runtimeClassName;
+  const page = { namespace: key.namespace, pod: key.name, port: sidecar.port, path: '/settings', runtimeClass };
   const running = parseSettingsPage(await withProgress(terminal, 'asking the pod', fetchThroughKubectl(given, page)));
   if (running === undefined)
     throw new CliError(`port ${page.port} of pod ${key.name} does not answer as a sidecar does`);

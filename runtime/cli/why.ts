@@ -11,6 +11,7 @@ import { textIn } from './cluster/report-flags.ts';
 import type { Terminal } from './command.ts';
 import { findAddress, findNamed } from './why/address.ts';
 import type { Asking } from './why/asking.ts';
+import { reachOfLogs } from './why/log-reach.ts';
 import { findRequest } from './why/request.ts';
 import { addressStory, requestStory } from './why/story.ts';
 import { type AgentName, subjectOf, type Word } from './why/subject.ts';
@@ -43,13 +44,17 @@ interface Told {
 
 async function ofRequest(asking: Asking, id: string, given: Arguments): Promise<Told> {
   const request = await findRequest(asking, id);
-  const { read, ...json } = request;
+  const { read, pods, ...json } = request;
   const searched = `${read} ${read === 1 ? 'pod' : 'pods'} of the last ${valueOf(given, 'since') ?? '1h'}`;
-  return {
-    json,
-    lines: request.steps.length === 0 ? [] : requestStory(request),
-    otherwise: `Nothing is known of ${id} in the logs of ${searched}. Look further back with --since. If the pod is gone, search your log store for the id.`,
-  };
+  if (request.steps.length > 0) return { json, lines: requestStory(request), otherwise: '' };
+  const { oldest, rotation } = await reachOfLogs(asking, pods);
+  const sentences = [
+    `Nothing is known of ${id} in the logs of ${searched}.`,
+    oldest === undefined ? 'Look further back with --since.' : `The oldest log begins at ${oldest}.`,
+    rotation,
+    'If the pod is gone, search your log store for the id.',
+  ];
+  return { json, lines: [], otherwise: sentences.filter((each) => each !== undefined).join(' ') };
 }
 
 async function ofAddress(asking: Asking, url: URL): Promise<Told> {

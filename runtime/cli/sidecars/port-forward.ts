@@ -13,6 +13,8 @@ export interface PodPage {
   readonly pod: string;
   readonly port: number;
   readonly path: string;
+  /** The pod's `spec.runtimeClassName`. */
+  readonly runtimeClass?: string | undefined;
 }
 
 const timeoutMs = 30_000;
@@ -38,10 +40,18 @@ export async function fetchThroughKubectl(given: Arguments, page: PodPage): Prom
     if (code === 'ENOENT')
       throw new CliError('kubectl is not on the PATH; the pod is asked through kubectl port-forward');
     const why = signal.aborted ? `no answer within ${timeoutMs / 1000} s` : message;
-    throw new CliError(`port ${port} of pod ${namespace}/${pod} cannot be asked: ${plainText(said, 600) || why}`);
+    throw new CliError(
+      `port ${port} of pod ${namespace}/${pod} cannot be asked: ${plainText(said, 600) || why}${sandboxNote(page)}`,
+    );
   } finally {
     kubectl.kill();
   }
+}
+
+/** Port forwarding connects in the network namespace on the node, and a sandbox has a network stack of its own. */
+function sandboxNote({ runtimeClass }: PodPage): string {
+  if (runtimeClass === undefined) return '';
+  return `. The likely cause is its runtime class ${runtimeClass}: kubectl port-forward does not reach into a sandbox such as gVisor or Kata. To see whether the pod has the current settings: rossoctl proxy-status`;
 }
 
 /** kubectl picks a free port and prints `Forwarding from 127.0.0.1:41234 -> 9901`. */

@@ -18,8 +18,8 @@ the header line, a traceparent or the client's whole error message. Each line of
 
   rossoctl why 2f0a1c1e
 
-The operator knows the newest refusals. The logs of envoy-proxy have every call, for as long as the pod exists. With more than 32 pods,
-all logs are read only with --logs, or for an ID that the operator does not know.
+The operator knows the newest refusals. The logs of envoy-proxy have every call, until the kubelet rotates them or the pod is deleted.
+With more than 32 pods, all logs are read only with --logs, or for an ID that the operator does not know.
 
 It needs the rights of rossoctl dashboard, or list on pods and get on pods/log; a name or URL also needs those of rossoctl status. Standard
 error says what could not be asked.

@@ -5,6 +5,7 @@ import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { AgentAnswer, AgentKey, RefusalGroup, RefusalsAnswer } from '../../api/fleet.ts';
 import type { Asking } from './asking.ts';
 import { bestRemedy, type Cluster, hostOf, keyOf } from './cluster.ts';
+import { reachOfLogs } from './log-reach.ts';
 import { askOperator, fewPods, searchLogs } from './sources.ts';
 import { merged, runtimeOfStep, type Step } from './steps.ts';
 
@@ -110,7 +111,9 @@ async function readLogs(asking: Asking, cluster: Cluster, runtime: AgentRuntime,
   const isWanted = (line: string): boolean => /"decision":"refuse"|"rossoctl_|"status":40[13]\b/.test(line);
   const { steps, read, failed } = await searchLogs(asking, pods, isWanted);
   if (isReported) return { steps, gaps: [] };
+  const { rotation } = await reachOfLogs(asking, pods);
   const gaps = [
+    ...(rotation === undefined ? [] : [rotation]),
     ...(failed > 0 ? [`The operator and ${failed} of ${read + failed} logs could not be read.`] : []),
     ...(isAll ? [] : [`The logs of other agents were not read. Add --logs to read all ${all.length} pods.`]),
   ];

@@ -1,6 +1,7 @@
 /** `rossoctl why ID`: finds the decisions about one request or trace. */
 
 import type { RequestAnswer } from '../../api/fleet.ts';
+import type { Pod } from '../../api/kubernetes.ts';
 import { hasId, mayHaveId } from '../../api/request-id.ts';
 import { dependsOnCluster } from '../../diagnosis/remedies/remedy.ts';
 import { liveReader } from '../../engine/client/client.ts';
@@ -10,7 +11,7 @@ import { ifForbidden, unreadable } from '../cluster/connection.ts';
 import { withProgress } from '../progress.ts';
 import type { Asking } from './asking.ts';
 import { bestRemedy, keyOf, readCluster } from './cluster.ts';
-import { askOperator, fewPods, type Search, searchLogs } from './sources.ts';
+import { askOperator, fewPods, searchLogs } from './sources.ts';
 import { merged, runtimeOfStep, type Step } from './steps.ts';
 
 export interface Request {
@@ -18,6 +19,8 @@ export interface Request {
   readonly traceUrl?: string | undefined;
   /** How many pods' logs were read. */
   readonly read: number;
+  /** The pods that were searched. */
+  readonly pods: readonly Pod[];
 }
 
 /** Throws `CliError` if neither the operator nor a log can be read. */
@@ -25,15 +28,17 @@ export async function findRequest(asking: Asking, id: string): Promise<Request> 
   const answer = await askOperator<RequestAnswer>(asking, `requests/${encodeURIComponent(id)}`);
   const { hops = [], traceUrl } = typeof answer === 'string' ? {} : answer;
   const reported = hops.map(({ agent: { namespace }, pod, line, remedy }) => ({ namespace, pod, line, remedy }));
-  const { steps, read } = await fromLogs(asking, id, asking.wantsLogs || hops.length === 0).catch((error: unknown) => {
-    const failure = unreadable(error, asking.namespace);
-    if (answer === 'unasked' || !(failure instanceof CliError)) throw failure;
-    asking.terminal.err(`warning: only the operator's refusals are known, because ${failure.message}`);
-    return { steps: [], read: 0 };
-  });
+  const { steps, read, pods } = await fromLogs(asking, id, asking.wantsLogs || hops.length === 0).catch(
+    (error: unknown) => {
+      const failure = unreadable(error, asking.namespace);
+      if (answer === 'unasked' || !(failure instanceof CliError)) throw failure;
+      asking.terminal.err(`warning: only the operator's refusals are known, because ${failure.message}`);
+      return { steps: [], read: 0, pods: [] };
+    },
+  );
   if (answer === 'unasked' && read === 0)
     throw new CliError('neither the operator nor the log of any sidecar can be read');
-  return { steps: await withRemedies(asking, merged(steps, reported), reported), traceUrl, read };
+  return { steps: await withRemedies(asking, merged(steps, reported), reported), traceUrl, read, pods };
 }
 
 /** Fills in the cluster's own names where a remedy has use for them, and the user may read them. */
@@ -58,7 +63,7 @@ async function withRemedies(
   });
 }
 
-async function fromLogs(asking: Asking, id: string, isNeeded: boolean): Promise<Omit<Search, 'failed'>> {
+async function fromLogs(asking: Asking, id: string, isNeeded: boolean): Promise<Omit<Request, 'traceUrl'>> {
   const { api, namespace, terminal } = asking;
   const listing = liveReader(api.client).list(enrolledPods.kind, { namespace, labels: enrolledPods.labels });
   const pods = await withProgress(terminal, 'listing pods', listing);
@@ -66,8 +71,8 @@ async function fromLogs(asking: Asking, id: string, isNeeded: boolean): Promise<
     terminal.err(
       `These are the refusals that the operator knows. For the calls that led to them, add --logs (${pods.length} pods).`,
     );
-    return { steps: [], read: 0 };
+    return { steps: [], read: 0, pods: [] };
   }
   const { steps, read } = await searchLogs(asking, pods, (line) => mayHaveId(line, id));
-  return { steps: steps.filter(({ line }) => hasId(line, id)), read };
+  return { steps: steps.filter(({ line }) => hasId(line, id)), read, pods };
 }

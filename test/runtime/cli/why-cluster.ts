@@ -28,16 +28,19 @@ export interface Given {
   /** By workload; one pod each. */
   readonly logs?: Readonly<Record<string, readonly (object | string)[] | number>>;
   readonly previous?: readonly object[];
+  /** When the first line of each log was written. The sidecars started on 2026-01-01. */
+  readonly begins?: string;
   /** By the end of the path. */
   readonly others?: Readonly<Record<string, Answer>>;
 }
 
 /** Without an operator. */
-export function cluster(t: TestContext, { logs = {}, previous, others = {} }: Given) {
+export function cluster(t: TestContext, { logs = {}, previous, begins, others = {} }: Given) {
   const lastState = previous && { terminated: { exitCode: 1 } };
+  const state = begins === undefined ? undefined : { running: { startedAt: at(100) } };
   const pods = Object.keys(logs).map((name) => {
     const { metadata, status, ...rest } = pod(name, 1, injected('h'));
-    const initContainerStatuses = [{ name: 'envoy-proxy', restartCount: 0, lastState }];
+    const initContainerStatuses = [{ name: 'envoy-proxy', restartCount: 0, state, lastState }];
     const spec = { containers: [{ name: 'envoy-proxy', env: [{ name: 'WORKLOAD_NAME', value: name }] }] };
     const labels = { ...metadata.labels, app: name };
     return { ...rest, metadata: { ...metadata, labels }, spec, status: { ...status, initContainerStatuses } };
@@ -47,6 +50,7 @@ export function cluster(t: TestContext, { logs = {}, previous, others = {} }: Gi
   return fakeCluster(t, (path, query) => {
     const other = Object.entries(others).find(([end]) => path.endsWith(end));
     if (other !== undefined) return other[1];
+    if (query.has('timestamps') && begins !== undefined) return [200, `${begins} {"log"`];
     const log = query.get('previous') === 'true' ? previous : logs[/\/pods\/(.*)-abc-1\/log$/.exec(path)?.[1] ?? ''];
     if (log !== undefined) return typeof log === 'number' ? [log, { message: 'no way' }] : [200, text(log)];
     if (path.endsWith('/pods')) return [200, listOf(pods)];

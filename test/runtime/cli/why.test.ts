@@ -194,3 +194,17 @@ test('wrong usage is told before the cluster is asked', async () => {
   assertUsageError(await cli(['why', 'http://']), /is no URL/);
   assertUsageError(await cli(['why', requestId, '--since', 'yesterday']), /--since: "yesterday" is no duration/);
 });
+
+test('for an unknown id it says how far back the logs go, and suggests --since only where that can help', async (t) => {
+  const told = async (begins: string) =>
+    (await (await cluster(t, { logs: { weather: [refusal] }, begins }))('why', 'ffffffff')).err;
+  const lately = `${new Date(Date.now() - 600_000).toISOString().slice(0, 19)}Z`;
+  const rotated = await told(lately);
+  assert.ok(
+    rotated.includes(`pod team1/weather-abc-1 goes back only to ${lately}, because the kubelet has rotated it`),
+  );
+  assert.doesNotMatch(rotated, /--since/);
+  const whole = await told(at(200));
+  assert.match(whole, /Look further back with --since/);
+  assert.doesNotMatch(whole, /rotated/);
+});
