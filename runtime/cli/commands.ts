@@ -95,7 +95,7 @@ The operator supplies them, which takes the rights of rossoctl dashboard. Withou
 
 For scripts, -o json prints {"agents": […], "unread": […], "operatorAway": false}, and "unseen": […] if troubles may be missing.
 Each agent has namespace, name, type, target {kind, name}, phase, ready, state, clientId (if it has one), pods {ready, wanted, current,
-other, bare}, troubles [{severity, type, reason, message, since, target, remedy}] and calls {inbound, targets, unmeasuredPods}.
+other, bare}, hint, troubles [{severity, type, reason, message, since, target, remedy}] and calls {inbound, targets, unmeasuredPods}.
 "heldBack": [{namespace, name, severity, message}] lists workloads that wait for their AgentRuntime, if there are any.
 
 Exit code: 0 shown, 2 wrong usage or the cluster cannot be read. With --exit-code or --wait also 1: an agent is in error or waiting,

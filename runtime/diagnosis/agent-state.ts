@@ -48,4 +48,6 @@ export interface AgentState {
   /** Of the last five minutes. Absent if the operator could not be asked. */
   readonly calls?: AgentCalls;
   readonly troubles: readonly Trouble[];
+  /** How it would get an AgentCard, if it has none and may speak A2A. */
+  readonly hint?: string;
 }

@@ -15,12 +15,14 @@ import { targetOf } from '../workload/cards/agent-cards.ts';
 import { rowOf } from '../workload/kinds.ts';
 import { matches, ownerOf } from '../workload/owner.ts';
 import type { PodCounts } from '../workload/pod-counts.ts';
-import { cronJobPods, isInjected, isRunning } from '../workload/pods.ts';
+import { cronJobPods, isInjected, isReady, isRunning } from '../workload/pods.ts';
 import { isGated } from '../workload/scheduling-gate.ts';
 import { targetIndex } from '../workload/watches.ts';
 import type { AgentState, Trouble } from './agent-state.ts';
 import { agentTroubles, type Seen, stateOf } from './agent-troubles.ts';
-import { cardTroubles } from './card-troubles.ts';
+import { cardTroubles, labelHint } from './card-troubles.ts';
+import { leftoverPolicies } from './ingress.ts';
+import { operatorObstacle, withSafeAdvice } from './restart-advice.ts';
 
 export interface AbsentOperator {
   /** The namespaces that it should watch; none: all. */
@@ -39,6 +41,8 @@ export interface ClusterView {
   readonly pods: readonly Pod[];
   /** Pods that wait at our scheduling gate, with or without that label. Absent if they were not read. */
   readonly gatedPods?: readonly Pod[];
+  /** By the uid of a workload, the pods without that label that it selects. Read only where its status counts more pods than were seen. */
+  readonly unlabelledPods?: ReadonlyMap<string, readonly Pod[]>;
   /** ReplicaSets with our type label, and Jobs where a CronJob is a target. */
   readonly between: readonly KubeObject[];
   /** Workloads that are targets: their status counts pods that carry no label of ours. */
@@ -80,13 +84,20 @@ export function agentJudge(view: ClusterView, pods: ReturnType<typeof podsByRunt
     const target = workloads.get(keyOf(runtime.metadata.namespace, runtime.spec.targetRef));
     // The card of a workload without pods is not fetched again, so it may be long out of date.
     const isCardKnown = view.cards !== undefined && target !== undefined && target.wanted > 0;
+    const [ownPods, ownCards] = [pods.get(runtime) ?? [], cards.get(cardKeyOf(runtime)) ?? []];
+    const policies = byNamespace.get(runtime.metadata.namespace) ?? [];
     const others = [
       ...ofCalls,
-      ...(isCardKnown ? cardTroubles(runtime, target.workload, cards.get(cardKeyOf(runtime)) ?? []) : []),
+      ...(isCardKnown ? cardTroubles(ownCards) : []),
+      ...leftoverPolicies(ownPods, policies, ownCards),
     ];
-    const policies = byNamespace.get(runtime.metadata.namespace) ?? [];
-    const gated = gatedPods.get(runtime) ?? [];
-    return agentState(runtime, { pods: pods.get(runtime) ?? [], gated, target, policies, others, now });
+    const around = { pods: ownPods, gated: gatedPods.get(runtime) ?? [], target, policies, others, now };
+    const advised = withSafeAdvice(runtime, view, target?.counts.refusal);
+    const hint = isCardKnown && ownCards.length === 0 ? labelHint(runtime, target.workload) : undefined;
+    return {
+      ...agentState(advised, { ...around, withoutOperator: operatorObstacle(runtime, view) }),
+      ...(hint && { hint }),
+    };
   };
 }
 
@@ -104,18 +115,24 @@ interface Around {
   readonly target: Counted | undefined;
   readonly policies: readonly NetworkPolicy[];
   readonly others: readonly Trouble[];
+  readonly withoutOperator: string | undefined;
   readonly now: Date;
 }
 
 function agentState(runtime: AgentRuntime, { pods, gated, target, ...around }: Around): AgentState {
   const { metadata, spec, status } = runtime;
-  // A gated pod does not run, so it does not count as one without sidecars.
-  const unlabelled = gated.filter((pod) => pod.metadata.labels?.[labels.type] === undefined);
-  const older = Math.max(0, (target?.counts.existing ?? 0) - pods.length - unlabelled.length);
+  const { older, ready } = countsOf(target, pods, gated);
   const running = pods.filter(isRunning);
   const { current, other, bare } = bySettings(runtime, running);
-  const troubles = agentTroubles({ runtime, pods: running, bare, older, ...rolloutOf(target, running), ...around });
-  const readiness = target && { ready: target.counts.ready, wanted: target.wanted };
+  const troubles = agentTroubles({
+    runtime,
+    pods: running,
+    bare,
+    older,
+    ...rolloutOf(target, running.length + older),
+    ...around,
+  });
+  const readiness = target && { ready, wanted: target.wanted };
   return {
     namespace: metadata.namespace ?? '',
     name: metadata.name ?? '',
@@ -135,14 +152,28 @@ function clientOf({ status }: AgentRuntime): Pick<AgentState, 'clientId'> {
   return idpRegistered === true && clientId !== undefined ? { clientId } : {};
 }
 
+/** A workload's status can be a minute behind its pods, so the pods that were seen take precedence. */
+function countsOf(target: Counted | undefined, pods: readonly Pod[], gated: readonly Pod[]) {
+  if (target === undefined) return { older: 0, ready: 0 };
+  // A gated pod does not run, so it does not count as one without sidecars.
+  const waiting = gated.filter((pod) => pod.metadata.labels?.[labels.type] === undefined);
+  const counted = Math.max(0, target.counts.existing - pods.length - waiting.length);
+  const found = target.unlabelled?.filter((pod) => isRunning(pod) && !isGated(pod.spec));
+  const older = Math.min(counted, found?.length ?? counted);
+  const ready = pods.filter((pod) => isRunning(pod) && isReady(pod)).length + older;
+  return { older, ready: Math.min(target.counts.ready, ready) };
+}
+
 function rolloutOf(
   target: Counted | undefined,
-  running: readonly Pod[],
-): Pick<Seen, 'isRolling' | 'refusal' | 'isIdle'> {
+  running: number,
+): Pick<Seen, 'isRolling' | 'refusal' | 'isIdle' | 'isDown'> {
+  const isDown = target !== undefined && target.wanted > 0 && running === 0;
   return {
-    isRolling: target?.isRolling === true,
+    isDown,
+    isRolling: target?.isRolling === true || (isDown && target.unlabelled !== undefined),
     refusal: target?.counts.refusal,
-    isIdle: target?.wanted === 0 && running.length === 0,
+    isIdle: target?.wanted === 0 && running === 0,
   };
 }
 
@@ -203,10 +234,11 @@ interface Counted {
   /** For a Job, the number of existing pods. */
   readonly wanted: number;
   readonly isRolling: boolean;
+  readonly unlabelled: readonly Pod[] | undefined;
 }
 
 /** Counts pods from each workload's status, and for a CronJob from its Jobs. */
-function countsByTarget({ workloads, between }: ClusterView): ReadonlyMap<string, Counted> {
+function countsByTarget({ workloads, between, unlabelledPods }: ClusterView): ReadonlyMap<string, Counted> {
   const jobs = Map.groupBy(
     between.filter(({ kind }) => kind === 'Job'),
     ({ metadata }) => metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid,
@@ -220,7 +252,8 @@ function countsByTarget({ workloads, between }: ClusterView): ReadonlyMap<string
       const counts = row.kind === 'CronJob' ? cronJobPods(jobs.get(uid) ?? []) : row.pods(workload);
       const wanted = row.restartsPods ? counts.wanted : counts.existing;
       const isRolling = row.restartsPods && row.rollout(workload) === 'running';
-      return [[keyOf(namespace, { apiVersion, kind, name }), { workload, counts, wanted, isRolling }]];
+      const unlabelled = unlabelledPods?.get(uid ?? '');
+      return [[keyOf(namespace, { apiVersion, kind, name }), { workload, counts, wanted, isRolling, unlabelled }]];
     }),
   );
 }

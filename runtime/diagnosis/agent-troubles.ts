@@ -23,6 +23,10 @@ export interface Seen {
   readonly refusal: string | undefined;
   /** The workload has no pod and wants none. */
   readonly isIdle: boolean;
+  /** The workload wants pods and has none. */
+  readonly isDown: boolean;
+  /** Why the operator cannot inject new pods, if so. */
+  readonly withoutOperator: string | undefined;
   /** The policies in the agent's namespace. */
   readonly policies: readonly NetworkPolicy[];
   /** What is known of its card and of its calls. */
@@ -60,7 +64,9 @@ function unobserved(what: string): Trouble {
 }
 
 /** Hides waiting conditions during a rollout and for a workload without pods, where they add nothing. */
-function isShown(condition: Condition, { runtime, isRolling, isIdle }: Seen): boolean {
+function isShown(condition: Condition, { runtime, isRolling, isIdle, isDown }: Seen): boolean {
+  // The pods that it is about are gone, and the operator has not said so yet.
+  if (isDown && isRolling && condition.reason === 'PodsOutdated') return false;
   if (condition.type === 'Healthy' || isOfPods(condition)) return false;
   // `Protected` says the same, and also what to do.
   const isProxyOff = condition.reason === 'InjectionOff' || condition.reason === 'ProxyOff';
@@ -96,12 +102,19 @@ function podTrouble(seen: Seen, conditions: readonly Condition[]): readonly Trou
 }
 
 /** Reads pod rejections from the workload, because an operator that is down cannot report that it causes them. */
-function rolling({ runtime, refusal }: Seen, conditions: readonly Condition[]): readonly Trouble[] {
+function rolling(
+  { runtime, refusal, isDown, withoutOperator }: Seen,
+  conditions: readonly Condition[],
+): readonly Trouble[] {
   if (conditions.some(({ reason }) => reason === 'PodsRefused' || reason === 'WrongPort')) return [];
   const { kind, name } = runtime.spec.targetRef;
   const type = 'PodsReady';
   if (refusal !== undefined) {
     const message = `New pods of ${kind} ${name} are refused: ${refusal}`;
+    return [{ severity: 'error', type, reason: 'PodsRefused', message }];
+  }
+  if (isDown && withoutOperator !== undefined) {
+    const message = `${kind} ${name} has no pod, so every call fails. ${withoutOperator}`;
     return [{ severity: 'error', type, reason: 'PodsRefused', message }];
   }
   const message = `Pods of ${kind} ${name} are being started or replaced.`;

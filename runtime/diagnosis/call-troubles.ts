@@ -16,13 +16,30 @@ export function callTroubles(rows: readonly RecentCalls[], explaining: Explainin
   const groups = Map.groupBy(rows, ({ direction, target }) => `${direction} ${target}`).values();
   const rank = ({ severity, target }: Trouble) => 2 * severities.indexOf(severity) + (target === undefined ? 1 : 0);
   return [...groups]
-    .flatMap((ofPods) => lastingTrouble(ofPods, explaining) ?? intermittentTrouble(ofPods, explaining) ?? [])
+    .flatMap((ofPods) => {
+      const failures = failuresInARow(ofPods, explaining);
+      return (
+        lastingTrouble(failures, explaining) ??
+        intermittentTrouble(ofPods, explaining) ??
+        lastCallNote(failures, explaining) ??
+        []
+      );
+    })
     .sort((a, b) => rank(a) - rank(b))
     .slice(0, maxTroubles);
 }
 
+interface Failures {
+  readonly row: RecentCalls;
+  /** The latest. */
+  readonly fault: CallFault;
+  readonly count: number;
+  readonly since: string;
+  readonly isInSomePods: boolean;
+}
+
 /** `rows` has one row for each pod that made such calls. Callers are spread over pods, so their failures are added up. */
-function lastingTrouble(rows: readonly RecentCalls[], explaining: Explaining): Trouble | undefined {
+function failuresInARow(rows: readonly RecentCalls[], explaining: Explaining): Failures | undefined {
   const succeededAt = latest(rows.flatMap((row) => (row.fault === undefined ? (row.succeededAt ?? []) : [])));
   const faults = rows
     .flatMap((row) => (row.fault === undefined || isFixedElsewhere(row, row.fault, explaining) ? [] : [row.fault]))
@@ -34,9 +51,13 @@ function lastingTrouble(rows: readonly RecentCalls[], explaining: Explaining): T
   const [row, fault] = [rows[0], faults.at(-1)];
   const count = faults.reduce((sum, each) => sum + each.count, 0);
   if (row === undefined || fault === undefined) return undefined;
-  if (count < callsNeeded(fault)) return intermittentTrouble(rows, explaining) ?? lastCallNote(row, fault, explaining);
   const since = faults.map((each) => each.since).sort()[0] ?? fault.since;
-  const isInSomePods = succeededAt > since;
+  return { row, fault, count, since, isInSomePods: succeededAt > since };
+}
+
+function lastingTrouble(failures: Failures | undefined, explaining: Explaining): Trouble | undefined {
+  if (failures === undefined || failures.count < callsNeeded(failures.fault)) return undefined;
+  const { row, fault, count, since, isInSomePods } = failures;
   const verb = fault.kind === 'refused' ? 'were refused' : 'failed';
   const sentences = [
     `The last ${count} ${callsOf(row)} ${verb}${isInSomePods ? ' in some of its pods' : ''}: ${causeOf(row, fault, explaining)}.`,
@@ -52,7 +73,9 @@ function lastingTrouble(rows: readonly RecentCalls[], explaining: Explaining): T
 }
 
 /** Too few calls have failed to call it trouble, but somebody who has just tried one call wants to know why it failed. */
-function lastCallNote(row: RecentCalls, fault: CallFault, explaining: Explaining): Trouble | undefined {
+function lastCallNote(failures: Failures | undefined, explaining: Explaining): Trouble | undefined {
+  if (failures === undefined) return undefined;
+  const { row, fault } = failures;
   if (row.direction === 'inbound' || !fault.isCurrent || fault.isPersonal || mayBeIntended(fault)) return undefined;
   const verb = fault.kind === 'refused' ? 'was refused' : 'failed';
   return {

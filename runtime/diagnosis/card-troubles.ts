@@ -6,31 +6,29 @@ import { conditionOf } from '../api/conditions.ts';
 import { labels } from '../api/names.ts';
 import type { KubeObject } from '../engine/types.ts';
 import { firstCard } from '../workload/cards/agent-cards.ts';
+import { rowOf } from '../workload/kinds.ts';
+import { isGated } from '../workload/scheduling-gate.ts';
 import type { Trouble } from './agent-state.ts';
 
 /** Only these kinds get an AgentCard by their label. */
 const kindsWithCards: readonly string[] = ['Deployment', 'StatefulSet'];
 
 /** `cards` are those that target the agent's workload. */
-export function cardTroubles(
-  runtime: AgentRuntime,
-  workload: KubeObject,
-  cards: readonly AgentCard[],
-): readonly Trouble[] {
-  const card = firstCard(cards);
-  if (card === undefined) return labelHint(runtime, workload);
-  const reachable = conditionOf(card.status, 'Reachable');
+export function cardTroubles(cards: readonly AgentCard[]): readonly Trouble[] {
+  const reachable = conditionOf(firstCard(cards)?.status, 'Reachable');
   if (reachable?.status !== 'False') return [];
   const { type, reason, message, lastTransitionTime: since } = reachable;
   return [{ severity: 'error', type, reason, message, since }];
 }
 
-function labelHint({ spec }: AgentRuntime, { metadata }: KubeObject): readonly Trouble[] {
+/** For an agent without a card. The constructs, whose templates have our gate, leave the label out only when they are told to. */
+export function labelHint({ spec }: AgentRuntime, workload: KubeObject): string | undefined {
+  const { metadata } = workload;
   const { kind, name } = spec.targetRef;
   const isLabelled = Object.keys(metadata.labels ?? {}).some((key) => key.startsWith(labels.protocolPrefix));
-  if (spec.type !== 'agent' || isLabelled || !kindsWithCards.includes(kind)) return [];
+  if (spec.type !== 'agent' || isLabelled || !kindsWithCards.includes(kind)) return undefined;
+  if (isGated(rowOf(workload)?.template(workload)?.spec)) return undefined;
   const label = `${labels.protocolPrefix}a2a`;
   const command = `kubectl label -n ${metadata.namespace} ${kind.toLowerCase()}/${name} ${label}=`;
-  const message = `It has no AgentCard, because ${kind} ${name} lacks the label ${label}. If it speaks A2A: ${command}`;
-  return [{ severity: 'note', message }];
+  return `An agent that speaks A2A gets an AgentCard once its workload has a label. For example: ${command}`;
 }

@@ -1,8 +1,11 @@
-/** Reports a team's own NetworkPolicies that block an agent's callers. No condition does, as the operator may lack access to them. */
+/** Reports NetworkPolicies that block an agent's callers: a team's own, and leftovers of ours. No condition does, as the operator may lack access to them. */
 
+import type { AgentCard } from '../api/agent-card.ts';
+import { conditionOf } from '../api/conditions.ts';
 import type { NetworkPolicy, Pod } from '../api/kubernetes.ts';
-import { healthPort, labels, operatorPodLabels } from '../api/names.ts';
+import { healthPort, labels, operatorPodLabels, policyType } from '../api/names.ts';
 import { compiledDefaults } from '../config/schema/platform.ts';
+import { openedFor } from '../network-policy/policies.ts';
 import { selects } from '../workload/selector.ts';
 import type { Trouble } from './agent-state.ts';
 
@@ -25,6 +28,28 @@ export function ingressTroubles(pods: readonly Pod[], policies: readonly Network
   }
   if (rules.some(({ from = [], ports = [] }) => from.length + ports.length === 0)) return [];
   return [{ severity: 'note', message: `${named} limits who reaches which port; other calls time out.` }];
+}
+
+/** With enforcement one of the agent's `cards` reports on our policy. Without it, the operator may neither update nor delete the policy. */
+export function leftoverPolicies(
+  pods: readonly Pod[],
+  policies: readonly NetworkPolicy[],
+  cards: readonly AgentCard[],
+): readonly Trouble[] {
+  const isSeen = cards.some(({ status }) => status !== undefined);
+  if (!isSeen || cards.some(({ status }) => conditionOf(status, 'NetworkPolicyReady') !== undefined)) return [];
+  return policies
+    .filter(({ metadata }) => metadata.labels?.[labels.policyType] === policyType)
+    .filter(({ spec }) => spec && pods.some((pod) => selects(spec.podSelector, pod.metadata.labels ?? {})))
+    .map((policy) => {
+      const { namespace, name } = policy.metadata;
+      const isClosed = openedFor(policy) === undefined;
+      const effect = isClosed
+        ? 'Calls to this agent and from it time out'
+        : 'Calls time out unless they come from a verified agent or from a peer that it lists';
+      const message = `NetworkPolicy ${name} is left from the enforcement of signatures, and no operator updates it any more. ${effect}. If enforcement is to stay off: kubectl delete networkpolicy ${name} -n ${namespace}`;
+      return { severity: isClosed ? 'error' : 'warning', message };
+    });
 }
 
 function isForOperator({ from = [], ports = [] }: Rule): boolean {

@@ -14,10 +14,15 @@ export function networkOpen(card: AgentCard | undefined): DesiredCondition | und
   if (policy.status !== 'True') return condition('True', 'OpenedByOthers', policy.message);
   const why = whyClosed(card);
   if (why === undefined) return undefined;
-  const remedy = `It opens by itself once the card is verified: kubectl describe agentcard ${card.metadata.name} -n ${card.metadata.namespace}`;
+  const remedy =
+    why === unverified
+      ? 'It stays closed until you set verification.requireSignature, or turn networkPolicies.enforce off and delete the policy.'
+      : `It opens by itself once the card is verified: kubectl describe agentcard ${card.metadata.name} -n ${card.metadata.namespace}`;
   const message = `The network is closed, and calls to this agent and from it time out, since its card is not verified: ${why} ${remedy}`;
   return condition('False', 'CardNotVerified', message);
 }
+
+const unverified = 'signatures are not verified.';
 
 /** Reasons that mean the first fetch is still pending. */
 const awaited: readonly string[] = ['Fetching', 'WorkloadNotReady'];
@@ -28,5 +33,5 @@ function whyClosed(card: AgentCard): string | undefined {
   if (verified !== undefined && verified.reason !== 'NotFetched') return `${verified.message} (${verified.reason})`;
   const synced = conditionOf(card.status, 'Synced');
   if (synced === undefined || awaited.includes(synced.reason)) return undefined;
-  return synced.status === 'False' ? `${synced.message} (${synced.reason})` : 'signatures are not verified.';
+  return synced.status === 'False' ? `${synced.message} (${synced.reason})` : unverified;
 }

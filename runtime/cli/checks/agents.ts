@@ -6,10 +6,12 @@ import { remedyParts } from '../../api/manual.ts';
 import { type AgentState, states } from '../../diagnosis/agent-state.ts';
 import { agentStates, type ClusterView } from '../../diagnosis/agent-states.ts';
 import { withoutMarkdown } from '../../diagnosis/meanings/meanings.ts';
+import { withSafeAdvice } from '../../diagnosis/restart-advice.ts';
 import { unseenOf } from '../../diagnosis/unseen.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { ifForbidden } from '../cluster/connection.ts';
 import { withHeldBack } from '../cluster/held-back-read.ts';
+import { readOperators } from '../cluster/lease.ts';
 import { listView } from '../cluster/status-read.ts';
 import { summary } from '../cluster/status-view.ts';
 import { callsReader } from '../fleet/calls.ts';
@@ -50,7 +52,11 @@ async function allHave(cluster: Cluster, type: string, fine: string): Promise<Fi
   if (runtimes.length === 0) return unknown(none);
   // A workload that needs no pods would be awaited for ever.
   const running = runtimes.filter(({ status }) => conditionOf(status, 'Healthy')?.reason !== 'NoPods');
-  const all = conditionsOf(running, [type]);
+  const operators = await readOperators(cluster.reader, new Date());
+  const all = conditionsOf(
+    running.map((runtime) => withSafeAdvice(runtime, operators)),
+    [type],
+  );
   return worstCondition(all) ?? (all.length === 0 ? unknown('No agent has reported on its pods.') : ok(fine));
 }
 

@@ -221,7 +221,7 @@ export const rows: readonly Row[] = [
     source: 'status',
     look: podsInjected,
     looksAt: 'The condition `PodsInjected`: whether every pod has its sidecars.',
-    remedy: 'Replace the named pods, or mend what refuses new ones.',
+    remedy: 'Follow the message, which says whether the pods can be replaced now.',
   },
   {
     id: 'protected',

@@ -15,6 +15,7 @@ import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../../workload
 import { CliError } from '../cli-error.ts';
 import { ifForbidden } from './connection.ts';
 import { readOperators } from './lease.ts';
+import { withUnlabelledPods } from './unlabelled-pods.ts';
 
 /** The cluster as it is now, by one list of each kind. */
 export function listView(where: Where): Promise<ClusterView> {
@@ -93,7 +94,7 @@ async function readView(list: Lists, { reader, namespace }: Where): Promise<Clus
   const read = await Promise.all(rows.map(({ watch }) => list(watch).catch(ifForbidden(undefined))));
   const jobRow = rowOf(kinds.job);
   const jobs = jobRow && rows.some(({ kind }) => kind === 'CronJob') ? await list(jobRow.watch) : [];
-  return {
+  const view: ClusterView = {
     runtimes,
     pods,
     ...(await readOperators(reader, new Date())),
@@ -104,6 +105,7 @@ async function readView(list: Lists, { reader, namespace }: Where): Promise<Clus
     workloads: read.flatMap((objects) => objects ?? []),
     unread: rows.filter((_, at) => read[at] === undefined).map(({ kind }) => `${kind}s`),
   };
+  return withUnlabelledPods(view, reader);
 }
 
 /** A missing namespace is probably a typo. The check is skipped if the user may not read namespaces. */

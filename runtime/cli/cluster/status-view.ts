@@ -57,6 +57,7 @@ export function screen(
     ...moreLine(shown),
     ...hiddenLines(sorted.slice(shown.length)),
     ...callsTable(shown),
+    ...hintLine(shown),
     ...unseen.map((sentence) => plainText(sentence, mostTroubleLength)),
     ...unread.map((kind) => `${kind} cannot be read: BARE leaves out their pods from before the enrolment`),
     ...away,
@@ -141,6 +142,12 @@ export function summary(agents: readonly AgentState[]): string {
   const troubled = parts.reduce((sum, [number]) => sum + number, 0);
   const named = parts.filter(([number]) => number > 0).map(([number, what]) => `${number} ${what}`);
   return `${agents.length} AgentRuntime${agents.length === 1 ? '' : 's'}, ${troubled} with trouble${troubled === 0 ? '' : ` (${named.join(', ')})`}`;
+}
+
+/** One line however many agents have a hint. */
+function hintLine(shown: readonly AgentState[]): readonly string[] {
+  const hint = shown.find((agent) => agent.hint !== undefined)?.hint;
+  return hint === undefined ? [] : [`Hint: ${plainText(hint, mostTroubleLength)}`];
 }
 
 /** Suggests `rossoctl help` with a reason that is on the screen. */

@@ -89,9 +89,9 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       PodsRefused: podsRefused,
       RolloutStalled: rolloutStalled,
       PodsWithoutSidecars:
-        'Pods run without sidecars. If the message names them, they were created while the webhook was unreachable: delete them. If it names another controller, such as an Argo Rollout, that one copies the template. Otherwise they predate the enrolment and are not replaced, because the Deployment is paused, the update strategy is manual, or a new pod does not become ready.',
+        'Pods run without sidecars. If the message names them, they were created while the webhook was unreachable, and it says whether they can be deleted now. If it names another controller, such as an Argo Rollout, that one copies the template. Otherwise they predate the enrolment and are not replaced, because the Deployment is paused, the update strategy is manual, or a new pod does not become ready.',
       PodsOutdated:
-        'Pods have other settings than new ones get, and cannot take them while they run: only a new pod takes the setting, or their sidecars are older or have no connection to the operator. An edit of the AgentRuntime restarts nothing, unless it changes `sidecarResources`. The message names the settings, and the command that replaces the pods.',
+        'Pods have other settings than new ones get, and cannot take them while they run: only a new pod takes the setting, or their sidecars are older or have no connection to the operator. An edit of the AgentRuntime restarts nothing, unless it changes `sidecarResources`. The message names the settings, and the command that replaces the pods. While new pods could not work, it says why instead.',
       OlderDefaults:
         'These pods were built with the compiled defaults of another release; nothing to do, their successors take the new ones.',
       InjectionOff:
@@ -111,7 +111,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       NotStarted:
         'A container cannot be created, or was not for a minute: a Secret, ConfigMap or volume that is not there, a program that the image does not have, a network plug-in that does not answer.',
       CrashLooping:
-        'A container ends soon after each start. The message has the command that shows its log. A pod that is ready in between still counts, until it has run twice as long as the last time.',
+        'A container ends soon after each start. The message has the command that shows its log, or names the memory limit if that was the cause. A pod that is ready in between still counts, until it has run twice as long as the last time.',
       NotScheduled:
         'No node has taken a pod for a minute. Ask for less in `resources.requests`, correct `nodeSelector` or tolerations, or add a node.',
       NotReady:
@@ -210,7 +210,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       TokensChecked:
         "They have the issuer's keys and their OAuth client. A wrong issuer shows only once a token has come, and a wrong secret or an unknown client at the first exchange. Where the operator registers clients, `AudiencesGranted` says whether the targets allow that exchange in `spec.identity.callers`.",
       IssuerKeysMissing:
-        "The issuer's keys never came, or are too old: every call with a token is answered 503. The message has the address that was asked, and why it gave none. Check that the identity provider runs, and its address, as for [the check `issuer-keys`](../reference/sidecar.md#degraded-checks).",
+        "The issuer's keys never came, so the pod is not ready; or they are too old, and every call with a token is answered 503. The message has the address that was asked, and why it gave none. Check that the identity provider runs, and its address, as for [the check `issuer-keys`](../reference/sidecar.md#degraded-checks).",
       IssuerMismatch:
         "No token has passed yet, and one was refused for its `iss` alone, though the issuer's keys signed it. That is usual where callers reach Keycloak under another address than pods do: set `identity.issuer`.",
       OAuthClientRefused:

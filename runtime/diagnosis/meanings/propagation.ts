@@ -22,6 +22,6 @@ export const propagationMeaning: ConditionMeaning<(typeof agentRuntimeReasons.Co
     OlderSidecars:
       'Pods were injected by an earlier release, and take changes only when they are replaced. Nothing has to be done unless `PodsInjected` says `PodsOutdated`.',
     NewPodsOnly:
-      'A setting has changed that only a new pod takes. The message names it. A changed ConfigMap replaces the pods by itself; after an edit of the AgentRuntime, restart them.',
+      'A setting has changed that only a new pod takes. The message names it. A changed ConfigMap replaces the pods by itself; after an edit of the AgentRuntime, the message says whether you can restart them now, and how.',
   },
 };

@@ -102,8 +102,11 @@ test('a card whose URL leads nowhere is an error, and an agent without the proto
     (JSON.parse((await run('status', 'fine', '-o', 'json')).out).agents[0] as AgentState).troubles
       .filter(({ type, message }) => type === 'Reachable' || message.includes('AgentCard'))
       .map(({ severity, message }) => `${severity} ${message}`);
-  assert.match((await ofCard()).join(), /^note .*kubectl label -n team1 deployment\/fine protocol.rossoctl.io\/a2a=$/);
+  const hint = /^Hint: .*kubectl label -n team1 deployment\/fine protocol.rossoctl.io\/a2a=$/m;
+  assert.match((await run('status', 'fine')).out, hint);
+  assert.deepEqual(await ofCard(), []);
   objects.deployments = [deployment({ 'protocol.rossoctl.io/a2a': '' })];
+  assert.doesNotMatch((await run('status', 'fine')).out, hint);
   assert.deepEqual(await ofCard(), []);
   objects.agentcards = [card];
   assert.deepEqual(await ofCard(), ['error It leads each caller to itself.']);

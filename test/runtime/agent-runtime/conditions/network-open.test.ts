@@ -64,7 +64,7 @@ const rows: readonly (readonly [what: string, said: Said, expected: string])[] =
   [
     'signatures are not verified, so every agent’s network is closed',
     { ...closed, Synced: ['True', 'CardSynced', 'It is served.'] },
-    `False CardNotVerified: ${head} signatures are not verified. ${tail}`,
+    `False CardNotVerified: ${head} signatures are not verified. It stays closed until you set verification.requireSignature, or turn networkPolicies.enforce off and delete the policy.`,
   ],
   [
     'another policy opens it',

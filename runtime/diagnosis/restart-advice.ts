@@ -1,0 +1,53 @@
+/** Withdraws the advice to restart pods from a stored status when the reader knows of an obstacle that the operator has not reported. */
+
+import { notYet } from '../agent-runtime/conditions/pod-messages.ts';
+import type { AgentRuntime } from '../api/agent-runtime.ts';
+import type { Condition } from '../api/conditions.ts';
+
+interface Install {
+  /** The namespaces that it should watch; none: all. */
+  readonly namespaces: readonly string[];
+}
+
+interface Operators {
+  readonly absentOperators?: readonly Install[];
+  readonly unreachableOperators?: readonly Install[];
+}
+
+/** The reasons whose messages may advise a restart, each with what is wrong with the pods. */
+const advising: Readonly<Record<string, string>> = {
+  PodsOutdated: 'have other settings than new ones get',
+  NewPodsOnly: 'have other settings than new ones get',
+  PodsWithoutSidecars: 'run without sidecars',
+};
+
+/** Why the operator cannot inject a new pod of this AgentRuntime, as a sentence; undefined if it can, as far as is known. */
+export function operatorObstacle({ metadata }: AgentRuntime, operators: Operators): string | undefined {
+  const isOwn = ({ namespaces }: Install): boolean =>
+    namespaces.length === 0 || namespaces.includes(metadata.namespace ?? '');
+  if (operators.absentOperators?.some(isOwn)) return 'No operator is at work, so new pods may be refused.';
+  if (operators.unreachableOperators?.some(isOwn)) return 'The API server cannot call the injection webhook.';
+  return undefined;
+}
+
+/** `refusal` is the one in the workload's own status, if that was read. */
+export function withSafeAdvice(runtime: AgentRuntime, operators: Operators, refusal?: string): AgentRuntime {
+  const { status, spec } = runtime;
+  const hold = holdOf(runtime, operators, refusal);
+  if (hold === undefined || status?.conditions === undefined) return runtime;
+  const { kind, name } = spec.targetRef;
+  const conditions = status.conditions.map((condition): Condition => {
+    const fault = advising[condition.reason];
+    return fault === undefined ? condition : { ...condition, message: `Pods of ${kind} ${name} ${fault}. ${hold}` };
+  });
+  return { ...runtime, status: { ...status, conditions } };
+}
+
+function holdOf(runtime: AgentRuntime, operators: Operators, refusal: string | undefined): string | undefined {
+  const obstacle = operatorObstacle(runtime, operators);
+  if (obstacle !== undefined) return notYet(obstacle, 'rossoctl doctor says why');
+  if (refusal !== undefined) return notYet('New pods are refused.');
+  const { generation } = runtime.metadata;
+  const isObserved = (runtime.status?.observedGeneration ?? generation) === generation;
+  return isObserved ? undefined : notYet('The operator has not looked at the last change of the AgentRuntime.');
+}
