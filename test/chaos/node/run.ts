@@ -57,7 +57,7 @@ export async function runOnNode(node: LabNode, options: NodeChaosOptions): Promi
   const records = { ...stage.traffic.take(), spans: [] };
   const findings = [...unready, ...judge({ ...records, calls: [] }).findings];
   if (findings.length > 0) {
-    const report = ['FAILED before the first round', ...findingLines(findings, 20), `Evidence: ${folder}`].join('\n');
+    const report = ['FAILED before the first round', ...findingLines(findings, 3), `Evidence: ${folder}`].join('\n');
     await saveEvidence(stage, folder, report, records);
     say(report);
     return { ...result, failures: [report] };
@@ -114,8 +114,8 @@ async function playSeed(run: Run, seed: number, readyMs: number): Promise<void> 
         `Evidence: ${folder}`,
         `Repeat it: npm run chaos -- --node --seed ${seed} --rounds ${Math.max(1, number)}`,
       ].join('\n');
-    result.failures.push(reportOf(10));
-    say(reportOf(10));
+    result.failures.push(reportOf(3));
+    say(reportOf(3));
     await saveEvidence(stage, folder, reportOf(Infinity), records);
     return run.goesOn;
   };
@@ -129,11 +129,14 @@ async function playSeed(run: Run, seed: number, readyMs: number): Promise<void> 
   }
 }
 
+/** Shows `most` of the lines that differ only in their numbers and ids, so that a frequent failure hides no rare one. */
 function findingLines(findings: readonly Finding[], most: number): readonly string[] {
   return findings.flatMap(({ rule, lines }) => [
     `Broken: ${rule}`,
-    ...lines.slice(0, most).map((line) => `  ${line}`),
-    ...(lines.length > most ? [`  and ${lines.length - most} more`] : []),
+    ...[...Map.groupBy(lines, (line) => line.replaceAll(/[\w-]*\d[\w-]*/g, '')).values()].flatMap((alike) => [
+      ...alike.slice(0, most).map((line) => `  ${line}`),
+      ...(alike.length > most ? [`  and ${alike.length - most} more like these`] : []),
+    ]),
   ]);
 }
 
