@@ -62,12 +62,31 @@ export function audiencesOf(aud: Json | undefined): readonly string[] {
   return texts.length === aud.length ? texts : [];
 }
 
-/**
- * Accepting ID tokens would let any client of a user act as that user. Keycloak names a token's use in `typ`; the hash claims
- * occur only in ID tokens (OpenID Connect Core 3.1.3.6 and 3.3.2.11).
- */
+const hasAny = (claims: JsonObject, names: readonly string[]): boolean =>
+  names.some((name) => Object.hasOwn(claims, name));
+
+/** What providers put into an access token to name its client, its scopes or its use. */
+const ofAccess = ['azp', 'appid', 'client_id', 'cid', 'scope', 'scp', 'idtyp', 'typ', 'token_use'];
+
+/** No claim marks an ID token with every provider. `docs/security.md` lists those that cannot be told from an access token. */
+const signsOfAnotherUse: readonly ((claims: JsonObject) => boolean)[] = [
+  // Keycloak names the use in `typ`, and Amazon Cognito in `token_use`.
+  ({ typ, token_use: use }) =>
+    [typ, use].some((each) => typeof each === 'string' && /^(id|refresh|offline|logout)$/i.test(each)),
+  // OpenID Connect Core 3.1.3.6 and 3.3.2.11, and Back-Channel Logout.
+  (claims) => hasAny(claims, ['at_hash', 'c_hash', 's_hash', 'events']),
+  // Okta begins the `jti` of an access token with `AT.`.
+  ({ jti }) => typeof jti === 'string' && jti.startsWith('ID.'),
+  // Microsoft Entra ID names the client in an access token.
+  (claims) =>
+    hasAny(claims, ['tid']) && ['1.0', '2.0'].some((ver) => ver === claims['ver']) && !hasAny(claims, ofAccess),
+  // Authentik's access token is its ID token with `azp` and `uid` added.
+  (claims) => claims['acr'] === 'goauthentik.io/providers/oauth2/default' && !hasAny(claims, ['uid', ...ofAccess]),
+  // A nonce alone is no sign: access tokens of Keycloak and Authentik have carried one.
+  (claims) => hasAny(claims, ['nonce']) && !hasAny(claims, ofAccess),
+];
+
+/** Accepting ID tokens would let any client of a user act as that user. */
 function isForAnotherUse(claims: JsonObject): boolean {
-  const { typ } = claims;
-  const isOther = typeof typ === 'string' && /^(id|refresh|offline|logout)$/i.test(typ);
-  return isOther || ['at_hash', 'c_hash', 's_hash', 'events'].some((name) => Object.hasOwn(claims, name));
+  return signsOfAnotherUse.some((isShown) => isShown(claims));
 }

@@ -34,6 +34,12 @@ async function violationOf(token: string, keyFor = keysOf(key)): Promise<TokenVi
   return verdict.kind === 'valid' ? 'valid' : verdict.violation;
 }
 
+/** Without the claims that Keycloak adds. */
+const bare = (claims: object): TokenSpec => ({
+  claims: { typ: undefined, azp: undefined, scope: undefined, ...claims },
+});
+const authentik = 'goauthentik.io/providers/oauth2/default';
+
 const rows: readonly (readonly [what: string, spec: TokenSpec, expected: TokenViolation | 'valid'])[] = [
   ['as the issuer makes them', {}, 'valid'],
   ['one audience as text', { claims: { aud: 'urn:b' } }, 'valid'],
@@ -58,6 +64,19 @@ const rows: readonly (readonly [what: string, spec: TokenSpec, expected: TokenVi
   ['an ID token, as Keycloak marks it', { claims: { typ: 'ID' } }, 'token-use'],
   ['a refresh token', { claims: { typ: 'Refresh' } }, 'token-use'],
   ['an ID token by its hash', { claims: { at_hash: 'x' } }, 'token-use'],
+  ['an ID token of Cognito', bare({ token_use: 'id' }), 'token-use'],
+  ['an access token of Cognito', bare({ token_use: 'access', client_id: 'c' }), 'valid'],
+  ['an ID token of Okta', bare({ ver: 1, jti: 'ID.x' }), 'token-use'],
+  ['an access token of Okta', bare({ ver: 1, jti: 'AT.x', cid: 'c', scp: ['a'] }), 'valid'],
+  ['an ID token of Entra ID', bare({ ver: '2.0', tid: 't', roles: ['a'] }), 'token-use'],
+  ['an access token of Entra ID', bare({ ver: '2.0', tid: 't', azp: 'c' }), 'valid'],
+  ['an access token of Entra ID, version 1', bare({ ver: '1.0', tid: 't', appid: 'c' }), 'valid'],
+  ['an ID token of Authentik', bare({ acr: authentik }), 'token-use'],
+  ['an access token of Authentik', bare({ acr: authentik, nonce: 'n', azp: 'c', uid: 'u' }), 'valid'],
+  ['an ID token of Auth0, with a nonce', bare({ nonce: 'n' }), 'token-use'],
+  ['an access token of Auth0', bare({ azp: 'c', scope: 'openid' }), 'valid'],
+  ['an access token of Keycloak, with a nonce', { claims: { nonce: 'n' } }, 'valid'],
+  ['without any sign of its use', bare({}), 'valid'],
   ['bound to a key (RFC 7800)', { claims: { cnf: { jkt: 'x' } } }, 'bound'],
   ['a logout token', { header: { typ: 'logout+jwt' } }, 'type'],
   ['a DPoP proof', { header: { typ: 'dpop+jwt' } }, 'type'],
