@@ -1,64 +1,75 @@
-/** Beside Istio's ambient mode: its node proxy's sockets and rules are imitated in the pod's namespace, and every call still passes our proxy once. */
+/** Beside Istio's ambient mode, in every order and with every backend: each call passes both ztunnel and our proxy, once. */
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { environment, proxyInit } from '../runtime/sidecar/capture/environment.ts';
-import { addresses, both, cannotCapture, type Dial, openPodNetwork } from './pod-network.ts';
+import { type TestContext, test } from 'node:test';
+import { istioBackends, joinScript, leaveScript, meshMark as mark, ztunnel } from './istio.ts';
+import { addresses, both, type Call, cannotCapture, openPodNetwork, standIns } from './pod-network.ts';
 
 const skip = await cannotCapture();
 
-const { pod, pod6, outside, outside6 } = addresses;
-const mark = 0x5_39;
 const app = 1000;
 const proxy = 1337;
 
-/** The mesh captures what is not marked, ours included, in chains that come after ours. */
-const meshRules = `
-  for iptables in iptables-nft ip6tables-nft; do
-    $iptables -t nat -A OUTPUT -p tcp -m mark ! --mark 0x539/0xfff -j REDIRECT --to-ports 15001
-    $iptables -t nat -A PREROUTING -p tcp ! --dport 15008 -m mark ! --mark 0x539/0xfff -j REDIRECT --to-ports 15006
-  done`;
-
-const dials: readonly (readonly [says: string, dial: Dial, gives: string])[] = [
-  ['the application outward: to our proxy', { uid: app, to: [outside, 80] }, `outbound ${outside}:80`],
-  ['the same over IPv6', { uid: app, to: [outside6, 80] }, `outbound [${outside6}]:80`],
-  ['our proxy outward: to the mesh', { uid: proxy, to: [outside, 80] }, `mesh ${outside}:80`],
-  ['the same over IPv6', { uid: proxy, to: [outside6, 80] }, `mesh [${outside6}]:80`],
-  ['the mesh outward: on its way', { mark, to: [outside, 80] }, 'web 80'],
-  ['the mesh delivers a call: to our proxy', { mark, to: [pod, 8080] }, `inbound ${pod}:8080`],
-  ['the same over IPv6', { mark, to: [pod6, 8080] }, `inbound [${pod6}]:8080`],
-  ['the mesh delivers to an excluded port', { mark, to: [pod, 9000] }, 'app 9000'],
-  ['the mesh delivers to the health port', { mark, to: [pod, 15_125] }, 'health 15125'],
-  ['the mesh delivers to the inbound port', { mark, to: [pod, 15_124] }, 'refused'],
-  ['our proxy delivers: not to the mesh again', { uid: proxy, to: [pod, 8080] }, 'app 8080'],
-  ['the same over IPv6', { uid: proxy, to: [pod6, 8080] }, 'app 8080'],
+const families = [
+  { pod: addresses.pod, outside: addresses.outside, probe: addresses.probe, shown: (host: string) => host },
+  { pod: addresses.pod6, outside: addresses.outside6, probe: addresses.probe6, shown: (host: string) => `[${host}]` },
 ];
 
-test('calls pass our proxy once, in both directions', { skip }, async (t) => {
-  const network = await openPodNetwork(t);
-  assert.equal(network.run('pod', ['sh', '-ec', meshRules]).status, 0);
-  const ran = network.run('pod', proxyInit, environment);
-  assert.equal(ran.status, 0, ran.stdout + ran.stderr);
-  await network.answer('pod', [
-    ...both({ name: 'outbound', port: 15_123, original: true }),
-    ...both({ name: 'inbound', port: 15_124, original: true }),
-    ...both({ name: 'health', port: 15_125 }),
-    ...both({ name: 'mesh', port: 15_001, original: true }),
-    ...[8080, 9000, 15_008].flatMap((port) => both({ name: 'app', port })),
-  ]);
-  await network.answer('neighbour', both({ name: 'web', port: 80 }));
+const inMesh = families.flatMap(({ pod, outside, probe, shown }): readonly Call[] => {
+  const inbound = `inbound ${shown(pod)}:8080`;
+  return [
+    ['a plain call: to ztunnel, then to our proxy', 'neighbour', { to: [pod, 8080] }, `ztunnel, ${inbound}`],
+    ['a plain call that Istio’s policy refuses', 'neighbour', { to: [pod, 8081] }, 'ztunnel denies'],
+    ['the kubelet’s probe: to our proxy alone', 'neighbour', { to: [pod, 8080], source: probe }, inbound],
+    ['the kubelet’s probe of the sidecar', 'neighbour', { to: [pod, 15_125], source: probe }, 'health 15125'],
+    ['the operator’s health poll', 'neighbour', { to: [pod, 15_125] }, 'ztunnel, health 15125'],
+    ['a plain call to an excluded port', 'neighbour', { to: [pod, 9000] }, 'ztunnel, app 9000'],
+    ['a tunnel', 'neighbour', { to: [pod, 15_008] }, 'tunnel 15008'],
+    ['the application outward: to our proxy', 'pod', { uid: app, to: [outside, 80] }, `outbound ${shown(outside)}:80`],
+    ['its DNS over TCP too', 'pod', { uid: app, to: [outside, 53] }, `outbound ${shown(outside)}:53`],
+    ['an excluded port: to the mesh alone', 'pod', { uid: app, to: [outside, 5432] }, 'ztunnel, web 5432'],
+    ['the application with itself', 'pod', { uid: app, to: [pod, 8080] }, 'app 8080'],
+    ['our proxy outward: to the mesh', 'pod', { uid: proxy, to: [outside, 80] }, 'ztunnel, web 80'],
+    ['the mesh outward: on its way', 'pod', { mark, to: [outside, 80] }, 'web 80'],
+    ['the mesh delivers a tunnelled call: to our proxy', 'pod', { mark, to: [pod, 8080], source: outside }, inbound],
+    ['the mesh delivers to the inbound port', 'pod', { mark, to: [pod, 15_124] }, 'refused'],
+    ['the pod calls its own Service: the tunnel ends at ztunnel', 'pod', { mark, to: [pod, 15_008] }, 'tunnel 15008'],
+    ['our proxy delivers: not to the mesh again', 'pod', { uid: proxy, to: [pod, 8080] }, 'app 8080'],
+  ];
+});
 
-  const answers = network.dial(
-    'pod',
-    dials.map(([, dial]) => dial),
-  );
-  assert.deepEqual(
-    dials.map(([says], index) => `${says} → ${answers[index]}`),
-    dials.map(([says, , gives]) => `${says} → ${gives}`),
-  );
-  assert.deepEqual(
-    network.dial('neighbour', [{ to: [pod, 15_008] }, { to: [pod, 8080] }, { to: [pod6, 15_008] }]),
-    ['app 15008', `inbound ${pod}:8080`, 'app 15008'],
-    'tunnels arrive where they are taken, plain calls at our proxy',
-  );
+const withoutMesh = families.flatMap(({ pod, outside, shown }): readonly Call[] => [
+  ['a call', 'neighbour', { to: [pod, 8080] }, `inbound ${shown(pod)}:8080`],
+  ['the application outward', 'pod', { uid: app, to: [outside, 80] }, `outbound ${shown(outside)}:80`],
+]);
+
+async function openPod(t: TestContext) {
+  const network = await openPodNetwork(t);
+  const web = [80, 5432].flatMap((port) => both({ name: 'web', port }));
+  await Promise.all([network.answer('pod', [...standIns, ...ztunnel]), network.answer('neighbour', web)]);
+  return network;
+}
+
+for (const ours of ['nft', 'legacy'] as const) {
+  for (const istio of istioBackends) {
+    for (const first of ['we', 'Istio'] as const) {
+      test(`calls pass both proxies: ours in ${ours}, Istio's in ${istio}, ${first} first`, { skip }, async (t) => {
+        const network = await openPod(t);
+        if (first === 'Istio') network.sh(joinScript(istio));
+        network.capture(ours);
+        if (first === 'we') network.sh(joinScript(istio));
+        network.expect(inMesh);
+
+        network.sh(leaveScript(istio));
+        network.expect(withoutMesh);
+      });
+    }
+  }
+}
+
+test('an Istio that does not mark connections still gets plain calls if it was there first', { skip }, async (t) => {
+  const network = await openPod(t);
+  network.sh(joinScript('iptables-nft', ['nat']));
+  network.capture('nft');
+  network.expect(inMesh.filter(([says]) => /policy refuses|kubelet|outward/.test(says)));
 });

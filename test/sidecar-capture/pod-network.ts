@@ -1,5 +1,6 @@
 /** A pod's network namespace and a neighbour's, joined by a veth pair, with programs that answer in each; the host's network is never touched. */
 
+import assert from 'node:assert/strict';
 import { type ChildProcess, type SpawnSyncReturns, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
@@ -8,6 +9,7 @@ import { ensureNodePackages } from '../lab/node/packages.ts';
 import { reportToStderr } from '../lab/progress.ts';
 import { canRunNode } from '../lab/up.ts';
 import { tempDir } from '../runtime/process/fixtures.ts';
+import { environment, proxyInit } from '../runtime/sidecar/capture/environment.ts';
 
 export const addresses = {
   pod: '10.88.0.2',
@@ -21,6 +23,7 @@ export const addresses = {
   pod6: 'fd88::2',
   neighbour6: 'fd88::1',
   outside6: 'fd99::1',
+  probe6: 'fd16:9254:7127:1337:ffff:ffff:ffff:ffff',
   podLink6: 'fe80::2',
 } as const;
 
@@ -33,11 +36,25 @@ export interface Answering {
   readonly port: number;
   readonly udp?: boolean;
   readonly original?: boolean;
+  readonly uid?: number;
+  readonly mark?: number;
+  /** It calls where the caller dialled, `inward` from the caller's address, and adds that answer to its name. */
+  readonly relay?: 'inward' | 'outward';
+  /** The dialled port that it does not relay. */
+  readonly denies?: number;
 }
 
 /** On IPv4 and IPv6. */
 export const both = (row: Omit<Answering, 'host'>): readonly Answering[] =>
   ['0.0.0.0', '::'].map((host) => ({ ...row, host }));
+
+/** The sidecar's three ports, and an application with an excluded port. */
+export const standIns: readonly Answering[] = [
+  ...both({ name: 'outbound', port: 15_123, original: true, uid: 1337 }),
+  ...both({ name: 'inbound', port: 15_124, original: true, uid: 1337 }),
+  ...both({ name: 'health', port: 15_125, uid: 1337 }),
+  ...[8080, 9000].flatMap((port) => both({ name: 'app', port, uid: 1000 })),
+];
 
 /** One connection; the answer is what the other side says, or `refused`, `timeout`, `closed`. */
 export interface Dial {
@@ -47,7 +64,11 @@ export interface Dial {
   readonly over?: 'udp' | 'sctp';
   readonly mark?: number;
   readonly source?: string;
+  /** For a call that is expected to get no answer. */
+  readonly timeoutSeconds?: number;
 }
+
+export type Call = readonly [says: string, from: Place, dial: Dial, gives: string];
 
 export interface PodNetwork {
   /** Runs a program in a place, to its end. */
@@ -56,8 +77,16 @@ export interface PodNetwork {
     command: readonly string[],
     env?: Readonly<Record<string, string>>,
   ) => SpawnSyncReturns<string>;
+  /** Starts a program, and waits for its first output. */
+  readonly start: (place: Place, command: readonly string[]) => Promise<ChildProcess>;
   readonly answer: (place: Place, rows: readonly Answering[]) => Promise<void>;
   readonly dial: (place: Place, rows: readonly Dial[]) => readonly string[];
+  /** Runs a shell script in the pod, which must succeed. */
+  readonly sh: (script: string) => void;
+  /** Runs proxy-init, which must succeed. */
+  readonly capture: (backend: 'nft' | 'legacy') => void;
+  /** Makes the calls and asserts their answers. */
+  readonly expect: (calls: readonly Call[]) => void;
 }
 
 /** Why these tests cannot run here; false when they can. What a node is made of is installed first, where that can be. */
@@ -98,17 +127,34 @@ export async function openPodNetwork(t: TestContext, options: { readonly ipv6?: 
   };
   const script = wiring(holders.neighbour.pid ?? 0, options.ipv6 ?? true);
   for (const place of ['pod', 'neighbour'] as const) must(run(place, ['sh', '-ec', script[place]]));
+  const dial: PodNetwork['dial'] = (place, rows) =>
+    JSON.parse(must(run(place, ['python3', traffic, 'dial', JSON.stringify(rows)])).stdout) as readonly string[];
   return {
     run,
+    dial,
+    start: (place, command) => start([...enter(place), ...command]),
+    sh: (commands) => void must(run('pod', ['sh', '-ec', commands])),
+    capture: (backend) => void must(run('pod', proxyInit, { ...environment, IPTABLES_BACKEND: backend })),
+    expect: (calls) => expectAnswers(calls, dial),
     answer: async (place, rows) =>
       void (await start([...enter(place), 'python3', traffic, 'listen', JSON.stringify(rows)])),
-    dial: (place, rows) =>
-      JSON.parse(must(run(place, ['python3', traffic, 'dial', JSON.stringify(rows)])).stdout) as readonly string[],
   };
 }
 
+function expectAnswers(calls: readonly Call[], dial: PodNetwork['dial']): void {
+  for (const place of ['neighbour', 'pod'] as const) {
+    const here = calls.filter(([, from]) => from === place);
+    const rows = here.map(([, , row]) => row);
+    const answers = rows.length === 0 ? [] : dial(place, rows);
+    assert.deepEqual(
+      here.map(([says, , { to }], index) => `${says} (${to[0]}) → ${answers[index]}`),
+      here.map(([says, , { to }, gives]) => `${says} (${to[0]}) → ${gives}`),
+    );
+  }
+}
+
 function must(result: SpawnSyncReturns<string>): SpawnSyncReturns<string> {
-  if (result.status !== 0) throw new Error(`exit ${result.status}: ${result.stderr}`);
+  if (result.status !== 0) throw new Error(`exit ${result.status}: ${result.stdout}${result.stderr}`);
   return result;
 }
 
@@ -120,7 +166,7 @@ async function ended(child: ChildProcess): Promise<void> {
 }
 
 function wiring(neighbourPid: number, ipv6: boolean): Readonly<Record<Place, string>> {
-  const { pod, neighbour, outside, probe, metadata, pod6, neighbour6, outside6, podLink6 } = addresses;
+  const { pod, neighbour, outside, probe, metadata, pod6, neighbour6, outside6, probe6, podLink6 } = addresses;
   const pod6Commands = `
     ip address add ${pod6}/64 dev eth0 nodad
     ip address add ${podLink6}/64 dev eth0 nodad
@@ -143,6 +189,7 @@ function wiring(neighbourPid: number, ipv6: boolean): Readonly<Record<Place, str
       ip address add ${metadata}/32 dev lo
       ip address add ${probe}/32 dev lo
       ip address add ${neighbour6}/64 dev eth0 nodad
+      ip address add ${probe6}/128 dev lo
       ip address add ${outside6}/128 dev lo`,
   };
 }

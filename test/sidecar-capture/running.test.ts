@@ -134,6 +134,19 @@ test('a backend that takes only half of the rules is cleared and the other one u
   assert.deepEqual(hasOwnRules(pod), [false, false, true, true]);
 });
 
+test('a node without the optional modules captures traffic, and the log names them', { skip }, async (t) => {
+  const pod = await openPod(t, { ipv6: false });
+  const folder = tempDir(t);
+  const real = process.env['PATH'];
+  const script = `#!/bin/sh\nPATH='${real}'\nsed 's/-m recent/-m absent/; s/-m connmark/-m absent/' | iptables-nft-restore "$@"\n`;
+  writeFileSync(path.join(folder, 'iptables-nft-restore'), script, { mode: 0o755 });
+  const { status, lines } = initialise(pod, { IPTABLES_BACKEND: 'nft', PATH: `${folder}:${real}` });
+  assert.equal(status, 0, JSON.stringify(lines));
+  assert.match(lines.map(({ msg }) => msg).join(), /load iptable_raw and xt_connmark.*load xt_recent/);
+  await pod.answer('pod', [{ name: 'inbound', host: '0.0.0.0', port: 15_124, original: true }]);
+  assert.deepEqual(pod.dial('neighbour', [{ to: [addresses.pod, 8080] }]), [`inbound ${addresses.pod}:8080`]);
+});
+
 test('a pod without IPv6 is captured over IPv4', { skip }, async (t) => {
   const pod = await openPod(t, { ipv6: false });
   const { status, last } = initialise(pod);

@@ -6,9 +6,10 @@ import { CodedError, errorCode } from '../../process/errors.ts';
 import type { Log } from '../../process/types.ts';
 import { type Backend, backendChoice, backends, type Evidence, isNode } from './backend.ts';
 import { type CaptureSettings, captureSettings } from './capture-settings.ts';
-import { type Ended, type Failure, failureOf, mostInformative } from './failure.ts';
+import { extrasToTry, lackOf } from './extras.ts';
+import { type Ended, type Failure, type FailureKind, failureOf, mostInformative } from './failure.ts';
 import { checkText, removalText, restoreText } from './restore.ts';
-import { captureRules, type Family, families } from './rules.ts';
+import { captureRules, type Extras, type Family, families, type Rule } from './rules.ts';
 import { deviations, type Holds, savedTables } from './saved.ts';
 
 /** Runs the role and returns the process's exit code: 0 only when every rule was read back, so that no application starts uncaptured. */
@@ -35,10 +36,11 @@ function capture(settings: CaptureSettings, log: Log): void {
   const { order, because } = backendChoice(evidence);
   const failures: Failure[] = [];
   for (const backend of order) {
-    const outcome = captureWith(backend, settings);
+    const outcome = captureWithMost(backend, settings, evidence.saved[backend] ?? '');
     if ('rules' in outcome) {
       for (const other of backends) if (other !== backend) clear(other);
-      const { ipv6, rules, warning } = outcome;
+      const { ipv6, rules, warning, extras } = outcome;
+      for (const lack of lackOf(extras)) log.warn(lack);
       if (warning !== undefined) log.warn('IPv6 is not captured: the pod has no IPv6 address', { why: warning });
       log.info('traffic captured', {
         backend,
@@ -57,25 +59,40 @@ function capture(settings: CaptureSettings, log: Log): void {
 
 interface Captured {
   readonly ipv6: Ipv6;
+  readonly extras: Extras;
   /** Rules of both families, without the jumps. */
   readonly rules: number;
   /** Why IPv6, which the pod does not use, has no rules. */
   readonly warning?: string;
 }
 
-function captureWith(backend: Backend, settings: CaptureSettings): Captured | Failure {
+/** Failures that a missing module can cause. */
+const ofModules: readonly FailureKind[] = ['no-match', 'no-table', 'no-backend', 'other'];
+
+/** With as many extras as the kernel takes. If it takes no rules at all, the failure is that of the fewest. */
+function captureWithMost(backend: Backend, settings: CaptureSettings, saved: string): Captured | Failure {
+  const [most, ...fewer] = extrasToTry(savedTables(saved));
+  let outcome = captureWith(backend, settings, most);
+  for (const extras of fewer) {
+    if ('rules' in outcome || !ofModules.includes(outcome.kind)) break;
+    clear(backend);
+    outcome = captureWith(backend, settings, extras);
+  }
+  return outcome;
+}
+
+function captureWith(backend: Backend, settings: CaptureSettings, extras: Extras): Captured | Failure {
   const ipv6 = ipv6In(contents('/proc/net/if_inet6'));
-  const v4 = captureFamily(backend, 'ipv4', settings);
+  const v4 = captureFamily(backend, 'ipv4', captureRules(settings, 'ipv4', extras));
   if (typeof v4 !== 'number') return v4;
-  if (ipv6 === 'off') return { ipv6, rules: v4 };
-  const v6 = captureFamily(backend, 'ipv6', settings);
-  if (typeof v6 === 'number') return { ipv6, rules: v4 + v6 };
-  return ipv6 === 'unused' ? { ipv6, rules: v4, warning: v6.sentence } : v6;
+  if (ipv6 === 'off') return { ipv6, extras, rules: v4 };
+  const v6 = captureFamily(backend, 'ipv6', captureRules(settings, 'ipv6', extras));
+  if (typeof v6 === 'number') return { ipv6, extras, rules: v4 + v6 };
+  return ipv6 === 'unused' ? { ipv6, extras, rules: v4, warning: v6.sentence } : v6;
 }
 
 /** How many rules the family has now, each of them read back. */
-function captureFamily(backend: Backend, family: Family, settings: CaptureSettings): number | Failure {
-  const rules = captureRules(settings, family);
+function captureFamily(backend: Backend, family: Family, rules: readonly Rule[]): number | Failure {
   const before = save(backend, family);
   if ('command' in before) return failureOf(before);
   const restored = restore(backend, family, restoreText(rules, savedTables(before.text)));

@@ -1,6 +1,6 @@
 /** Generates input for `iptables-restore --noflush`, one transaction per table. */
 
-import { type Chain, chains, jump, line, type Rule, type Table, tables } from './rules.ts';
+import { type Chain, chains, chainsOf, jump, line, type Rule, type Table, tables } from './rules.ts';
 import { hasChain, rulesOf, type Saved } from './saved.ts';
 
 /**
@@ -8,7 +8,7 @@ import { hasChain, rulesOf, type Saved } from './saved.ts';
  * time it changes nothing.
  */
 export function restoreText(rules: readonly Rule[], saved: Saved): string {
-  return tablesOf((table, own) => [
+  return tablesOf(chainsOf(rules), (table, own) => [
     ...own.map(({ name }) => `:${name} - [0:0]`),
     ...rules.filter(({ chain }) => chain.table === table).map(line),
     ...own.flatMap((chain) => withoutJumps(chain, saved)),
@@ -23,7 +23,7 @@ export function checkText(table: Table, rule: string): string {
 
 /** Removes our chains and jumps. Empty if there are none. */
 export function removalText(saved: Saved): string {
-  return tablesOf((table, own) => {
+  return tablesOf(chains, (table, own) => {
     const there = own.filter(({ name }) => hasChain(saved, table, name));
     return [
       ...there.flatMap((chain) => withoutJumps(chain, saved)),
@@ -32,9 +32,9 @@ export function removalText(saved: Saved): string {
   });
 }
 
-function tablesOf(lines: (table: Table, own: readonly Chain[]) => readonly string[]): string {
+function tablesOf(all: readonly Chain[], lines: (table: Table, own: readonly Chain[]) => readonly string[]): string {
   const transactions = tables.map((table) => {
-    const own = chains.filter((chain) => chain.table === table);
+    const own = all.filter((chain) => chain.table === table);
     const changes = lines(table, own);
     return changes.length === 0 ? '' : [`*${table}`, ...changes, 'COMMIT', ''].join('\n');
   });

@@ -1,6 +1,6 @@
 /** Reads what `iptables-save` prints, and compares it with the rules that were written. */
 
-import { chains, jump, line, type Rule, type Table } from './rules.ts';
+import { chainsOf, jump, line, type Rule, type Table } from './rules.ts';
 /** Each table's `:CHAIN POLICY […]` and `-A CHAIN …` lines, in order. */
 export type Saved = ReadonlyMap<string, readonly string[]>;
 
@@ -36,7 +36,7 @@ const targetOf = (rule: string): string | undefined => / -j (\S+)/.exec(rule)?.[
  * Releases of iptables spell some rules differently, so an unknown line with the right target counts if iptables confirms the rule.
  */
 export function deviations(rules: readonly Rule[], saved: Saved, holds: Holds = () => false): readonly string[] {
-  return chains.flatMap((chain) => {
+  return chainsOf(rules).flatMap((chain) => {
     const { table, name, from } = chain;
     const wanted = rules.filter((rule) => rule.chain === chain).map(line);
     const found = rulesOf(saved, table, name);
