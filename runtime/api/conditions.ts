@@ -108,7 +108,7 @@ export const agentRuntimeReasons = {
   /** Present only with `--enrol-istio-ambient`. */
   IstioMeshEnrolled: ['NamespaceLabeled', 'LabelsMissing', 'OptedOut', 'SidecarMode'],
   /** Present only where traffic is not redirected. */
-  TrafficCaptured: ['ExplicitProxy', 'ProxyOff'],
+  TrafficCaptured: ['ExplicitProxy', 'ProxyOff', 'CaptureLost', 'OlderCapture'],
   /** Present only where a workload asks for protection and its pods get no proxy. */
   Protected: ['ProxyMissing'],
   SpiffeReady: [

@@ -31,6 +31,10 @@ promises:
       - "what is no HTTP is refused, TLS included"
     sidecar-capture/capture.test.ts:
       - "a neighbour with the address of ambient's probes"
+  Istio's policies:
+    sidecar-capture/ambient.test.ts:
+      - "calls pass both proxies"
+      - "a plain call that Istio’s policy refuses"
   No port scan:
     process/io/probes.test.ts:
       - "a port that no container is probed at is not connected to"
@@ -85,6 +89,7 @@ promises:
     runtime/sidecar/inbound/token.test.ts:
       - "alg none and shared secrets, also with the public key as the secret"
       - "a key embedded in the token is ignored"
+      - "an ID token of Cognito"
       - "no text is valid that was not signed, and none throws"
     sidecar-keycloak/tokens.suite.ts:
       - "an ID token of a client that the agent itself is, is no access token"
@@ -357,6 +362,14 @@ promises:
       - "nothing installed: every chain and jump is reported missing"
     runtime/sidecar/settings.test.ts:
       - "each invalid variable is reported by name, with the reason"
+  Lost capture:
+    sidecar-capture/displaced.test.ts:
+      - "what another rule takes from our redirects is refused"
+      - "without the tables nat, mangle and raw nothing passes"
+    sidecar-capture/health.test.ts:
+      - "removed and overridden rules are reported while they last"
+    runtime/agent-runtime/older-capture.test.ts:
+      - "a failed capture check is quoted with its pod"
   Outages are 503:
     runtime/sidecar/inbound/decide.test.ts:
       - "a JWKS outage is 503, never 401: before the first fetch, for a possibly new key, and after an hour"

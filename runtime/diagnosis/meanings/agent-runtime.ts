@@ -170,6 +170,10 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
     reasons: {
       ExplicitProxy:
         'Nothing is redirected: calls pass only by `HTTP_PROXY`, and callers are asked for a token only at the port `proxy.inboundPort`. See [what that means](../sidecar.md#without-net_admin-proxy-sidecar); mode `envoy-sidecar` enforces both.',
+      CaptureLost:
+        'Another program has removed or overridden the capture rules in the pod that the message names. Its connections are refused or, if the filter rules are gone too, may pass unchecked. Keep that program out of the pod, then delete the pod. See [when the rules stop working](../network-policies.md#when-the-capture-rules-stop-working).',
+      OlderCapture:
+        'The pods that the message names are in Istio’s ambient mesh, or are labelled for it, with the capture rules of an earlier release. Upgrade the sidecar image and replace them. See [pods of an earlier release](../network-policies.md#pods-of-an-earlier-release).',
       ProxyOff:
         'The gate or label that the message names turns the proxy off: anybody who reaches a pod is served, without a token.',
     },
