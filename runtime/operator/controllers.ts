@@ -47,6 +47,22 @@ export interface Shared {
   readonly fetchCard?: ReturnType<typeof createFetcher>;
 }
 
+/** Returns what makes the controllers of one term of the Lease. Their gauges read their memory, so those are replaced with them. */
+export function controllersOfTerms(shared: Shared): () => readonly Controller[] {
+  const gauges = new Set<string>();
+  const metrics: Metrics = {
+    ...shared.metrics,
+    gauge: (spec) => {
+      gauges.add(spec.name);
+      return shared.metrics.gauge(spec);
+    },
+  };
+  return () => {
+    for (const name of gauges) metrics.forget(name);
+    return createControllers({ ...shared, metrics });
+  };
+}
+
 /** Every controller that the settings ask for. */
 export function createControllers(shared: Shared): readonly Controller[] {
   const { settings, log } = shared;

@@ -22,11 +22,11 @@ export const leaseOptions = {
   renewDeadlineSeconds: seconds(
     'renewDeadlineSeconds',
     'lease-renew-deadline-seconds',
-    'how long the leader goes on without a renewal before it exits',
+    'how long the leader goes on without a renewal before it stops its controllers',
   ),
   retryPeriodSeconds: seconds(
     'retryPeriodSeconds',
     'lease-retry-period-seconds',
-    'pause between attempts to renew or take the Lease',
+    'time between attempts to renew or take the Lease',
   ),
 } as const;

@@ -10,7 +10,7 @@ import { connect } from './connect.ts';
 import { startOperator } from './operator.ts';
 import { parseSettings, settingsHelp, UsageError } from './settings.ts';
 
-/** Exit codes: 0 stopped on a signal, 1 failed or lost the lease, 2 usage. */
+/** Exit codes: 0 stopped on a signal, 1 failed, 2 usage. */
 async function main(argv: readonly string[]): Promise<void> {
   if (argv[0] === setupRole.name) {
     // Loaded only here, so that the operator does not keep it in memory.
@@ -24,17 +24,7 @@ async function main(argv: readonly string[]): Promise<void> {
   const settings = parseSettings(argv, process.env);
   const log = createLog({ name: 'rossoctl-operator', level: settings.logLevel });
   const program = handleSignals(log);
-  const operator = await startOperator({
-    settings,
-    connection: await connect(settings, systemClock),
-    log,
-    onLost: (reason) => {
-      log.error('the lease is lost, the process ends so that nothing it began can be written', { reason });
-      // Exit immediately: after a long pause the process can hang in Node's HTTP/2 before any timer runs
-      // (test/operator-cluster/leader.test.ts).
-      process.exit(1);
-    },
-  });
+  const operator = await startOperator({ settings, connection: await connect(settings, systemClock), log });
   program.stopsBy(() => operator.stop());
 }
 

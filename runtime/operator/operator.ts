@@ -28,7 +28,7 @@ import { services } from '../workload/watches.ts';
 import { keepCertificate } from './certificates.ts';
 import { openConfigurationFile } from './configuration-files.ts';
 import { createClients } from './connect.ts';
-import { createControllers } from './controllers.ts';
+import { controllersOfTerms } from './controllers.ts';
 import { createElectedManager } from './elected-manager.ts';
 import { fleetSites, replicaAddress } from './fleet.ts';
 import { watchInstallation } from './install/installation.ts';
@@ -48,8 +48,6 @@ export interface OperatorOptions {
   readonly connection: Connection;
   readonly log: Log;
   readonly clock?: Clock;
-  /** The lease is lost: the process must end. */
-  readonly onLost: (reason: string) => void;
 }
 
 export interface Operator {
@@ -83,6 +81,8 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   const live = liveReader(clients.prompt);
 
   const installation = watchInstallation({ settings, cache, health, metrics, log });
+  /** A replica that has led stays ready without the lease, since its webhooks work as before. */
+  let hasLed = false;
   const manager = createElectedManager({
     client: pruningClient(client, (kind) => installation.olderSchema(kind)),
     leaseClient: clients.lease,
@@ -96,18 +96,18 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
     clock,
     log,
     metrics,
-    onLost: options.onLost,
+    onLost: () => {
+      hasLed = true;
+      sums.clear();
+      if (settings.streamPort !== 'off') ledger.reset();
+    },
   });
   const ledger = createLedger(clock);
   const shared = { settings, layers, watches, files, metrics, clock, log, ledger };
   const webhookCheck = createWebhookCheck({ ...shared, reader: cache, health });
   const injector = injectorWatch(settings.instance);
-  const controllers = createControllers({
-    ...shared,
-    injector,
-    webhookProblem: webhookCheck.problem,
-  });
-  for (const controller of [...controllers, webhookCheck.controller]) manager.addController(controller);
+  manager.addControllers(controllersOfTerms({ ...shared, injector, webhookProblem: webhookCheck.problem }));
+  manager.addController(webhookCheck.controller);
 
   const needed = [...authBridgeReads, watches.platform, watches.gates, watches.defaults] as readonly Watch[];
   /** The last good configuration, the closed agents and the default collector. An older role may forbid reading them, which must not block pods. */
@@ -115,9 +115,12 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   reportOpenShift(cache, settings.namespace, log);
   for (const watch of [...needed, ...kept]) cache.start(watch);
   health.ready('webhook-cache', () => unsynced(cache, [...needed, ...kept.filter((watch) => !cache.isRefused(watch))]));
-  health.ready('lease', () => leaseProblem(manager));
+  health.ready('lease', () => (hasLed ? undefined : leaseProblem(manager)));
+  health.degraded('lease', () => (hasLed ? manager.health().lease.problem : undefined));
   const lastGood = { layers, watches, operatorNamespace: settings.namespace };
-  health.ready('upgrade', () => (manager.health().lease.isHeld ? undefined : upgradeObstacle(lastGood, cache)));
+  health.ready('upgrade', () =>
+    hasLed || manager.health().lease.isHeld ? undefined : upgradeObstacle(lastGood, cache),
+  );
   health.degraded('kubernetes-version', () => version.problem);
   health.degraded('quarantine', () => quarantineProblem(cache, watches.quarantine));
   health.degraded('controllers', () => waitingControllers(manager));

@@ -69,6 +69,8 @@ export function createWebhookCheck(options: WebhookCheckOptions): WebhookCheck {
     reads: [reports as Watch],
     optional: [reports as Watch],
     triggers: [],
+    // Only the leader checks, so a standby must not keep the last result.
+    sources: [{ name: 'end of the term', start: () => () => void (state = {}) }],
     wakeOn: 'spec',
     observe: async (registration, { dryRun }) => {
       const outcome = await tryWebhook(dryRun, settings);

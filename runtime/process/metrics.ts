@@ -60,6 +60,8 @@ export interface Metrics {
   histogram<L extends string = never>(spec: HistogramSpec<L>): Histogram<L>;
   /** A metric that another program counts. */
   relay(spec: RelaySpec): void;
+  /** Removes a metric with all its series. Asking for its name again makes a new one. */
+  forget(name: string): void;
   /** Everything, in the Prometheus text format. */
   text(): Promise<string>;
   /** The HTTP content type of `text()`. */
@@ -100,6 +102,10 @@ export function createMetrics(options: MetricsOptions = {}): Metrics {
     gauge: (spec) => once('gauge', spec, () => gauge(registry, spec)),
     histogram: (spec) => once('histogram', spec, () => histogram(registry, spec)),
     relay: (spec) => once(`relayed ${spec.type}`, spec, () => relay(registry, spec)),
+    forget: (name) => {
+      made.delete(name);
+      registry.removeSingleMetric(name);
+    },
     text: () => registry.metrics(),
     contentType: registry.contentType,
   };

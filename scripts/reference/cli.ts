@@ -26,7 +26,7 @@ export async function cliPage(): Promise<string> {
       ...(await commandParts()),
       '## The operator',
       [
-        'A flag overrides its environment variable, which overrides the default. Wrong usage ends the process with exit code 2, a failure or a lost lease',
+        'A flag overrides its environment variable, which overrides the default. Wrong usage ends the process with exit code 2, a failure',
         'with 1. `AgentPlatform` sets the flags that an install needs; its props are in [constructs](constructs.md#agentplatformprops).',
       ].join('\n'),
       optionTable(),

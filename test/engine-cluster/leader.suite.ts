@@ -137,6 +137,35 @@ describe('leader election', () => {
     });
   }
 
+  test('a long queue of reconciles that need no request leaves the event loop to others', async () => {
+    const manager = newManager();
+    const keys = Array.from({ length: 40 }, (_, at) => `busy${at}`);
+    await Promise.all(keys.map((name) => make(name, 't')));
+    const turns = new Set<number>();
+    let [turn, observed] = [0, 0];
+    const count = (): NodeJS.Immediate => setImmediate(() => void ([turn, counting] = [turn + 1, count()]));
+    let counting = count();
+    const observe = () => {
+      const untilMs = performance.now() + 5;
+      while (performance.now() < untilMs);
+      turns.add(turn);
+      return Promise.resolve((observed += 1));
+    };
+    const primary = { id: 'busy-widgets', kind, namespace };
+    manager.addController({
+      name: 'busy',
+      fieldManager: 'busy',
+      primary,
+      triggers: [],
+      wakeOn: 'any',
+      observe,
+      decide: () => ({}),
+    });
+    await manager.start();
+    await eventually(() => observed > keys.length).finally(() => clearImmediate(counting));
+    assert.ok(turns.size >= 5, `they took ${turns.size} turns`);
+  });
+
   test('a reconcile that stalls the event loop beyond the deadline writes nothing afterwards', async () => {
     let written = 0;
     const one: Replica = await startReplica('one', () => {

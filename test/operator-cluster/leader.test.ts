@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { AgentRuntime } from '../../runtime/api/agent-runtime.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { install } from '../../runtime/api/names.ts';
@@ -13,7 +14,7 @@ import { isWrite } from '../support/audit-log.ts';
 import { eventually, memoryLog } from '../support/engine-bed.ts';
 import { untilSays } from '../support/enrolments.ts';
 import type { FaultProxy } from '../support/fault-proxy.ts';
-import { untilIdle, untilLeading, untilReady, useOperatorBed } from '../support/operator-bed.ts';
+import { dryRunPod, untilIdle, untilLeading, untilReady, useOperatorBed } from '../support/operator-bed.ts';
 import { applyAll, kindOf } from '../support/operator-platform.ts';
 import type { OperatorProcess } from '../support/operator-process.ts';
 import { createNamespace, runtimeFor, workload } from '../support/workload-objects.ts';
@@ -55,6 +56,17 @@ describe('one operator process writes', () => {
     return writes.filter((agent, at) => agent !== writes[at - 1]);
   }
 
+  const losses = ({ lines }: OperatorProcess) => lines.filter(({ msg }) => msg === 'lease lost');
+
+  /** It has stopped its controllers, and is ready. */
+  async function untilStandby(operator: OperatorProcess): Promise<void> {
+    await eventually(() => losses(operator).length > 0);
+    assert.equal(await operator.metric('controller_running{controller="agentruntime"}'), 0);
+    assert.equal(await operator.metric('leader_election_master_status{name="rossoctl-operator"}'), 0);
+    assert.equal(await operator.metric('rossoctl_agentruntimes{phase="Active",overrides="none"}'), 0);
+    await untilReady(operator);
+  }
+
   test('without rights on Leases nobody is ready, readiness says why, and it starts when they are given', async () => {
     const grantAgain = await revoke(bed, kinds.lease, install.lease);
     leader = await bed.start('first');
@@ -84,7 +96,7 @@ describe('one operator process writes', () => {
     await eventually(() => assert.deepEqual(writers(), ['first', 'second']));
   });
 
-  test('the leader stands still for longer than the lease: when it wakes it writes nothing and ends', async () => {
+  test('the leader stands still for longer than the lease: when it wakes it writes nothing and is a standby', async () => {
     const still = leader;
     way = await bed.faultProxy();
     leader = await bed.startReady('third', { port: way.port });
@@ -97,25 +109,61 @@ describe('one operator process writes', () => {
     await untilLeading(leader);
     await allActive(after);
     still.signal('SIGCONT');
-    assert.equal((await still.exit).code, 1);
-    assert.ok(still.lines.some(({ msg }) => msg === 'lease lost'));
+    await untilStandby(still);
+    await allActive(await enrolThree());
     await eventually(() => assert.deepEqual(writers(), ['first', 'second', 'third']));
+    assert.equal((await still.stop()).code, 0);
   });
 
-  test('the leader loses its network: it ends before the lease does, and the next one has all of the work', async () => {
+  test('the leader loses its network: it stops before the lease ends, and the next one has all of the work', async () => {
     const cut = leader;
     leader = await bed.startReady('fourth');
     const last = await enrolThree();
     way.set({ mode: 'black-hole' });
-    assert.equal((await cut.exit).code, 1);
-    assert.match(String(cut.lines.find(({ msg }) => msg === 'lease lost')?.['reason']), /not be renewed for 10000 ms/);
-    const during = await enrolThree();
+    await untilStandby(cut);
+    assert.match(String(losses(cut)[0]?.['reason']), /not be renewed for 10000 ms/);
     await untilLeading(leader);
-    await allActive([...last, ...during]);
     way.set({ mode: 'pass' });
+    way.reset();
+    await allActive([...last, ...(await enrolThree())]);
     await eventually(() => assert.deepEqual(writers(), ['first', 'second', 'third', 'fourth']));
     assert.equal((await client.list(kinds.agentRuntime)).items.length, enrolments);
-    await leader.stop();
+    await Promise.all([cut.stop(), leader.stop()]);
+  });
+
+  test('the only replica cannot renew: it admits pods throughout, writes nothing, and then leads again', async () => {
+    const api = await bed.httpProxy();
+    const flags = {
+      'lease-renew-deadline-seconds': 5,
+      'lease-retry-period-seconds': 1,
+      'require-a2a-signature': 'true',
+    };
+    const only = await bed.startReady('only', { port: api.port, flags });
+    await untilLeading(only);
+    await allActive(await enrolThree());
+    const mend = api.rule(({ url }) => (url.includes('/leases') ? { status: 500 } : undefined));
+    const admit = async () => assert.ok((await dryRunPod(client, namespace, 'w1')).spec.containers.length > 0);
+    while (losses(only).length === 0) await Promise.all([admit(), sleep(200)]);
+    await untilStandby(only);
+    assert.match(await only.problem('lease'), /500/);
+
+    const waiting = await enrolThree();
+    const tries = () => api.requests.filter(({ url }) => url.includes('/leases')).length;
+    const wanted = tries() + 2;
+    while (tries() < wanted) await Promise.all([admit(), sleep(200)]);
+    for (const { metadata } of waiting) {
+      const { status } = await client.get(kinds.agentRuntime, { namespace, name: metadata.name ?? '' });
+      assert.equal(status, undefined);
+    }
+
+    mend();
+    await allActive(waiting);
+    await eventually(async () =>
+      assert.equal(await only.metric('rossoctl_agentruntimes{phase="Active",overrides="none"}'), enrolments),
+    );
+    const errors = only.lines.filter(({ level, msg }) => level === 'error' && msg !== 'lease lost');
+    assert.deepEqual(errors, []);
+    assert.equal((await only.stop()).code, 0);
   });
 });
 
@@ -129,15 +177,9 @@ test('the leader’s wall clock jumps: nobody takes the lease, nothing waits', a
     ['--pod-name=jumps', '--webhook-port=0', '--health-port=0', '--metrics-port=0', '--drain-seconds=0'],
     { ROSSOCTL_STREAM_PORT: '0' },
   );
-  const lost: string[] = [];
+  const log = memoryLog();
   const connection = await kubeconfigConnection({ path: bed.kubeconfigOf(bed.token) }, clock);
-  const operator = await startOperator({
-    settings,
-    connection,
-    log: memoryLog(),
-    clock,
-    onLost: (why) => lost.push(why),
-  });
+  const operator = await startOperator({ settings, connection, log, clock });
   t.after(() => operator.stop());
   const isLeading = () => operator.manager.health().controllers[0]?.state === 'running';
   await eventually(isLeading);
@@ -159,7 +201,7 @@ test('the leader’s wall clock jumps: nobody takes the lease, nothing waits', a
       assert.match(spec?.holderIdentity ?? '', /^jumps_/);
     });
   }
-  assert.deepEqual(lost, []);
+  assert.ok(!log.lines.some(({ message }) => message === 'lease lost'));
   assert.equal(await other.metric('leader_election_master_status{name="rossoctl-operator"}'), 0);
   assert.equal((await lease()).spec?.leaseTransitions, 0);
 });

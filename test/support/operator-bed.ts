@@ -104,7 +104,7 @@ export async function operatorBedOn<Plane extends ControlPlane>(plane: Plane, op
       startReady,
       /**
        * Resolves when its controllers run and the API server reaches its webhooks. It takes no Lease unless `leader-elect` is given,
-       * because a leader exits when the machine stalls for ten seconds.
+       * because a leader stops its controllers when the machine stalls for ten seconds.
        */
       startWorking: async (pod: string, how: StartOptions = {}) => {
         const operator = await startReady(pod, { ...how, flags: { 'leader-elect': 'false', ...how.flags } });

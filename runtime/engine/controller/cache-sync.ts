@@ -1,13 +1,14 @@
 /** Waits until a controller's watches are synced and recent enough, and explains which are not. */
 
+import { untilAborted } from '../../process/until-aborted.ts';
 import type { Cache } from '../cache/cache.ts';
 import type { Controller, Watch } from '../types.ts';
 
 export interface CacheSync {
   /** All watches of the controller, without duplicates. */
   readonly watches: readonly Watch[];
-  /** Resolves when every watch can be skipped or has a complete list that began at monotonic time `sinceMs` or later. */
-  fresh(sinceMs: number): Promise<void>;
+  /** Resolves when every watch can be skipped or has a complete list that began at monotonic time `sinceMs` or later, or when `signal` aborts. */
+  fresh(sinceMs: number, signal: AbortSignal): Promise<void>;
   /** Names the unsynced watches with their reasons; undefined if there are none. */
   missing(): string | undefined;
   /** Like `missing`, but only the watches that block the controller. */
@@ -32,18 +33,20 @@ export function createCacheSync(
     (optional.has(watch) && cache.isRefused(watch)) || (hints.has(watch) && cache.state(watch).reason !== undefined);
   const describe = (isMeant: (watch: Watch) => boolean, otherwise?: string) =>
     describeWatches(cache, watches.filter(isMeant), otherwise);
-  const freshOrSkipped = async (watch: Watch, sinceMs: number): Promise<void> => {
+  const freshOrSkipped = async (watch: Watch, sinceMs: number, signal: AbortSignal): Promise<void> => {
     const fresh = cache.fresh(watch, sinceMs);
     if (isSkipped(watch)) return;
     const skipped = Promise.withResolvers<void>();
-    const unsubscribe = cache.onState(({ id }) => id === watch.id && isSkipped(watch) && skipped.resolve());
-    await Promise.race([fresh, skipped.promise]);
+    const unsubscribe = cache.onState(
+      ({ id }) => id === watch.id && !signal.aborted && isSkipped(watch) && skipped.resolve(),
+    );
+    await untilAborted(Promise.race([fresh, skipped.promise]), signal);
     unsubscribe();
   };
   return {
     watches,
-    fresh: async (sinceMs) => {
-      await Promise.all(watches.map((watch) => freshOrSkipped(watch, sinceMs)));
+    fresh: async (sinceMs, signal) => {
+      await Promise.all(watches.map((watch) => freshOrSkipped(watch, sinceMs, signal)));
     },
     missing: () => describe((watch) => cache.state(watch).phase !== 'synced'),
     needed: () => describe((watch) => !cache.isFresh(watch, -Infinity) && !isSkipped(watch)),

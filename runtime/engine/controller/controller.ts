@@ -1,5 +1,6 @@
 /** Runs one controller: changes enqueue keys, workers reconcile them, and failures back off. */
 
+import { setImmediate } from 'node:timers/promises';
 import { isEqualJson } from '../../encoding/json.ts';
 import { createDeadline } from '../../process/deadline.ts';
 import { sentenceOf } from '../../process/errors.ts';
@@ -39,6 +40,22 @@ export interface ControllerOptions extends ReconcileDependencies {
 /** Requeue delay while the cache lags behind our last write. */
 const behindMs = 25;
 
+/** How long reconciles may follow each other in one turn of the event loop. */
+const turnMs = 10;
+
+/**
+ * A reconcile that needs no request never waits for I/O, so a new leader would work off its whole queue in one turn of the event loop,
+ * while the renewal of its Lease and admissions wait. The returned function ends the turn when it has lasted long enough.
+ */
+function createGiveWay(): () => Promise<void> {
+  let sinceMs = performance.now();
+  return async () => {
+    if (performance.now() - sinceMs < turnMs) return;
+    await setImmediate();
+    sinceMs = performance.now();
+  };
+}
+
 export function createControllerRun(options: ControllerOptions): ControllerRun {
   const { controller, clock } = options;
   const aborting = new AbortController();
@@ -46,6 +63,7 @@ export function createControllerRun(options: ControllerOptions): ControllerRun {
   const failures = createFailureLog(options.log.child({ controller: controller.name }));
   const reconcile = createReconcile(controller, options);
   const signal = AbortSignal.any([options.signal, aborting.signal]);
+  const giveWay = createGiveWay();
   let active = 0;
   const unfinished = new Set<string>();
   let unsubscribe: readonly (() => void)[] = [];
@@ -66,6 +84,7 @@ export function createControllerRun(options: ControllerOptions): ControllerRun {
     meter.active(active);
     if (outcome.type === 'done' || outcome.type === 'gone') unfinished.delete(key);
     settle(key, outcome, { queue, meter, failures });
+    if (queue.depth > 0) await giveWay();
   };
   const queue: Queue = createQueue({
     name: controller.name,
@@ -138,7 +157,7 @@ function settle(key: string, outcome: Settled, { queue, meter, failures }: Settl
       queue.addAfter(key, behindMs);
       return meter.result('requeue_after');
     case 'lost':
-      // The process is stopping; the next holder of the lease sees every key.
+      // The term is over; the next holder of the lease sees every key.
       return meter.result('requeue');
     default:
   }

@@ -8,9 +8,11 @@ export interface TaskOptions {
   readonly cache: Cache;
   readonly log: Log;
   readonly isLeading: () => boolean;
+  /** Aborted when the lease is lost. */
+  readonly signal: AbortSignal;
 }
 
-export function manageTask(task: LeaderTask, { cache, log, isLeading }: TaskOptions) {
+export function manageTask(task: LeaderTask, { cache, log, isLeading, signal }: TaskOptions) {
   const [primary, ...reads] = task.reads;
   const sync = createCacheSync({ primary, reads, triggers: [], optional: task.optional }, cache);
   let stop: (() => void) | undefined;
@@ -21,7 +23,7 @@ export function manageTask(task: LeaderTask, { cache, log, isLeading }: TaskOpti
     begin: async (sinceMs: number): Promise<void> => {
       const why = sync.needed();
       if (why !== undefined) log.warn('task waits', { task: task.name, reason: why });
-      await sync.fresh(sinceMs);
+      await sync.fresh(sinceMs, signal);
       if (isEnded) return;
       stop ??= task.start({
         reader: cache,

@@ -31,12 +31,12 @@ export interface LeaderOptions {
   readonly durationMs?: number;
   /** How long the holder goes on without a renewal, in milliseconds; less than `durationMs`. Default 10,000. */
   readonly renewDeadlineMs?: number;
-  /** Delay between attempts, plus up to a fifth of jitter. Default 2,000. */
+  /** Period of the attempts, plus up to a fifth of jitter. Default 2,000. */
   readonly retryMs?: number;
   readonly random?: () => number;
   /** Called on acquiring the lease. Another leader may have written until now, even if the Lease was missing (deleted). */
   readonly onHeld: () => void;
-  /** Called on losing the lease, except through `stop`. All writing must stop and the process must exit. */
+  /** Called on losing the lease, except through `stop`. All writing must stop until the next `onHeld`. */
   readonly onLost: (reason: string) => void;
 }
 
@@ -50,37 +50,51 @@ export interface LeaderElection extends Leadership {
   readonly holder: string | undefined;
 }
 
-/** The election runs once: after losing the lease, the process does not compete again. */
+/** Two missed deadlines within this many lease durations suggest that the process is starved of CPU. */
+const relapseDurations = 8;
+
+/**
+ * After losing the lease the process competes again, and is first while the Lease still names it. If it misses its deadline twice in a
+ * short time, it stays away for long enough that another replica can take over.
+ */
 export function createLeaderElection(options: LeaderOptions): LeaderElection {
-  const { clock, log, retryMs = 2_000, renewDeadlineMs = 10_000, random = Math.random } = options;
+  const { clock, log, retryMs = 2_000, renewDeadlineMs = 10_000, durationMs = 15_000, random = Math.random } = options;
   const stopping = new AbortController();
   const lock = createLeaseLock(options);
   const isLeader = leaderGauge(options);
   let state: 'standby' | 'held' | 'over' = 'standby';
   let problem: string | undefined;
   let renewedMs = -Infinity;
+  let missedMs = -Infinity;
+  let awayUntilMs = -Infinity;
   let running = Promise.resolve();
   let cancelLoss = (): void => {};
 
   const isFresh = (): boolean => clock.monotonicMs() - renewedMs < renewDeadlineMs;
   const lose = (reason: string): void => {
     if (state !== 'held') return;
-    state = 'over';
+    state = 'standby';
     cancelLoss();
     isLeader(false);
     log.error('lease lost', { lease: options.lease.name, reason });
-    stopping.abort(new LostLease(reason));
     options.onLost(reason);
   };
   const checkLoss = (): void => {
-    if (isFresh()) cancelLoss = clock.after(renewDeadlineMs - (clock.monotonicMs() - renewedMs), checkLoss);
-    else lose(`it could not be renewed for ${renewDeadlineMs} ms: ${problem ?? 'no answer'}`);
+    const nowMs = clock.monotonicMs();
+    if (isFresh()) {
+      cancelLoss = clock.after(renewDeadlineMs - (nowMs - renewedMs), checkLoss);
+      return;
+    }
+    if (nowMs - missedMs < relapseDurations * durationMs) awayUntilMs = nowMs + durationMs + 3 * retryMs;
+    missedMs = nowMs;
+    lose(`it could not be renewed for ${renewDeadlineMs} ms: ${problem ?? 'no answer'}`);
   };
+  const isAway = (): boolean => clock.monotonicMs() < awayUntilMs;
   const renewed = (sentMs: number): void => {
     // Count from before the request, because other replicas may start counting at any moment after that.
     renewedMs = sentMs;
     problem = undefined;
-    if (state !== 'standby') return;
+    if (state !== 'standby' || !isFresh() || isAway()) return;
     state = 'held';
     isLeader(true);
     log.info('lease acquired', { lease: options.lease.name, identity: options.identity });
@@ -105,7 +119,9 @@ export function createLeaderElection(options: LeaderOptions): LeaderElection {
           isHeld: state === 'held',
         });
       }
-      await pause(clock, retryMs * (1 + 0.2 * random()), stopping.signal);
+      // The period counts from the request, so that a slow attempt leaves time for another before the deadline.
+      await pause(clock, sentMs + retryMs * (1 + 0.2 * random()) - clock.monotonicMs(), stopping.signal);
+      if (isAway()) await pause(clock, awayUntilMs - clock.monotonicMs(), stopping.signal);
     }
   }
 

@@ -1,19 +1,16 @@
 /** Runs the cache on every replica and the controllers on the leader, each as soon as its watches are synced. */
 
 import type { Clock } from '../../process/clock.ts';
-import { sentenceOf } from '../../process/errors.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import type { Cache } from '../cache/cache.ts';
 import type { WatchState } from '../cache/cached-watch.ts';
-import { keyOf } from '../cache/store.ts';
 import type { Client } from '../client/client.ts';
+import { LostLease } from '../errors.ts';
 import type { Controller, LeaderTask, Log, ObjectKey, Watch } from '../types.ts';
-import { createCacheSync } from './cache-sync.ts';
-import { type ControllerRun, createControllerRun } from './controller.ts';
 import type { EventRecorder } from './events.ts';
-import { hasFinalizer } from './finalizer.ts';
 import type { LeaderElection } from './leader.ts';
 import { manageTask } from './leader-task.ts';
+import { type ControllerState, type ManagedController, manageController } from './managed-controller.ts';
 
 export interface ManagerOptions {
   readonly client: Client;
@@ -24,7 +21,7 @@ export interface ManagerOptions {
   readonly events: EventRecorder;
   /** Creates the election with the manager's callbacks. If absent, the controllers run without a lease. */
   readonly election?: (on: ElectionCallbacks) => LeaderElection;
-  /** The lease is lost and every controller has been stopped: the process must end. */
+  /** The lease is lost and every controller and task has been stopped. The manager is a standby again. */
   readonly onLost: (reason: string) => void;
   /** How long `stop` waits for running reconciles. Default 10,000. */
   readonly drainMs?: number;
@@ -36,16 +33,6 @@ export interface ElectionCallbacks {
   /** Controllers wait for new lists after this, because the previous leader may have written since the last ones. */
   readonly onHeld: () => void;
   readonly onLost: (reason: string) => void;
-}
-
-/**
- * `standby`: another replica holds the lease. `waiting`: we hold it, but a required watch has not completed a list
- * since we acquired it; `reason` names the watch.
- */
-export interface ControllerState {
-  readonly name: string;
-  readonly state: 'standby' | 'waiting' | 'running' | 'stopped';
-  readonly reason?: string | undefined;
 }
 
 export interface ManagerHealth {
@@ -61,9 +48,11 @@ export interface ManagerHealth {
 }
 
 export interface Manager {
-  /** Must be called before `start`. */
+  /** Must be called before `start`. `make` is called now and after each loss of the lease, so that no term inherits memory from another. */
+  addControllers(make: () => readonly Controller[]): void;
+  /** The same for a controller that serves every term. */
   addController(controller: Controller): void;
-  /** Must be called before `start`. */
+  /** Must be called before `start`. The task is started once in each term. */
   addTask(task: LeaderTask): void;
   /** Starts the watches, waits up to 30 s for each to sync or be refused, then joins the election. */
   start(): Promise<void>;
@@ -84,11 +73,24 @@ export interface Manager {
 const startupWaitMs = 30_000;
 const releasePollMs = 100;
 
+/** The controllers and tasks from one acquisition of the lease to its loss. The next term is made, and waits, as soon as one ends. */
+interface Term {
+  readonly ending: AbortController;
+  readonly controllers: ManagedController[];
+  readonly tasks: ReturnType<typeof manageTask>[];
+}
+
+const emptyTerm = (): Term => ({ ending: new AbortController(), controllers: [], tasks: [] });
+
+function watchesOf({ controllers, tasks }: Term): ReadonlySet<Watch> {
+  return new Set([...controllers, ...tasks].flatMap(({ watches }) => watches));
+}
+
 export function createManager(options: ManagerOptions): Manager {
   const { cache, clock, log, events } = options;
-  const ending = new AbortController();
-  const controllers: ManagedController[] = [];
-  const tasks: ReturnType<typeof manageTask>[] = [];
+  /** Each adds its controllers or its task to a term. */
+  const additions: ((term: Term) => void)[] = [];
+  let term = emptyTerm();
   let isHeld = false;
   let sinceMs = -Infinity;
   let isStopped = false;
@@ -96,50 +98,78 @@ export function createManager(options: ManagerOptions): Manager {
 
   const begin = (): void => {
     isHeld = true;
-    for (const managed of controllers) void managed.begin();
-    for (const task of tasks) void task.begin(sinceMs);
+    for (const managed of term.controllers) void managed.begin();
+    for (const task of term.tasks) void task.begin(sinceMs);
   };
   const onHeld = (): void => {
     sinceMs = clock.monotonicMs();
-    begin();
+    if (!isStopped) begin();
   };
   const onLost = (reason: string): void => {
     isHeld = false;
-    ending.abort(new Error(`the lease is lost: ${reason}`));
-    for (const managed of controllers) void managed.end(0);
-    for (const task of tasks) task.end();
+    term.ending.abort(new LostLease(reason));
+    for (const managed of term.controllers) void managed.end(0);
+    for (const task of term.tasks) task.end();
+    if (!isStopped) prepareNextTerm();
     options.onLost(reason);
   };
   const election = options.election?.({ onHeld, onLost });
-  const guard = (): void => election?.assertHeld();
+
+  function prepareNextTerm(): void {
+    const before = watchesOf(term);
+    term = emptyTerm();
+    for (const addTo of additions) addTo(term);
+    const needed = watchesOf(term);
+    // A new controller may bring its own watch with the id of its predecessor's.
+    for (const watch of before) if (!needed.has(watch)) cache.drop(watch);
+    for (const watch of needed) cache.start(watch);
+  }
+
+  function add(addTo: (term: Term) => void): void {
+    additions.push(addTo);
+    addTo(term);
+  }
+
+  function manage(controller: Controller, signal: AbortSignal): ManagedController {
+    cache.rememberOwner(controller.fieldManager);
+    return manageController(controller, {
+      ...options,
+      deadlineMs: options.reconcileMs,
+      // What an earlier term began must not be written when the lease is ours again.
+      guard: () => {
+        signal.throwIfAborted();
+        election?.assertHeld();
+      },
+      signal,
+      isHeld: () => isHeld,
+      sinceMs: () => sinceMs,
+      isReleasingAll: () => isReleasingAll,
+    });
+  }
+
+  const addControllers: Manager['addControllers'] = (make) =>
+    add(({ controllers, ending }) => controllers.push(...make().map((each) => manage(each, ending.signal))));
 
   return {
-    addController: (controller) => {
-      cache.rememberOwner(controller.fieldManager);
-      controllers.push(
-        manageController(controller, {
-          ...options,
-          guard,
-          signal: ending.signal,
-          isHeld: () => isHeld,
-          sinceMs: () => sinceMs,
-          isReleasingAll: () => isReleasingAll,
-        }),
-      );
-    },
-    addTask: (task) => void tasks.push(manageTask(task, { cache, log, isLeading: () => election?.isHeld ?? isHeld })),
+    addControllers,
+    addController: (controller) => addControllers(() => [controller]),
+    addTask: (task) =>
+      add(({ tasks, ending: { signal } }) => {
+        const isLeading = (): boolean => !signal.aborted && (election?.isHeld ?? isHeld);
+        tasks.push(manageTask(task, { cache, log, isLeading, signal }));
+      }),
     start: async () => {
-      for (const { watches } of [...controllers, ...tasks]) watches.forEach((watch) => cache.start(watch));
+      for (const watch of watchesOf(term)) cache.start(watch);
       await waitForWatches(options);
       if (isStopped) return;
       if (election === undefined) begin();
       else election.start();
-      log.info('manager started', { controllers: controllers.map(({ name }) => name) });
+      log.info('manager started', { controllers: term.controllers.map(({ name }) => name) });
     },
     releaseAll: async (withinMs) => {
       isReleasingAll = true;
-      for (const managed of controllers) managed.wakeAll();
-      const left = () => controllers.reduce((sum, managed) => sum + managed.unreleased, 0);
+      for (const managed of term.controllers) managed.wakeAll();
+      const left = () => term.controllers.reduce((sum, managed) => sum + managed.unreleased, 0);
       const end = clock.monotonicMs() + withinMs;
       while (left() > 0 && clock.monotonicMs() < end)
         await new Promise<void>((wake) => clock.after(releasePollMs, wake));
@@ -147,8 +177,8 @@ export function createManager(options: ManagerOptions): Manager {
     },
     stop: async () => {
       isStopped = true;
-      await Promise.all(controllers.map((managed) => managed.end(options.drainMs ?? 10_000)));
-      for (const task of tasks) task.end();
+      await Promise.all(term.controllers.map((managed) => managed.end(options.drainMs ?? 10_000)));
+      for (const task of term.tasks) task.end();
       await events.stop();
       await election?.stop();
       isHeld = false;
@@ -158,10 +188,10 @@ export function createManager(options: ManagerOptions): Manager {
     health: () => ({
       isReady: cache.states().every(({ phase }) => phase !== 'waiting'),
       watches: cache.states(),
-      controllers: controllers.map((managed) => managed.state()),
+      controllers: term.controllers.map((managed) => managed.state()),
       lease: { isHeld: election?.isHeld ?? isHeld, holder: election?.holder, problem: election?.problem },
     }),
-    wake: (name, key) => controllers.find((managed) => managed.name === name)?.wake(key) ?? false,
+    wake: (name, key) => term.controllers.find((managed) => managed.name === name)?.wake(key) ?? false,
   };
 }
 
@@ -181,104 +211,4 @@ function waitForWatches({ cache, clock }: ManagerOptions): Promise<void> {
     const unsubscribe = cache.onState(check);
     check();
   });
-}
-
-/** One controller and its lifecycle in the manager. */
-interface ManagedController {
-  readonly name: string;
-  readonly watches: readonly Watch[];
-  begin(): Promise<void>;
-  end(drainMs: number): Promise<void>;
-  state(): ControllerState;
-  wake(key: ObjectKey): boolean;
-  /** Enqueues every primary object. */
-  wakeAll(): void;
-  /**
-   * The number of objects with the controller's finalizer, or of pending keys if it has none. At least 1 for a
-   * controller that may still start, because its work is not known yet.
-   */
-  readonly unreleased: number;
-}
-
-interface ManagedOptions extends ManagerOptions {
-  readonly isReleasingAll: () => boolean;
-  readonly guard: () => void;
-  readonly signal: AbortSignal;
-  readonly isHeld: () => boolean;
-  /** The controller may only use lists that began at this monotonic time or later. */
-  readonly sinceMs: () => number;
-}
-
-function manageController(controller: Controller, options: ManagedOptions): ManagedController {
-  const { cache, log, isHeld, sinceMs } = options;
-  const { name } = controller;
-  const sync = createCacheSync(controller, cache);
-  const isRunning = runningGauge(options, name);
-  let run: ControllerRun | undefined;
-  let isEnded = false;
-
-  /** Whether only pending lists keep the controller from starting. */
-  const mayStart = (): boolean => isHeld() && !isEnded && !sync.isRefused;
-
-  return {
-    name,
-    watches: sync.watches,
-    begin: async () => {
-      const why = sync.needed();
-      if (why !== undefined) log.warn('controller waits', { controller: name, reason: why });
-      await sync.fresh(sinceMs());
-      if (isEnded || run !== undefined || !isHeld()) return;
-      run = createControllerRun({ ...options, controller, deadlineMs: options.reconcileMs });
-      try {
-        run.start();
-        isRunning(true);
-        log.info('controller started', { controller: name });
-        const without = sync.missing();
-        if (without !== undefined) log.warn('controller works without a watch', { controller: name, reason: without });
-      } catch (error) {
-        log.error('controller cannot start', { controller: name, reason: sentenceOf(error), err: error });
-      }
-    },
-    end: async (drainMs) => {
-      isEnded = true;
-      isRunning(false);
-      await run?.stop(drainMs);
-    },
-    state: () => {
-      if (isEnded) return { name, state: 'stopped' };
-      const reason = sync.missing();
-      if (run !== undefined) return { name, state: 'running', reason };
-      return isHeld()
-        ? { name, state: 'waiting', reason: reason ?? sync.old(sinceMs()) }
-        : { name, state: 'standby', reason };
-    },
-    wake: (key) => {
-      run?.wake(key);
-      return run !== undefined;
-    },
-    wakeAll: () => {
-      if (run === undefined) return;
-      for (const object of cache.list(controller.primary)) run.wake(keyOf(object));
-    },
-    get unreleased() {
-      const { primary, finalizer } = controller;
-      const isReadable = run !== undefined || cache.isFresh(primary, -Infinity);
-      const carrying =
-        finalizer !== undefined && isReadable
-          ? cache.list(primary).filter((object) => hasFinalizer(object, finalizer)).length
-          : 0;
-      if (run === undefined) return Math.max(carrying, mayStart() ? 1 : 0);
-      return finalizer === undefined ? run.pending : carrying;
-    },
-  };
-}
-
-function runningGauge({ metrics }: ManagerOptions, controller: string): (isRunning: boolean) => void {
-  const gauge = metrics.gauge<'controller'>({
-    name: 'controller_running',
-    help: '1 while the controller works; 0 on a replica without the lease, and while a watch it needs is not available.',
-    labels: ['controller'],
-  });
-  gauge.set({ controller }, 0);
-  return (isRunning) => gauge.set({ controller }, isRunning ? 1 : 0);
 }

@@ -8,7 +8,7 @@ import type { Change, Clock, KubeObject, Metrics, StreamPod, Watch } from '../..
 import type { LedgerReader } from '../../workload/sidecars/ledger-types.ts';
 import { agentRuntimes, enrolledPods } from '../../workload/watches.ts';
 import { createCallSeries } from './call-series.ts';
-import { createSums, type SumsReader } from './sums.ts';
+import { createSums, type Sums, type SumsReader } from './sums.ts';
 
 export interface ReportsOptions {
   readonly cache: Pick<Cache, 'get' | 'subscribe'>;
@@ -20,7 +20,7 @@ export interface ReportsOptions {
 }
 
 export interface Reports {
-  readonly sums: SumsReader;
+  readonly sums: SumsReader & Pick<Sums, 'clear'>;
   /** Takes any message of a pod's stream, and passes over all but reports of activity. */
   readonly hear: (pod: StreamPod, runtime: AgentRuntime, message: unknown) => void;
 }

@@ -40,6 +40,8 @@ export interface Sums extends SumsReader {
   /** Its calls stay in its agent's sums. */
   forgetPod(uid: string): void;
   forgetAgent(agent: AgentKey): void;
+  /** Forgets everything. Another holder counts from here on, and its calls must not be counted again later. */
+  clear(): void;
 }
 
 export interface SumsOptions {
@@ -120,6 +122,12 @@ export function createSums(options: SumsOptions): Sums {
       space.bytes -= freed;
       bytes -= freed;
       if (space.agents.size === 0) spaces.delete(namespace);
+    },
+    clear: () => {
+      for (const uid of pods.keys()) recent.put(uid, undefined);
+      pods.clear();
+      spaces.clear();
+      bytes = 0;
     },
     of: ({ namespace, name }) => spaces.get(namespace)?.agents.get(name),
     agents: (isWanted) => [...spaces].flatMap(([name, { agents }]) => (isWanted(name) ? [...agents.values()] : [])),

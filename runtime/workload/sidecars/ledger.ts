@@ -15,6 +15,8 @@ export interface Ledger extends LedgerReader {
   readonly open: () => void;
   /** The port cannot be opened, or was closed. Forgets every pod. */
   readonly close: () => void;
+  /** Call it when the Lease is lost and the port is closed. The next term then begins as the first did, with a port that was not tried yet. */
+  reset(): void;
   connect(pod: FollowingPod, hello: Hello, runtime: FollowedRuntime, wanted: Versions): void;
   disconnect(podUid: string): void;
   forget(podUid: string): void;
@@ -69,6 +71,10 @@ export function createLedger(clock: Pick<Clock, 'now'>): Ledger {
     close: () => {
       port = { openedMs: undefined };
       for (const { pod } of rows.list()) rows.set(pod.uid, undefined);
+    },
+    reset: () => {
+      port = undefined;
+      sources.clear();
     },
     connect: (pod, { release, level, has }, runtime, wanted) => {
       const before = rows.get(pod.uid)?.pod ?? { topics: {} };

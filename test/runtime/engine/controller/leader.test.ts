@@ -111,7 +111,28 @@ test('one that cannot renew stops at ten seconds, another begins no sooner than 
   assert.deepEqual(b.events, ['held']);
   a.line = 'good';
   await clock.advance(60_000);
-  assert.equal(a.events.length, 2, 'it does not take part again');
+  assert.equal(a.events.length, 2, 'it leaves the lease to the other');
+  await b.election.stop();
+  await clock.advance(2_000);
+  assert.equal(a.events[2], 'held');
+});
+
+test('one that has missed its deadline takes the lease again at once, but after a second miss lets the other have it', async () => {
+  const { clock, a, b } = pair();
+  a.election.start();
+  await clock.advance(0);
+  b.election.start();
+  const miss = async () => {
+    a.line = 'down';
+    await clock.advance(10_000);
+    a.line = 'good';
+    await clock.advance(2_000);
+  };
+  await miss();
+  assert.deepEqual([a.election.isHeld, a.events.length], [true, 3]);
+  await miss();
+  await clock.advance(60_000);
+  assert.deepEqual([a.election.isHeld, a.events.length, b.events], [false, 4, ['held']]);
 });
 
 test("writes by others do not keep a dead leader's lease alive", async () => {
