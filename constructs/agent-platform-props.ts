@@ -42,12 +42,12 @@ export interface LeaderElectionProps {
    */
   readonly leaseDurationSeconds?: number;
   /**
-   * How long the leader goes on without a renewal before it exits. More than 1.2 times `retryPeriodSeconds`.
+   * How long the leader goes on without a renewal before it stops its controllers. More than 1.2 times `retryPeriodSeconds`.
    * @default 10
    */
   readonly renewDeadlineSeconds?: number;
   /**
-   * The pause between attempts to renew or take the Lease.
+   * The time between attempts to renew or take the Lease.
    * @default 2
    */
   readonly retryPeriodSeconds?: number;
@@ -147,7 +147,7 @@ export interface AgentPlatformProps extends Scheduling {
   readonly replicas?: number;
   /**
    * Requests and limits of the operator's container.
-   * @default requests 50m CPU and 128Mi, limit 512Mi
+   * @default requests 200m CPU and 128Mi, limit 512Mi
    */
   readonly resources?: ResourceQuantities;
   /**

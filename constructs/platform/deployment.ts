@@ -1,9 +1,10 @@
-/** The operator's ServiceAccount, Deployment, webhook Service and PodDisruptionBudget. */
+/** The operator's ServiceAccount, Deployment, Services and PodDisruptionBudget. */
 
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { install, operatorPodLabels } from '../../runtime/api/names.ts';
 import { release } from '../../runtime/api/release.ts';
+import { replicasService } from '../../runtime/api/replicas-service.ts';
 import { streamPort } from '../../runtime/api/sidecar-stream.ts';
 import { type OperatorPodProps, operatorPodSpec } from './operator-pod.ts';
 import { instanceLabels, platformObject } from './platform-objects.ts';
@@ -23,6 +24,7 @@ export class OperatorDeployment extends Construct {
   constructor(scope: Construct, id: string, props: OperatorDeploymentProps) {
     super(scope, id);
     const { namespace } = props;
+    const { stream } = props.ports;
     platformObject(this, 'account', {
       apiVersion: 'v1',
       kind: 'ServiceAccount',
@@ -51,8 +53,25 @@ export class OperatorDeployment extends Construct {
           ports: [
             { name: 'webhook', port: 443, targetPort: 'webhook', protocol: 'TCP' },
             { name: 'metrics', port: 8080, targetPort: 'metrics', protocol: 'TCP' },
-            { name: 'tls-stream', port: streamPort, targetPort: props.ports.stream, protocol: 'TCP' },
+            { name: 'tls-stream', port: streamPort, targetPort: stream, protocol: 'TCP' },
           ],
+        },
+      },
+    });
+    // Only the holder of the Lease listens for sidecars, and kube-proxy may always choose another replica. A holder that is not ready
+    // or is terminating still serves its streams, so it stays in DNS.
+    platformObject(this, 'replicas', {
+      apiVersion: 'v1',
+      kind: 'Service',
+      name: `${install.webhookService}${replicasService.suffix}`,
+      namespace,
+      component,
+      content: {
+        spec: {
+          clusterIP: 'None',
+          publishNotReadyAddresses: true,
+          selector: operatorPodLabels,
+          ports: [{ name: replicasService.portName, port: stream, targetPort: stream, protocol: 'TCP' }],
         },
       },
     });

@@ -29,10 +29,11 @@ export interface OperatorPodProps {
 
 /**
  * Measured: the operator idles near 100 MB, stays under 200 MB with 16,000 objects in its cache, and takes 243 MiB with 1,000 signed
- * cards. The limit leaves room for the streams of 2,000 pods.
+ * cards. The limit leaves room for the streams of 2,000 pods. The CPU request is the operator's share of a busy node: with 50m a new
+ * leader could not list and reconcile everything and still renew its Lease in time.
  */
 export const defaultResources: ResourceQuantities = {
-  requests: { cpu: '50m', memory: '128Mi' },
+  requests: { cpu: '200m', memory: '128Mi' },
   limits: { memory: '512Mi' },
 };
 

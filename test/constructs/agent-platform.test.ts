@@ -100,6 +100,10 @@ test('the Service keeps 9444 for the stream, whose port gives way to the others 
   assert.partialDeepStrictEqual(one(objects, 'Service', 'rossoctl-webhook')['spec'].ports, [
     { port: 9444, targetPort: 9446 },
   ]);
+  assert.partialDeepStrictEqual(one(objects, 'Service', 'rossoctl-webhook-replicas')['spec'], {
+    clusterIP: 'None',
+    ports: [{ name: 'tls-stream', port: 9446, targetPort: 9446 }],
+  });
   assert.partialDeepStrictEqual(container(objects).env, [{ name: 'ROSSOCTL_STREAM_PORT', value: '9446' }]);
   assert.throws(() => platform({ streamPort: 9443 }), /streamPort.*9443 is taken by webhookPort/);
   assert.doesNotMatch(JSON.stringify(container(platform({ hostNetwork: true })).ports), /9444/);

@@ -6,12 +6,14 @@ import { writeFileSync } from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
+import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { configMaps, install } from '../../runtime/api/names.ts';
 import { operatorAccess } from '../../runtime/api/sidecar-stream.ts';
 import { member } from '../../runtime/encoding/json.ts';
 import { keyOf } from '../../runtime/engine/cache/store.ts';
+import type { HealthLine } from '../../runtime/process/health.ts';
 import { configMap, eventually } from '../support/engine-bed.ts';
 import { untilSays } from '../support/enrolments.ts';
 import {
@@ -34,7 +36,7 @@ import {
   runtimeFor,
   workload,
 } from '../support/workload-objects.ts';
-import { enrol, revoke, untilForbidden } from './objects.ts';
+import { enrol, markReady, revoke, untilForbidden } from './objects.ts';
 
 const bed = await useOperatorBed('streams');
 const { client, transport } = bed;
@@ -133,6 +135,23 @@ describe('the stream between sidecars and the operator', () => {
       await transport.request({ method: 'PATCH', path, body, contentType: 'application/merge-patch+json' });
       await eventually(() => assert.equal(settings.inForce()['INBOUND_REGISTERED_SCOPE'], loginScope ?? ''));
     }
+  });
+
+  test('a trouble of a pod that cannot be polled reaches the status, and so does its end', async () => {
+    let degraded: readonly HealthLine[] = [];
+    await connected(first, { readyz: () => ({ ok: true, checks: [], degraded }) });
+    // The operator polls no loopback address.
+    await markReady(client, first, { podIP: '127.0.0.1' });
+    const untilTokens = (reason: string) =>
+      eventually(async () => {
+        const { status } = await client.get(kinds.agentRuntime, { namespace: 'one', name: 'agent' });
+        assert.equal(conditionOf(status?.conditions, 'TokensReady')?.reason, reason);
+      });
+    await untilTokens('TokensChecked');
+    degraded = [{ name: 'client-authentication', ok: false, reason: 'the client is refused' }];
+    await untilTokens('OAuthClientRefused');
+    degraded = [];
+    await untilTokens('TokensChecked');
   });
 
   test('a token of another audience or install, of no pod, or of a pod that is not enrolled gets no stream', async () => {
@@ -263,5 +282,21 @@ describe('the stream between sidecars and the operator', () => {
     // This holder watches only namespace `one`.
     await untilRefused(unwatched, /pod two\/agent-0 is not known/);
     assert.equal((await standby.stop()).code, 0);
+  });
+
+  test('a holder that loses the Lease ends its streams, and serves them again in its next term', async () => {
+    const operator = await bed.startWorking('third', {
+      flags: { ...(await service.newReplica()), 'leader-elect': 'true' },
+    });
+    const follower = await connected(first);
+    const lease = { kind: kinds.lease, namespace: install.namespace, name: install.lease };
+    await client.mergePatch(lease, { spec: { holderIdentity: 'another', leaseDurationSeconds: 3_600 } });
+    await untilRefused(follower, /no stream/);
+    await setAudience('one', 'v4');
+    await eventually(async () => assert.equal(await operator.metric('rossoctl_streams'), 0));
+    assert.equal(audienceOf(follower), 'v3');
+    await client.remove(lease);
+    await untilAudience(follower, 'v4');
+    await eventually(async () => assert.equal(await operator.metric('rossoctl_sidecars{state="in-force"}'), 1));
   });
 });

@@ -26,6 +26,7 @@ import type { Check, HealthReport } from '../../runtime/process/health.ts';
 import { portOf } from '../../runtime/process/listen.ts';
 import { createMetrics } from '../../runtime/process/metrics.ts';
 import { followOperator } from '../../runtime/sidecar/live/client.ts';
+import type { Finders } from '../../runtime/sidecar/live/replicas.ts';
 import type { Reports } from '../../runtime/sidecar/live/reports.ts';
 import type { TopicHandler } from '../../runtime/sidecar/live/topic.ts';
 import { findFreePort } from '../lab/ports.ts';
@@ -53,6 +54,8 @@ export interface SidecarOptions {
   readonly clock?: Clock;
   /** Default: it sends none. */
   readonly reports?: Reports;
+  /** Default: every name leads to 127.0.0.1. */
+  readonly finders?: Finders;
   /** Its health report. Default: it sends none, as released sidecars. */
   readonly readyz?: () => HealthReport;
 }
@@ -121,7 +124,7 @@ export function startSidecar(directory: string, env: Readonly<Record<string, str
     directory,
     handlers: { settings, quarantine },
     reports: options.reports,
-    find: () => Promise.resolve(['127.0.0.1']),
+    finders: options.finders ?? { find: () => Promise.resolve(['127.0.0.1']) },
     health: {
       ...(options.readyz && { readyz: options.readyz }),
       degraded: (_, given) => {

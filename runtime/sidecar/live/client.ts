@@ -15,9 +15,10 @@ import { sentenceOf } from '../../process/errors.ts';
 import type { Health } from '../../process/health.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import type { Log } from '../../process/types.ts';
-import { type FindAddresses, openFinder } from '../outbound/find.ts';
+import { openFinder, openPortFinder } from '../outbound/find.ts';
 import { createDocuments, type Documents } from './documents.ts';
 import { createHealthSender, type SendHealth } from './health.ts';
+import { type Finders, type Place, placesOf } from './replicas.ts';
 import { type Reports, sendReports } from './reports.ts';
 import { createRetries, type Ending } from './retries.ts';
 import type { TopicHandlers } from './topic.ts';
@@ -36,7 +37,7 @@ export interface FollowOptions {
   /** Without `readyz` no health report is sent. */
   readonly health: Pick<Health, 'degraded'> & Partial<Pick<Health, 'readyz'>>;
   /** Default: the pod's resolver files as they are now. */
-  readonly find?: FindAddresses;
+  readonly finders?: Finders | undefined;
 }
 
 export interface Following {
@@ -52,7 +53,6 @@ interface Link extends Pick<FollowOptions, 'clock' | 'reports'> {
 
 interface Target {
   readonly host: string;
-  readonly port: number;
   readonly token: string;
   readonly secureContext: SecureContext;
 }
@@ -86,10 +86,10 @@ export function followOperator(options: FollowOptions): Following {
   };
 
   async function run(): Promise<void> {
-    const find = options.find ?? (await openFinder());
+    const finders = options.finders ?? { find: await openFinder(), findPorts: await openPortFinder() };
     const retries = createRetries(() => clock.monotonicMs(), Math.random);
     while (!signal.aborted) {
-      const ending = await round(options, find, { clock, documents, reports, sendHealth, signal, onAccepted }).catch(
+      const ending = await round(options, finders, { clock, documents, reports, sendHealth, signal, onAccepted }).catch(
         (error: unknown): Ending => ({ kind: 'failed', why: sentenceOf(error) }),
       );
       if (signal.aborted) return;
@@ -112,7 +112,8 @@ export function followOperator(options: FollowOptions): Following {
   };
 }
 
-async function round({ address, directory }: FollowOptions, find: FindAddresses, link: Link): Promise<Ending> {
+/** Tries each replica, and then the Service, which is all that an older platform has. */
+async function round({ address, directory }: FollowOptions, finders: Finders, link: Link): Promise<Ending> {
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(address) ?? [];
   const host = bracketed ?? plain;
   if (host === undefined) throw new Error(`${operatorAccess.addressVariable} is not HOST:PORT`);
@@ -120,13 +121,20 @@ async function round({ address, directory }: FollowOptions, find: FindAddresses,
   const ca = await textOf(join(directory, operatorAccess.caFile));
   // As for the API server, the bundle may hold an intermediate authority alone.
   const secureContext = createSecureContext({ ca, allowPartialTrustChain: true, minVersion: 'TLSv1.3' });
-  const addresses = isIP(host) === 0 ? await find(host) : [host];
-  const target = { host, port: Number(port), token, secureContext };
-  for (let tries = 1; ; tries += 1) {
+  const { replicas, service } = await placesOf(host, Number(port), finders);
+  const viaService = Array.from(
+    { length: triesInOneRound },
+    (_, at) => service[(at + 1) % service.length] ?? [],
+  ).flat();
+  let result: Ending = { kind: 'unreached', why: `${host} has no address` };
+  for (const place of [...replicas, ...viaService]) {
     link.signal.throwIfAborted();
-    const ending = await converse(addresses[tries % addresses.length] ?? host, target, link);
-    if (ending.kind !== 'unreached' || tries === triesInOneRound) return ending;
+    const ending = await converse(place, { host, token, secureContext }, link);
+    // A replica's address may be another pod's by now, or that of a former holder that hangs, so a failure there ends no round.
+    if (ending.isVerified === true || (ending.kind === 'failed' && service.includes(place))) return ending;
+    if (result.kind === 'unreached') result = ending;
   }
+  return result;
 }
 
 /** Throws if the file is missing or empty. Without authorities of its own Node would trust the public ones. */
@@ -137,7 +145,7 @@ async function textOf(file: string): Promise<string> {
 }
 
 /** One connection, from its first packet to its end. The token leaves only after the certificate has been verified. */
-function converse(address: string, { host, port, token, secureContext }: Target, link: Link): Promise<Ending> {
+function converse({ address, port }: Place, { host, token, secureContext }: Target, link: Link): Promise<Ending> {
   const { clock, documents, signal } = link;
   const servername = isIP(host) === 0 ? host : undefined;
   const socket = connect({ host: address, port, servername, secureContext, ALPNProtocols: [lineProtocol] });
@@ -148,7 +156,8 @@ function converse(address: string, { host, port, token, secureContext }: Target,
   let cancel = (): void => {};
 
   const end = (why: string, as = kind): void => {
-    resolve({ kind: as, why, lastedMs: acceptedMs === undefined ? 0 : clock.monotonicMs() - acceptedMs });
+    const lastedMs = acceptedMs === undefined ? 0 : clock.monotonicMs() - acceptedMs;
+    resolve({ kind: as, why, isVerified: kind !== 'unreached', lastedMs });
     socket.destroy();
   };
   const expect = (ms: number): void => {

@@ -7,6 +7,8 @@ export interface Ending {
   /** `unreached`: no replica listens there. `unknown`: the operator does not know the pod, perhaps not yet. */
   readonly kind: 'unreached' | 'unknown' | 'failed';
   readonly why: string;
+  /** The server proved that it is the operator. */
+  readonly isVerified?: boolean;
   /** How long the stream had been open. */
   readonly lastedMs?: number;
 }

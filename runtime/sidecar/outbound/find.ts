@@ -10,6 +10,9 @@ import { candidates, nameSettings } from './names.ts';
 /** Every address of a host; throws for a name that has none or cannot be looked up. */
 export type FindAddresses = (host: string) => Promise<readonly string[]>;
 
+/** The numbers that a named TCP port of a Service has; throws if it has none or cannot be looked up. */
+export type FindPorts = (host: string, portName: string) => Promise<readonly number[]>;
+
 const files = { hosts: '/etc/hosts', resolv: '/etc/resolv.conf' };
 const timing = { timeout: 2_000, tries: 2 };
 
@@ -25,22 +28,44 @@ export interface FinderOptions {
  * redirect callers' tokens. A slow lookup rejects with `ETIMEOUT`.
  */
 export async function openFinder(options: FinderOptions = {}): Promise<FindAddresses> {
-  const { paths = files, withinMs = 5_000 } = options;
+  const { hosts, search } = await openSearch(options);
+  return async (host) => hosts.get(host) ?? search(host, addressesOf);
+}
+
+/** Like `openFinder`, for SRV records. */
+export async function openPortFinder(options: FinderOptions = {}): Promise<FindPorts> {
+  const { search } = await openSearch(options);
+  return (host, portName) => search(host, (resolver, name) => portsOf(resolver, `_${portName}._tcp.${name}`));
+}
+
+type Query<T> = (resolver: Resolver, name: string) => Promise<readonly T[]>;
+
+async function openSearch({ paths = files, withinMs = 5_000 }: FinderOptions) {
   const [hosts, resolv] = await Promise.all([textOf(paths.hosts), textOf(paths.resolv)]);
   const settings = nameSettings(hosts, resolv);
   const resolver = new Resolver(timing);
   if (settings.servers.length > 0) resolver.setServers([...settings.servers]);
-  return async (host) => {
-    const written = settings.hosts.get(host);
-    if (written !== undefined) return written;
+
+  /** The records of the first candidate that has any. */
+  async function search<T>(host: string, query: Query<T>): Promise<readonly T[]> {
     const over = AbortSignal.timeout(withinMs);
     for (const name of candidates(host, settings)) {
-      const found = await untilAborted(addressesOf(resolver, name), over);
+      const found = await untilAborted(query(resolver, name), over);
       if (found === undefined) throw new CodedError(TIMEOUT, `${host} was not looked up within ${withinMs / 1000} s`);
       if (found.length > 0) return found;
     }
     throw new CodedError(NOTFOUND, `${host} has no address`);
-  };
+  }
+  return { hosts: settings.hosts, search };
+}
+
+async function portsOf(resolver: Resolver, name: string): Promise<readonly number[]> {
+  try {
+    return [...new Set((await resolver.resolveSrv(name)).map(({ port }) => port))];
+  } catch (error) {
+    if (isAbsent(error)) return [];
+    throw error;
+  }
 }
 
 async function addressesOf(resolver: Resolver, name: string): Promise<readonly string[]> {

@@ -11,6 +11,7 @@ import { operatorAccess, versionOf } from '../../../runtime/api/sidecar-stream.t
 import { member } from '../../../runtime/encoding/json.ts';
 import { lineOf } from '../../../runtime/encoding/line-stream.ts';
 import { portOf } from '../../../runtime/process/listen.ts';
+import { findFreePort } from '../../lab/ports.ts';
 import { auditBed, refused } from '../../runtime/sidecar/audit/bed.ts';
 import { eventually, metric } from '../../support/engine-bed.ts';
 import { misnamed, next, ours, startServer } from './stream-server.ts';
@@ -210,4 +211,38 @@ test('a port that is taken degrades health, and is opened once it is free', asyn
   await clock.advance(1_000);
   await sidecar('a').connected();
   assert.deepEqual([states, problem()], [['unavailable', 'opened'], '']);
+});
+
+/** The Service leads to a standby, where nothing listens. The headless Service names the replicas on these ports. */
+async function behindStandby(ports: readonly number[]) {
+  const asked: string[] = [];
+  const find = (host: string) => {
+    asked.push(host);
+    return Promise.resolve(['127.0.0.1']);
+  };
+  return { asked, port: await findFreePort(), finders: { find, findPorts: () => Promise.resolve(ports) } };
+}
+
+test('a Service that always picks the standby does not keep a pod from the holder', async (t) => {
+  const { sidecar, port } = await startServer(t);
+  const { asked, ...options } = await behindStandby([await findFreePort(), port]);
+  await sidecar('a', ours.ca, options).connected();
+  assert.ok(asked.includes('rossoctl-webhook-replicas.rossoctl-system.svc'));
+});
+
+test('a replica’s address that is now a stranger’s gets no token, and the pod goes on to the holder', async (t) => {
+  const [holder, stranger] = [await startServer(t), await startServer(t)];
+  stranger.certificate.current = misnamed.leaf;
+  const options = await behindStandby([stranger.port, holder.port]);
+  await Promise.all([...'abcdefgh'].map((name) => holder.sidecar(name, ours.ca, options).connected()));
+  await holder.sidecar('i', ours.ca, await behindStandby([stranger.port])).untilProblem(/certificate/);
+  assert.deepEqual(stranger.reviews.tokens, []);
+});
+
+test('without the headless Service, or with stale addresses in it, the pod uses the Service', async (t) => {
+  const { sidecar } = await startServer(t);
+  const find = (host: string) =>
+    host.includes('-replicas.') ? Promise.reject(new Error('no address')) : Promise.resolve(['127.0.0.1']);
+  await sidecar('a', ours.ca, { finders: { find } }).connected();
+  await sidecar('b', ours.ca, { finders: (await behindStandby([await findFreePort()])).finders }).connected();
 });
