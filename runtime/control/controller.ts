@@ -62,10 +62,11 @@ function start(options: ControlOptions, context: TaskContext, onPropagated: (top
   const ends = [
     ...subscribeAll(context, { watches, followers, mark: marks.mark, onSource }),
     ...Object.values(options.files).map((file) => file.subscribe(() => marks.mark(followers.in()))),
+    options.issuerKeys?.subscribe(() => marks.mark(followers.in())),
     options.serve({ accept: followers.accept, opened: ledger.open, unavailable: ledger.close }),
   ];
   return (): void => {
-    for (const end of ends) end();
+    for (const end of ends) end?.();
     marks.stop();
     followers.in().forEach(followers.forget);
     ledger.close();

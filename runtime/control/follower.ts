@@ -6,6 +6,7 @@ import type { Observed } from './observe.ts';
 
 export interface Follower extends StreamPod {
   readonly level: number;
+  readonly takesKeys?: boolean | undefined;
   stream: Stream | undefined;
   observed: Observed;
   /** For each topic that a change has not reached yet: the monotonic time at which the change was seen. */

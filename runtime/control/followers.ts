@@ -92,10 +92,10 @@ export function createFollowers(options: FollowersOptions): Followers {
     accept: (pod, said) => {
       const hello = readHello(said);
       if (hello === undefined) return { cause: 'hello', sentence: 'the hello lacks release, level or versions' };
-      const { level } = hello;
-      const observed = observe({ ...pod, level });
+      const { level, takesKeys } = hello;
+      const observed = observe({ ...pod, level, takesKeys });
       if ('why' in observed) return { cause: 'pod', sentence: observed.why };
-      return (stream: Stream) => begin({ ...pod, level, stream, observed, changedMs: {} }, hello);
+      return (stream: Stream) => begin({ ...pod, level, takesKeys, stream, observed, changedMs: {} }, hello);
     },
     refresh: (follower, sinceMs) => {
       if (byUid.get(follower.uid) !== follower) return;

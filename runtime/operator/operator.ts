@@ -34,6 +34,7 @@ import { fleetSites, replicaAddress } from './fleet.ts';
 import { watchInstallation } from './install/installation.ts';
 import { reportOpenShift } from './install/openshift.ts';
 import { releaseIfUninstalling } from './install/removal.ts';
+import { keepIssuerKeys } from './issuer-keys.ts';
 import { upgradeObstacle } from './last-good.ts';
 import { pruningClient } from './pruning-client.ts';
 import { watchServerVersion } from './server-version.ts';
@@ -116,7 +117,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   for (const watch of [...needed, ...kept]) cache.start(watch);
   health.ready('webhook-cache', () => unsynced(cache, [...needed, ...kept.filter((watch) => !cache.isRefused(watch))]));
   health.ready('lease', () => (hasLed ? undefined : leaseProblem(manager)));
-  health.degraded('lease', () => (hasLed ? manager.health().lease.problem : undefined));
+  health.degraded('lease-renewal', () => (hasLed ? manager.health().lease.problem : undefined));
   const lastGood = { layers, watches, operatorNamespace: settings.namespace };
   health.ready('upgrade', () =>
     hasLed || manager.health().lease.isHeld ? undefined : upgradeObstacle(lastGood, cache),
@@ -134,7 +135,15 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
       : await serveStatus({ port: settings.healthPort, health, metrics });
   const keeper = keepCertificate({ settings, client, cache, health, metrics, log });
   const { sums, hear: onReport } = createReports({ ...shared, cache, keepsRefusals: settings.fleet });
-  addStreams(manager, { ...shared, certificate: keeper.certificate, client: clients.prompt, health, onReport });
+  const issuerKeys = settings.streamPort === 'off' ? undefined : keepIssuerKeys({ ...shared, cache });
+  addStreams(manager, {
+    ...shared,
+    issuerKeys,
+    certificate: keeper.certificate,
+    client: clients.prompt,
+    health,
+    onReport,
+  });
   const started = manager.start();
   const admitting = { reader: cache, live, layers, quarantine: watches.quarantine };
   const validating = { live, operatorNamespace: settings.namespace };
@@ -181,6 +190,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
       await releaseIfUninstalling({ manager, client: clients.prompt, settings, log });
       keeper.stop();
       version.stop();
+      issuerKeys?.stop();
       for (const file of Object.values(files)) file.stop();
       await Promise.all([server.close({ lingerMs: settings.drainSeconds * 1000 }), manager.stop()]);
       await Promise.all([status.close(), metricsServer === status ? undefined : metricsServer.close()]);

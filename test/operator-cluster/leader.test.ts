@@ -145,7 +145,7 @@ describe('one operator process writes', () => {
     const admit = async () => assert.ok((await dryRunPod(client, namespace, 'w1')).spec.containers.length > 0);
     while (losses(only).length === 0) await Promise.all([admit(), sleep(200)]);
     await untilStandby(only);
-    assert.match(await only.problem('lease'), /500/);
+    assert.match(await only.problem('lease-renewal'), /500/);
 
     const waiting = await enrolThree();
     const tries = () => api.requests.filter(({ url }) => url.includes('/leases')).length;

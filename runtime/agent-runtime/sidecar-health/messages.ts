@@ -43,6 +43,7 @@ const rows: readonly Row[] = [
   { type: 'TokensReady', reason: 'OAuthClientRefused', check: 'client-authentication', pattern: /./, step: '' },
   { type: 'TokensReady', reason: 'OAuthClientMissing', check: 'oauth-client', pattern: /\bSecret\b/, step: '' },
   { type: 'TokensReady', reason: 'OAuthClientMissing', check: 'oauth-client', pattern: /./, step: secret },
+  { type: 'TokensReady', reason: 'TokenRefused', check: 'token-requests', pattern: /./, step: '' },
 ];
 
 function identity(pattern: RegExp, step: string): Row<'SpiffeReady'> {

@@ -190,7 +190,8 @@ function converse({ address, port }: Place, { host, token, secureContext }: Targ
     kind = 'failed';
     // The wait for the handshake may have used up most of the time, and the token is still to be reviewed.
     expect(heartbeat.client.silenceMs);
-    write(lineOf({ hello: { token, release, level: sidecarLevel, has: documents.versions() } }));
+    const { takesKeys } = documents;
+    write(lineOf({ hello: { token, release, level: sidecarLevel, has: documents.versions(), takesKeys } }));
   });
   socket.on('data', (piece: Buffer) => {
     expect(heartbeat.client.silenceMs);
