@@ -129,6 +129,8 @@ describe('leader election', () => {
       assert.deepEqual(writesOf('two-lease'), []);
 
       const written = writesOf('one').length;
+      // Otherwise it would take the lease again, which still names it.
+      proxy.rule(({ userAgent }) => (userAgent === 'one-lease' ? { status: 500 } : undefined));
       end();
       two.time.skipMs = durationMs + 1;
       await two.untilWriting();
