@@ -50,12 +50,12 @@ export interface Shared {
 /** Returns what makes the controllers of one term of the Lease. Their gauges read their memory, so those are replaced with them. */
 export function controllersOfTerms(shared: Shared): () => readonly Controller[] {
   const gauges = new Set<string>();
-  const registry = shared.metrics;
+  const makeGauge = shared.metrics.gauge.bind(shared.metrics);
   const metrics: Metrics = {
-    ...registry,
+    ...shared.metrics,
     gauge: (spec) => {
       gauges.add(spec.name);
-      return registry.gauge(spec);
+      return makeGauge(spec);
     },
   };
   return () => {

@@ -145,7 +145,7 @@ describe('the stream between sidecars and the operator', () => {
     const untilTokens = (reason: string) =>
       eventually(async () => {
         const { status } = await client.get(kinds.agentRuntime, { namespace: 'one', name: 'agent' });
-        assert.equal(conditionOf(status?.conditions, 'TokensReady')?.reason, reason);
+        assert.equal(conditionOf(status, 'TokensReady')?.reason, reason);
       });
     await untilTokens('TokensChecked');
     degraded = [{ name: 'client-authentication', ok: false, reason: 'the client is refused' }];

@@ -26,7 +26,7 @@ import type { Check, HealthReport } from '../../runtime/process/health.ts';
 import { portOf } from '../../runtime/process/listen.ts';
 import { createMetrics } from '../../runtime/process/metrics.ts';
 import { followOperator } from '../../runtime/sidecar/live/client.ts';
-import type { Finders } from '../../runtime/sidecar/live/replicas.ts';
+import type { Finders } from '../../runtime/sidecar/live/find.ts';
 import type { Reports } from '../../runtime/sidecar/live/reports.ts';
 import type { TopicHandler } from '../../runtime/sidecar/live/topic.ts';
 import { findFreePort } from '../lab/ports.ts';

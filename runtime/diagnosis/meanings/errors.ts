@@ -10,7 +10,7 @@ export const errorMeanings: Meanings<string> = {
     'The API server did not answer, or broke off. The operator tries again; whether a write happened is found out by the next look.',
   NOT_SYNCED: 'A watch has not completed its first list. `/readyz?verbose` names it and what stands in the way.',
   LOST_LEASE:
-    'The Lease is held by another replica, or could not be renewed. The process ends before it writes anything more, and is restarted.',
+    'The Lease is held by another replica, or could not be renewed. The replica stops its controllers before it writes anything more. It keeps serving the webhooks, and competes for the Lease again.',
   KUBECONFIG_INVALID:
     'The kubeconfig or the files of the ServiceAccount cannot be used; the message names file and field.',
   BODY_EXCEEDS:

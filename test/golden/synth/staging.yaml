@@ -1815,7 +1815,7 @@ spec:
             limits:
               memory: 512Mi
             requests:
-              cpu: 50m
+              cpu: 200m
               memory: 128Mi
           securityContext:
             allowPrivilegeEscalation: false
@@ -1891,6 +1891,27 @@ spec:
       port: 443
       protocol: TCP
       targetPort: webhook
+  selector:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/name: rossoctl-operator
+---
+apiVersion: v1
+kind: Service
+metadata:
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/name: rossoctl-operator
+    app.kubernetes.io/part-of: rossoctl
+  name: rossoctl-webhook-replicas
+  namespace: rossoctl-system
+spec:
+  clusterIP: None
+  ports:
+    - name: tls-stream
+      port: 9444
+      protocol: TCP
+      targetPort: 9444
+  publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/component: operator
     app.kubernetes.io/name: rossoctl-operator
