@@ -1,5 +1,6 @@
 /** Reduces a sidecar's `/readyz?verbose` response to what the conditions need. */
 
+import { captureChecks } from '../../api/capture-checks.ts';
 import { type FailedCheck, readFailedChecks } from '../../api/sidecar-health.ts';
 import { isObject } from '../../encoding/json.ts';
 import { type Json, parseStrictJson } from '../../encoding/strict-json.ts';
@@ -15,6 +16,8 @@ export interface SidecarReport {
   readonly loopback?: readonly number[];
   /** The sidecar mounts the credentials Secret and tries `client-secret-next.txt` too. */
   readonly readsNextSecret?: true;
+  /** Its capture rules have a self-test, which those of earlier releases lack. */
+  readonly watchesCapture?: true;
 }
 
 const maxPorts = 64;
@@ -29,7 +32,14 @@ export function readReport(body: Uint8Array): SidecarReport | undefined {
   const [listening, loopback = []] = [portsOf(report['listening']), portsOf(report['loopback'])];
   const found: SidecarReport =
     report['readsNextSecret'] === true ? { failedChecks, readsNextSecret: true } : { failedChecks };
-  return { ...found, ...(listening && { listening }), ...(loopback.length > 0 && { loopback }) };
+  const checks: readonly Json[] = Array.isArray(report['checks']) ? report['checks'] : [];
+  const watchesCapture = checks.some((line) => isObject(line) && line['name'] === captureChecks.rules);
+  return {
+    ...found,
+    ...(watchesCapture && { watchesCapture }),
+    ...(listening && { listening }),
+    ...(loopback.length > 0 && { loopback }),
+  };
 }
 
 function portsOf(list: Json | undefined): readonly number[] | undefined {
