@@ -1,6 +1,7 @@
 /** The AgentCard controller: cards in, their documents, verdicts and labels out. Wiring only. */
 
 import type { AgentCard, AgentCardStatus, BindingScope } from '../api/agent-card.ts';
+import { agentCardReasons } from '../api/conditions.ts';
 import { fieldManagers, finalizer, install } from '../api/names.ts';
 import type { ConfigWatches, LayerReader } from '../config/read.ts';
 import type { Controller, KubeObject, Live, Metrics, Source, Watch } from '../engine/types.ts';
@@ -13,6 +14,7 @@ import { agentRuntimes } from '../workload/watches.ts';
 import { createCardStore } from './card-store.ts';
 import { decide, release } from './decide.ts';
 import { createFetchTracker } from './fetching/fetch-status.ts';
+import { ours } from './foreign-status.ts';
 import { verifiedPods } from './labelled-pods.ts';
 import { countCards, watchBundle, withMetrics } from './metrics.ts';
 import { type Observing, observe } from './observe.ts';
@@ -46,6 +48,8 @@ export interface AgentCardOptions {
   readonly operatorNamespace?: string;
   /** Receives each verdict, for the network policy controller. */
   readonly verdicts?: CardVerdicts | undefined;
+  /** False if no network policy controller runs, so that its condition would never be updated or removed. */
+  readonly enforcesPolicies?: boolean;
   /** The wall clock. Default: the machine's. */
   readonly now?: () => Date;
   /** Milliseconds of a clock that never goes back. Default: the process's own. */
@@ -85,6 +89,7 @@ export function createAgentCardController(options: AgentCardOptions): Controller
     name: 'agentcard',
     fieldManager: fieldManagers.agentCard,
     primary: agentCards,
+    conditionTypes: options.enforcesPolicies === false ? Object.keys(agentCardReasons) : ours,
     optional: [
       ...workloadRows.map((row) => row.watch),
       ...(trustBundle === undefined ? [] : ([trustBundle, observing.quarantine] as Watch[])),

@@ -1,6 +1,7 @@
 /** The enrolment controller: AgentRuntimes in, labelled workloads and status out. Wiring only. */
 
 import type { AgentRuntime, AgentRuntimeStatus } from '../api/agent-runtime.ts';
+import { agentRuntimeReasons, clientConditionTypes } from '../api/conditions.ts';
 import { fieldManagers, finalizer } from '../api/names.ts';
 import type { ConfigWatches } from '../config/read.ts';
 import type { Controller, Live, Metrics, Watch } from '../engine/types.ts';
@@ -11,6 +12,7 @@ import { fileSources } from '../workload/trigger.ts';
 import { agentRuntimes, services } from '../workload/watches.ts';
 import { decide, release } from './decide.ts';
 import { createDryRuns } from './dry-run/dry-runs.ts';
+import { createRestartChecks } from './dry-run/restart-check.ts';
 import { createFieldConflicts } from './field-conflicts.ts';
 import { createFleetMeter } from './metrics.ts';
 import { type Observing, observe } from './observe.ts';
@@ -56,6 +58,7 @@ export function createAgentRuntimeController(
     collect: (gauge) => gauge.set({}, rollouts.waiting),
   });
   const meter = createFleetMeter(options);
+  const withRestartCheck = createRestartChecks(options.clock);
   const tracker: Tracker = {
     rollouts,
     quarantines: createProgressTracker(ledger, () => options.clock.now().getTime()),
@@ -73,6 +76,9 @@ export function createAgentRuntimeController(
     name: 'agentruntime',
     fieldManager: fieldManagers.agentRuntime,
     primary: agentRuntimes,
+    conditionTypes: Object.keys(agentRuntimeReasons).filter(
+      (type) => !clientConditionTypes.some((other) => other === type),
+    ),
     optional: [...workloadRows.map((row) => row.watch), options.watches.quarantine as Watch],
     hints: [agentCards as Watch, services as Watch, ...injector],
     triggers: [...triggers(options.watches), endedPods(sidecars), ...injector.map(newOperatorCa)],
@@ -89,7 +95,7 @@ export function createAgentRuntimeController(
     observe: async (runtime, context) => {
       const tracked = await track(observe(runtime, context.reader, options), context, tracker);
       meter.reconciled(tracked.observed);
-      return tracked;
+      return withRestartCheck(tracked, context);
     },
     decide: ({ observed, step }, now) => decide(observed, step, now),
     release: ({ observed }) => release(observed),

@@ -79,6 +79,10 @@ export function isBadRequest(error: unknown): boolean {
   return error instanceof ApiError && error.status === 400;
 }
 
+export function isInvalid(error: unknown): boolean {
+  return error instanceof ApiError && error.status === 422;
+}
+
 export function isConflict(error: unknown): boolean {
   return error instanceof ApiError && error.status === 409;
 }

@@ -272,6 +272,8 @@ export interface Controller<T extends KubeObject = KubeObject, O = unknown, S = 
   /** Field manager of everything it applies. */
   readonly fieldManager: string;
   readonly primary: Watch<T>;
+  /** The conditions that only this controller reports. One that a plan's status lacks is removed, whoever wrote it. */
+  readonly conditionTypes?: readonly string[];
   /** Watches that must be synced before the first reconcile, besides `primary` and the triggers'. */
   readonly reads?: readonly Watch[];
   /** Watches that the controller runs without while the API server refuses them. Reading one then throws. */

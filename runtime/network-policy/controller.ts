@@ -53,6 +53,7 @@ export function createNetworkPolicyController(
     name: 'networkpolicy',
     fieldManager: fieldManagers.networkPolicy,
     primary: agentCards,
+    conditionTypes: [conditionType],
     reads: [namespaces],
     optional: workloadRows.map((row) => row.watch),
     triggers: [ownPolicies.trigger, ...triggers(watches)],

@@ -162,6 +162,7 @@ function agentCards({ settings, clock, ...shared }: Shared, verdicts: CardVerdic
     },
     operatorNamespace: settings.namespace,
     verdicts,
+    enforcesPolicies: settings.enforceNetworkPolicies,
     now: () => clock.now(),
     monotonicMs: () => clock.monotonicMs(),
   });

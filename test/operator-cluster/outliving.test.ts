@@ -1,7 +1,9 @@
-/** Pods that outlive an agent's Deployment, with the whole operator: closed while policies are enforced, and in nobody's way when they no longer are. */
+/** The whole operator with and without enforcement: pods that outlive their Deployment, and conditions that outlive their cause. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { AgentRuntime } from '../../runtime/api/agent-runtime.ts';
+import { agentCardReasons, agentRuntimeReasons } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { NetworkPolicy } from '../../runtime/api/kubernetes.ts';
 import { eventually } from '../support/engine-bed.ts';
@@ -49,7 +51,60 @@ test('they are closed while policies are enforced; a card of an operator that en
   assert.deepEqual(policy?.spec?.podSelector, { matchLabels: { app: 'weather' } });
   const owners = policy.metadata.ownerReferences ?? [];
   assert.deepEqual([...new Set(owners.map(({ kind }) => kind))], ['Pod']);
+  await agent('team3');
   await operator.stop();
   await bed.startWorking('without', { flags: { ...verifyingFlags, 'enforce-network-policies': 'false' } });
   assert.deepEqual(await deleteDeployment('team2'), []);
+});
+
+const runtime = { kind: kinds.agentRuntime, namespace: 'team3', name: 'weather' };
+const itsCard = { kind: kinds.agentCard, namespace: 'team3', name: card };
+const conditionsOf = async ({ kind, ...key }: typeof runtime | typeof itsCard) =>
+  (await client.get<AgentRuntime>(kind as never, key)).status?.conditions ?? [];
+const typesOf = async (ref: typeof runtime | typeof itsCard) => (await conditionsOf(ref)).map(({ type }) => type);
+
+test('once enforcement is off, the network conditions go', async () => {
+  await eventually(async () => {
+    assert.equal((await typesOf(itsCard)).includes('NetworkPolicyReady'), false);
+    assert.equal((await typesOf(runtime)).includes('NetworkOpen'), false);
+  });
+});
+
+const everyCondition = [
+  [runtime, agentRuntimeReasons],
+  [itsCard, agentCardReasons],
+] as const;
+for (const [ref, reasons] of everyCondition) {
+  test(`every condition that a restore brings to an ${ref.kind.kind} is judged anew or removed; those of others stay`, async () => {
+    const before = await typesOf(ref);
+    const conditions = [...Object.keys(reasons), 'OfOthers'].map((type) => ({
+      type,
+      status: 'False',
+      reason: 'Restored',
+      message: 'From a backup.',
+      lastTransitionTime: '2026-01-01T00:00:00Z',
+    }));
+    await client.mergePatch(ref, { status: { conditions } }, { subresource: 'status' });
+    await client.mergePatch(ref, { metadata: { labels: { restored: 'true' } } });
+    await eventually(async () => {
+      const now = await conditionsOf(ref);
+      const restored = now.filter(({ reason }) => reason === 'Restored').map(({ type }) => type);
+      assert.deepEqual(restored, ['OfOthers']);
+      assert.deepEqual(
+        now.map(({ type }) => type).filter((type) => !before.includes(type)),
+        ['OfOthers'],
+      );
+    });
+  });
+}
+
+test('a restored condition that the operator has rewritten still goes with its cause', async () => {
+  const stale = { status: 'False', reason: 'Restored', message: '', lastTransitionTime: '2026-01-01T00:00:00Z' };
+  const conditions = [...(await conditionsOf(runtime)), { type: 'TrafficCaptured', ...stale }];
+  await client.mergePatch(runtime, { status: { conditions } }, { subresource: 'status' });
+  const reason = async () => (await conditionsOf(runtime)).find(({ type }) => type === 'TrafficCaptured')?.reason;
+  await client.mergePatch(runtime, { spec: { authBridgeMode: 'proxy-sidecar' } });
+  await eventually(async () => assert.equal(await reason(), 'ExplicitProxy'));
+  await client.mergePatch(runtime, { spec: { authBridgeMode: null } });
+  await eventually(async () => assert.equal(await reason(), undefined));
 });

@@ -147,4 +147,26 @@ describe('settings and pods', () => {
     });
     await eventually(async () => assert.doesNotMatch(await screen('plain'), /PodsOutdated/));
   });
+
+  test('no restart is advised while admission would refuse the new pods', async () => {
+    const key = { namespace, name: 'own' };
+    const limits = [{ type: 'Container', max: { memory: '100Mi' } }];
+    const range = { apiVersion: 'v1', kind: 'LimitRange', metadata: { namespace, name: 'small' }, spec: { limits } };
+    await client.create(kindOf(range), range);
+    let edits = 0;
+    // The API server may learn of the range late. Each edit repeats the dry run.
+    await eventually(async () => {
+      const { status } = await client.get(kinds.agentRuntime, key);
+      edits += 1;
+      await client.mergePatch(
+        { kind: kinds.agentRuntime, ...key },
+        { spec: { authBridgeMode: 'proxy-sidecar', skills: [`s${edits}`] } },
+      );
+      const { message = '' } = status?.conditions?.find(({ type }) => type === 'PodsInjected') ?? {};
+      assert.match(
+        message,
+        /New pods would be refused: .*maximum memory usage.*LimitRange.* Do not restart them yet\.$/,
+      );
+    });
+  });
 });

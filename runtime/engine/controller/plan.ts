@@ -5,10 +5,11 @@ import { kubeTime, unchangedSince } from '../../encoding/time.ts';
 import type { Cache, Peeked } from '../cache/cache.ts';
 import { keyOf } from '../cache/store.ts';
 import type { CallOptions, Client } from '../client/client.ts';
-import { isAlreadyExists, isNotFound, isOtherUid, isRefusedAs } from '../errors.ts';
+import { isAlreadyExists, isInvalid, isNotFound, isOtherUid, isRefusedAs } from '../errors.ts';
 import type { Fragment, Kind, KubeObject, MergePatch, ObjectRef, Plan } from '../types.ts';
 import type { EventRecorder } from './events.ts';
 import type { Written } from './expectations.ts';
+import { leftoverRemoval } from './leftover-conditions.ts';
 import type { ShareApply } from './shared-applies.ts';
 import { contains, covers, isPatched } from './subset.ts';
 
@@ -17,6 +18,7 @@ export interface PlanScope {
   readonly fieldManager: string;
   /** The controller, for its events. */
   readonly controller: string;
+  readonly conditionTypes?: readonly string[] | undefined;
   /** The primary object's kind and the object as it was observed. */
   readonly primary: { readonly kind: Kind; readonly object: KubeObject };
   /** During a release, a target that was deleted or recreated counts as done. Otherwise the reconcile fails and is retried. */
@@ -111,20 +113,40 @@ async function removeObject(target: ObjectRef, scope: PlanScope): Promise<void> 
 
 async function writeStatus(desired: unknown, scope: PlanScope): Promise<void> {
   const { kind, object } = scope.primary;
-  const { apiVersion, metadata } = object;
-  const { name, namespace, uid } = metadata;
   const live = scope.cache.peek(kind, keyOf(object));
-  const isSame = live?.object.metadata.uid === uid;
-  const current = member(isSame ? live?.object : object, 'status');
+  const isSame = live?.object.metadata.uid === object.metadata.uid;
+  const stored = live !== undefined && isSame ? live.object : object;
+  const current = member(stored, 'status');
   const status = settledStatus(current, desired, scope.now);
-  if (isEqualJson(current, status) || (isSame && isStatusWritten(live, status, scope))) return;
+  const isWritten = isEqualJson(current, status) || (isSame && isStatusWritten(live, status, scope));
   try {
-    const body = { apiVersion, kind: kind.kind, metadata: { name, namespace, uid }, status };
-    const options = { ...callOf(scope), fieldManager: scope.fieldManager, subresource: 'status' } as const;
-    recordWrite(scope, kind, await scope.client.apply({ kind, body }, options));
+    await removeLeftovers(isWritten ? stored : await applyStatus(status, scope), status, scope);
   } catch (error) {
-    if (!isGone(error)) throw error;
+    if (isGone(error)) return;
+    // The apply is invalid if it would remove only our fields of a condition whose other fields belong to another client.
+    if (!isInvalid(error) || !(await removeLeftovers(stored, status, scope))) throw error;
+    await applyStatus(status, scope);
   }
+}
+
+async function applyStatus(status: unknown, scope: PlanScope): Promise<KubeObject> {
+  const { kind, object } = scope.primary;
+  const { name, namespace, uid } = object.metadata;
+  const body = { apiVersion: object.apiVersion, kind: kind.kind, metadata: { name, namespace, uid }, status };
+  const options = { ...callOf(scope), fieldManager: scope.fieldManager, subresource: 'status' } as const;
+  const written = await scope.client.apply({ kind, body }, options);
+  recordWrite(scope, kind, written);
+  return written;
+}
+
+/** False if there were none. */
+async function removeLeftovers(stored: KubeObject, status: unknown, scope: PlanScope): Promise<boolean> {
+  const body = leftoverRemoval(stored, status, scope.conditionTypes ?? []);
+  if (body === undefined) return false;
+  const { kind } = scope.primary;
+  const options = { ...callOf(scope), subresource: 'status' } as const;
+  recordWrite(scope, kind, await scope.client.mergePatch({ kind, ...keyOf(stored) }, body, options));
+  return true;
 }
 
 /** Others may write status fields of their own beside ours. */

@@ -112,6 +112,7 @@ function planScope(object: KubeObject, scope: ReconcileScope, how: Pick<PlanScop
     guard: deps.guard,
     fieldManager: controller.fieldManager,
     controller: controller.name,
+    conditionTypes: controller.conditionTypes,
     primary: { kind: controller.primary.kind, object },
     signal,
     onWritten: (write) => expectations.wrote(key, write),
