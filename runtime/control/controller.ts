@@ -1,13 +1,14 @@
 /** Tells running sidecars their settings and their quarantine, on the holder of the Lease. Wiring only. */
 
 import type { Clock, LeaderTask, Live, Metrics, ServeStreams, TaskContext, Watch } from '../engine/types.ts';
+import { workloadRows } from '../workload/kinds.ts';
 import type { Ledger } from '../workload/sidecars/ledger.ts';
 import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../workload/watches.ts';
 import { createFanOut } from './fan-out.ts';
 import type { Follower } from './follower.ts';
 import { createFollowers, type FollowersOptions } from './followers.ts';
 import { createMarks } from './marks.ts';
-import { jobs, type Observing, observe } from './observe.ts';
+import { type Observing, observe } from './observe.ts';
 import { subscribeAll } from './triggers.ts';
 
 export interface ControlOptions extends Observing, Pick<FollowersOptions, 'onReport'> {
@@ -22,7 +23,7 @@ export interface ControlOptions extends Observing, Pick<FollowersOptions, 'onRep
 /** The port opens only when the cache holds all that an earlier holder can have sent, so no pod goes back to an older version. */
 export function createControl(options: ControlOptions): LeaderTask {
   const { platform, gates, defaults, quarantine } = options.watches;
-  const optional = [quarantine as Watch, ...jobs];
+  const optional = [quarantine as Watch, ...workloadRows.map(({ watch }) => watch)];
   const reads = [enrolledPods, enrolledReplicaSets, platform, gates, defaults, ...optional] as readonly Watch[];
   const propagation = options.metrics.histogram<'topic'>({
     name: 'rossoctl_propagation_seconds',

@@ -6,6 +6,7 @@ import { type Hello, type Topic, topics } from '../api/sidecar-stream.ts';
 import type { Clock, Stream, StreamHandler, StreamListener, StreamPod } from '../engine/types.ts';
 import type { Ledger } from '../workload/sidecars/ledger.ts';
 import { keyOf } from '../workload/trigger.ts';
+import { type AccessFirst, createAccessFirst } from './access-first.ts';
 import type { FanOut } from './fan-out.ts';
 import type { Follower } from './follower.ts';
 import type { Observed, observe } from './observe.ts';
@@ -59,9 +60,10 @@ export function createFollowers(options: FollowersOptions): Followers {
     byUid.set(uid, follower);
     byNamespace.set(namespace, (byNamespace.get(namespace) ?? new Set()).add(follower));
     ledger.connect({ namespace, name, uid }, hello, runtimeOf(observed), versionsOf(observed));
+    const accessFirst = createAccessFirst(follower, ledger);
     fanOut.offer(follower);
     return {
-      message: (message) => hear(follower, message),
+      message: (message) => hear(follower, message, accessFirst),
       closed: () => {
         if (follower.stream === undefined) return;
         follower.stream = undefined;
@@ -71,13 +73,13 @@ export function createFollowers(options: FollowersOptions): Followers {
     };
   }
 
-  function hear(follower: Follower, message: unknown): void {
+  function hear(follower: Follower, message: unknown, accessFirst: AccessFirst): void {
     if (follower.stream === undefined) return;
     const failedChecks = readHealth(message);
     if (failedChecks !== undefined) return ledger.noteHealth(follower.uid, failedChecks);
     const answer = readAnswer(message);
     if (answer === undefined) return onReport?.(follower, follower.observed.runtime, message);
-    fanOut.answered(follower, answer);
+    accessFirst.hear(answer, (heard) => fanOut.answered(follower, heard));
     const { topic } = answer;
     const changedMs = follower.changedMs[topic];
     if (changedMs === undefined || ledger.of(follower.uid)?.topics[topic]?.state !== 'in-force') return;

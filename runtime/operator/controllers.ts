@@ -7,6 +7,7 @@ import { createAgentCardSyncControllers } from '../agent-card-sync/controller.ts
 import { createAgentRuntimeController } from '../agent-runtime/controller.ts';
 import { createGatedPodsController } from '../agent-runtime/gated-pods/controller.ts';
 import { createStrayControllers } from '../agent-runtime/orphaned-enrolment.ts';
+import { createQuarantineRecordsController } from '../agent-runtime/quarantine/controller.ts';
 import { createSidecarFetcher } from '../agent-runtime/sidecar-health/fetch.ts';
 import { createSidecars, type Sidecars } from '../agent-runtime/sidecar-health/poller.ts';
 import { managesSpireOperands } from '../api/spire-operands.ts';
@@ -93,6 +94,7 @@ export function createControllers(shared: Shared): readonly Controller[] {
     createLastGoodController({ ...shared, operatorNamespace: settings.namespace }),
     createCarriedResourcesController(settings.namespace, shared.clock) as Controller,
     ...createStrayControllers(shared.watches.quarantine),
+    createQuarantineRecordsController(shared.watches.quarantine, shared.watches.ownNamespace),
     agentCardController(shared, verdicts),
     createVerifiedLabelController() as Controller,
     ...createAgentCardSyncControllers(),
