@@ -16,7 +16,7 @@ import { serviceReady } from './conditions/service-ready.ts';
 import { skillsResolved } from './conditions/skills-resolved.ts';
 import { spiffeReady } from './conditions/spiffe-ready.ts';
 import { tokensReady } from './conditions/tokens-ready.ts';
-import { trafficCaptured } from './conditions/traffic-captured.ts';
+import { captureTrouble, trafficCaptured } from './conditions/traffic-captured.ts';
 import type { RestartChecked } from './dry-run/restart-check.ts';
 import { injectionOff } from './injection-off.ts';
 import type { Observed, PodFacts } from './observed.ts';
@@ -127,7 +127,8 @@ function configuredPart(observed: Observed, { workload, effective, off, before }
   const service = isServed ? serviceReady({ workload, pods: injected, sameNameService, previous }) : undefined;
   const bypassed = capture?.reason === 'ExplicitProxy' ? proxyBypassed(workload, services, effective) : undefined;
   const missing = proxyMissing(observed, workload, effective);
-  const conditions = [id.condition, id.strict, tokens, capture, missing, service ?? bypassed].filter(
+  const captured = capture ?? captureTrouble(observed, workload);
+  const conditions = [id.condition, id.strict, tokens, captured, missing, service ?? bypassed].filter(
     (condition) => condition !== undefined,
   );
   if (!effective.gates.skillDiscovery) return { conditions, status: { identity: id.identity } };

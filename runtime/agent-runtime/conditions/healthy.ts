@@ -30,6 +30,7 @@ const byReason: Readonly<Record<string, Severity | 'none'>> = {
   OtherPortClosed: 'warning',
   InjectionOff: 'warning',
   ProxyOff: 'warning',
+  OlderCapture: 'warning',
   LabelsMissing: 'warning',
   SharedIdentity: 'warning',
   IssuerDiffers: 'warning',
