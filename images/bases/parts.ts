@@ -69,11 +69,22 @@ function envoyPart(image: PulledImage, below?: Provided): Part {
   return withLibraries(image, libraries, { entries, components: [component] });
 }
 
-/** The extensions that the rules in `runtime/sidecar/capture/rules.ts` use. A test compares the two. */
+/** The extensions that the rules in `runtime/sidecar/capture/` use. A test compares the two. */
 export const neededExtensions = [
-  ...['standard', 'tcp', 'udp', 'mark', 'owner', 'conntrack', 'MARK', 'DNAT', 'REDIRECT'].map(
-    (name) => `libxt_${name}.so`,
-  ),
+  ...[
+    'standard',
+    'tcp',
+    'udp',
+    'mark',
+    'owner',
+    'conntrack',
+    'connmark',
+    'recent',
+    'MARK',
+    'CONNMARK',
+    'DNAT',
+    'REDIRECT',
+  ].map((name) => `libxt_${name}.so`),
   'libipt_REJECT.so',
   'libip6t_REJECT.so',
 ];

@@ -144,7 +144,7 @@ test('a library is attributed to its Debian package', () => {
 });
 
 test('every match and target of the capture rules has its extension among the needed ones', () => {
-  const rules = source('runtime/sidecar/capture/rules.ts');
+  const rules = ['rules', 'guards', 'matches'].map((name) => source(`runtime/sidecar/capture/${name}.ts`)).join('');
   const used = [...rules.matchAll(/-m (\w+)|[`']([A-Z]+) --/g)].map(([, match, target]) => match ?? target);
   assert.ok(used.includes('owner') && used.includes('REDIRECT'));
   assert.deepEqual(
