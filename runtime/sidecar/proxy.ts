@@ -11,6 +11,7 @@ import type { StatusServerOptions } from '../process/status-server.ts';
 import type { Log } from '../process/types.ts';
 import { accessLines } from './audit/access-lines.ts';
 import { createAudit } from './audit/audit.ts';
+import { watchCapture } from './capture/keeper.ts';
 import type { Environment } from './environment.ts';
 import { adminClient } from './envoy/admin/client.ts';
 import { serveAdmin } from './envoy/admin/server.ts';
@@ -102,6 +103,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   health.degraded('saved-state', saved.problem);
   if (identity !== undefined) checkIdentity(health, identity, state);
   checkServing({ health, state, traffic, identity });
+  await watchCapture(settings, parts, ending.signal);
   const following = settings.operator && followOperator({ ...parts, ...settings.operator, handlers, reports });
   status.begun();
   return {
