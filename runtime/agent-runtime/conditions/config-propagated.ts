@@ -23,6 +23,8 @@ export interface PropagationInput {
   /** As the status reports it. It stands still during a rollout. */
   readonly configuredPods: number;
   readonly isRolling: boolean;
+  /** Why pods must not be restarted now. It takes the place of the advice to restart them. */
+  readonly hold?: string | undefined;
   /** The operator's port for sidecars is open. */
   readonly isListening: boolean;
   /** What the status last reported for this same workload. */
@@ -40,7 +42,8 @@ export function configPropagated(input: PropagationInput): DesiredCondition | un
   if (!getsProxy && !states.some(({ pod }) => pod.hasProxy)) return undefined;
   const lack = rules.map((rule) => rule(input)).find((found) => found !== undefined);
   const unheard = having(input, 'unheard');
-  if (unheard.length === 0) return lack ?? inForce(input);
+  // Advice to restart is never carried over, because it may no longer be safe.
+  if (unheard.length === 0 || (lack !== undefined && previous?.reason === 'NewPodsOnly')) return lack ?? inForce(input);
   // After a failover the condition stands until the pods have connected. If True, it has to be about the versions wanted now.
   const isStillTrue = lack === undefined && previous !== undefined && namesVersions(previous, versionsOf(states));
   if (previous !== undefined && !input.isEdited && (previous.status === 'False' || isStillTrue)) return previous;
@@ -147,9 +150,11 @@ function older(input: PropagationInput): DesiredCondition | undefined {
   return condition('False', 'OlderSidecars', message);
 }
 
-function needsNewPods({ states, workload, isRolling }: PropagationInput): DesiredCondition | undefined {
+function needsNewPods({ states, workload, isRolling, hold }: PropagationInput): DesiredCondition | undefined {
   const pods = outdatedAmong(states);
-  return pods.length === 0 ? undefined : condition('False', 'NewPodsOnly', newPodsMessage(workload, pods, isRolling));
+  return pods.length === 0
+    ? undefined
+    : condition('False', 'NewPodsOnly', newPodsMessage(workload, pods, isRolling, hold));
 }
 
 /** Keeps the message during a rollout, which would change the names in it with every pod. */
