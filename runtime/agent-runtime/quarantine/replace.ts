@@ -3,6 +3,8 @@
 import { conditionOf } from '../../api/conditions.ts';
 import { sha256Hex } from '../../encoding/digest.ts';
 import { enrolled, takesManagedBy } from '../../workload/enrolment.ts';
+import type { Workload } from '../../workload/workload.ts';
+import { injectionOff } from '../injection-off.ts';
 import type { Facts } from '../observed.ts';
 import type { EnrolmentStep } from '../step.ts';
 import type { Progress } from './progress.ts';
@@ -13,8 +15,8 @@ import type { Progress } from './progress.ts';
  */
 export function withReplacement(step: EnrolmentStep, facts: Facts, progress: Progress | undefined): EnrolmentStep {
   const { owns: workload } = step;
-  const isLate = progress?.pods.some((pod) => pod.state === 'unconfirmed' && pod.isLate) === true;
-  if (!isLate || workload === undefined || !workload.row.restartsPods || !enrolled(workload).complete) return step;
+  if (progress === undefined || workload === undefined || !workload.row.restartsPods) return step;
+  if (!enrolled(workload).complete || !hasLatePod(facts, workload, progress)) return step;
   const cause = causeOf(facts, progress);
   if (cause === undefined) return step;
   const configHash = sha256Hex(cause);
@@ -26,6 +28,16 @@ export function withReplacement(step: EnrolmentStep, facts: Facts, progress: Pro
   const apply = { type: facts.runtime.spec.type, configHash, managedBy: takesManagedBy(workload) };
   // To lose an open pod of a closed agent is no harm.
   return { ...step, apply, pace: 'now', settled, skipsDryRun: progress.reason !== undefined };
+}
+
+/** A pod that was created while the platform was absent has no sidecars, and its successor would be closed. */
+function hasLatePod(facts: Facts, workload: Workload, { pods }: Progress): boolean {
+  const isBare = (name: string) =>
+    facts.pods?.some((pod) => pod.name === name && !pod.isInjected && !pod.isGated) === true &&
+    injectionOff(facts, workload) === undefined;
+  return pods.some(
+    ({ name, state, isLate }) => isLate && (state === 'unconfirmed' || (state === 'uncaptured' && isBare(name))),
+  );
 }
 
 /** The stored condition dates it, since two quarantines may have the same reason. Undefined until that is stored. */

@@ -1,4 +1,4 @@
-/** Reads what waits for an AgentRuntime: gated pods, and resources that the operator has still to apply. */
+/** Reads what waits for an AgentRuntime: gated pods, enrolled workloads without one, and resources that the operator has still to apply. */
 
 import { type Undelivered, undelivered } from '../../api/carried-resources.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -8,6 +8,7 @@ import { type HeldBack, heldBackOf } from '../../diagnosis/held-back.ts';
 import type { LiveReader } from '../../engine/types.ts';
 import { isGated } from '../../workload/scheduling-gate.ts';
 import { ifForbidden } from './connection.ts';
+import { readStrays } from './strays-read.ts';
 
 export interface ViewWithHeldBack extends ClusterView {
   readonly heldBack: readonly HeldBack[];
@@ -19,14 +20,19 @@ export async function withHeldBack(
   reader: LiveReader,
   namespace: string | undefined,
 ): Promise<ViewWithHeldBack> {
-  const [pending, carried] = await Promise.all([
+  const [pending, carried, strays] = await Promise.all([
     reader.list(kinds.pod, { namespace, fields: 'status.phase=Pending' }).catch(ifForbidden([])),
     readUndelivered(reader).catch(ifForbidden([])),
+    readStrays(view, reader, namespace).catch(ifForbidden([])),
   ]);
   const gatedPods = pending.filter(({ metadata, spec }) => isGated(spec) && metadata.deletionTimestamp === undefined);
   const whole = { ...view, gatedPods };
   const here = carried.filter((each) => (namespace ?? each.namespace) === each.namespace);
-  return { ...whole, heldBack: heldBackOf(whole, here) };
+  const waiting = heldBackOf(whole, here);
+  const others = strays.filter(
+    (stray) => !waiting.some((it) => it.namespace === stray.namespace && it.name === stray.name),
+  );
+  return { ...whole, heldBack: [...waiting, ...others] };
 }
 
 async function readUndelivered(reader: LiveReader): Promise<readonly Undelivered[]> {

@@ -16,6 +16,7 @@ import { systemClock } from '../../process/clock.ts';
 import { createMetrics } from '../../process/metrics.ts';
 import { createElectedManager } from '../elected-manager.ts';
 import { noVerification } from '../verification-options.ts';
+import { closedWorkloadNotes } from './closed-workloads.ts';
 import {
   findInstalledObjects,
   type InstalledObjects,
@@ -73,6 +74,7 @@ export function createUninstaller(options: UninstallOptions): Uninstaller {
         await releaseMeshNamespace(client, namespace);
         report(`${meshLabelsText(namespace)} released`);
       }
+      for (const note of await closedWorkloadNotes(liveReader(client), found.install.namespaces)) report(note);
       return left;
     },
     close: () => client.close(),

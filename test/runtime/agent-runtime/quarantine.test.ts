@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decide, release } from '../../../runtime/agent-runtime/decide.ts';
 import type { Observed } from '../../../runtime/agent-runtime/observed.ts';
+import { podFacts } from '../../../runtime/agent-runtime/pod-facts.ts';
 import { createProgressTracker } from '../../../runtime/agent-runtime/quarantine/progress.ts';
 import { withReplacement } from '../../../runtime/agent-runtime/quarantine/replace.ts';
 import { enrolmentStepOf } from '../../../runtime/agent-runtime/step.ts';
@@ -218,6 +219,13 @@ const rows: Readonly<Record<string, Row>> = {
     message: /delete pod a --grace-period=1$/,
   },
   'a pod has no sidecars': { pods: [pod('a', agentPod())], said: 'False NotCaptured', message: scale },
+  'a pod was created while the platform was absent': {
+    pods: [pod('a', agentPod())],
+    over: { pods: [podFacts(pod('a', agentPod()))] },
+    said: 'False NotCaptured',
+    message: scale,
+    isReplaced: true,
+  },
   'the mode is proxy-sidecar': {
     pods: [pod('a', injectedPod({ runtime: proxySidecar }))],
     said: 'False NotCaptured',

@@ -1,0 +1,39 @@
+/** Reads the enrolled workloads whose pods run while no AgentRuntime names them. No condition can report them. */
+
+import { kinds } from '../../api/kinds.ts';
+import { labels } from '../../api/names.ts';
+import { type ClusterView, podsByRuntime } from '../../diagnosis/agent-states.ts';
+import type { HeldBack } from '../../diagnosis/held-back.ts';
+import type { LiveReader } from '../../engine/types.ts';
+import { readIsEnrolled } from '../../workload/find.ts';
+import { ownerOf } from '../../workload/owner.ts';
+import { isInjected, isRunning } from '../../workload/pods.ts';
+import { strayNote } from '../../workload/stray.ts';
+
+/** Each costs a request. */
+const mostWorkloads = 20;
+
+/** A view without AgentRuntimes may have been made without reading pods. */
+export async function readStrays(
+  view: ClusterView,
+  reader: LiveReader,
+  within: string | undefined,
+): Promise<readonly HeldBack[]> {
+  const pods =
+    view.runtimes.length > 0 ? view.pods : await reader.list(kinds.pod, { namespace: within, labels: labels.type });
+  const named = new Set([...podsByRuntime(view).values()].flat());
+  const candidates = pods
+    .filter((pod) => !named.has(pod) && isRunning(pod) && isInjected(pod))
+    .flatMap((pod) => {
+      const owner = ownerOf(pod, () => 'unknown');
+      if ('none' in owner || owner.kind === undefined) return [];
+      const [{ namespace = '' }, { kind, name }] = [pod.metadata, owner];
+      return [[`${namespace}/${kind}/${name}`, { pod, namespace, kind, name }] as const];
+    });
+  const found = [...new Map(candidates).values()].slice(0, mostWorkloads).map(async ({ pod, namespace, ...owner }) => {
+    if (!(await readIsEnrolled(pod, owner, namespace, reader))) return [];
+    const message = `In namespace ${namespace}, running pods keep their sidecars but get no changes: ${strayNote(namespace, owner)}`;
+    return [{ namespace, name: owner.name, severity: 'error', message } as const];
+  });
+  return (await Promise.all(found)).flat();
+}

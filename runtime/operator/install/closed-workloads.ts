@@ -1,0 +1,21 @@
+/** Finds the workloads that an uninstall leaves closed, because they have the record of a quarantine and its list is gone. */
+
+import { annotations, labels } from '../../api/names.ts';
+import type { LiveReader } from '../../engine/types.ts';
+import { workloadRows } from '../../workload/kinds.ts';
+import { stopCommand } from '../../workload/stop-command.ts';
+
+/** One sentence for each, which ends in a command. Without `namespaces` it looks in all. */
+export async function closedWorkloadNotes(
+  live: LiveReader,
+  namespaces?: readonly string[],
+): Promise<readonly string[]> {
+  const found = workloadRows.map(async ({ kind, watch }) => {
+    const all = await live.list(watch.kind, { labels: labels.type });
+    return all.flatMap(({ metadata: { namespace = '', name = '', annotations: own = {} } }) => {
+      if (own[annotations.quarantine] === undefined || namespaces?.includes(namespace) === false) return [];
+      return `${kind} ${namespace}/${name} is in quarantine and keeps its closed pods, but without the platform a new pod can start open. To stop it: ${stopCommand(namespace, { kind, name })}`;
+    });
+  });
+  return (await Promise.all(found)).flat();
+}
