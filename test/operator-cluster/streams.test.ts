@@ -198,10 +198,10 @@ describe('the stream between sidecars and the operator', () => {
     assert.match(String(member(review, 'status', 'error')), /audiences/);
   });
 
-  test('a broken layer sends no settings, while a quarantine still arrives', async () => {
+  test('a broken layer sends no settings, while those of other layers and a quarantine still arrive', async () => {
     const follower = await connected(elsewhere);
     await eventually(() => follower.settings.inForce()['CLOCK_SKEW_SECONDS'] === '7');
-    const before = follower.settings.offered.length;
+    const before = follower.settings.inForce();
     await putConfigMap(client, namespaceDefaults('two', `${audience('lost')}misspelt: true\n`));
     await untilSays(client, workload('StatefulSet', 'two', 'agent'), 'Error/ConfigInvalid');
     await putConfigMap(client, platformConfig('identity: { clockSkewSeconds: 8 }\n'));
@@ -209,7 +209,7 @@ describe('the stream between sidecars and the operator', () => {
     await eventually(() => assert.deepEqual(follower.quarantine.inForce(), { reason: 'leaks data' }));
     await close('two.agent', null);
     await eventually(() => assert.equal(follower.quarantine.inForce(), null));
-    assert.equal(follower.settings.offered.length, before);
+    await eventually(() => assert.deepEqual(follower.settings.inForce(), { ...before, CLOCK_SKEW_SECONDS: '8' }));
     await setAudience('two', 'mended');
     await untilAudience(follower, 'mended');
   });

@@ -161,20 +161,17 @@ export function liveSuite(node: () => SidecarNode): void {
     });
   });
 
-  test('keys that cannot be fetched are waited for: the pod keeps its settings, and says which one is at fault', async () => {
+  test('keys that cannot be fetched are waited for: the pod says which setting is at fault, and a path is closed all the same', async () => {
     const sinceMs = Date.now();
     await configure({ jwksUrl: `http://typo.${namespace}.svc.cluster.local.:8080/keys` });
     await untilSays('ConfigPropagated', 'Waiting', /identity\.jwksUrl.*live\/defaults.*keys cannot be fetched/);
     const { code, out } = await rossoctl('config', 'diff', pod.metadata.name ?? '');
     assert.equal(code, 1);
     assert.match(out, /identity\.jwksUrl/);
-    await untilAnswered(bed, urls.opened, 200);
-    assert.deepEqual(
-      [await answersSince(urls.kept, sinceMs), await answersSince(urls.opened, sinceMs)],
-      [[200], [200]],
-    );
-    await configure({});
     await untilAnswered(bed, urls.opened, 401);
+    assert.deepEqual(await answersSince(urls.kept, sinceMs), [200]);
+    await configure({});
+    await untilSays('ConfigPropagated', 'InForce');
     await assertSamePod();
   });
 
