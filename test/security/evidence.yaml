@@ -282,6 +282,15 @@ promises:
     sidecar-cluster/live.suite.ts:
       - "a quarantine closes the agent in both directions"
       - "a quarantine then replaces the pod by a closed one"
+    operator-cluster/restore.test.ts:
+      - "is rebuilt, and the pod is never opened"
+      - "no pod is replaced or opened while the AgentRuntimes are not back"
+      - "start no open pod"
+  A withdrawal gets through:
+    operator-cluster/tightening.test.ts:
+      - "an audience and a route are withdrawn, and the agent is closed, despite"
+    sidecar-cluster/live.suite.ts:
+      - "a path is closed all the same"
   A token for the page alone:
     fleet-cluster/fleet.test.ts:
       - "a token of another audience, of another install, or an expired one gets nothing"

@@ -41,7 +41,8 @@ export const passedPodMeanings: Meanings<Exclude<InjectionReason, Refusals>> = {
   ToolsNotInjected: 'Turn the gate `injectTools` on.',
   OptedOut: '`rossoctl.io/inject: disabled` is on the template.',
   InjectionOff: 'The gate `globalEnabled` is off.',
-  NoAgentRuntime: 'It has the label, but no AgentRuntime targets its workload.',
+  NoAgentRuntime:
+    'It has the label, but no AgentRuntime targets its workload. If that is still enrolled, the pod waits at the scheduling gate.',
   AlreadyInjected:
     'It carries our marker and our containers, as we make them or made them earlier in the same request.',
   NothingToInject: 'Every component is switched off by gate or label; `rossoctl inject --explain` lists them.',
@@ -53,7 +54,7 @@ export const workloadMeanings: Meanings<WorkloadReason> = {
   NotEnrolled:
     'The workload exists without label and hash: the controller enrols it, or its AgentRuntime says what stands in the way.',
   NoAgentRuntime:
-    'No AgentRuntime names it. An export or a backup of an enrolled workload is stored without label and hash, and enrolled when there is one.',
+    'No AgentRuntime names it. An export or a backup of an enrolled workload keeps label and hash, and its pods wait until there is one. If it lacks its own type label, it loses both.',
   LabelledByHand:
     'The type label says something else than the AgentRuntime, so the policy `agent-label-protection` refuses the workload: leave the label out.',
   AlreadyInjected:

@@ -14,7 +14,7 @@ export const propagationMeaning: ConditionMeaning<(typeof agentRuntimeReasons.Co
     Waiting:
       'A sidecar keeps the last good version until the new one works, for example until a new `identity.jwksUrl` answers. It goes on trying. The message has its words, and the field and layer.',
     HeldBack:
-      'A change does not reach the pods, because a layer is invalid or unreadable, or because their new OAuth client does not exist yet. `Ready` says which.',
+      'A change does not reach the pods, because a layer is invalid or unreadable, or because their new OAuth client does not exist yet. `Ready` says which. Changes to other layers and other live settings still reach them.',
     Propagating:
       'A pod has not confirmed the wanted version: its answer is late, or it is still starting with earlier settings. If that lasts, read the log of its `envoy-proxy`.',
     Disconnected:
