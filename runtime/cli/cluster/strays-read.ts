@@ -27,7 +27,8 @@ export async function readStrays(
     .flatMap((pod) => {
       const owner = ownerOf(pod, () => 'unknown');
       if ('none' in owner || owner.kind === undefined) return [];
-      const [{ namespace = '' }, { kind, name }] = [pod.metadata, owner];
+      const { namespace = '' } = pod.metadata;
+      const { kind, name } = owner;
       return [[`${namespace}/${kind}/${name}`, { pod, namespace, kind, name }] as const];
     });
   const found = [...new Map(candidates).values()].slice(0, mostWorkloads).map(async ({ pod, namespace, ...owner }) => {
