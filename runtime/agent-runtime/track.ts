@@ -13,6 +13,7 @@ import type { Asking } from './dry-run/read.ts';
 import { type ConflictState, type FieldConflicts, lastOtherManager } from './field-conflicts.ts';
 import { injectionOff } from './injection-off.ts';
 import type { ClusterState, Facts, Observed, PodObjects, RunningPods } from './observed.ts';
+import { withMeshReplacement } from './older-capture.ts';
 import { isAnswerAwaited } from './propagation/pod-states.ts';
 import { podFactsWithStream } from './propagation/stream-facts.ts';
 import type { TrackProgress } from './quarantine/progress.ts';
@@ -50,7 +51,7 @@ export async function track(cached: ClusterState & PodObjects, asking: Asking, t
   const { live } = asking;
   const state = withPods(cached, tracker);
   const quarantineProgress = tracker.quarantines(state);
-  const step = withReplacement(enrolmentStepOf(state), state, quarantineProgress);
+  const step = withReplacement(withMeshReplacement(enrolmentStepOf(state), state), state, quarantineProgress);
   const key = keyOf(state.runtime);
   const workload = 'found' in state.target ? state.target.found : undefined;
   const isDeleted = state.runtime.metadata.deletionTimestamp !== undefined;

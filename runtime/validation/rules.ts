@@ -61,7 +61,8 @@ function deletionWarning({ spec, status }: AgentRuntime): string | undefined {
   const injected = reasonOf('PodsInjected');
   if (injected === undefined || injected === 'InjectionOff' || kind === kinds.job.kind) return undefined;
   const how = kind === kinds.cronJob.kind ? 'runs without its proxy from now on' : 'restarts without its proxy';
-  const isOpened = kind !== kinds.cronJob.kind && reasonOf('TrafficCaptured') === undefined;
+  const isUnenforced = ['ExplicitProxy', 'ProxyOff'].includes(reasonOf('TrafficCaptured') ?? '');
+  const isOpened = kind !== kinds.cronJob.kind && !isUnenforced;
   if (!isOpened) return `${kind} ${name} ${how}`;
   return `${kind} ${name} ${how}, and then answers everybody who reaches it; if that is not wanted, scale it to 0 or delete it`;
 }
