@@ -1527,10 +1527,10 @@ metadata:
     rossoctl.io/why: |-
       configmaps (create, delete, list, patch, watch): While the API server cannot call the webhooks, the reason is stored here for rossoctl status.
       configmaps (create, list, patch, watch): The last good platform configuration is stored here, so that an invalid edit refuses no pod after a restart.
+      configmaps (create, list, patch, watch): The list of closed agents. The operator puts back the entries that it loses in a reinstall or a restore, and removes none.
       configmaps (list, update, watch): Here rossoctl uninstall --oauth-clients asks for the removal of OAuth clients, and the operator answers.
       configmaps (list, watch): Manifests that install the platform together with agents bring their AgentRuntimes in a ConfigMap.
       configmaps (list, watch): Platform configuration and feature gates are ConfigMaps in the operator’s namespace.
-      configmaps (list, watch): The list of closed agents. The operator only reads it.
       configmaps (list, watch): The platform configuration and the feature gates.
       configmaps (list, watch): The platform configuration names the trust domain.
       configmaps (list, watch): The platform configuration: who may reach verified agents, and where DNS is.
@@ -1584,7 +1584,9 @@ rules:
     resources:
       - configmaps
     verbs:
+      - create
       - list
+      - patch
       - watch
   - apiGroups:
       - ""
@@ -1668,6 +1670,22 @@ rules:
     verbs:
       - get
       - patch
+  - apiGroups:
+      - coordination.k8s.io
+    resourceNames:
+      - rossoctl-operator
+    resources:
+      - leases
+    verbs:
+      - get
+  - apiGroups:
+      - apps
+    resourceNames:
+      - rossoctl-operator
+    resources:
+      - deployments
+    verbs:
+      - get
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
