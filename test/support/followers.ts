@@ -9,6 +9,7 @@ import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { configMaps, containers, install, webhookConfigurationsOf } from '../../runtime/api/names.ts';
 import {
+  type HandedKeys,
   type Outcome,
   operatorAccess,
   operatorHost,
@@ -58,6 +59,8 @@ export interface SidecarOptions {
   readonly finders?: Finders;
   /** Its health report. Default: it sends none, as released sidecars. */
   readonly readyz?: () => HealthReport;
+  /** Default: it does not ask for the issuer's keys, as released sidecars. */
+  readonly onKeys?: (keys: HandedKeys) => void;
 }
 
 export interface FollowOptions extends SidecarOptions {
@@ -122,7 +125,7 @@ export function startSidecar(directory: string, env: Readonly<Record<string, str
   const following = followOperator({
     address: `${options.host ?? hostOf(options.operatorNamespace)}:${port}`,
     directory,
-    handlers: { settings, quarantine },
+    handlers: { settings, quarantine, ...(options.onKeys && { issuerKeys: options.onKeys }) },
     reports: options.reports,
     finders: options.finders ?? { find: () => Promise.resolve(['127.0.0.1']) },
     health: {
