@@ -1,16 +1,23 @@
 /** Reads fixtures and compares with them. A recorded line is a name and what holds of it, `kind name | fact | fact`. */
 
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
 
 export const root = path.resolve(import.meta.dirname, '../..');
-export const fixture = (name: string): string => path.join(import.meta.dirname, 'fixtures', name);
+export const fixture = (...names: readonly string[]): string => path.join(import.meta.dirname, 'fixtures', ...names);
 export const read = (file: string): string => readFileSync(path.resolve(root, file), 'utf8');
 
+/** The releases whose folder has this fixture. A release lacks those of features that came after it. */
+export function releasesWith(name: string): readonly string[] {
+  const releases = globSync(`*/${name}`, { cwd: fixture() }).map((file) => path.dirname(file));
+  if (releases.length === 0) throw new Error(`no release in ${fixture()} has ${name}`);
+  return releases.sort();
+}
+
 /** Writes the released programs into a folder in which they import this checkout. Returns path → text. */
-export function unpackInputs(dir: string): Record<string, string> {
-  const inputs = parse(read(fixture('inputs.yaml'))) as Record<string, string>;
+export function unpackInputs(release: string, dir: string): Record<string, string> {
+  const inputs = parse(read(fixture(release, 'inputs.yaml'))) as Record<string, string>;
   for (const [file, text] of Object.entries({ ...inputs, 'package.json': read('package.json') })) {
     mkdirSync(path.dirname(path.join(dir, file)), { recursive: true });
     writeFileSync(path.join(dir, file), text);
@@ -43,8 +50,8 @@ const users: Readonly<Record<string, string>> = {
 
 export const format = (entries: readonly Entry[]): string => entries.map((entry) => `${entry.join(' | ')}\n`).join('');
 
-export function recorded(file: string): Entry[] {
-  const lines = read(fixture(file)).split('\n');
+export function recorded(...names: readonly string[]): Entry[] {
+  const lines = read(fixture(...names)).split('\n');
   return lines.filter((line) => /^\w/.test(line)).map((line) => line.split(' | ') as [string, ...string[]]);
 }
 

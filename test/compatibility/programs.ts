@@ -1,4 +1,4 @@
-/** Runs the released examples, stack files and command lines on this checkout, and prints what users rely on in the results. */
+/** Runs the examples, stack files and command lines of the release in its argument on this checkout, and prints what users rely on. */
 
 import { globSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -16,7 +16,7 @@ import { type Entry, leaves, read, unpackInputs } from './facts.ts';
 const dir = makeOwnedDir('compatibility');
 process.on('exit', () => rmSync(dir, { recursive: true, force: true }));
 process.chdir(dir);
-const inputs = unpackInputs(dir);
+const inputs = unpackInputs(process.argv[2] ?? '', dir);
 
 const entries: Entry[] = [];
 const documents = (text: string) => parseAllDocuments(text).map((document) => document.toJS() as Manifest);
@@ -28,7 +28,8 @@ const held: Readonly<Record<string, RegExp>> = {
   AgentRuntime: /^spec/,
   AgentCard: /^spec/,
   Service: /^spec/,
-  ConfigMap: /^data/,
+  // The JSON files are the dashboards.
+  ConfigMap: /^data(?![^=]*\.json=)/,
   Namespace: /^metadata\.labels/,
   Deployment: /^spec\.(selector|replicas)|serviceAccountName|envFrom|containerPort/,
 };

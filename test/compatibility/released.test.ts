@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { additions, breaks, type Entry, format, recorded } from './facts.ts';
+import { additions, breaks, type Entry, format, recorded, releasesWith } from './facts.ts';
 import { surface } from './surface.ts';
 
 const present = surface();
@@ -10,6 +10,12 @@ const present = surface();
 test('every released name is still there and means the same', () => {
   assert.deepEqual(breaks(recorded('names.txt'), present), []);
 });
+
+for (const release of releasesWith('names.txt')) {
+  test(`every name of ${release} is still there and means the same`, () => {
+    assert.deepEqual(breaks(recorded(release, 'names.txt'), present), []);
+  });
+}
 
 test('every public name is recorded', () => {
   const added = format(additions(recorded('names.txt'), present));

@@ -17,7 +17,7 @@ import path from 'node:path';
 import test, { after, before, describe } from 'node:test';
 import { parse } from 'yaml';
 import { generate } from '../../examples/gitops/generate.ts';
-import { breaks, type Entry, recorded } from '../compatibility/facts.ts';
+import { breaks, type Entry, recorded, releasesWith } from '../compatibility/facts.ts';
 import { assertGolden } from '../constructs/golden.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
@@ -196,8 +196,10 @@ test('synth warns of a pasted value with its file and path, and refuses an empty
   );
 });
 
-test('released examples, stack files and command lines give what they gave', () => {
-  const ran = spawnSync(process.execPath, [`${root}/test/compatibility/programs.ts`], { encoding: 'utf8' });
-  assert.ok(ran.status === 0, `A released program or stack file fails. This breaks those like it.\n${ran.stderr}`);
-  assert.deepEqual(breaks(recorded('results.txt'), JSON.parse(ran.stdout) as Entry[]), []);
-});
+for (const release of releasesWith('results.txt')) {
+  test(`the examples, stack files and command lines of ${release} give what they gave`, () => {
+    const ran = spawnSync(process.execPath, [`${root}/test/compatibility/programs.ts`, release], { encoding: 'utf8' });
+    assert.ok(ran.status === 0, `A released program or stack file fails. This breaks those like it.\n${ran.stderr}`);
+    assert.deepEqual(breaks(recorded(release, 'results.txt'), JSON.parse(ran.stdout) as Entry[]), []);
+  });
+}

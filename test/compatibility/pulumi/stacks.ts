@@ -11,11 +11,11 @@ import { unpackInputs } from '../facts.ts';
 
 export const stacks = ['rossoctl/dev', 'rossoctl/dev-team1', 'team2/dev'] as const;
 
-export async function startStacks() {
+export async function startStacks(release: string) {
   const bed = await startPulumiBed('state');
   const { dir, kubeconfigPath } = bed.plane;
   const team2 = path.join(dir, 'released');
-  const inputs = unpackInputs(team2);
+  const inputs = unpackInputs(release, team2);
   /** `pulumi ARGS` for one of `stacks`; its output. */
   const pulumi = async (stack: string, ...args: string[]): Promise<string> => {
     const project = stack === 'team2/dev' ? team2 : path.join(dir, 'project');
@@ -44,8 +44,8 @@ export async function startStacks() {
 }
 
 /** Stack → its exported state, as JSON. The test's folder is written `@DIR@`; positions in source files are left out. */
-export async function recordStates(): Promise<string> {
-  const bed = await startStacks();
+export async function recordStates(release: string): Promise<string> {
+  const bed = await startStacks(release);
   try {
     await bed.init();
     const states: Record<string, unknown> = {};

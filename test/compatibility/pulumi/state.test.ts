@@ -3,23 +3,27 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { eventually } from '../../support/engine-bed.ts';
 import { kindOf } from '../../support/operator-platform.ts';
-import type { Stored } from '../cluster/objects.ts';
-import { fixture } from '../facts.ts';
+import type { Stored } from '../cluster/restore.ts';
+import { fixture, releasesWith } from '../facts.ts';
 import { stacks, startStacks } from './stacks.ts';
 
 interface State {
   readonly deployment: { readonly resources: { type: string; inputs: Stored; outputs: Record<string, string> }[] };
 }
 
-test('pulumi up on a released state deletes and replaces nothing', async (t) => {
-  const bed = await startStacks();
+for (const release of releasesWith('pulumi-states.json.gz')) {
+  test(`pulumi up on a state of ${release} deletes and replaces nothing`, (t) => assertUpdates(t, release));
+}
+
+async function assertUpdates(t: TestContext, release: string): Promise<void> {
+  const bed = await startStacks(release);
   t.after(() => bed.stop());
   await bed.init();
-  const text = gunzipSync(readFileSync(fixture('pulumi-states.json.gz'))).toString();
+  const text = gunzipSync(readFileSync(fixture(release, 'pulumi-states.json.gz'))).toString();
   const states = JSON.parse(text.replaceAll('@DIR@', bed.plane.dir)) as Record<string, State>;
   const file = path.join(bed.plane.dir, 'state.json');
   for (const stack of stacks) {
@@ -42,4 +46,4 @@ test('pulumi up on a released state deletes and replaces nothing', async (t) => 
     assert.match(out, /\d+ unchanged/);
     assert.doesNotMatch(out, /\d+ (deleted|replaced)/, `This breaks the upgrade of stacks like ${stack}:\n${out}`);
   }
-});
+}
