@@ -32,10 +32,9 @@ export async function crashesOf(replicas: readonly Replica[]): Promise<readonly 
   return crashes;
 }
 
-/** Killed, stopped in order (or before the program had been loaded), or gone because the lease was lost. */
+/** Killed, or stopped in order or before the program had been loaded. */
 function isExpected({ lines }: OperatorProcess, code: number | null, signal: NodeJS.Signals | null): boolean {
-  if (signal === 'SIGKILL' || code === 0 || (signal === 'SIGTERM' && lines.length === 0)) return true;
-  return code === 1 && lines.some(({ msg }) => msg.startsWith('the lease is lost'));
+  return signal === 'SIGKILL' || code === 0 || (signal === 'SIGTERM' && lines.length === 0);
 }
 
 function crashReport({ name, lines, stderr }: OperatorProcess, code: number | null): string {

@@ -7,7 +7,7 @@ import { containers, install } from '../../../runtime/api/names.ts';
 import { isReady, isRunning } from '../../../runtime/workload/pods.ts';
 import { signalProcess } from '../../lab/process-identity.ts';
 import { agents, type Fault } from './plan.ts';
-import { freeze, freezeApiServer, killApiServer, processesOf } from './processes.ts';
+import { freeze, freezeComponent, killComponent, processesOf } from './processes.ts';
 import { briefly, type Stage } from './stage.ts';
 import { begin, end, persist, type Step } from './step.ts';
 import { podId } from './traffic.ts';
@@ -52,16 +52,21 @@ async function breakLayer(step: Step, { layer }: Of<'configmap'>): Promise<Mend>
 async function stopApiServer(step: Step, { how }: Of<'api-server'>): Promise<Mend> {
   const { stage } = step;
   const sinceMs = Date.now();
-  const resume = how === 'hangs' ? freezeApiServer(stage.name) : await killApiServer(stage.name);
+  const resume = await (how === 'hangs' ? freezeComponent : killComponent)(stage.name, 'kube-apiserver');
+  // In a real cluster the last two lose their Leases and start again; left running, the controllers would take the node for dead and
+  // empty every Service. kube-proxy's rules stay while it is down, and a restart spares the wait for its next attempt to connect.
+  const dependent = ['kube-proxy', 'kube-controller-manager', 'kube-scheduler'];
+  const restarts = await Promise.all(dependent.map((name) => killComponent(stage.name, name)));
   return async () => {
     const pods = agents.flatMap((agent) => stage.podsOf(agent).map((pod) => ({ agent, pod: podId(pod) })));
     resume();
-    await persist(step, stage.refresh);
+    await persist(step, () => stage.kubectl('get', '--raw=/readyz'));
+    for (const restart of restarts) restart();
     for (const { agent, pod } of pods) {
       const calls = stage.traffic.calls().filter((call) => call.pod === pod);
       const last = calls.findLast(({ status }) => status !== undefined);
       if (last === undefined || last === calls.at(-1) || last.endMs < sinceMs) continue;
-      // Kubernetes' controllers and kube-proxy wait for up to half a minute before they ask the API server again.
+      // The endpoints follow once the kubelet has reported the pod, and the controllers and kube-proxy have started.
       stage.spans.push({ what: 'ended unseen', agent, pod, fromMs: last.sentMs, toMs: Date.now() + 30_000 });
     }
   };

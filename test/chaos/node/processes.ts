@@ -1,4 +1,4 @@
-/** Finds the processes of the lab's containers, and stops or restarts its API server. */
+/** Finds the processes of the lab's containers, and stops or restarts those of its control plane. */
 
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -46,31 +46,30 @@ export function freeze(processes: readonly ProcessIdentity[]): () => void {
   return () => processes.forEach((each) => signalProcess(each, 'SIGCONT'));
 }
 
-function apiServerOf(lab: string) {
+function componentOf(lab: string, name: string) {
   const state = readState(lab);
   assert.ok(state?.kind === 'node' && state.init !== undefined);
   // The lab records the `nsenter` that runs it.
-  const entered = state.processes.find(({ component }) => component === 'kube-apiserver');
-  const server = entered && childOf(entered);
-  assert.ok(entered !== undefined && server !== undefined, `the lab ${lab} has no API server`);
-  return { state, init: state.init, entered, server };
+  const entered = state.processes.find(({ component }) => component === name);
+  const running = entered && childOf(entered);
+  assert.ok(entered !== undefined && running !== undefined, `the lab ${lab} has no ${name}`);
+  return { init: state.init, entered, running };
 }
 
-export function freezeApiServer(lab: string): () => void {
-  const { entered, server } = apiServerOf(lab);
-  return freeze([server, entered]);
+export function freezeComponent(lab: string, name: string): () => void {
+  const { entered, running } = componentOf(lab, name);
+  return freeze([running, entered]);
 }
 
 /** Kills it, and returns what starts it again with the same command line. */
-export async function killApiServer(lab: string): Promise<() => void> {
-  const { state, init, entered, server } = apiServerOf(lab);
-  const [program = '', ...parameters] = procFile(server.pid, 'cmdline').split('\0').slice(0, -1);
-  await endProcesses([server], 0);
+export async function killComponent(lab: string, name: string): Promise<() => void> {
+  const { init, entered, running } = componentOf(lab, name);
+  const [program = '', ...parameters] = procFile(running.pid, 'cmdline').split('\0').slice(0, -1);
+  await endProcesses([running], 0);
   return () => {
-    const started = startInside(
-      { init },
-      { component: entered.component, program, parameters, logPath: entered.logPath },
-    );
-    writeState({ ...state, processes: state.processes.map((each) => (each === entered ? started : each)) });
+    const started = startInside({ init }, { component: name, program, parameters, logPath: entered.logPath });
+    const state = readState(lab);
+    assert.ok(state?.kind === 'node');
+    writeState({ ...state, processes: state.processes.map((each) => (each.component === name ? started : each)) });
   };
 }

@@ -45,7 +45,7 @@ function targetsOf(services: ReadonlyMap<string, string>, pods: readonly Pod[], 
 }
 
 /** Returns a reader of the whole lines that were added since its last call. */
-function follow<T>(file: string): () => readonly T[] {
+function follow(file: string): () => readonly unknown[] {
   writeFileSync(file, '');
   chmodSync(file, 0o666);
   let offset = 0;
@@ -57,7 +57,7 @@ function follow<T>(file: string): () => readonly T[] {
     const whole = added.subarray(0, added.lastIndexOf('\n') + 1);
     offset += whole.length;
     const lines = whole.toString().split('\n').slice(0, -1);
-    return lines.map((line) => JSON.parse(line) as T);
+    return lines.map((line) => JSON.parse(line) as unknown);
   };
 }
 
@@ -73,8 +73,8 @@ export function startTraffic(folder: string, keys: string) {
   };
   put(sharedFiles.keys, keys);
   put(sharedFiles.targets, '[]');
-  const newCalls = follow<Call>(path.join(folder, sharedFiles.calls));
-  const newArrivals = follow<Arrival>(path.join(folder, sharedFiles.arrivals));
+  const newCalls = follow(path.join(folder, sharedFiles.calls)) as () => readonly Call[];
+  const newArrivals = follow(path.join(folder, sharedFiles.arrivals)) as () => readonly Arrival[];
   let unjudged: readonly Call[] = [];
   const calls = (): readonly Call[] => (unjudged = unjudged.concat(newCalls()));
   return {
