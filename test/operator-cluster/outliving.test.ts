@@ -90,8 +90,10 @@ for (const [ref, reasons] of everyCondition) {
       const now = await conditionsOf(ref);
       const restored = now.filter(({ reason }) => reason === 'Restored').map(({ type }) => type);
       assert.deepEqual(restored, ['OfOthers']);
+      // A pod that has never connected cannot confirm that it is open, so Quarantined rightly stays, as Opening.
+      const added = now.filter(({ type, reason }) => !before.includes(type) && reason !== 'Opening');
       assert.deepEqual(
-        now.map(({ type }) => type).filter((type) => !before.includes(type)),
+        added.map(({ type }) => type),
         ['OfOthers'],
       );
     });

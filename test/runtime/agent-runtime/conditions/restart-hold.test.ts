@@ -10,6 +10,7 @@ import { keepPod } from '../../../../runtime/workload/keep-pod.ts';
 import { agentPod, injectedPod, weatherRuntime } from '../../authbridge/fixtures.ts';
 import { condition } from '../../diagnosis/objects.ts';
 import { configuration, planOf, pod, type WorkloadShape } from '../fixtures.ts';
+import { following } from '../fleet.ts';
 import { edited, reconciled, settled } from '../settled.ts';
 import { broken, restricted } from '../situations.ts';
 
@@ -119,6 +120,18 @@ test('a restart is advised when it is what would bring the keys: after a change 
     advice,
   );
   assert.doesNotMatch(messageOf(edited(first, edit)), advice);
+});
+
+test('ConfigPropagated withdraws its advice too, also before the pods have connected to a new leader', () => {
+  const fleet = following();
+  fleet.edit({ authBridgeMode: 'proxy-sidecar' });
+  for (const name of ['a', 'b']) fleet.pod(name).answer();
+  fleet.pass();
+  assert.match(fleet.message(), advice);
+  fleet.failOver();
+  fleet.close('leak');
+  fleet.pass();
+  assert.match(fleet.message(), /^Only new pods take the change of authBridgeMode.* Do not restart them yet/);
 });
 
 const outages: readonly (readonly [what: string, shape: WorkloadShape, isOutage: boolean])[] = [
