@@ -146,7 +146,7 @@ function stillTrue(input: InjectionSummaryInput, isSettled: boolean): DesiredCon
     unseen,
     previous: { condition: reported },
   } = input;
-  if (reported?.reason === 'PodsOutdated') return input.pods.length > 0 ? ofInjected(input, isSettled) : undefined;
+  if (reported?.reason === 'PodsOutdated') return ofInjected(input, isSettled);
   if (reported?.reason === 'PodsWithoutSidecars') {
     return unseen > 0 ? condition('False', 'PodsWithoutSidecars', ofOlderPods(workload)) : undefined;
   }
