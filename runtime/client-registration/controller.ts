@@ -3,8 +3,9 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { AgentRuntime, AgentRuntimeStatus } from '../api/agent-runtime.ts';
 import { realmStatus } from '../api/bundled-keycloak.ts';
+import { clientConditionTypes } from '../api/conditions.ts';
 import { kinds } from '../api/kinds.ts';
-import type { ConfigMap } from '../api/kubernetes.ts';
+import type { ConfigMap, Pod } from '../api/kubernetes.ts';
 import { containers, fieldManagers } from '../api/names.ts';
 import { readable } from '../api/readable.ts';
 import { containerOf } from '../config/injection/components.ts';
@@ -132,6 +133,7 @@ export function createClientRegistrationController(
     name: 'clientregistration',
     fieldManager: fieldManagers.clientRegistration,
     primary: agentRuntimes,
+    conditionTypes: clientConditionTypes,
     reads: pods,
     optional: workloadRows.map((row) => row.watch),
     hints: [requests as Watch, ...(prepared as readonly Watch[])],
@@ -141,7 +143,11 @@ export function createClientRegistrationController(
     wakeOn: 'spec',
     observe: async (runtime, { reader }) => {
       const need = track(runtime, reader);
-      return { runtime, need, report: need.kind === 'wanted' ? realms?.report(keyOf(runtime)) : undefined };
+      if (need.kind !== 'wanted') return { runtime, need };
+      const report = realms?.report(keyOf(runtime));
+      const stale = report?.isSecretNew ? podsFor(reader, need.registration) : [];
+      const stalePods = stale.map((pod) => ({ kind: kinds.pod, ...keyOf(pod), uid: pod.metadata.uid }));
+      return { runtime, need, report, stalePods };
     },
     decide,
     release,
@@ -160,19 +166,22 @@ interface Running extends SourceContext {
 
 type Wiring = ClientRegistrationOptions & { readonly counted: ReturnType<typeof registrationMetrics> };
 
+function podsFor(reader: Reader, { key, workload }: Registration): readonly Pod[] {
+  const target = findTarget(reader, key.namespace, workload);
+  return 'found' in target ? podsOf(reader, target.found) : [];
+}
+
 function realmsOf(options: Wiring, running: Running): Realms {
   const { reader, live, writer } = running;
   const secrets = createSecrets(writer);
-  const unfitPods = ({ key, workload }: Registration): readonly string[] => {
-    const target = findTarget(reader, key.namespace, workload);
-    return ('found' in target ? podsOf(reader, target.found) : [])
+  const unfitPods = (registration: Registration): readonly string[] =>
+    podsFor(reader, registration)
       .filter(
         (pod) =>
           containerOf(pod, containers.clientRegistration) !== undefined ||
           !options.readsNextSecret(pod.metadata.uid ?? ''),
       )
       .map(({ metadata }) => metadata.name ?? '');
-  };
   return createRealms({
     connect: (registrar) => connect(registrar, options, running),
     open: (connection) => {

@@ -10,11 +10,12 @@ import {
   runtimeCondition,
   stampConditions,
 } from '../api/conditions.ts';
+import { annotations } from '../api/names.ts';
 import { whereOf } from '../config/registrars.ts';
 import { withoutUndefined } from '../encoding/json.ts';
 import { plainText } from '../encoding/plain-text.ts';
-import type { KubeEvent, Plan } from '../engine/types.ts';
-import type { RegistrationFailure } from './failure.ts';
+import type { KubeEvent, ObjectRef, Plan } from '../engine/types.ts';
+import { heldReasons, type RegistrationFailure } from './failure.ts';
 import type { Need, Wanted } from './observe.ts';
 import type { Registered, Report } from './registration.ts';
 
@@ -23,6 +24,8 @@ export interface Observed {
   readonly need: Need;
   /** Present if the client is wanted. */
   readonly report?: Report | undefined;
+  /** The pods whose Secret has just got other values. */
+  readonly stalePods?: readonly ObjectRef[];
 }
 
 interface Part {
@@ -33,7 +36,16 @@ interface Part {
 const registered = runtimeCondition('ClientRegistered');
 const granted = runtimeCondition('AudiencesGranted');
 
-export function decide({ runtime, need, report }: Observed, now: Date): Plan<AgentRuntimeStatus> {
+export function decide(observed: Observed, now: Date): Plan<AgentRuntimeStatus> {
+  const { stalePods = [] } = observed;
+  const plan = statusPlan(observed, now);
+  // The kubelet refreshes a mounted Secret within a minute or two, but at once when its pod changes.
+  const body = { metadata: { annotations: { [annotations.credentialsWrittenAt]: now.toISOString() } } };
+  const patch = stalePods.map((target) => ({ target, body, mayBeGone: true }));
+  return patch.length === 0 ? plan : { ...plan, patch };
+}
+
+function statusPlan({ runtime, need, report }: Observed, now: Date): Plan<AgentRuntimeStatus> {
   if (need.kind === 'unknown') return {};
   if (need.kind === 'none') return release({ runtime });
   if (need.kind === 'idle') return planOf(runtime, { conditions: [], identity: ownIdentity(runtime) }, now);
@@ -79,7 +91,10 @@ function partOf(runtime: AgentRuntime, need: Wanted, report: Report): Part | und
   if (failure !== undefined && !isDelay(failure)) {
     const condition = conditionOfKnown(failure);
     if (condition === undefined) return unregistered(runtime, failure);
-    return { conditions: [condition, previous], identity: identity ?? ownIdentity(runtime) };
+    return {
+      conditions: [condition, heldAudiences(need, report) ?? previous],
+      identity: identity ?? ownIdentity(runtime),
+    };
   }
   if (client === undefined) return undefined;
   // An audience that is about to be sent is neither granted nor refused.
@@ -88,14 +103,19 @@ function partOf(runtime: AgentRuntime, need: Wanted, report: Report): Part | und
   return { conditions: [registeredCondition(need, client, report), audiences], identity };
 }
 
+/** A withdrawal gets through although the client is held up. */
+function heldAudiences(need: Wanted, { client, failure }: Report): DesiredCondition | undefined {
+  const isHeld = client !== undefined && failure !== undefined && heldReasons.includes(failure.reason);
+  return isHeld ? audiencesCondition(need, client, failure) : undefined;
+}
+
 function isDelay({ reason, scope }: RegistrationFailure): boolean {
   return reason === 'ClientPending' || (reason === 'ProviderUnavailable' && scope === 'realm');
 }
 
 /** For a client that was registered. Undefined if it cannot be taken for ours any more. */
 function conditionOfKnown({ reason, message, scope }: RegistrationFailure): DesiredCondition | undefined {
-  if (['SecretTaken', 'SecretForbidden', 'SecretExpired', 'ClientConflict'].includes(reason))
-    return registered('False', reason, message);
+  if (heldReasons.includes(reason)) return registered('False', reason, message);
   if (['ClientTaken', 'ClientRefused', 'ClientUnconfirmed', 'RealmNotServed'].includes(reason)) return undefined;
   // Only a client that is gone needs an initial access token again.
   if (reason === 'LoginRefused' && scope === 'client') return undefined;
@@ -119,7 +139,7 @@ function registeredCondition(need: Wanted, client: Registered, { issuer, sharedW
   const say = (...more: readonly string[]) =>
     [
       `Client ${client.clientId} is registered ${whereOf(registrar)}; tokens for this workload ${isKeycloak ? 'have' : 'need'} that audience.`,
-      ...(isAdoptedId ? ['Pods that were created before it was adopted must be restarted to accept them.'] : []),
+      ...(isAdoptedId ? ['Only pods created since it was adopted accept them.'] : []),
       ...more,
       ...client.notes,
     ].join(' ');

@@ -2,7 +2,7 @@
 
 import type { agentRuntimeReasons } from '../api/conditions.ts';
 import type { Registrar } from '../config/registrars.ts';
-import { ProviderError } from '../oauth/admin-session.ts';
+import { isRoleMissing, ProviderError } from '../oauth/admin-session.ts';
 
 type Reason = (typeof agentRuntimeReasons.ClientRegistered)[number];
 
@@ -20,6 +20,15 @@ export class RegistrationFailure extends Error {
   }
 }
 
+/** With these the client is still ours, and what was withdrawn from it is gone. A person must act before anything else is changed. */
+export const heldReasons: readonly Reason[] = [
+  'SecretTaken',
+  'SecretForbidden',
+  'SecretExpired',
+  'ClientConflict',
+  'ClientDisabled',
+];
+
 /** One wrong `Retry-After` must not stop a realm for hours. */
 const longestWaitMs = 600_000;
 
@@ -35,8 +44,14 @@ function providerFailure(error: ProviderError, registrar: Registrar): Registrati
   const waitMs = Math.min((error.retryAfterSeconds ?? 0) * 1000, longestWaitMs);
   const ofRealm = outageVerdict(error) ?? realmVerdict(error, registrar);
   const [reason, next] = ofRealm ?? clientVerdict(error, registrar);
-  const message = `The identity provider at ${registrar.url} ${error.message.replace(/\.$/, '')}. ${next}`;
+  const message = `The identity provider at ${addressOf(error, registrar)} ${error.message.replace(/\.$/, '')}. ${next}`;
   return new RegistrationFailure(reason, message, ofRealm === undefined ? 'client' : 'realm', waitMs);
+}
+
+/** A login may go to either address. */
+function addressOf({ operation }: ProviderError, { url, adminUrl }: Registrar): string {
+  if (adminUrl === '') return url;
+  return ['login', 'discovery'].includes(operation) ? `${adminUrl} or ${url}` : adminUrl;
 }
 
 type Verdict = readonly [reason: Reason, next: string];
@@ -58,12 +73,14 @@ function realmVerdict(error: ProviderError, registrar: Registrar): Verdict | und
     return ['RealmMissing', `Create realm ${registrar.realm} with rossoctl prepare-realm.`];
   }
   if ((isLogin ? [400, 401, 403] : [401]).includes(status)) return ['LoginRefused', loginRemedy(registrar)];
-  if (status === 403)
+  if (isRoleMissing(error))
     return ['RightMissing', 'Give the registrar’s service account the role manage-clients of realm-management.'];
   if (!isLogin && operation !== 'list') return undefined;
-  const next = 'Check url in oauthClients.registrars: it must lead to the realm and to the admin API.';
-  return ['ProviderUnavailable', status < 500 ? next : 'Its log says why.'];
+  return ['ProviderUnavailable', status < 500 ? checkAddresses : 'Its log says why.'];
 }
+
+const checkAddresses =
+  'Check url in oauthClients.registrars: it must lead to the realm. If a proxy keeps /admin from that address, set adminUrl there to one that serves the admin API.';
 
 function clientVerdict({ operation, status = 0 }: ProviderError, registrar: Registrar): Verdict {
   const { provider, realm, credentialsSecret } = registrar;
@@ -76,11 +93,13 @@ function clientVerdict({ operation, status = 0 }: ProviderError, registrar: Regi
   // The client was deleted after it was read.
   if (status === 404) return ['ClientPending', 'The operator tries again.'];
   if (status >= 500) return ['ProviderUnavailable', 'Its log says why.'];
+  if (status === 403)
+    return ['ProviderUnavailable', 'A proxy or a firewall in front of Keycloak refuses this request.'];
   return ['ClientRefused', `Check the client policies of realm ${realm}.`];
 }
 
 function loginRemedy({ credentialsSecret }: Registrar): string {
   return credentialsSecret === ''
-    ? 'The operator logs in with its ServiceAccount token: rossoctl prepare-realm checks what that needs.'
+    ? 'The operator logs in with its ServiceAccount token: rossoctl prepare-realm checks what that needs. If Keycloak’s clock is behind the cluster’s, set allowedClockSkew of the realm’s identity provider to 30.'
     : `Correct client-id.txt and client-secret.txt of Secret ${credentialsSecret} in the operator’s namespace.`;
 }

@@ -1,6 +1,7 @@
 /** Reads from the cache which client an AgentRuntime needs. It changes nothing. */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
+import { conditionOf } from '../api/conditions.ts';
 import { annotations, containers, labels, spiffeId } from '../api/names.ts';
 import { neverInjected } from '../api/system-namespaces.ts';
 import { componentsOf } from '../config/injection/components.ts';
@@ -18,7 +19,7 @@ import { firstRuntime } from '../workload/precedence.ts';
 import { namespaces, runtimesTargeting } from '../workload/watches.ts';
 import type { Workload } from '../workload/workload.ts';
 import { RegistrationFailure } from './failure.ts';
-import type { Served } from './registration.ts';
+import type { Registration, Served } from './registration.ts';
 
 export interface Observing {
   readonly layers: LayerReader;
@@ -117,7 +118,7 @@ function needIn(registrar: Registrar | undefined, subject: Subject): Need {
   }
   const hash = clientFor(config, workload, logsIn);
   const status = runtime.status?.identity;
-  const rotationRequest = runtime.metadata.annotations?.[annotations.rotateClientSecret] ?? '';
+  const annotated = (key: string) => runtime.metadata.annotations?.[key] ?? '';
   const asked = audiencesOf(effective);
   return {
     kind: 'wanted',
@@ -140,11 +141,22 @@ function needIn(registrar: Registrar | undefined, subject: Subject): Need {
       allowsToolLogin: oauthClients.toolLogin,
       isRetained: oauthClients.deletion === 'retain',
       secretDays: oauthClients.secretDays,
-      rotationRequest,
+      rotationRequest: annotated(annotations.rotateClientSecret),
+      checkRequest: annotated(annotations.checkClient),
+      refusal: refusalOf(runtime),
       wasRegistered: status?.idpRegistered === true && status.clientFor === hash,
       revision: `${runtime.metadata.generation} ${workload.object.metadata.generation}`,
     },
   };
+}
+
+/** What the enrolment controller has made of the sidecars' reports. */
+export function refusalOf({ status }: AgentRuntime): Registration['refusal'] {
+  const { reason, message = '' } = conditionOf(status, 'TokensReady') ?? {};
+  const isOfRoute = reason === 'TokenRefused';
+  // A Secret that was deleted leaves the pod without its client.
+  const isOfClient = ['OAuthClientRefused', 'OAuthClientMissing', 'NoAudience'].includes(reason ?? '');
+  return isOfRoute || isOfClient ? { message, isOfRoute } : undefined;
 }
 
 interface Asked {

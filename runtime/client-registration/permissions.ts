@@ -1,4 +1,4 @@
-/** What the API server must allow the registration of OAuth clients, and why. Its status and events need no further right. */
+/** What the API server must allow the registration of OAuth clients, and why. Its status, its events and its annotation on pods need no further right. */
 
 import { realmStatus } from '../api/bundled-keycloak.ts';
 import { policies, secretPrefixes } from '../api/names.ts';

@@ -23,6 +23,8 @@ export interface OwnClient {
   /** See `workloadPath`. */
   readonly workload: string;
   readonly isRetained: boolean;
+  /** A person has disabled it. It is never removed, because its successor would be enabled. */
+  readonly isDisabled?: boolean;
   /** Those that the operator has granted it; undefined if the provider cannot grant any. */
   readonly audiences: readonly string[] | undefined;
 }
@@ -32,7 +34,15 @@ export interface Credentials {
   readonly secret: string;
 }
 
+/** In epoch milliseconds, by the provider's clock. */
+export interface Expiry {
+  readonly issuedMs: number;
+  readonly expiresMs: number;
+}
+
 export interface EnsuredClient extends OwnClient {
+  /** Present if a policy of the provider limits the life of `secret`. */
+  readonly expiry?: Expiry | undefined;
   /** Undefined if the pods do not log in with a secret. `sinceMs` is in epoch milliseconds; `request`: the last one that was served. */
   readonly secret: { readonly value: string; readonly sinceMs: number; readonly request: string } | undefined;
   /** Sentences on what is left undone. */
@@ -45,6 +55,8 @@ export interface EnsuredClient extends OwnClient {
 export interface EnsureSteps {
   /** The client is expected to exist. */
   readonly isExpected: boolean;
+  /** A sidecar was refused or a person has asked, so a closer look is worth a request. */
+  readonly isSuspect: boolean;
   /** The secret for a client that has none. */
   newSecret(): string;
   /** Writes the Secret, before the client is created or changed. */
@@ -70,7 +82,9 @@ export interface ClientProvider {
   /** Reads the client, and creates, adopts or corrects it. `list` has succeeded before. */
   readonly ensure: (desired: DesiredClient, steps: EnsureSteps) => Promise<EnsuredClient>;
   /** Absent if the provider chooses secrets itself. */
-  readonly replaceSecret?: (client: OwnClient, secret: string, request: string) => Promise<void>;
+  readonly replaceSecret?: (client: EnsuredClient, secret: string, request: string) => Promise<void>;
+  /** Has the provider generate a secret. `keepsOld`: the old one stays valid for as long as the provider's policy allows. */
+  readonly regenerateSecret?: (client: EnsuredClient, keepsOld: boolean) => Promise<string>;
   /** Takes these audiences away. Absent if it grants none. */
   readonly revoke?: (client: OwnClient, audiences: readonly string[]) => Promise<void>;
   /** A client that is gone counts as removed. Resolves to sentences on what is left, if a person must remove that. */

@@ -28,6 +28,10 @@ export interface Registration {
   readonly secretDays: number;
   /** The value of the annotation that asks for a rotation; empty if there is none. */
   readonly rotationRequest: string;
+  /** The value of the annotation that asks for a check; empty if there is none. */
+  readonly checkRequest: string;
+  /** Present while a sidecar reports that the provider refuses it a token. `isOfRoute`: the called client may be at fault. */
+  readonly refusal?: { readonly message: string; readonly isOfRoute: boolean } | undefined;
   /** The status says that this client exists. */
   readonly wasRegistered: boolean;
   /** A change retries a failed registration at once. */
@@ -74,4 +78,6 @@ export interface Report {
   readonly issuer: string | undefined;
   /** Each is reported once. */
   readonly events: readonly KubeEvent[];
+  /** The Secret has got other values since the last report. */
+  readonly isSecretNew: boolean;
 }

@@ -19,9 +19,15 @@ export interface SecretContent extends Credentials {
 /** `new`: it is unlikely to exist. `keep`: it probably does. `take`: it becomes ours, whoever made it. */
 export type WriteMode = 'new' | 'keep' | 'take';
 
+export interface Written {
+  /** The field manager of a Secret that somebody else made with these values, which is left as it is. */
+  readonly maker?: string;
+  /** Pods that have mounted it have other values. */
+  readonly isChanged: boolean;
+}
+
 export interface Secrets {
-  /** Resolves to the field manager of a Secret that somebody else made with these values, which is left as it is. */
-  write(content: SecretContent, mode: WriteMode): Promise<string | undefined>;
+  write(content: SecretContent, mode: WriteMode): Promise<Written>;
   /** Deletes the workload's Secret if the operator made it and still may. */
   remove(namespace: string, workload: string): Promise<void>;
 }
@@ -50,21 +56,23 @@ export function createSecrets(writer: Writer): Secrets {
     write: async (content, mode) => {
       const secret = secretOf(content);
       const created = mode === 'new' ? await writer.create(kinds.secret, secret) : undefined;
-      if (created !== undefined && 'stored' in created) return undefined;
+      if (created !== undefined && 'stored' in created) return { isChanged: true };
       const answer = await compare(secret);
       if ('status' in answer && answer.status === 404) {
-        return void stored(created ?? (await writer.create(kinds.secret, secret)), secret);
+        stored(created ?? (await writer.create(kinds.secret, secret)), secret);
+        return { isChanged: true };
       }
       const live = stored(answer, secret);
       if (mode !== 'take' && !isOurs(live)) {
-        if (await hasSameValues(content, live)) return makerOf(live);
+        if (await hasSameValues(content, live)) return { maker: makerOf(live), isChanged: false };
         const message = `Secret ${nameOf(secret)} was made by ${makerOf(live)} for another client, and is left as it is. Delete it to let the operator write its own, or opt out with the pod label ${labels.clientRegistrationInject}: "false".`;
         throw new RegistrationFailure('SecretTaken', message);
       }
       const paths = [['f:data'], ['f:metadata', 'f:ownerReferences'], ['f:metadata', 'f:labels']];
-      if (mode !== 'take' && !paths.some((path) => wouldChange(live, ...path))) return undefined;
+      if (mode !== 'take' && !paths.some((path) => wouldChange(live, ...path))) return { isChanged: false };
       const metadata = { ...secret.metadata, resourceVersion: live.metadata.resourceVersion ?? '' };
-      return void stored(await writer.replace(kinds.secret, { ...secret, metadata }), secret);
+      stored(await writer.replace(kinds.secret, { ...secret, metadata }), secret);
+      return { isChanged: wouldChange(live, 'f:data') };
     },
     remove: async (namespace, workload) => {
       const key = { namespace, name: credentialsSecretName(namespace, workload) };

@@ -6,6 +6,7 @@ import type { Change, ObjectKey, Reader, Trigger } from '../engine/types.ts';
 import { workloadRows } from '../workload/kinds.ts';
 import { isNewData, isSame, keyOf, namespaceOf, targetQueries, trigger } from '../workload/trigger.ts';
 import { agentRuntimes, namespaces, workloadIndex } from '../workload/watches.ts';
+import { refusalOf } from './observe.ts';
 
 const { targeting, siblings } = targetQueries(agentRuntimes);
 
@@ -26,6 +27,9 @@ export function triggers(
 ): readonly Trigger[] {
   return [
     trigger(agentRuntimes, (change, reader) => (isSameSpec(change) ? [] : siblings(reader, change))),
+    trigger(agentRuntimes, (change) =>
+      change.now === undefined || isSame(change, refusalOf) ? [] : [keyOf(change.now)],
+    ),
     ...[config.platform, config.gates].map((watch) =>
       trigger(watch, (change, reader) => (isNewData(change) ? onPlatform(reader) : [])),
     ),

@@ -18,6 +18,7 @@ export interface Registrar extends Required<RegistrarText> {
 
 const defaults = {
   provider: 'keycloak',
+  adminUrl: '',
   realm: '',
   origins: [],
   credentialsSecret: '',

@@ -14,6 +14,8 @@ export class ProviderError extends Error {
   readonly retryAfterSeconds: number | undefined;
   /** Why there was no answer; undefined if there was one. */
   readonly reason: NoAnswer['reason'] | undefined;
+  /** The member `error` of the answer's JSON; empty if there is none. */
+  readonly errorCode: string;
 
   constructor(operation: string, answer: IdpAnswer | NoAnswer, message: string) {
     super(message);
@@ -21,7 +23,19 @@ export class ProviderError extends Error {
     this.status = answer.kind === 'answer' ? answer.status : undefined;
     this.retryAfterSeconds = answer.kind === 'answer' ? answer.retryAfterSeconds : undefined;
     this.reason = answer.kind === 'no-answer' ? answer.reason : undefined;
+    this.errorCode = answer.kind === 'answer' ? errorCodeOf(answer) : '';
   }
+}
+
+function errorCodeOf({ body }: IdpAnswer): string {
+  const parsed = parseStrictJson(body, { bytes: 65_536, depth: 8 });
+  const code = 'value' in parsed ? member(parsed.value, 'error') : undefined;
+  return typeof code === 'string' ? code : '';
+}
+
+/** Whether a 403 of the admin API is Keycloak's own, for a missing role. A proxy in front of it answers otherwise. */
+export function isRoleMissing({ status, errorCode }: ProviderError): boolean {
+  return status === 403 && ['HTTP 403 Forbidden', 'unknown_error'].includes(errorCode);
 }
 
 /** `operation` is one word for metrics and errors, such as `login` or `create`. */
@@ -44,9 +58,8 @@ export interface AdminSessionOptions {
   readonly send: Send;
   /** Paths are relative to it. */
   readonly baseUrl: string;
-  readonly tokenUrl: string;
-  /** Called for each login. `secret` is redacted in errors. */
-  readonly login: () => Promise<TokenRequest & { readonly secret: string }>;
+  /** Called for each login. `url` is the token endpoint; `secret` is redacted in errors. */
+  readonly login: () => Promise<TokenRequest & { readonly url: string; readonly secret: string }>;
   readonly monotonicMs: () => number;
 }
 
@@ -64,14 +77,14 @@ interface Token {
 }
 
 /** Concurrent requests share one login. */
-export function createAdminSession({ send, baseUrl, tokenUrl, login, monotonicMs }: AdminSessionOptions): AdminRequest {
+export function createAdminSession({ send, baseUrl, login, monotonicMs }: AdminSessionOptions): AdminRequest {
   let held: Token | undefined;
   let pending: Promise<Token> | undefined;
 
   async function logIn(): Promise<Token> {
     const { secret, ...request } = await login();
     const beganMs = monotonicMs();
-    const answer = await send('login', { method: 'POST', url: tokenUrl, ...request });
+    const answer = await send('login', { method: 'POST', ...request });
     const granted = successOf('login', answer, [secret]);
     const [value, seconds] = [member(granted, 'access_token'), member(granted, 'expires_in')];
     if (typeof value !== 'string') throw new ProviderError('login', answer, 'answers without an access_token');

@@ -176,7 +176,7 @@ const remedies = {
   otherAudience: ({ audience }: TokenSpec) =>
     `the identity provider gives a token that is not for the audience ${JSON.stringify(audience)}: put the client scope that adds it in scopes of the route, or name only scopes if the host checks no audience; ${whereRegistered('AudiencesGranted')}`,
   disabled: ({ audience }: TokenSpec) =>
-    `the client of the audience ${JSON.stringify(audience)} is disabled in the identity provider: enable it`,
+    `the client of the audience ${JSON.stringify(audience)} is disabled in the identity provider: ask its administrator why, and whether to enable it`,
   scopes: ({ scopes }: TokenSpec) =>
     `this agent's client may not ask for all of the scopes ${JSON.stringify(scopes.join(' '))}: check scopes of the route, or tokenExchange.scopes, and the client's scopes`,
   grant: ({ subject }: TokenSpec) =>

@@ -92,7 +92,10 @@ export async function scenario(t: TestContext, namespace: string, options: Scena
   }
 
   /** Also a restart. */
-  async function start(settings = options.settings): Promise<void> {
+  async function start(
+    settings = options.settings,
+    controllers = ['agentruntime', 'clientregistration'],
+  ): Promise<void> {
     await operator?.stop();
     const connection = reach({ port: portOf(plane), certificatesDir: plane.certificatesDir, token });
     const bed = createBed(connection, { cache: { namespaces } });
@@ -100,7 +103,7 @@ export async function scenario(t: TestContext, namespace: string, options: Scena
       clock,
       engineClock: bed.clock,
       settings: { namespaces, clientOwner: namespace, ...settings },
-      select: (all) => all.filter(({ name }) => ['agentruntime', 'clientregistration'].includes(name)),
+      select: (all) => all.filter(({ name }) => controllers.includes(name)),
     });
   }
 
@@ -158,6 +161,7 @@ export async function scenario(t: TestContext, namespace: string, options: Scena
     files,
     until,
     untilSettled,
+    listings,
     stop: () => running().stop(),
     untilRegistered: (name: string) => until(name, 'ClientRegistered', 'True Registered'),
     defaults: (config: PartialConfig, of = namespace) =>

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
-import { labels } from '../../runtime/api/names.ts';
+import { annotations, labels } from '../../runtime/api/names.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { realm, routesTo, scenario } from './bed.ts';
 import { tokenFrom } from './realm.ts';
@@ -51,7 +51,6 @@ test('what people change of the stated fields is put back, and what they add sta
     clientId: 'drift/renamed',
     name: 'other',
     description: 'other',
-    enabled: false,
     clientAuthenticatorType: 'client-secret-jwt',
     attributes: { 'standard.token.exchange.enabled': 'false', 'rossoctl.deletion': 'retain' },
   });
@@ -60,7 +59,7 @@ test('what people change of the stated fields is put back, and what they add sta
   await eventually(async () =>
     assert.match(
       (await it.events('weather', 'ClientCorrected')).join(),
-      /put back: fullScopeAllowed, .*enabled.*protocolMappers/,
+      /put back: fullScopeAllowed, .*token\.exchange\.enabled.*protocolMappers/,
     ),
   );
 
@@ -92,6 +91,13 @@ test('what people change of the stated fields is put back, and what they add sta
   it.clock.skip(3_600_000);
   await it.untilRegistered('weather');
   assert.equal((await realm.client(id))['fullScopeAllowed'], false);
+
+  // A person who asks for a check need not wait for the hour to pass.
+  for (const value of ['1', '2', '3', '4']) {
+    await realm.change(id, { fullScopeAllowed: true });
+    await it.edit('weather', { metadata: { annotations: { [annotations.checkClient]: value } } });
+    await eventually(async () => (await realm.client(id))['fullScopeAllowed'] === false);
+  }
 });
 
 test('an agent that loses its sidecar keeps its service account, and a tool that gains one can log in', async (t) => {

@@ -1,86 +1,16 @@
 /** The provider `oidc`: at Keycloak's dynamic client registration, and at a server that reads the RFCs otherwise. */
 
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
-import { annotations, install, labels } from '../../runtime/api/names.ts';
-import { eventually, metric } from '../support/engine-bed.ts';
+import { annotations } from '../../runtime/api/names.ts';
+import { eventually } from '../support/engine-bed.ts';
 import { untilDeleted } from '../support/enrolments.ts';
-import { applyAll } from '../support/operator-platform.ts';
-import { installed, realm, resyncMs, routesTo, type Scenario, scenario, secretWith } from './bed.ts';
-import type { Seen } from './front.ts';
-import { bySecret, type StoredClient, tokenFrom } from './realm.ts';
+import { realm, routesTo } from './bed.ts';
+import { allowClients, dynamic, isRegistration, named, own } from './dynamic-bed.ts';
+import { tokenFrom } from './realm.ts';
 import { client } from './server.ts';
 import { startSmallProvider } from './small-provider.ts';
-
-const own = install.namespace;
-const registrar = { provider: 'oidc', credentialsSecret: 'initial' } as const;
-const roles = (objects: ReturnType<typeof installed>) => objects.filter(({ kind }) => kind === 'Role');
-const isRegistration = ({ method, path }: Seen) => method === 'POST' && path.includes('clients-registrations');
-
-/** Keycloak takes the token only under the host name by which it was asked for. */
-async function allowClients({ issuer }: Pick<Scenario, 'issuer'>, count: number): Promise<void> {
-  const bearer = await tokenFrom(issuer, bySecret(realm.registrar));
-  const answer = await fetch(`${issuer.replace('/realms/', '/admin/realms/')}/clients-initial-access`, {
-    method: 'POST',
-    headers: { authorization: `Bearer ${bearer}`, 'content-type': 'application/json' },
-    body: JSON.stringify({ count, expiration: 3600 }),
-  });
-  const { token } = (await answer.json()) as { readonly token: string };
-  await applyAll(client, [secretWith(own, 'initial', { 'initial-access-token.txt': token })]);
-}
-
-const named = async (name: string) =>
-  ((await realm.request('GET', '/clients?max=1000')) as readonly StoredClient[]).filter((each) => each.name === name);
-
-/** `issuer`: Keycloak's realm if there is none. */
-async function dynamic(t: TestContext, namespace: string, count: number, issuer?: string) {
-  const it = await scenario(t, namespace, { isIdle: true });
-  const url = issuer ?? it.issuer;
-  await applyAll(client, roles(installed({ ...registrar, url })));
-  t.after(() => applyAll(client, roles(installed())));
-  await allowClients(it, count);
-  const configure = (origins: readonly string[] = []) =>
-    it.configure({
-      config: {
-        identity: { provider: 'oidc', url, jwksUrl: `${url}/keys` },
-        tokenExchange: { tokenUrl: `${url}/token` },
-        oauthClients: { registrars: [{ ...registrar, url, origins }] },
-      },
-    });
-  await configure();
-  await it.start();
-  const valueOf = (name: string) => metric(it.running(), name);
-  const untilSettled = () =>
-    eventually(async () => (await valueOf(`rossoctl_oauth_clients_queued{realm="${url}"}`)) === 0);
-  const discoveries = () => valueOf(`rossoctl_idp_requests_total{realm="${url}",operation="discovery",result="200"}`);
-  return {
-    ...it,
-    configure,
-    idOf: async (name: string) => (await it.runtime(name)).status?.identity?.clientId ?? '',
-    record: async (name: string) => {
-      const { items } = await client.list(kinds.secret, { namespace: own, labels: labels.issuer });
-      return items.find(
-        ({ metadata }) => metadata.annotations?.[annotations.workload] === `${namespace}/Deployment/${name}`,
-      );
-    },
-    resync: async () => {
-      await untilSettled();
-      const before = await discoveries();
-      it.clock.skip(resyncMs);
-      await eventually(async () => (await discoveries()) !== before);
-      await untilSettled();
-    },
-    /** Lets back-offs pass until `check` holds. */
-    retrying: (check: () => Promise<unknown>) =>
-      eventually(() => {
-        it.clock.skip(30_000);
-        return check();
-      }),
-    untilSays: (name: string, wanted: string, pattern: RegExp) =>
-      eventually(async () => assert.match(await it.until(name, 'ClientRegistered', wanted), pattern)),
-  };
-}
 
 test('an initial access token for one client registers one, which exchanges tokens; the second waits for a new token', async (t) => {
   const it = await dynamic(t, 'dynamic', 1);
@@ -121,7 +51,7 @@ test('an initial access token for one client registers one, which exchanges toke
   );
 });
 
-test('a dynamic client is corrected, follows a new secret, outlives its token, and is replaced only when it is gone', async (t) => {
+test('a dynamic client is corrected, follows a new secret, outlives its token, and is replaced only when a person asks', async (t) => {
   const it = await dynamic(t, 'followed', 1);
   await it.enrol('weather');
   await it.untilRegistered('weather');
@@ -152,7 +82,18 @@ test('a dynamic client is corrected, follows a new secret, outlives its token, a
   await it.untilSays('weather', 'True Registered', /refuses its registration access token/);
   assert.equal(await it.idOf('weather'), id);
 
+  await realm.change(id, { enabled: false });
+  await it.resync();
+  await it.untilSays('weather', 'False ClientDisabled', /disabled or deleted.*delete Secret rossoctl-system\//);
+  assert.equal(await it.idOf('weather'), id);
+  await realm.change(id, { enabled: true });
+  await it.resync();
+  await it.untilRegistered('weather');
+
   await realm.request('DELETE', path);
+  await it.resync();
+  await it.until('weather', 'ClientRegistered', 'False ClientDisabled');
+  await client.remove({ kind: kinds.secret, namespace: own, name: (await it.record('weather'))?.metadata.name ?? '' });
   await it.resync();
   await it.until('weather', 'ClientRegistered', 'False LoginRefused');
   await allowClients(it, 1);
@@ -243,10 +184,9 @@ test('a provider that refuses all that it has issued does not get a client with 
   const it = await dynamic(t, 'forgetful', 1, provider.issuer);
   await it.enrol('weather');
   await it.untilRegistered('weather');
-  // Over hours, since corrections within one have a limit of their own.
-  for (let i = 0; i < 12; i += 1) await it.resync();
-  await it.until('weather', 'ClientRegistered', 'False ClientUnconfirmed');
-  assert.equal(provider.registrations(), 4);
+  for (const _ of [1, 2]) await it.resync();
+  await it.until('weather', 'ClientRegistered', 'False ClientDisabled');
+  assert.equal(provider.registrations(), 1);
 });
 
 test('tokens go to no other origin than the registrar names, and follow no redirect', async (t) => {

@@ -3,6 +3,9 @@
 import './prepare-realm.suite.ts';
 import './registration.suite.ts';
 import './drift.suite.ts';
+import './repair.suite.ts';
+import './tightening.suite.ts';
+import './company.suite.ts';
 import './adoption.suite.ts';
 import './outage.suite.ts';
 import './rotation.suite.ts';

@@ -7,6 +7,7 @@ import { startKeycloak } from '../lab/keycloak/keycloak.ts';
 import { publicIssuer } from '../lab/keycloak/lab-keycloak.ts';
 import { createBed, portOf, reach } from '../support/engine-bed.ts';
 import { applyAll } from '../support/operator-platform.ts';
+import { serverOptions } from './server-options.ts';
 
 export const plane = await borrowControlPlane({ name: 'identity', withControllerManager: true });
 const { certificatesDir } = plane;
@@ -14,7 +15,10 @@ const { certificatesDir } = plane;
 export const { client, transport } = createBed(reach({ port: portOf(plane), certificatesDir }));
 await applyAll(client, [publicIssuer]);
 /** It can read the keys of the API server's ServiceAccount tokens. */
-export const keycloak = await startKeycloak({ trusted: [path.join(certificatesDir, 'ca.crt')] });
+export const keycloak = await startKeycloak({
+  ...serverOptions.keycloak,
+  trusted: [path.join(certificatesDir, 'ca.crt')],
+});
 after(async () => {
   await Promise.all([keycloak.stop(), client.close()]);
   await plane.stop();

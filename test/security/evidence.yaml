@@ -237,6 +237,12 @@ promises:
   Consent:
     identity-cluster/registration.suite.ts:
       - "a route to another namespace gets tokens only with the called side’s consent"
+    identity-cluster/tightening.suite.ts:
+      - "consent is withdrawn from callers that fail"
+  Disabled stays disabled:
+    identity-cluster/tightening.suite.ts:
+      - "a disabled client stays disabled through every path that writes it"
+      - "a secret that is regenerated during a rotation voids both"
   Fair turns:
     runtime/client-registration/queue.test.ts:
       - "namespaces take turns"

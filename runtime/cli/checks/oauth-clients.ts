@@ -12,7 +12,8 @@ export async function oauthClients(cluster: Cluster): Promise<Finding> {
   if (ofKeycloak !== undefined) return ofKeycloak;
   const runtimes = await cluster.runtimes();
   const all = conditionsOf(runtimes, clientConditionTypes);
-  const worst = worstCondition(all);
+  const refused = conditionsOf(runtimes, ['TokensReady']).filter(({ reason }) => reason === 'OAuthClientRefused');
+  const worst = worstCondition([...all, ...refused]);
   if (worst !== undefined) return worst;
   const registered = all.filter(({ reason }) => reason === 'Registered').length;
   if (registered > 0)

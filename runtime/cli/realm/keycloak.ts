@@ -36,8 +36,7 @@ export async function reachKeycloak(http: IdpClient, options: RealmOptions): Pro
     createAdminSession({
       send,
       baseUrl: `${adminUrl}/admin`,
-      tokenUrl: `${adminUrl}${path}${tokenPath}`,
-      login: () => Promise.resolve(login),
+      login: () => Promise.resolve({ ...login, url: `${adminUrl}${path}${tokenPath}` }),
       monotonicMs: () => performance.now(),
     });
   const request = session('/realms/master', adminLogin(admin));
@@ -57,6 +56,8 @@ export async function reachKeycloak(http: IdpClient, options: RealmOptions): Pro
   };
 }
 
+export const isLoopback = (url: string): boolean => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname);
+
 export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
 /** The text at a path of keys; empty if there is none. */
@@ -72,10 +73,7 @@ async function findRoute(http: IdpClient, { url, adminUrl }: RealmOptions) {
     (_, request) =>
       http.ask({ ...request, headers: { ...request.headers, ...headers }, timeoutMs: 60_000 });
   const [pods, own] = [new URL(url), new URL(adminUrl)];
-  const mayBeForwarded =
-    /^(localhost|127\.[\d.]+|\[::1\])$/.test(own.hostname) &&
-    own.protocol === pods.protocol &&
-    own.pathname === pods.pathname;
+  const mayBeForwarded = isLoopback(adminUrl) && own.protocol === pods.protocol && own.pathname === pods.pathname;
   const problems: string[] = [];
   for (const isForwarded of mayBeForwarded ? [true, false] : [false]) {
     const send = sendWith(isForwarded ? { host: pods.host } : {});

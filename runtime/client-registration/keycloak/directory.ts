@@ -80,12 +80,15 @@ export function createDirectory(request: AdminRequest, by: Stating): Directory {
 
 /** Returns the function that picks an identity's client: ours, else the one that Keycloak would take for it, else the Go operator's. */
 export function indexClients(clients: readonly KeycloakClient[], { owner, registrar }: Stating) {
+  const enabledLast = clients.toSorted((a, b) => Number(a.enabled === true) - Number(b.enabled === true));
   const index = (keyOf: (client: KeycloakClient) => string | undefined) =>
-    new Map(clients.map((client) => [keyOf(client), client]));
+    new Map(enabledLast.map((client) => [keyOf(client), client]));
   const ours = index((each) => (attributeOf(each, 'owner') === owner ? attributeOf(each, 'identity') : undefined));
-  const isFederated = (each: KeycloakClient) => each.enabled === true && each.clientAuthenticatorType === federated;
+  // A disabled client counts too: a new one beside it would let the workload log in again.
   const bySubject = index((each) =>
-    isFederated(each) ? `${attributeOf(each, 'issuerAlias')} ${attributeOf(each, 'subject')}` : undefined,
+    each.clientAuthenticatorType === federated
+      ? `${attributeOf(each, 'issuerAlias')} ${attributeOf(each, 'subject')}`
+      : undefined,
   );
   const byId = index(({ clientId }) => clientId);
   return ({ identity, method, spiffeId }: DesiredClient): KeycloakClient | undefined => {

@@ -4,7 +4,9 @@ import { ProviderError } from '../../oauth/admin-session.ts';
 import { RegistrationFailure } from '../failure.ts';
 import type { ClientProvider, DesiredClient, EnsuredClient, EnsureSteps, OwnClient } from '../provider.ts';
 import { refuseAdoption, refuseTaken } from './adoption.ts';
+import { createSecretChanges, expiryOf, secretAttributes } from './client-secret.ts';
 import { createDirectory, indexClients } from './directory.ts';
+import { createAccountCheck, refuseDisabled } from './disabled.ts';
 import {
   attributeOf,
   attributes,
@@ -44,15 +46,13 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
   const lookUp = (desired: DesiredClient) => directory.lookUp(desired, adoptedIds.get(desired.identity));
   const isOurs = (client: KeycloakClient | undefined) => attributeOf(client, 'owner') === owner;
   const hasSecret = ({ method, logsIn }: DesiredClient) => logsIn && method === 'client-secret';
-  const secretAttributes = (served: string) => ({
-    [attributes.secretSince]: now().toISOString(),
-    [attributes.secretRequest]: served,
-  });
+  const accountNotes = createAccountCheck(request);
 
   async function ensure(desired: DesiredClient, steps: EnsureSteps, live: KeycloakClient | undefined) {
     const client = live === undefined ? await create(desired, steps) : await converge(desired, steps, live);
     if (client.clientId !== client.identity) adoptedIds.set(client.identity, client.clientId);
-    return { ...client, ...(await scopes?.ensure(client, desired)) };
+    const scope = await scopes?.ensure(client, desired);
+    return { ...client, ...scope, notes: [...client.notes, ...(scope?.notes ?? [])] };
   }
 
   async function create(desired: DesiredClient, steps: EnsureSteps): Promise<EnsuredClient> {
@@ -65,11 +65,15 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
     const secret = hasSecret(desired) ? steps.newSecret() : undefined;
     if (secret !== undefined) await steps.deliver({ clientId, secret }, true);
     const fields = statedFields(desired, undefined, options);
-    const stated = { ...fields, attributes: { ...fields.attributes, ...secretAttributes(desired.rotationRequest) } };
+    const stated = {
+      ...fields,
+      attributes: { ...fields.attributes, ...secretAttributes(now(), desired.rotationRequest) },
+    };
     const audiences = desired.logsIn ? desired.audiences : [];
     try {
       await request('create', 'POST', '/clients', {
         ...stated,
+        enabled: true,
         secret,
         protocolMappers: audiences.map(audienceMapper),
       });
@@ -84,6 +88,8 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
   async function converge(desired: DesiredClient, steps: EnsureSteps, live: KeycloakClient): Promise<EnsuredClient> {
     refuseTaken(live, desired, owner);
     if (!isOurs(live)) refuseAdoption(live, desired, registrar, registrarId());
+    const withdrawn = isOurs(live) ? await withdraw(desired, live) : [];
+    refuseDisabled(live, registrar.realm);
     const fields = statedFields(desired, live, options);
     const { clientId } = fields;
     const secret = hasSecret(desired) ? live.secret || steps.newSecret() : undefined;
@@ -100,13 +106,28 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
     const drift = [...differing, ...(wrong.length + missing.length > 0 ? ['protocolMappers'] : [])];
     if (isOurs(live) && drift.length > 0) steps.correcting(drift);
     // Mappers first: an adopted client may owe an audience to `fullScopeAllowed`, which the update turns off.
-    await removeMappers(live, wrong);
+    await removeMappers(
+      live,
+      wrong.filter((mapper) => !withdrawn.includes(mapper)),
+    );
     const path = `/clients/${live.id}/protocol-mappers/add-models`;
     if (missing.length > 0) await request('mappers', 'POST', path, missing.map(audienceMapper));
     // Never with protocolMappers: that list would replace people's mappers too.
     const body = update(live, { ...stated, ...(differing.includes('secret') ? { secret } : {}) });
     if (differing.length > 0) await request('update', 'PUT', `/clients/${live.id}`, body);
-    return ensured({ clientId, attributes: { ...live.attributes, ...stated.attributes } }, audiences, secret);
+    return {
+      ...ensured({ clientId, attributes: { ...live.attributes, ...stated.attributes } }, audiences, secret),
+      expiry: expiryOf(live),
+      notes: await accountNotes(live, steps.isSuspect),
+    };
+  }
+
+  /** Comes before every step that can fail for another reason, such as the Secret. Resolves to the mappers that it has removed. */
+  async function withdraw(desired: DesiredClient, live: KeycloakClient): Promise<readonly Mapper[]> {
+    const mappers = ownMappers(live).filter((mapper) => !desired.audiences.includes(audienceOf(mapper) ?? ''));
+    await removeMappers(live, mappers);
+    await scopes?.withdraw(ownClient(live, []), desired);
+    return mappers;
   }
 
   async function removeMappers({ id }: KeycloakClient, mappers: readonly Mapper[]): Promise<void> {
@@ -139,16 +160,7 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
       };
     },
     ensure: async (desired, steps) => ensure(desired, steps, await lookUp(desired)),
-    replaceSecret: async (client, secret, served) => {
-      const live = await readOwn(client);
-      if (live === undefined) throw new Error(`client ${client.clientId} is gone`);
-      await request(
-        'rotate',
-        'PUT',
-        `/clients/${live.id}`,
-        update(live, { secret, attributes: secretAttributes(served) }),
-      );
-    },
+    ...createSecretChanges({ request, now, readOwn }),
     revoke: async (client, audiences) => {
       const live = await readOwn(client);
       if (live === undefined) return;
@@ -160,6 +172,7 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
     remove: async (client) => {
       const live = await readOwn(client);
       if (live === undefined) return undefined;
+      if (live.enabled === false) return 'It has just been disabled, so it stays.';
       await scopes?.remove(client);
       await request('delete', 'DELETE', `/clients/${live.id}`);
       adoptedIds.delete(client.identity);

@@ -38,6 +38,9 @@ export const attributes = {
   deletion: 'rossoctl.deletion',
   secretSince: 'rossoctl.secret-since',
   secretRequest: 'rossoctl.secret-request',
+  /** Keycloak keeps these two, in epoch seconds. */
+  secretCreated: 'client.secret.creation.time',
+  secretExpires: 'client.secret.expiration.time',
   issuerAlias: 'jwt.credential.issuer',
   subject: 'jwt.credential.sub',
 } as const;
@@ -48,7 +51,7 @@ export function attributeOf(client: KeycloakClient | undefined, name: keyof type
   return client?.attributes?.[attributes[name]];
 }
 
-/** The fields that the operator keeps. All others belong to people. */
+/** The fields that the operator keeps. All others belong to people, among them `enabled`. */
 export interface Stated extends Readonly<Record<string, unknown>> {
   readonly clientId: string;
   readonly attributes: Texts;
@@ -73,7 +76,6 @@ export function statedFields(desired: DesiredClient, live: KeycloakClient | unde
     name: identity,
     description: `${type === 'tool' ? 'Tool' : 'Agent'}, kept by rossoctl`,
     protocol: 'openid-connect',
-    enabled: true,
     attributes: {
       ...login.attributes,
       [attributes.owner]: by.owner,
@@ -121,10 +123,13 @@ export function differingFields(live: KeycloakClient, { attributes: wanted, ...f
   return [...differing(live, fields), ...differing(live.attributes ?? {}, wanted)];
 }
 
-/** The body of a PUT. Keycloak keeps what it leaves out, except that it would delete the client's authorization settings. */
+/**
+ * The body of a PUT. Keycloak keeps what it leaves out, except that it would delete the client's authorization settings. A client
+ * policy judges the body alone, and would refuse it or fill in another authenticator.
+ */
 export function update(live: KeycloakClient, fields: object): object {
-  const { clientId, authorizationServicesEnabled } = live;
-  return { clientId, ...withoutUndefined({ authorizationServicesEnabled }), ...fields };
+  const { clientId, authorizationServicesEnabled, clientAuthenticatorType } = live;
+  return { clientId, ...withoutUndefined({ authorizationServicesEnabled, clientAuthenticatorType }), ...fields };
 }
 
 const mapperPrefix = 'rossoctl-aud-';
@@ -171,7 +176,7 @@ export function mapperChanges(live: KeycloakClient, audiences: readonly string[]
 
 /** For a client that has our attributes. */
 export function ownClient(
-  client: Pick<KeycloakClient, 'clientId' | 'attributes'>,
+  client: Pick<KeycloakClient, 'clientId' | 'attributes' | 'enabled'>,
   audiences: readonly string[],
 ): OwnClient {
   const text = (name: keyof typeof attributes) => client.attributes?.[attributes[name]] ?? '';
@@ -180,6 +185,7 @@ export function ownClient(
     clientId: client.clientId,
     workload: text('workload'),
     isRetained: text('deletion') === 'retain',
+    isDisabled: client.enabled === false,
     audiences,
   };
 }

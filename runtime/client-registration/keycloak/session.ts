@@ -3,7 +3,13 @@
 import type { Registrar } from '../../config/registrars.ts';
 import { realmUrl } from '../../config/schema/oauth-clients.ts';
 import { member } from '../../encoding/json.ts';
-import { type AdminRequest, createAdminSession, type Send, successOf } from '../../oauth/admin-session.ts';
+import {
+  type AdminRequest,
+  createAdminSession,
+  ProviderError,
+  type Send,
+  successOf,
+} from '../../oauth/admin-session.ts';
 import { type ClientAuth, tokenRequest } from '../../oauth/token-request.ts';
 import { RegistrationFailure } from '../failure.ts';
 
@@ -25,29 +31,48 @@ export interface Session {
   readonly registrarId: () => string | undefined;
 }
 
+/** An address of the realm, and what the realm calls itself there. */
+interface Place {
+  readonly url: string;
+  readonly issuer: string;
+}
+
 const discoveryMs = 3_600_000;
 
 export function createSession({ registrar, send, monotonicMs, ...own }: SessionOptions): Session {
-  const url = realmUrl(registrar);
+  const adminUrl = (registrar.adminUrl || registrar.url).replace(/\/+$/, '');
+  const [forPods, forAdmins] = [realmUrl(registrar), realmUrl({ ...registrar, url: adminUrl })];
   let registrarId: string | undefined;
-  let discovered: { readonly issuer: string; readonly untilMs: number } | undefined;
+  const discovered = new Map<string, Place & { readonly untilMs: number }>();
 
-  async function issuer(): Promise<string> {
-    if (discovered !== undefined && monotonicMs() < discovered.untilMs) return discovered.issuer;
+  async function discover(url: string): Promise<Place> {
+    const known = discovered.get(url);
+    if (known !== undefined && monotonicMs() < known.untilMs) return known;
     const answer = await send('discovery', { method: 'GET', url: `${url}/.well-known/openid-configuration` });
-    const name = member(successOf('discovery', answer), 'issuer');
+    const issuer = member(successOf('discovery', answer), 'issuer');
     // It becomes the audience of the operator's token, which must be of no use at the API server.
-    if (typeof name !== 'string' || !/^https?:\/\/[!-~]{1,2000}\/realms\/[!-~]{1,800}$/.test(name)) {
+    if (typeof issuer !== 'string' || !/^https?:\/\/[!-~]{1,2000}\/realms\/[!-~]{1,800}$/.test(issuer)) {
       const message = `${url} does not describe itself as a realm of Keycloak. Check url in oauthClients.registrars.`;
       throw new RegistrationFailure('ProviderUnavailable', message, 'realm');
     }
-    discovered = { issuer: name, untilMs: monotonicMs() + discoveryMs };
-    return name;
+    discovered.set(url, { url, issuer, untilMs: monotonicMs() + discoveryMs });
+    return { url, issuer };
   }
 
-  async function auth(): Promise<ClientAuth> {
+  /** A Keycloak without a fixed host name takes a token only where it was issued. But an admin address may serve /admin alone. */
+  async function loginUrl(): Promise<string> {
+    if (forAdmins === forPods) return forPods;
+    try {
+      return (await discover(forAdmins)).url;
+    } catch (error) {
+      if (error instanceof ProviderError && (error.status ?? 500) < 500 && error.status !== 429) return forPods;
+      throw error;
+    }
+  }
+
+  async function auth(url: string): Promise<ClientAuth> {
     if (registrar.credentialsSecret === '') {
-      return { method: 'jwt-bearer', assertion: await own.accountToken(await issuer()) };
+      return { method: 'jwt-bearer', assertion: await own.accountToken((await discover(url)).issuer) };
     }
     const files = await own.readCredentials('client-id.txt', 'client-secret.txt');
     registrarId = files['client-id.txt'];
@@ -55,20 +80,21 @@ export function createSession({ registrar, send, monotonicMs, ...own }: SessionO
   }
 
   const request = createAdminSession({
-    baseUrl: `${registrar.url.replace(/\/+$/, '')}/admin/realms/${registrar.realm}`,
-    tokenUrl: `${url}/protocol/openid-connect/token`,
+    baseUrl: `${adminUrl}/admin/realms/${registrar.realm}`,
     monotonicMs,
     send: async (operation, question) => {
       const answer = await send(operation, question);
       // Keycloak may have been given another host name.
-      if (operation === 'login' && answer.kind === 'answer' && answer.status === 400) discovered = undefined;
+      if (operation === 'login' && answer.kind === 'answer' && answer.status === 400) discovered.clear();
       return answer;
     },
     login: async () => {
-      const client = await auth();
+      const url = await loginUrl();
+      const client = await auth(url);
       const form = tokenRequest({ audience: '', scopes: [], tokenUrl: '', subject: undefined }, client);
-      return { ...form, secret: 'secret' in client ? client.secret : client.assertion };
+      const secret = 'secret' in client ? client.secret : client.assertion;
+      return { ...form, url: `${url}/protocol/openid-connect/token`, secret };
     },
   });
-  return { request, issuer, registrarId: () => registrarId };
+  return { request, issuer: async () => (await discover(forPods)).issuer, registrarId: () => registrarId };
 }

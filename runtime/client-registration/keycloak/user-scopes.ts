@@ -11,7 +11,9 @@ import { audienceMapper, audienceOf, type Mapper } from './representation.ts';
 type Wanted = Pick<DesiredClient, 'type' | 'allowsToolLogin'>;
 
 export interface UserScopes {
-  /** Creates and links the client's scope, or takes it away from a tool that people may not log in to. */
+  /** Takes the scope away from a tool that people may not log in to. */
+  withdraw(client: OwnClient, wanted: Wanted): Promise<void>;
+  /** Does the same, and for any other client creates and links its scope. */
   ensure(client: OwnClient, wanted: Wanted): Promise<Pick<EnsuredClient, 'notes' | 'loginScope'>>;
   remove(client: OwnClient): Promise<void>;
 }
@@ -50,6 +52,8 @@ const descriptions = {
   tool: 'Audience of a tool, kept by rossoctl',
 } as const;
 
+const isClosedTool = ({ type, allowsToolLogin }: Wanted): boolean => type === 'tool' && !allowsToolLogin;
+
 const closedToolNote =
   'People cannot log in to this tool with an MCP client; spec.identity.toolLogin: true lets every user of the realm do so.';
 
@@ -57,7 +61,7 @@ const closedToolNote =
 export async function readUserScopes(options: UserScopesOptions): Promise<UserScopes> {
   const { request, registrar, newId } = options;
   if (lists.every((list) => registrar[list].length === 0))
-    return { ensure: async () => ({ notes: [] }), remove: async () => {} };
+    return { ensure: async () => ({ notes: [] }), withdraw: async () => {}, remove: async () => {} };
   const all = (await request('list', 'GET', '/client-scopes')) as unknown as readonly Scope[];
   const names = new Set(all.map(({ name }) => name));
   const byAudience = new Map<string | undefined, Scope>();
@@ -100,8 +104,10 @@ export async function readUserScopes(options: UserScopesOptions): Promise<UserSc
 
   return {
     remove,
-    ensure: async (client, { type, allowsToolLogin }) => {
-      if (type === 'tool' && !allowsToolLogin) {
+    withdraw: async (client, wanted) => (isClosedTool(wanted) ? closeTool(client) : undefined),
+    ensure: async (client, wanted) => {
+      const { type } = wanted;
+      if (isClosedTool(wanted)) {
         await closeTool(client);
         return { notes: registrar.loginClients.length > 0 ? [closedToolNote] : [] };
       }

@@ -28,8 +28,6 @@ export interface IssuedClient {
   readonly token: string;
   /** The stated fields as the provider accepted them. It may replace any value, which is no drift. */
   readonly accepted: Readonly<Record<string, unknown>>;
-  /** The provider has answered a read of this client. */
-  readonly wasRead: boolean;
 }
 
 export function textIn(answer: Json, name: string): string {
@@ -51,7 +49,6 @@ export function issuedClient(answer: Json, nowMs: number, before?: IssuedClient)
     expiresMs: typeof expires === 'number' ? Math.min(Math.max(expires * 1000, 0), latestMs) : held.expiresMs,
     uri: textIn(answer, 'registration_client_uri') || old.uri,
     token: textIn(answer, 'registration_access_token') || old.token,
-    wasRead: before !== undefined,
   };
 }
 

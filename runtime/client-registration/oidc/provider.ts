@@ -41,7 +41,6 @@ export function createDynamicRegistration(options: DynamicRegistrationOptions): 
   const endpoints = createEndpoints(registrar, options.send);
   const nowMs = () => options.now().getTime();
 
-  /** A client in `record` is gone, and stays on record until it has a successor. */
   async function register(record: ClientRecord): Promise<Checked> {
     const { identity, unconfirmed } = record;
     if (unconfirmed >= mostUnconfirmed) {
@@ -65,8 +64,7 @@ export function createDynamicRegistration(options: DynamicRegistrationOptions): 
         `${registrar.url} answers a registration without a usable client_id. Its log may say why.`,
       );
     }
-    // A provider that refuses all that it has issued must not get a new client with each resync.
-    const next = { ...record, client, unconfirmed: unconfirmed + Number(record.client?.wasRead === false) };
+    const next = { ...record, client };
     await records.save(next);
     return { record: next, ...unmanaged(client) };
   }
@@ -76,7 +74,7 @@ export function createDynamicRegistration(options: DynamicRegistrationOptions): 
     return endpoints.isTrusted(client.uri) ? undefined : { obstacle: obstacles.foreign(client) };
   }
 
-  /** 401 stands both for a client that is gone and for a token that is no longer valid. Some providers say 404. */
+  /** 401 stands both for a client that is gone or disabled and for a token that is no longer valid. Some providers say 404. */
   async function manage(operation: 'read' | 'delete', client: IssuedClient): Promise<Managed> {
     try {
       return unmanaged(client) ?? { answer: await endpoints.ask(operation, client) };
@@ -90,8 +88,8 @@ export function createDynamicRegistration(options: DynamicRegistrationOptions): 
   async function check(record: Registered, steps: EnsureSteps): Promise<Checked> {
     const found = await manage('read', record.client);
     if (found === 'gone') {
-      steps.correcting(['the whole client, under a new ID']);
-      return register(record);
+      const message = `${registrar.url} refuses client ${record.client.id}: it is disabled or deleted there, which look alike. Ask the provider’s administrator why. If it is enabled again, the operator notices. ${replacement(records.nameOf(record.identity))}`;
+      throw new RegistrationFailure('ClientDisabled', message);
     }
     if ('obstacle' in found) return records.save(record).then(() => ({ ...found, record }));
     const read = await learn(record, found.answer);

@@ -16,6 +16,10 @@ export interface Members {
   /** Sorted by the name of the AgentRuntime. */
   of(identity: string): readonly Registration[];
   desired(identity: string): DesiredClient | undefined;
+  /** The identities of the workloads for which it is granted tokens. */
+  calleesOf(identity: string): readonly string[];
+  /** The known clients that have no registration. */
+  unused(): readonly OwnClient[];
   /** The audiences of a client without registrations to which the called side no longer consents. */
   revoked(client: OwnClient): readonly string[];
 }
@@ -46,8 +50,11 @@ export function createMembers(): Members {
     return consents(byIdentity.get(callee.identity) ?? (moved === undefined ? [] : [moved]), caller);
   }
 
-  return {
+  const members: Members = {
     of,
+    calleesOf: (identity) =>
+      (members.desired(identity)?.audiences ?? []).flatMap((id) => clients.get(id)?.identity ?? []),
+    unused: () => [...clients.values()].filter(({ identity }) => of(identity).length === 0),
     add: (registration) => {
       const all = [...others(registration), registration].sort((a, b) => (a.key.name < b.key.name ? -1 : 1));
       byIdentity.set(registration.identity, all);
@@ -101,4 +108,5 @@ export function createMembers(): Members {
     revoked: ({ identity, workload, audiences = [] }) =>
       audiences.filter((audience) => !isGranted(audience, identity, partsOfPath(workload))),
   };
+  return members;
 }

@@ -22,6 +22,8 @@ export interface OrphansOptions {
 
 export interface Orphans {
   sweep(clients: readonly OwnClient[], provider: ClientProvider): Promise<void>;
+  /** Takes from an unused client the audiences to which the called side no longer consents. */
+  revoke(client: OwnClient, provider: ClientProvider): Promise<void>;
   /** The identity is in use again. */
   spare(identity: string): void;
   /** Clients without a registration, at the last sweep. */
@@ -45,17 +47,26 @@ export function createOrphans({ members, releases, removalMs, clock, log }: Orph
     return obstacle === undefined;
   }
 
+  /** Opting out must not let a workload keep an audience that the called side has taken back. */
+  async function revoke(client: OwnClient, provider: ClientProvider): Promise<void> {
+    const audiences = members.revoked(client);
+    if (audiences.length > 0 && isUnused(client)) await provider.revoke?.(client, audiences);
+  }
+
   return {
+    revoke,
     sweep: async (clients, provider) => {
       const nowMs = clock.monotonicMs();
       const unused = clients.filter(isUnused);
-      const released = unused.filter((client) => !client.isRetained && releases.isReleased(client));
+      const released = unused.filter(
+        (client) => !client.isRetained && !client.isDisabled && releases.isReleased(client),
+      );
       releasedAtMs = new Map(released.map(({ identity }) => [identity, releasedAtMs.get(identity) ?? nowMs]));
       count = unused.length;
-      // Opting out must not let a workload keep an audience that the called side has taken back.
       for (const client of unused) {
-        const audiences = members.revoked(client);
-        if (audiences.length > 0 && isUnused(client)) await provider.revoke?.(client, audiences);
+        await revoke(client, provider).catch((err: unknown) => {
+          log.warn('an unused OAuth client keeps an audience until the next resync', { client: client.clientId, err });
+        });
       }
       const isDue = ({ identity }: OwnClient) => nowMs - (releasedAtMs.get(identity) ?? Infinity) >= removalMs;
       for (const client of released.filter(isDue)) {

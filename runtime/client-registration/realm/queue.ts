@@ -10,6 +10,8 @@ type Outcome = Promise<RegistrationFailure | undefined>;
 
 export interface Job {
   readonly namespace: string;
+  /** It takes a right away. So it goes first, and is tried once even during a pause, which another client may have caused. */
+  readonly isUrgent?: boolean;
   run(): Outcome;
 }
 
@@ -26,6 +28,8 @@ export interface QueueOptions<J extends Job> {
 export interface Queue<J extends Job> {
   /** A job that fails for the realm stays queued. */
   add(job: J): void;
+  /** For a job that has become urgent while it waits. */
+  hurry(job: J): void;
   /** Starts what may start. */
   pump(): void;
   /** Ends a pause. */
@@ -48,6 +52,7 @@ const refusal: BackOff = { baseMs: 30_000, capMs: 300_000, jitter: 0.1 };
 export function createQueue<J extends Job>(options: QueueOptions<J>): Queue<J> {
   const { limit, clock, random, exclusive, onFailure } = options;
   const waiting = new Map<string, Set<J>>();
+  const urgent = new Set<J>();
   let running = 0;
   let size = 0;
   let isBlocked = false;
@@ -60,23 +65,29 @@ export function createQueue<J extends Job>(options: QueueOptions<J>): Queue<J> {
     const jobs = waiting.get(job.namespace) ?? new Set();
     if (!jobs.has(job)) size += 1;
     waiting.set(job.namespace, jobs.add(job));
+    if (job.isUrgent) urgent.add(job);
   }
 
   /** Its namespace goes to the back. */
   function dequeue(job: J): void {
     const jobs = waiting.get(job.namespace);
     jobs?.delete(job);
+    urgent.delete(job);
     size -= 1;
     waiting.delete(job.namespace);
     if (jobs !== undefined && jobs.size > 0) waiting.set(job.namespace, jobs);
   }
 
-  /** After a failure, one job alone finds out whether the realm works again. */
-  const hasRoom = () => !isStopped && !isBlocked && endPause === undefined && running < (failure ? 1 : limit);
+  function hasRoom(): boolean {
+    if (isStopped || isBlocked) return false;
+    if (urgent.size > 0 && !failure?.retryAfterMs) return running < limit;
+    // After a failure, one job alone finds out whether the realm works again.
+    return endPause === undefined && running < (failure ? 1 : limit);
+  }
 
   function pump(): void {
     while (hasRoom()) {
-      const next = waiting.values().next().value?.values().next().value;
+      const next = urgent.values().next().value ?? waiting.values().next().value?.values().next().value;
       const first = exclusive(next);
       if (first !== undefined) return void (running === 0 && runAlone(first));
       if (next === undefined) return;
@@ -89,6 +100,8 @@ export function createQueue<J extends Job>(options: QueueOptions<J>): Queue<J> {
     isBlocked = true;
     const outcome = await work();
     isBlocked = false;
+    // The whole realm fails, so they wait like the others.
+    if (outcome !== undefined) urgent.clear();
     settle(outcome);
   }
 
@@ -102,7 +115,7 @@ export function createQueue<J extends Job>(options: QueueOptions<J>): Queue<J> {
 
   function settle(outcome: RegistrationFailure | undefined): void {
     // Jobs that began before a pause neither prolong nor end it.
-    if (isStopped || endPause !== undefined) return;
+    if (isStopped || endPause !== undefined) return pump();
     const isNews = outcome !== undefined || failure !== undefined;
     failure = outcome;
     if (outcome !== undefined) {
@@ -124,6 +137,10 @@ export function createQueue<J extends Job>(options: QueueOptions<J>): Queue<J> {
     add: (job) => {
       enqueue(job);
       // Later, so that what is added together is seen together.
+      queueMicrotask(pump);
+    },
+    hurry: (job) => {
+      if (waiting.get(job.namespace)?.has(job)) urgent.add(job);
       queueMicrotask(pump);
     },
     pump,

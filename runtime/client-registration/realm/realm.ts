@@ -6,6 +6,7 @@ import type { ObjectKey } from '../../engine/types.ts';
 import { failureOf, type RegistrationFailure } from '../failure.ts';
 import type { ClientProvider, Listing, OwnClient } from '../provider.ts';
 import type { Registration, Report } from '../registration.ts';
+import { createChecks } from './checks.ts';
 import { createEntry, type Entry, type EntryOptions } from './entry.ts';
 import { createMembers } from './members.ts';
 import { createOrphans, type OrphansOptions } from './orphans.ts';
@@ -54,6 +55,7 @@ export function createRealm(first: Connection, options: RealmOptions): Realm {
   const members = createMembers();
   const orphans = createOrphans({ ...options, members });
   const entries = new Map<string, Entry>();
+  const checks = createChecks({ members, clock, random, check: (identity) => entries.get(identity)?.check() });
   let connection = first;
   let last: Pick<Listing, 'issuer' | 'requests'> | undefined;
   let isResyncDue = true;
@@ -135,12 +137,32 @@ export function createRealm(first: Connection, options: RealmOptions): Realm {
     return undefined;
   }
 
+  /** Clients without a registration have no entry that would notice a withdrawn consent. */
+  function revokeFromUnused(): void {
+    for (const client of members.unused().filter((each) => members.revoked(each).length > 0)) {
+      const run = async () => {
+        job.isUrgent = false;
+        try {
+          await orphans.revoke(client, connection.provider);
+          return undefined;
+        } catch (error) {
+          const failure = failureOf(error, connection.registrar);
+          // Otherwise the next resync tries again.
+          return failure.scope === 'realm' ? failure : undefined;
+        }
+      };
+      const job = { namespace: '', isUrgent: true, run };
+      queue.add(job);
+    }
+  }
+
   const entryOptions: EntryOptions = {
     ...options,
     members,
     connection: () => connection,
     reserveRotation: () => (nextRotationMs = Math.max(clock.monotonicMs(), nextRotationMs + spreadMs)),
     onDue: (entry) => queue.add(entry),
+    onUrgent: (entry) => queue.hurry(entry),
     onDone: (entry, client) => {
       const { identity } = entry;
       if (members.of(identity).length === 0 && entries.delete(identity)) entry.stop();
@@ -172,12 +194,15 @@ export function createRealm(first: Connection, options: RealmOptions): Realm {
       const entry = entries.get(identity) ?? createEntry(registration, entryOptions);
       entries.set(identity, entry);
       entry.secret ??= podsSecret;
-      const isEdited = members.of(identity).find((each) => each.key.name === key.name)?.revision !== revision;
+      const before = members.of(identity).find((each) => each.key.name === key.name);
       orphans.spare(identity);
       change(identity, () => members.add(registration));
-      if (isEdited && entry.state === 'failed') entry.enqueue();
+      if (before?.revision !== revision && entry.state === 'failed') entry.enqueue();
+      if (before?.callers.some((caller) => !registration.callers.includes(caller))) revokeFromUnused();
+      checks.follow(registration, before);
     },
     remove: (registration) => {
+      checks.forget(registration);
       change(registration.identity, () => members.remove(registration));
       return entries.get(registration.identity)?.secret;
     },
@@ -214,7 +239,7 @@ export function createRealm(first: Connection, options: RealmOptions): Realm {
     },
     stop: () => {
       isStopped = true;
-      for (const part of [queue, ...entries.values()]) part.stop();
+      for (const part of [queue, checks, ...entries.values()]) part.stop();
       cancelResync?.();
       cancelPoll?.();
       connection.close();

@@ -14,6 +14,7 @@ export async function removeUnused(
   async function remove(client: OwnClient): Promise<ClientRemoval> {
     const name = `client ${client.clientId} ${whereOf(registrar)}`;
     if (client.isRetained) return { outcome: 'kept', text: `${name}: oauthClients.deletion is retain` };
+    if (client.isDisabled) return { outcome: 'kept', text: `${name}: somebody has disabled it` };
     if (!(await releases.release(client))) {
       return { outcome: 'kept', text: `${name}: an AgentRuntime may still name ${client.workload}` };
     }

@@ -41,6 +41,6 @@ export function rotationNeed({ secret, request, secretDays, nowMs, maker, unfitP
   }
   const [pod] = unfitPods();
   if (pod === undefined) return { kind: isRequested ? 'requested' : 'scheduled' };
-  const note = `The rotation of its secret waits for pod ${pod}, whose sidecar has not reported that it can switch secrets. Restart the workload with the sidecar of this release.`;
+  const note = `The rotation of its secret waits for pod ${pod}, whose sidecar has not reported that it can switch secrets. It goes on once the pod has the sidecar of this release; rossoctl status says whether new pods can start now.`;
   return { kind: 'held', note, ...(isRequested ? { retryMs: 30_000 } : {}) };
 }

@@ -16,6 +16,8 @@ export interface RegistrarText {
   readonly provider?: (typeof identityProviders)[number];
   /** It serves the workloads whose `identity.url` is exactly this. */
   readonly url: string;
+  /** With `keycloak`: its base URL for the admin API, if `url` does not serve `/admin`. Only the operator uses it. Default: `url`. */
+  readonly adminUrl?: string;
   /** It serves the workloads whose `identity.realm` is exactly this. Required with `keycloak`. */
   readonly realm?: string;
   /**
@@ -56,6 +58,7 @@ const Registrar = Type.Unsafe<RegistrarText>(
   Type.Object({
     provider: Type.Optional(oneOf(identityProviders)),
     url: HttpUrl,
+    adminUrl: Type.Optional(HttpUrl),
     realm: Type.Optional(Realm),
     credentialsSecret: Type.Optional(
       Type.String({
@@ -130,7 +133,16 @@ const fieldsOf = {
   keycloak: { required: ['url', 'realm'], unused: ['origins'] },
   oidc: {
     required: ['url', 'credentialsSecret'],
-    unused: ['realm', 'kubernetesAlias', 'spiffeAlias', 'userClients', 'userScopes', 'loginClients', 'audiences'],
+    unused: [
+      'adminUrl',
+      'realm',
+      'kubernetesAlias',
+      'spiffeAlias',
+      'userClients',
+      'userScopes',
+      'loginClients',
+      'audiences',
+    ],
   },
 } as const;
 
@@ -147,7 +159,7 @@ export function registrarViolations(rows: readonly RegistrarText[]): readonly Vi
 }
 
 function rowViolations(row: RegistrarText): readonly Violation[] {
-  const { provider = 'keycloak', origins = [], userClients = [], loginClients = [] } = row;
+  const { provider = 'keycloak', adminUrl = '', origins = [], userClients = [], loginClients = [] } = row;
   const { required, unused } = fieldsOf[provider];
   return [
     ...required.filter((key) => !row[key]).map((path) => ({ path, message: 'is missing' })),
@@ -157,6 +169,9 @@ function rowViolations(row: RegistrarText): readonly Violation[] {
     ...loginClients.flatMap((id, i) =>
       userClients.includes(id) ? [{ path: `loginClients[${i}]`, message: 'is also in userClients; list it once' }] : [],
     ),
+    ...(/\/(realms\/|admin(\/|$))/.test(URL.parse(adminUrl)?.pathname ?? '')
+      ? [{ path: 'adminUrl', message: "must be Keycloak's base URL, without /admin or /realms/…" }]
+      : []),
     ...origins.flatMap((origin, i) =>
       URL.parse(origin)?.pathname === '/'
         ? []

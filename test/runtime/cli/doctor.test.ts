@@ -140,6 +140,11 @@ const clients: readonly (readonly [what: string, conditions: readonly (typeof re
     [client('True', 'SharedIdentity'), client('False', 'LoginRefused'), client('False', 'LoginRefused')],
     /^failed .*team1\/a1 and 1 more: LoginRefused: Why\.$/,
   ],
+  [
+    'a sidecar is refused with a client that counts as registered',
+    [registered, condition('TokensReady', 'False', 'OAuthClientRefused', 'Why.')],
+    /^failed .*team1\/a1: OAuthClientRefused: Why\.$/,
+  ],
   ['a registered one cannot be checked', [client('Unknown', 'RightMissing')], /^warning .*RightMissing/],
   [
     'an audience is not granted that no call may ever need',

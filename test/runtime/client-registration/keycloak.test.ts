@@ -47,6 +47,9 @@ for (const [count, largestPage, requests] of [
 for (const [operation, given, verdict, message] of [
   ['discovery', answer(404, '<html>no backend</html>'), 'realm ProviderUnavailable', /answers 404\. Check url/],
   ['list', answer(200, '<html>log in</html>'), 'realm ProviderUnavailable', /answers with no JSON/],
+  ['list', answer(403, { error: 'HTTP 403 Forbidden' }), 'realm RightMissing', /manage-clients/],
+  ['list', answer(403, { error: 'forbidden' }), 'realm ProviderUnavailable', /set adminUrl/],
+  ['update', answer(403, '<html>blocked</html>'), 'client ProviderUnavailable', /proxy or a firewall/],
   ['list', answer(302), 'realm ProviderUnavailable', /Check url/],
   ['discovery', answer(403, { error_description: 'HTTPS required' }), 'realm LoginRefused', /HTTPS required/],
   ['create', answer(503, {}, 7), 'realm ClientPending', /slows down/],

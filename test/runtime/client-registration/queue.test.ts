@@ -67,3 +67,24 @@ test('a pause is never shorter than Retry-After, and a stopped queue starts noth
   queue.stop();
   assert.equal(clock.timers, 0);
 });
+
+test('an urgent job is tried once during a pause, before the others, unless the provider has named a time to wait', async () => {
+  for (const [retryAfterMs, expected] of [
+    [0, 1],
+    [60_000, 0],
+  ] as const) {
+    const { add, clock, begun, state, queue } = bed(1);
+    state.failure = new RegistrationFailure('RightMissing', 'No.', 'realm', retryAfterMs);
+    add('a', 3);
+    await clock.advance(1_000);
+    let attempts = 0;
+    const run = async () => {
+      [attempts, job.isUrgent] = [attempts + 1, false];
+      return state.failure;
+    };
+    const job = { namespace: 'a', isUrgent: true, run };
+    queue.add(job);
+    await clock.advance(10_000);
+    assert.deepEqual([attempts, begun], [expected, ['a0']]);
+  }
+});
