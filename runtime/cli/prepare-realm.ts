@@ -2,7 +2,7 @@
 
 import { plainText } from '../encoding/plain-text.ts';
 import { ApiError, ApiUnreachable } from '../engine/errors.ts';
-import { maxAnswerBytes, ProviderError } from '../oauth/admin-session.ts';
+import { isRoleMissing, maxAnswerBytes, ProviderError } from '../oauth/admin-session.ts';
 import { createIdpClient } from '../oauth/fetch.ts';
 import type { Arguments } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
@@ -13,7 +13,7 @@ import { type Keycloak, reachKeycloak, textAt } from './realm/keycloak.ts';
 import { type Cluster, loginSteps } from './realm/login.ts';
 import { mcpClientAdvice } from './realm/mcp-client.ts';
 import { type RealmOptions, readOptions } from './realm/options.ts';
-import { stackConfig } from './realm/stack-config.ts';
+import { plainHttpWarning, stackConfig } from './realm/stack-config.ts';
 import { isObstacle, type Step } from './realm/step.ts';
 import { survey } from './realm/survey.ts';
 
@@ -44,6 +44,8 @@ interface Parties {
 async function prepare({ keycloak, options, cluster }: Parties, terminal: Terminal): Promise<number> {
   const reading = survey(keycloak, options, cluster?.issuer);
   const { steps, registrar, realm } = await withProgress(terminal, 'reading the realm', reading);
+  const warning = plainHttpWarning(options, realm);
+  if (warning !== undefined) terminal.err(`warning  ${plainText(warning)}`);
   const isBlocked = steps.some(isObstacle);
   if (isBlocked || (!options.applies && steps.some(({ result }) => result === 'missing'))) {
     report(steps, terminal);
@@ -94,6 +96,9 @@ function explained(error: unknown, { adminUrl, admin }: RealmOptions): unknown {
       `${who} cannot log in: ${said}; check --admin-${admin.kind} and --admin-password-file${blanks}`,
     );
   }
-  const lacksRole = error.status === 403 && error.operation !== 'login';
-  return new CliError(`${error.operation}: ${said}${lacksRole ? `; ${who} needs the role admin` : ''}`);
+  const isForbidden = error.status === 403 && error.operation !== 'login';
+  const remedy = isRoleMissing(error)
+    ? `${who} needs the role admin`
+    : 'if a proxy keeps /admin from this address, name one that serves it with --admin-url';
+  return new CliError(`${error.operation}: ${said}${isForbidden ? `; ${remedy}` : ''}`);
 }

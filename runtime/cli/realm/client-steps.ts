@@ -52,6 +52,9 @@ export function createClient(keycloak: Keycloak, wanted: WantedClient): Promise<
 export function clientStep(keycloak: Keycloak, wanted: WantedClient, found: unknown): Step {
   const name = `client ${wanted.clientId}`;
   if (found === undefined) return missing(name, () => createClient(keycloak, wanted));
+  // Not "delete it": the next run would create an enabled one.
+  if (member(found, 'enabled') === false)
+    return differs(`${name} is disabled, and is left so. Find out why before you enable it`);
   const wrong = [
     ...differences(found, fieldsOf(wanted)),
     ...differences(member(found, 'attributes'), attributesOf(wanted)),

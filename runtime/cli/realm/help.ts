@@ -19,17 +19,23 @@ it says so and changes nothing. It needs Keycloak 26.6; with --secret-file, 26.2
 Then it logs in as the registrar. If the operator's ServiceAccount does not exist yet, --apply proves that Keycloak trusts the
 cluster with a token of kube-public/default and a client without roles, which it deletes again. It creates nothing in the cluster.
 
+If --url does not serve /admin, name Keycloak's admin address with --admin-url. It is printed as adminUrl of the registrar, unless
+it is a port-forward or --url is a Service of the cluster.
+
+Keycloak reads --bundle by ordinary HTTPS. Name the keys of SPIRE's OIDC discovery provider, https://HOST/keys, or a bundle endpoint
+with the profile https_web. SPIRE's bundle endpoint is off by default, and Keycloak cannot read its default profile, https_spiffe.
+
 With --mcp-client it also creates the public client rossoctl-mcp, which requires PKCE, and says what to paste into an editor. To add it
 to a realm that is prepared already, repeat the first command line with that flag.
 
 Standard output: the settings for the config of a stack, once nothing is missing and nothing has failed.
-Standard error: one line for each step, which begins with ok, missing, created, differs, failed or unknown.
+Standard error: one line for each step, which begins with ok, missing, created, differs, failed, unknown or warning.
 Exit code: 0 prepared, or --apply would do it, 1 something differs or failed, 2 wrong usage, or Keycloak or the cluster cannot be used.`,
   flags: [
     { name: 'url', value: 'URL', help: 'where pods reach Keycloak' },
     { name: 'realm', value: 'NAME', help: 'the realm of the agents' },
     { name: 'apply', help: 'create what is missing, instead of listing it' },
-    { name: 'admin-url', value: 'URL', help: 'where this command reaches it, such as a port-forward (default: --url)' },
+    { name: 'admin-url', value: 'URL', help: 'where its admin API is, such as a port-forward (default: --url)' },
     { name: 'ca', value: 'FILE', help: "PEM of the private CA that signed Keycloak's certificate" },
     { name: 'admin-user', value: 'NAME', help: 'administrator in the realm master (default: admin)' },
     { name: 'admin-client', value: 'ID', help: 'log in as this client of the realm master, instead of a user' },
@@ -51,7 +57,7 @@ Exit code: 0 prepared, or --apply would do it, 1 something differs or failed, 2 
       help: "use client secrets; writes the registrar's Secret there, for kubectl apply",
     },
     { name: 'spiffe', value: 'DOMAIN', help: 'agents log in with JWT-SVIDs of this trust domain; needs --bundle' },
-    { name: 'bundle', value: 'URL', help: "where Keycloak gets that trust domain's keys: SPIRE's bundle endpoint" },
+    { name: 'bundle', value: 'URL', help: "where Keycloak gets that trust domain's keys; see above" },
     {
       name: 'caller-file',
       value: 'FILE',

@@ -77,12 +77,20 @@ export interface Provider {
   readonly defaults?: Readonly<Record<string, string>>;
 }
 
+/** In seconds. Without it Keycloak refuses a new token whenever its own clock is a second behind. */
+const clockTolerance = { allowedClockSkew: '30' } as const;
+
 /** Keycloak allows one provider for an issuer, so one that exists keeps its alias. */
 export function kubernetesProvider(issuer: string, providers: readonly unknown[]): Provider {
   const same = providers.find(
     (one) => textAt(one, 'providerId') === 'kubernetes' && textAt(one, 'config', 'issuer') === issuer,
   );
-  return { alias: textAt(same, 'alias') || 'kubernetes', providerId: 'kubernetes', config: { issuer } };
+  return {
+    alias: textAt(same, 'alias') || 'kubernetes',
+    providerId: 'kubernetes',
+    config: { issuer },
+    defaults: clockTolerance,
+  };
 }
 
 export function spiffeProvider(
@@ -97,7 +105,7 @@ export function spiffeProvider(
     providerId: 'spiffe',
     config: { trustDomain: domain, bundleEndpoint: bundleUrl },
     // Otherwise Keycloak takes a JWT-SVID for 300 seconds only.
-    defaults: { fedClientAssertionMaxExp: '3600', ...(isEarly && { issuer: domain }) },
+    defaults: { ...clockTolerance, fedClientAssertionMaxExp: '3600', ...(isEarly && { issuer: domain }) },
   };
 }
 
@@ -111,7 +119,10 @@ export function providerStep(keycloak: Keycloak, wanted: Provider, providers: re
     return missing(described, () => keycloak.realm('POST', '/identity-provider/instances', body));
   }
   const wrong = [...differences(found, { providerId, enabled: true }), ...differences(member(found, 'config'), config)];
-  if (wrong.length === 0) return ok(described);
+  const isStrict = !(Number(textAt(found, 'config', 'allowedClockSkew')) > 0);
+  const advice =
+    "It refuses new tokens if Keycloak's clock is behind. To tolerate that, set its allowedClockSkew to 30.";
+  if (wrong.length === 0) return { ...ok(described), details: isStrict ? [advice] : [] };
   return differs(`${name}: ${wrong.join('; ')}. Correct it if nothing else relies on it, or name another realm`);
 }
 

@@ -1,7 +1,7 @@
 /** Compares the registrar's roles with `manage-clients` alone. */
 
 import { isObject, member } from '../../encoding/json.ts';
-import { findClientPath } from './client-steps.ts';
+import { findClient, findClientPath } from './client-steps.ts';
 import { type Keycloak, listOf, textAt } from './keycloak.ts';
 import { differs, failed, missing, type Outcome, ok, type Step } from './step.ts';
 
@@ -39,7 +39,10 @@ export async function tokenRoleStep(keycloak: Keycloak, clientId: string): Promi
 
 async function findPaths(keycloak: Keycloak, clientId: string) {
   const [client, owner] = await Promise.all([findClientPath(keycloak, clientId), findClientPath(keycloak, management)]);
-  const userId = textAt(await keycloak.realm('GET', `${client}/service-account-user`), 'id');
+  // A later Keycloak may name the user in the client, instead of serving this path.
+  const userId =
+    textAt(await findClient(keycloak, clientId), 'serviceAccountUserId') ||
+    textAt(await keycloak.realm('GET', `${client}/service-account-user`), 'id');
   return {
     client,
     userId,

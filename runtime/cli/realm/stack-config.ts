@@ -2,7 +2,7 @@
 
 import { realmUrl } from '../../config/schema/oauth-clients.ts';
 import { yamlText } from '../../encoding/yaml-text.ts';
-import { type Keycloak, textAt } from './keycloak.ts';
+import { isLoopback, type Keycloak, textAt } from './keycloak.ts';
 import type { Prepared } from './login.ts';
 import { mcpClient } from './mcp-client.ts';
 import { type Outcome, unknown } from './step.ts';
@@ -35,9 +35,41 @@ export function stackConfig(prepared: Seen, realm: unknown): { yaml: string; dou
       !isIssuerKnown &&
       `the issuer that pods see: at ${options.adminUrl} it is ${issuer}. If Keycloak's --hostname fixes that, set identity.issuer to it; through a port-forward this command can tell`,
     mayNeedCa && !keycloak.isAskedAsByPods && `the certificate at ${url}: if a private CA signed it, set identity.ca`,
+    adminDoubt(options),
     spiffe !== undefined && `whether Keycloak can read ${spiffe.bundleUrl}: an agent's first login shows it`,
   ];
   return { yaml, doubts: doubts.filter((doubt) => doubt !== false).map(unknown) };
+}
+
+/** A Service of the cluster leads straight to Keycloak. Any other address may be a proxy's, which may refuse /admin. */
+function mayRefuseAdmin({ url, adminUrl }: Prepared['options']): boolean {
+  return adminUrl !== url && !/\.svc(\.|$)/.test(new URL(url).hostname);
+}
+
+/** The operator cannot use a port-forward. */
+function needsAdminUrl(options: Prepared['options']): boolean {
+  return mayRefuseAdmin(options) && (!isLoopback(options.adminUrl) || isLoopback(options.url));
+}
+
+function adminDoubt(options: Prepared['options']): string | false {
+  const { url, adminUrl } = options;
+  if (needsAdminUrl(options))
+    return `whether the operator's pod reaches ${adminUrl}. If ${url} serves /admin too, adminUrl can be left out`;
+  return (
+    mayRefuseAdmin(options) &&
+    `whether ${url} serves /admin to the operator. If not, set adminUrl of the registrar to an address that does`
+  );
+}
+
+/** Keycloak counts a port-forward as local, so the login of this command proves nothing about pods. A new realm is undefined. */
+export function plainHttpWarning({ url }: Pick<Prepared['options'], 'url'>, realm: unknown): string | undefined {
+  const required = textAt(realm, 'sslRequired') || 'external';
+  if (!url.startsWith('http:') || required === 'none') return undefined;
+  const whom =
+    required === 'all'
+      ? 'all pods'
+      : 'pods without a private address, such as those in 100.64.0.0/10 or with global IPv6';
+  return `${url} is plain HTTP, and the realm's "Require SSL" is ${required}, so Keycloak answers 403 to ${whom}. Use https, or for development set "Require SSL" to None`;
 }
 
 function clientAuthOf({ spiffe, secret }: Prepared['options']): string {
@@ -49,6 +81,7 @@ function registrarOf({ options, registrar: { federated } }: Seen): object {
   const { url, realm, secret, callerFile } = options;
   return {
     url,
+    ...(needsAdminUrl(options) && { adminUrl: options.adminUrl }),
     realm,
     ...(secret && { credentialsSecret: secret.name }),
     ...(federated && federated.alias !== 'kubernetes' && { kubernetesAlias: federated.alias }),

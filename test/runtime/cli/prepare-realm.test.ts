@@ -6,9 +6,11 @@ import { test } from 'node:test';
 import { parse } from 'yaml';
 import { parseFlags } from '../../../runtime/cli/arguments.ts';
 import { prepareRealm } from '../../../runtime/cli/realm/help.ts';
+import type { Keycloak } from '../../../runtime/cli/realm/keycloak.ts';
 import { readOptions } from '../../../runtime/cli/realm/options.ts';
 import { serverStep } from '../../../runtime/cli/realm/realm-steps.ts';
-import { stackConfig } from '../../../runtime/cli/realm/stack-config.ts';
+import { roleSteps } from '../../../runtime/cli/realm/role-steps.ts';
+import { plainHttpWarning, stackConfig } from '../../../runtime/cli/realm/stack-config.ts';
 import { makeAuthority } from '../../../runtime/engine/certificates/authority.ts';
 import { assertUsageError, cli } from './run-cli.ts';
 import { scratch } from './scratch.ts';
@@ -77,4 +79,35 @@ test('issuer and CA are printed only if pods see the same, and never the key bes
     oauthClients: { registrars: [{ url, realm: 'a', kubernetesAlias: 'cluster' }] },
   });
   assert.deepEqual([parse(printed(false).yaml).identity, printed(false).doubts.length], [identity, 2]);
+
+  for (const [forPods, adminUrl, isPrinted] of [
+    ['https://login.example', 'https://admin.example', true],
+    ['https://login.example', 'https://localhost:8443', false],
+    [url, 'https://admin.example', false],
+  ] as const) {
+    const seen = { keycloak: { isAskedAsByPods: true }, registrar, issuer };
+    const { yaml } = stackConfig({ ...seen, options: { ...options, url: forPods, adminUrl } }, {});
+    assert.equal(parse(yaml).oauthClients.registrars[0].adminUrl, isPrinted ? adminUrl : undefined);
+  }
+});
+
+test('plain HTTP gets a warning unless the realm allows it from every address', () => {
+  const url = 'http://keycloak.identity.svc';
+  assert.match(plainHttpWarning({ url }, undefined) ?? '', /100\.64\.0\.0\/10/);
+  assert.match(plainHttpWarning({ url }, { sslRequired: 'all' }) ?? '', /403 to all pods/);
+  assert.equal(plainHttpWarning({ url }, { sslRequired: 'none' }), undefined);
+  assert.equal(plainHttpWarning({ url: 'https://login.example' }, undefined), undefined);
+});
+
+test('a Keycloak that names the service account in the client is not asked for it', async () => {
+  const keycloak = {
+    list: async (path: string) =>
+      path.startsWith('/clients?') ? [{ id: 'c', serviceAccountUserId: 'u' }] : [{ name: 'manage-clients' }],
+    realm: async (_: string, path: string) => assert.equal(path, '/users/u/role-mappings'),
+  };
+  const steps = await roleSteps(keycloak as unknown as Keycloak, 'registrar', true);
+  assert.deepEqual(
+    steps.map(({ result }) => result),
+    ['ok', 'ok'],
+  );
 });
