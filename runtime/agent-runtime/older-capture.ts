@@ -8,6 +8,8 @@ import { enrolled, takesManagedBy } from '../workload/enrolment.ts';
 import type { Workload } from '../workload/workload.ts';
 import { inForce } from './configuration.ts';
 import type { ClusterState, Facts, PodFacts } from './observed.ts';
+import { awaitedClient } from './rollout/awaited-client.ts';
+import { newPodSettings } from './rollout/outdated.ts';
 import type { EnrolmentStep } from './step.ts';
 
 type MeshFacts = Facts & Pick<ClusterState, 'meshNamespace'>;
@@ -58,7 +60,7 @@ export function withMeshReplacement(step: EnrolmentStep, facts: MeshFacts): Enro
     const isUndone = pace === 'rollout' && facts.runtime.status?.configHash !== configHash;
     return isUndone ? { ...step, apply: undefined, pace: 'now', settled: undefined } : step;
   }
-  if (apply !== undefined || workload.rollout === 'running' || !predates(facts, joinedMs)) return step;
+  if (apply !== undefined || workload.rollout === 'running' || !isToReplace(facts, workload, joinedMs)) return step;
   const replacing = { type: facts.runtime.spec.type, configHash, managedBy: takesManagedBy(workload) };
   return { ...step, apply: replacing, pace: 'rollout' };
 }
@@ -69,7 +71,10 @@ function ownLabelMs({ meshNamespace, portOpenedMs = Infinity }: MeshFacts, workl
   return manager === fieldManagers.istioMesh && joinedMs >= portOpenedMs - slackMs ? joinedMs : undefined;
 }
 
-function predates({ pods = [], configuration }: MeshFacts, joinedMs: number): boolean {
-  const isCaptured = inForce(configuration)?.effective.config.authBridge.mode === 'envoy-sidecar';
-  return isCaptured && pods.some((pod) => hasOlderRules(pod) && Date.parse(pod.createdAt) < joinedMs);
+/** Like any other restart, this one waits for the client that new pods need. */
+function isToReplace(facts: MeshFacts, workload: Workload, joinedMs: number): boolean {
+  const used = inForce(facts.configuration);
+  if (used?.effective.config.authBridge.mode !== 'envoy-sidecar') return false;
+  const predates = (facts.pods ?? []).some((pod) => hasOlderRules(pod) && Date.parse(pod.createdAt) < joinedMs);
+  return predates && awaitedClient(facts, workload, newPodSettings(facts, used, workload)) === undefined;
 }
