@@ -32,7 +32,7 @@ promises:
     sidecar-capture/capture.test.ts:
       - "a neighbour with the address of ambient's probes"
   Istio's policies:
-    sidecar-capture/ambient.test.ts:
+    sidecar-capture/ambient.suite.ts:
       - "calls pass both proxies"
       - "a plain call that Istio’s policy refuses"
   No port scan:
@@ -488,7 +488,7 @@ limits:
   Agents that run as root:
     sidecar-capture/capture.test.ts:
       - "the proxy outward"
-    sidecar-capture/ambient.test.ts:
+    sidecar-capture/ambient.suite.ts:
       - "the mesh outward: on its way"
     runtime/sidecar/outbound/find.test.ts:
       - "later writes to the files change nothing"

@@ -1,71 +1,13 @@
-/** Beside Istio's ambient mode, in every order and with every backend: each call passes both ztunnel and our proxy, once. */
+/** Beside Istio's ambient mode, each call passes both ztunnel and our proxy. `ecosystem/mesh/` has all orders and backends. */
 
-import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
-import { istioBackends, joinScript, leaveScript, meshMark as mark, ztunnel } from './istio.ts';
-import { addresses, both, type Call, cannotCapture, openPodNetwork, standIns } from './pod-network.ts';
+import { test } from 'node:test';
+import { inMesh, openPod, skip, testOrder } from './ambient.suite.ts';
+import { joinScript } from './istio.ts';
 
-const skip = await cannotCapture();
-
-const app = 1000;
-const proxy = 1337;
-
-const families = [
-  { pod: addresses.pod, outside: addresses.outside, probe: addresses.probe, shown: (host: string) => host },
-  { pod: addresses.pod6, outside: addresses.outside6, probe: addresses.probe6, shown: (host: string) => `[${host}]` },
-];
-
-const inMesh = families.flatMap(({ pod, outside, probe, shown }): readonly Call[] => {
-  const inbound = `inbound ${shown(pod)}:8080`;
-  return [
-    ['a plain call: to ztunnel, then to our proxy', 'neighbour', { to: [pod, 8080] }, `ztunnel, ${inbound}`],
-    ['a plain call that Istio’s policy refuses', 'neighbour', { to: [pod, 8081] }, 'ztunnel denies'],
-    ['the kubelet’s probe: to our proxy alone', 'neighbour', { to: [pod, 8080], source: probe }, inbound],
-    ['the kubelet’s probe of the sidecar', 'neighbour', { to: [pod, 15_125], source: probe }, 'health 15125'],
-    ['the operator’s health poll', 'neighbour', { to: [pod, 15_125] }, 'ztunnel, health 15125'],
-    ['a plain call to an excluded port', 'neighbour', { to: [pod, 9000] }, 'ztunnel, app 9000'],
-    ['a tunnel', 'neighbour', { to: [pod, 15_008] }, 'tunnel 15008'],
-    ['the application outward: to our proxy', 'pod', { uid: app, to: [outside, 80] }, `outbound ${shown(outside)}:80`],
-    ['its DNS over TCP too', 'pod', { uid: app, to: [outside, 53] }, `outbound ${shown(outside)}:53`],
-    ['an excluded port: to the mesh alone', 'pod', { uid: app, to: [outside, 5432] }, 'ztunnel, web 5432'],
-    ['the application with itself', 'pod', { uid: app, to: [pod, 8080] }, 'app 8080'],
-    ['our proxy outward: to the mesh', 'pod', { uid: proxy, to: [outside, 80] }, 'ztunnel, web 80'],
-    ['the mesh outward: on its way', 'pod', { mark, to: [outside, 80] }, 'web 80'],
-    ['the mesh delivers a tunnelled call: to our proxy', 'pod', { mark, to: [pod, 8080], source: outside }, inbound],
-    ['the mesh delivers to the inbound port', 'pod', { mark, to: [pod, 15_124] }, 'refused'],
-    ['the pod calls its own Service: the tunnel ends at ztunnel', 'pod', { mark, to: [pod, 15_008] }, 'tunnel 15008'],
-    ['our proxy delivers: not to the mesh again', 'pod', { uid: proxy, to: [pod, 8080] }, 'app 8080'],
-  ];
-});
-
-const withoutMesh = families.flatMap(({ pod, outside, shown }): readonly Call[] => [
-  ['a call', 'neighbour', { to: [pod, 8080] }, `inbound ${shown(pod)}:8080`],
-  ['the application outward', 'pod', { uid: app, to: [outside, 80] }, `outbound ${shown(outside)}:80`],
-]);
-
-async function openPod(t: TestContext) {
-  const network = await openPodNetwork(t);
-  const web = [80, 5432].flatMap((port) => both({ name: 'web', port }));
-  await Promise.all([network.answer('pod', [...standIns, ...ztunnel]), network.answer('neighbour', web)]);
-  return network;
-}
-
-for (const ours of ['nft', 'legacy'] as const) {
-  for (const istio of istioBackends) {
-    for (const first of ['we', 'Istio'] as const) {
-      test(`calls pass both proxies: ours in ${ours}, Istio's in ${istio}, ${first} first`, { skip }, async (t) => {
-        const network = await openPod(t);
-        if (first === 'Istio') network.sh(joinScript(istio));
-        network.capture(ours);
-        if (first === 'we') network.sh(joinScript(istio));
-        network.expect(inMesh);
-
-        network.sh(leaveScript(istio));
-        network.expect(withoutMesh);
-      });
-    }
-  }
-}
+// One table for both, Istio's table ahead of ours, and ours ahead of Istio's.
+testOrder('nft', 'iptables-nft', 'we');
+testOrder('nft', 'nftables', 'we');
+testOrder('legacy', 'nftables', 'Istio');
 
 test('an Istio that does not mark connections still gets plain calls if it was there first', { skip }, async (t) => {
   const network = await openPod(t);

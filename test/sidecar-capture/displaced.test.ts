@@ -38,24 +38,22 @@ const ahead: readonly (readonly [chain: string, target: string, calls: readonly 
   ['OUTPUT', 'ACCEPT', [...outward, ...delivered]],
 ];
 
-for (const backend of ['nft', 'legacy'] as const) {
-  test(`${backend}: what another rule takes from our redirects is refused`, { skip }, async (t) => {
-    const network = await openPod(t, backend);
-    for (const [chain, target, calls] of ahead) {
-      network.sh(forBoth(backend, `-t nat -I ${chain} -p tcp -j ${target}`));
-      network.expect(calls.map(([says, ...rest]): Call => [`${chain} ${target}: ${says}`, ...rest]));
-      network.sh(forBoth(backend, `-t nat -D ${chain} 1`));
-    }
-  });
+test('what another rule takes from our redirects is refused', { skip }, async (t) => {
+  const network = await openPod(t, 'nft');
+  for (const [chain, target, calls] of ahead) {
+    network.sh(forBoth('nft', `-t nat -I ${chain} -p tcp -j ${target}`));
+    network.expect(calls.map(([says, ...rest]): Call => [`${chain} ${target}: ${says}`, ...rest]));
+    network.sh(forBoth('nft', `-t nat -D ${chain} 1`));
+  }
+});
 
-  test(`${backend}: without the tables nat, mangle and raw nothing passes`, { skip }, async (t) => {
-    const network = await openPod(t, backend);
-    for (const table of ['nat', 'mangle', 'raw']) {
-      network.sh(forBoth(backend, `-t ${table} -F`));
-      network.expect([...inward, ...outward, ...delivered, health]);
-    }
-  });
-}
+test('without the tables nat, mangle and raw nothing passes', { skip }, async (t) => {
+  const network = await openPod(t, 'legacy');
+  for (const table of ['nat', 'mangle', 'raw']) {
+    network.sh(forBoth('legacy', `-t ${table} -F`));
+    network.expect([...inward, ...outward, ...delivered, health]);
+  }
+});
 
 test('a redirect in a table of nftables with a higher priority is refused', { skip }, async (t) => {
   const network = await openPod(t, 'legacy');

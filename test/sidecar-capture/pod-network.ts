@@ -103,7 +103,9 @@ export async function cannotCapture(): Promise<false | string> {
     : 'capturing needs root on Linux with unshare, nsenter, iptables, iproute2 and python3';
 }
 
-const traffic = path.join(import.meta.dirname, 'traffic.py');
+/** Python itself, without a version manager's wrapper or site packages, starts several times faster. */
+const python = spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).stdout?.trim();
+const traffic = [python, '-S', path.join(import.meta.dirname, 'traffic.py')];
 
 /** Opens both namespaces; they end with the test, and with this process however it ends. `ipv6: false`: the pod has none. */
 export async function openPodNetwork(t: TestContext, options: { readonly ipv6?: boolean } = {}): Promise<PodNetwork> {
@@ -128,7 +130,7 @@ export async function openPodNetwork(t: TestContext, options: { readonly ipv6?: 
   const script = wiring(holders.neighbour.pid ?? 0, options.ipv6 ?? true);
   for (const place of ['pod', 'neighbour'] as const) must(run(place, ['sh', '-ec', script[place]]));
   const dial: PodNetwork['dial'] = (place, rows) =>
-    JSON.parse(must(run(place, ['python3', traffic, 'dial', JSON.stringify(rows)])).stdout) as readonly string[];
+    JSON.parse(must(run(place, [...traffic, 'dial', JSON.stringify(rows)])).stdout) as readonly string[];
   return {
     run,
     dial,
@@ -136,8 +138,7 @@ export async function openPodNetwork(t: TestContext, options: { readonly ipv6?: 
     sh: (commands) => void must(run('pod', ['sh', '-ec', commands])),
     capture: (backend) => void must(run('pod', proxyInit, { ...environment, IPTABLES_BACKEND: backend })),
     expect: (calls) => expectAnswers(calls, dial),
-    answer: async (place, rows) =>
-      void (await start([...enter(place), 'python3', traffic, 'listen', JSON.stringify(rows)])),
+    answer: async (place, rows) => void (await start([...enter(place), ...traffic, 'listen', JSON.stringify(rows)])),
   };
 }
 

@@ -9,7 +9,8 @@ import sys
 import threading
 
 ORIGINAL_DST = 80
-IPV6_TRANSPARENT = 75
+# Python has no name for IPV6_TRANSPARENT.
+TRANSPARENT = {socket.AF_INET: (socket.SOL_IP, socket.IP_TRANSPARENT), socket.AF_INET6: (socket.IPPROTO_IPV6, 75)}
 SOCKETS = {
     "tcp": (socket.SOCK_STREAM, 0),
     "udp": (socket.SOCK_DGRAM, 0),
@@ -105,8 +106,7 @@ def dial(row):
         sock.settimeout(3 if row.get("over") == "sctp" else row.get("timeoutSeconds", 60))
         if row.get("source"):
             # A mesh calls from its caller's address, which is not one of the pod's.
-            transparent = (socket.IPPROTO_IPV6, IPV6_TRANSPARENT) if ":" in host else (socket.SOL_IP, socket.IP_TRANSPARENT)
-            sock.setsockopt(*transparent, 1)
+            sock.setsockopt(*TRANSPARENT[family], 1)
             sock.bind((row["source"], 0))
         if row.get("over") == "sctp":
             sock.connect(socket.getaddrinfo(host, 0, family)[0][4])
