@@ -90,7 +90,7 @@ groups:
           install: rossoctl-system
         annotations:
           summary: "{{ $value }} pods of {{ $labels.namespace }}/{{ $labels.agentruntime }} take calls without a token."
-          action: Run rossoctl status -n {{ $labels.namespace }}, and restart the pods.
+          action: Run rossoctl status -n {{ $labels.namespace }}, which says whether the pods can be replaced now.
       - alert: RossoctlRolloutStuck
         expr: sum(rossoctl_rollout_waiting{install="rossoctl-system"} > 0 and changes(rossoctl_rollout_waiting{install="rossoctl-system"}[15m]) == 0)
         for: 15m

@@ -92,7 +92,7 @@ export const operatorAlerts: readonly Alert[] = [
     for: '15m',
     severity: 'warning',
     summary: '{{ $value }} pods of {{ $labels.namespace }}/{{ $labels.agentruntime }} take calls without a token.',
-    action: 'Run rossoctl status -n {{ $labels.namespace }}, and restart the pods.',
+    action: 'Run rossoctl status -n {{ $labels.namespace }}, which says whether the pods can be replaced now.',
     isOfAgent: true,
   },
   {
