@@ -27,7 +27,6 @@ import {
 import { useOperatorBed } from '../support/operator-bed.ts';
 import type { OperatorProcess } from '../support/operator-process.ts';
 import { tokenLike } from '../support/service-account-tokens.ts';
-import { untilFound } from '../support/until.ts';
 import {
   createNamespace,
   namespaceDefaults,
@@ -36,10 +35,12 @@ import {
   runtimeFor,
   workload,
 } from '../support/workload-objects.ts';
-import { enrol, markReady, revoke, untilForbidden } from './objects.ts';
+import { markReady, revoke, untilForbidden } from './objects.ts';
+import { audience, audienceOf, stepsWith, untilAudience, untilRefused } from './stream-steps.ts';
 
 const bed = await useOperatorBed('streams');
 const { client, transport } = bed;
+const { setAudience, podOf, agentIn, close } = stepsWith(client);
 const service = await startStreamService();
 after(() => service.close());
 
@@ -57,32 +58,6 @@ async function connected(pod: Pod, options?: Partial<FollowOptions>): Promise<Fo
   await eventually(() => assert.equal(follower.problem(), undefined));
   return follower;
 }
-
-const untilRefused = (follower: Follower, why: RegExp) => eventually(() => assert.match(follower.problem() ?? '', why));
-const audienceOf = ({ settings }: Follower) => settings.inForce()['TARGET_AUDIENCE'];
-const untilAudience = (follower: Follower, value: string) =>
-  eventually(() => assert.equal(audienceOf(follower), value));
-const audience = (value: string): string => `tokenExchange: { audience: ${value} }\n`;
-const setAudience = (namespace: string, value: string) =>
-  putConfigMap(client, namespaceDefaults(namespace, audience(value)));
-
-const podOf = (namespace: string, name: string) =>
-  untilFound(async () => (await client.list(kinds.pod, { namespace, labels: `app=${name}` })).items[0]);
-
-/** The injected pod of an enrolled StatefulSet that never replaces it by itself. */
-async function agentIn(namespace: string, name = 'agent'): Promise<Pod> {
-  await eventually(() => client.get(kinds.serviceAccount, { namespace, name: 'default' }));
-  const made = workload('StatefulSet', namespace, name);
-  await enrol(client, { ...made, spec: { ...(made['spec'] as object), updateStrategy: { type: 'OnDelete' } } });
-  await client.mergePatch({ kind: kinds.statefulSet, namespace, name }, { spec: { replicas: 1 } });
-  return podOf(namespace, name);
-}
-
-const close = (key: string, reason: string | null) =>
-  client.mergePatch(
-    { kind: kinds.configMap, namespace: install.namespace, name: configMaps.quarantine.name },
-    { data: { [key]: reason } },
-  );
 
 describe('the stream between sidecars and the operator', () => {
   let holder: OperatorProcess;

@@ -234,7 +234,7 @@ test('a replica’s address that is now a stranger’s gets no token, and the po
   const [holder, stranger] = [await startServer(t), await startServer(t)];
   stranger.certificate.current = misnamed.leaf;
   const options = await behindStandby([stranger.port, holder.port]);
-  await Promise.all([...'abcdefgh'].map((name) => holder.sidecar(name, ours.ca, options).connected()));
+  await Promise.all('abcdefgh'.split('').map((name) => holder.sidecar(name, ours.ca, options).connected()));
   await holder.sidecar('i', ours.ca, await behindStandby([stranger.port])).untilProblem(/certificate/);
   assert.deepEqual(stranger.reviews.tokens, []);
 });
