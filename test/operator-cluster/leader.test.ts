@@ -134,8 +134,6 @@ describe('one operator process writes', () => {
   test('the only replica cannot renew: it admits pods throughout, writes nothing, and then leads again', async () => {
     const api = await bed.httpProxy();
     const flags = {
-      'lease-renew-deadline-seconds': 5,
-      'lease-retry-period-seconds': 1,
       'require-a2a-signature': 'true',
     };
     const only = await bed.startReady('only', { port: api.port, flags });
@@ -143,9 +141,10 @@ describe('one operator process writes', () => {
     await allActive(await enrolThree());
     const mend = api.rule(({ url }) => (url.includes('/leases') ? { status: 500 } : undefined));
     const admit = async () => assert.ok((await dryRunPod(client, namespace, 'w1')).spec.containers.length > 0);
-    while (losses(only).length === 0) await Promise.all([admit(), sleep(200)]);
+    const leads = async () => (await only.metric('leader_election_master_status{name="rossoctl-operator"}')) === 1;
+    while (await leads()) await Promise.all([admit(), sleep(200)]);
+    await eventually(async () => assert.match(await only.problem('lease-renewal'), /500/));
     await untilStandby(only);
-    assert.match(await only.problem('lease-renewal'), /500/);
 
     const waiting = await enrolThree();
     const tries = () => api.requests.filter(({ url }) => url.includes('/leases')).length;

@@ -1,6 +1,7 @@
 /** What the tests of streams do to the cluster, and what they wait for in a follower. */
 
 import assert from 'node:assert/strict';
+import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { configMaps, install } from '../../runtime/api/names.ts';
@@ -40,5 +41,12 @@ export function stepsWith(client: Client) {
       { data: { [key]: reason } },
     );
 
-  return { setAudience, podOf, agentIn, close };
+  /** The reason of `TokensReady` of one/agent. */
+  const untilTokens = (reason: string) =>
+    eventually(async () => {
+      const { status } = await client.get(kinds.agentRuntime, { namespace: 'one', name: 'agent' });
+      assert.equal(conditionOf(status, 'TokensReady')?.reason, reason);
+    });
+
+  return { setAudience, podOf, agentIn, close, untilTokens };
 }

@@ -6,7 +6,6 @@ import { writeFileSync } from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import { after, afterEach, before, describe, test } from 'node:test';
-import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { configMaps, install } from '../../runtime/api/names.ts';
@@ -40,7 +39,7 @@ import { audience, audienceOf, stepsWith, untilAudience, untilRefused } from './
 
 const bed = await useOperatorBed('streams');
 const { client, transport } = bed;
-const { setAudience, podOf, agentIn, close } = stepsWith(client);
+const { setAudience, podOf, agentIn, close, untilTokens } = stepsWith(client);
 const service = await startStreamService();
 after(() => service.close());
 
@@ -117,11 +116,6 @@ describe('the stream between sidecars and the operator', () => {
     await connected(first, { readyz: () => ({ ok: true, checks: [], degraded }) });
     // The operator polls no loopback address.
     await markReady(client, first, { podIP: '127.0.0.1' });
-    const untilTokens = (reason: string) =>
-      eventually(async () => {
-        const { status } = await client.get(kinds.agentRuntime, { namespace: 'one', name: 'agent' });
-        assert.equal(conditionOf(status, 'TokensReady')?.reason, reason);
-      });
     await untilTokens('TokensChecked');
     degraded = [{ name: 'client-authentication', ok: false, reason: 'the client is refused' }];
     await untilTokens('OAuthClientRefused');
