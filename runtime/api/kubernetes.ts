@@ -110,7 +110,6 @@ export interface PodSpec {
   readonly affinity?: Affinity;
   readonly schedulingGates?: readonly { readonly name: string }[];
   readonly imagePullSecrets?: readonly { readonly name?: string }[];
-  readonly runtimeClassName?: string;
   readonly hostUsers?: boolean;
   readonly hostNetwork?: boolean;
   readonly shareProcessNamespace?: boolean;
