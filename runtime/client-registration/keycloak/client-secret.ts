@@ -19,7 +19,9 @@ export function secretAttributes(now: Date, served: string): Readonly<Record<str
 export function expiryOf(live: KeycloakClient): Expiry | undefined {
   const msOf = (name: 'secretCreated' | 'secretExpires') => Number(attributeOf(live, name)) * 1000;
   const expiresMs = new Date(msOf('secretExpires')).getTime();
-  return expiresMs > 0 ? { expiresMs, issuedMs: Math.min(msOf('secretCreated') || 0, expiresMs) } : undefined;
+  // Keycloak records no time for a secret that the operator chose.
+  const issuedMs = msOf('secretCreated') || Date.parse(attributeOf(live, 'secretSince') ?? '') || 0;
+  return expiresMs > 0 ? { expiresMs, issuedMs: Math.min(issuedMs, expiresMs) } : undefined;
 }
 
 export function createSecretChanges(
