@@ -10,6 +10,7 @@ import type { KubeObject } from '../../runtime/engine/types.ts';
 import { kubectl } from '../policy-cluster/kubectl.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { carriedBy, nothingCarried, untilDeleted, untilGone, untilSays } from '../support/enrolments.ts';
+import { eventsOf } from '../support/events.ts';
 import { untilIdle, useOperatorBed } from '../support/operator-bed.ts';
 import { kindOf, userOf } from '../support/operator-platform.ts';
 import type { OperatorProcess } from '../support/operator-process.ts';
@@ -199,7 +200,7 @@ describe('workloads as they are created and changed', () => {
     await eventually(async () => assert.deepEqual(await carried(object), nothingCarried));
   });
 
-  test('without an operator nobody is held up, and what it then finds untrue it sets right', async () => {
+  test('without an operator nobody is held up, and an export that came meanwhile keeps its enrolment until a person ends it', async () => {
     const [kept, lost] = [await agent('kept'), await agent('lost')];
     const files = [await exported('deployment', 'kept'), await exported('deployment', 'lost')];
     await untilDeleted(client, lost);
@@ -212,6 +213,11 @@ describe('workloads as they are created and changed', () => {
     assert.deepEqual(await carried(lost), enrolled(), 'nobody can tell that it is not true');
 
     operator = await bed.startWorking('two');
+    await eventually(async () =>
+      assert.match(JSON.stringify(await eventsOf(client, namespace, 'lost')), /enrolment is kept/),
+    );
+    assert.deepEqual(await carried(lost), enrolled());
+    await done('label', 'deployment', 'lost', `${labels.type}-`);
     await eventually(async () => assert.deepEqual(await carried(lost), nothingCarried));
     assert.deepEqual(await carried(kept), enrolled());
     await untilGone(client, { kind: kinds.agentRuntime, namespace, name: 'first' });
