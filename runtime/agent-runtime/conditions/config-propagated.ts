@@ -42,12 +42,17 @@ export function configPropagated(input: PropagationInput): DesiredCondition | un
   if (!getsProxy && !states.some(({ pod }) => pod.hasProxy)) return undefined;
   const lack = rules.map((rule) => rule(input)).find((found) => found !== undefined);
   const unheard = having(input, 'unheard');
+  if (unheard.length === 0) return lack ?? inForce(input);
+  return standing(input, lack) ?? lack ?? propagating(unheard);
+}
+
+/** After a failover the condition stands until the pods have connected. If True, it has to be about the versions wanted now. */
+function standing({ previous, states, isEdited }: PropagationInput, lack: DesiredCondition | undefined) {
+  if (previous === undefined || isEdited) return undefined;
   // Advice to restart is never carried over, because it may no longer be safe.
-  if (unheard.length === 0 || (lack !== undefined && previous?.reason === 'NewPodsOnly')) return lack ?? inForce(input);
-  // After a failover the condition stands until the pods have connected. If True, it has to be about the versions wanted now.
-  const isStillTrue = lack === undefined && previous !== undefined && namesVersions(previous, versionsOf(states));
-  if (previous !== undefined && !input.isEdited && (previous.status === 'False' || isStillTrue)) return previous;
-  return lack ?? propagating(unheard);
+  if (lack !== undefined && previous.reason === 'NewPodsOnly') return undefined;
+  const isStillTrue = lack === undefined && namesVersions(previous, versionsOf(states));
+  return previous.status === 'False' || isStillTrue ? previous : undefined;
 }
 
 function hasProxy(settings: PodSettings): boolean {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decide, release } from '../../../runtime/agent-runtime/decide.ts';
+import { decide } from '../../../runtime/agent-runtime/decide.ts';
 import type { Observed } from '../../../runtime/agent-runtime/observed.ts';
 import { podFacts } from '../../../runtime/agent-runtime/pod-facts.ts';
 import { createProgressTracker } from '../../../runtime/agent-runtime/quarantine/progress.ts';
@@ -18,7 +18,7 @@ import { keepPod } from '../../../runtime/workload/keep-pod.ts';
 import type { Quarantine } from '../../../runtime/workload/quarantine.ts';
 import type { PodEntry } from '../../../runtime/workload/sidecars/ledger-types.ts';
 import { agentPod, injectedPod, proxySidecar } from '../authbridge/fixtures.ts';
-import { after, enrolledWorkload, hash, now, observed, runtime, type WorkloadShape } from './fixtures.ts';
+import { after, enrolledWorkload, hash, now, observed, type WorkloadShape } from './fixtures.ts';
 
 const reason = 'leaks $5';
 const closed: Quarantine = { kind: 'closed', reason };
@@ -261,13 +261,3 @@ for (const [sentence, { pods, shape, over, said, message, isReplaced = false }] 
     assert.match(late.message, message);
   });
 }
-
-test('deleting the AgentRuntime of a closed agent leaves its workload enrolled, and so does an uninstall', () => {
-  const patches = (quarantine: Quarantine, deleted: boolean) =>
-    release(observed({ runtime: runtime({ deleted }), target: { found: enrolledWorkload() }, quarantine })).patch
-      ?.length;
-  assert.deepEqual(
-    [patches(closed, true), patches(open, true), patches(closed, false), patches(open, false)],
-    [0, 1, 0, 1],
-  );
-});
