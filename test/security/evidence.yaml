@@ -200,7 +200,7 @@ promises:
       - "created with the label on its"
       - "a pod with the label by hand is not the policy’s business: the webhook gives it nothing"
     operator-cluster/created.test.ts:
-      - "without an operator nobody is held up, and what it then finds untrue it sets right"
+      - "without an operator nobody is held up, and an export that came meanwhile keeps its enrolment"
     runtime/authbridge/forged.test.ts:
       - "forged:"
   No forged verdict:
