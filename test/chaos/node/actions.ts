@@ -11,7 +11,7 @@ import { operatorImage } from '../../node-cluster/node-bed.ts';
 import { sidecarImage } from '../../sidecar-cluster/objects.ts';
 import { workloadKinds } from '../../support/workload-objects.ts';
 import { operator, operatorPods } from './faults.ts';
-import { audiencesOf, imageOf, shapes } from './objects.ts';
+import { audiencesOf, imageOf, type Settings, shapes } from './objects.ts';
 import type { Action, AgentName } from './plan.ts';
 import { namespace } from './records.ts';
 import { briefly } from './stage.ts';
@@ -157,11 +157,17 @@ async function restore(step: Step, agent: AgentName, first: 'AgentRuntime' | 'wo
   }
 }
 
-/** In the order of the guide: the operator, and the sidecar's image once that has rolled out. */
+/** In the order of the guide: pause the rollouts, name both new images, wait for the operator, and end the pause. */
 async function upgrade(step: Step): Promise<void> {
   const { stage } = step;
   const next = stage.settings.sidecarRelease + 1;
   for (const image of [operatorImage, sidecarImage]) await stage.tagImage(image, imageOf(image, next));
+  const configure = (change: Partial<Settings>): Promise<void> => {
+    Object.assign(stage.settings, change);
+    return persist(step, () => stage.writeLayer('platform'));
+  };
+  await configure({ isPaused: true });
+  await configure({ sidecarRelease: next });
   const image = imageOf(operatorImage, next);
   const change = [{ op: 'replace', path: '/spec/template/spec/containers/0/image', value: image }];
   await persist(step, () => stage.client.jsonPatch(operator, change, briefly));
@@ -169,6 +175,5 @@ async function upgrade(step: Step): Promise<void> {
     const images = (await operatorPods(stage)).map(({ spec }) => spec.containers[0]?.image);
     assert.ok(images.length > 0 && images.every((each) => each === image), `the operator runs ${images.join(', ')}`);
   });
-  stage.settings.sidecarRelease = next;
-  await persist(step, () => stage.writeLayer('platform'));
+  await configure({ isPaused: false });
 }

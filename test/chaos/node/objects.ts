@@ -16,13 +16,15 @@ import { extraAudience, hopTarget, namespace } from './records.ts';
 
 /** What edits, upgrades and faults have made of the two ConfigMaps. The numbers count the changes. */
 export interface Settings {
-  sidecarRelease: number;
+  readonly sidecarRelease: number;
+  readonly isPaused: boolean;
   readonly edits: Record<'platform' | 'namespace' | 'resources', number>;
   readonly isBroken: Record<'platform' | 'namespace', boolean>;
 }
 
 export const firstSettings = (): Settings => ({
   sidecarRelease: 0,
+  isPaused: false,
   edits: { platform: 0, namespace: 0, resources: 0 },
   isBroken: { platform: false, namespace: false },
 });
@@ -36,12 +38,13 @@ export const registrarSecret = 'registrar';
 
 export const agentLabel = 'app.kubernetes.io/name';
 
-export function platformLayer({ sidecarRelease, edits }: Settings) {
+export function platformLayer({ sidecarRelease, isPaused, edits }: Settings) {
   const image = imageOf(sidecarImage, sidecarRelease);
   const registrar = { url: providerUrl, realm, credentialsSecret: registrarSecret, userClients: [applicationClient] };
   return {
     images: { envoyProxy: image, proxyInit: image, sidecar: image },
     identity: { url: providerUrl, realm, clockSkewSeconds: 30 + (edits.platform % 100) },
+    rollout: { paused: isPaused },
     // Otherwise every token would be valid at every agent.
     oauthClients: { registrars: [{ ...registrar, userScopes: 'optional' as const }] },
   };
