@@ -113,6 +113,33 @@ export function podSuite(node: () => SidecarNode): void {
         assertEcho(answer, '/t', token);
       });
     });
+
+    test('a pod whose redirects are flushed refuses calls, and the status says why until it is replaced', async () => {
+      const name = pod.metadata.name ?? '';
+      const captured = async () => {
+        const { status } = (await bed.client.get(kinds.agentRuntime, { namespace, name: 'agent' })) ?? {};
+        return status?.conditions?.find(({ type }) => type === 'TrafficCaptured');
+      };
+      assert.equal(await captured(), undefined);
+      const profile = path.join(bed.folder, 'root.json');
+      writeFileSync(profile, JSON.stringify({ securityContext: { runAsUser: 0 } }));
+      const container = ['-c', 'flusher', `--image=${sidecarImage}`, '--image-pull-policy=IfNotPresent'];
+      const flush = `for (const backend of ['nft', 'legacy'])
+        require('child_process').spawnSync('/usr/sbin/iptables-' + backend + '-restore', { input: '*nat\\nCOMMIT\\n' })`;
+      const program = ['--', '/usr/bin/node', '-e', flush];
+      await bed.kubectl('debug', name, ...container, '--profile=netadmin', `--custom=${profile}`, ...program);
+      await untilSucceeds(async () => {
+        const { reason, message } = (await captured()) ?? {};
+        assert.match(`${reason} ${message}`, new RegExp(`^CaptureLost Pod ${name}: .*redirects were removed`));
+      });
+      assert.equal((await bed.ask('tool', `http://${pod.status?.podIP}:8080/x`)).error, 'ECONNREFUSED');
+      assert.equal((await bed.ask('agent', 'https://kubernetes.default.svc/version')).error, 'ECONNREFUSED');
+      assert.equal((await bed.ask('tool', `http://${pod.status?.podIP}:15125/readyz`)).status, 503);
+
+      await bed.kubectl('delete', 'pod', name);
+      await bed.untilServed('tool', 'http://agent:8080/', await tokenFor('agent'));
+      await untilSucceeds(async () => assert.equal(await captured(), undefined));
+    });
   });
 
   describe('in mode proxy-sidecar where Pod Security is restricted', () => {
