@@ -97,10 +97,13 @@ export function joinScript(backend: IstioBackend, tables: readonly string[] = ['
 
 /** The shell script by which it leaves again. */
 export function leaveScript(backend: IstioBackend): string {
-  if (backend === 'nftables') return 'nft delete table inet istio-ambient-nat; nft delete table inet istio-ambient-mangle';
+  if (backend === 'nftables')
+    return 'nft delete table inet istio-ambient-nat; nft delete table inet istio-ambient-mangle';
   return families
     .flatMap(({ program }) =>
-      hooks.map(({ table, hook }) => `${backend.replace('iptables', program)} -t ${table} -D ${hook} -j ${chainOf(hook)}`),
+      hooks.map(
+        ({ table, hook }) => `${backend.replace('iptables', program)} -t ${table} -D ${hook} -j ${chainOf(hook)}`,
+      ),
     )
     .join('\n');
 }

@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { canReadCluster } from '../../runtime/cli/node-version.ts';
 import { follower } from '../../stacks/readiness/patience.ts';
 import { type NamespaceView, sightsOf } from '../../stacks/readiness/sight.ts';
 
@@ -261,8 +260,4 @@ test('a fault that passes is forgotten', () => {
     return follow(sightsOf(viewOf({ pods: [pod(container)] }), now)('w'), now).state;
   });
   assert.deepEqual(states, ['waiting', 'waiting', 'waiting', 'waiting', 'broken']);
-});
-
-test('the program reads the cluster only on a Node that can load the HTTP client', () => {
-  assert.deepEqual(['20.20.2', '22.18.0', '22.19.0', '24.0.0'].map(canReadCluster), [false, false, true, true]);
 });

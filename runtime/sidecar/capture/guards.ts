@@ -75,11 +75,16 @@ export function departureGuards(guarded: Guarded): readonly Guard[] {
   return [
     ...istioSidecarGuards(guarded),
     pass(opening.replace('--tcp-flags', '! --tcp-flags'), 'not a new connection'),
-    refuse(`${selfTest(settings, loopback[family], healthPort)} ${direct}`, 'tells the sidecar that this chain is here'),
+    refuse(
+      `${selfTest(settings, loopback[family], healthPort)} ${direct}`,
+      'tells the sidecar that this chain is here',
+    ),
     pass(proxy(settings), "the proxy's own"),
     pass(`-d ${loopback[family]} ${port(outboundPort)}`, 'redirected to the proxy'),
     refuse(noted(guarded, 'outbound', `-p tcp ${claimed}`), "the application's, and not redirected to the proxy"),
-    ...deliverable.map((each) => pass(`-o lo ${port(each)} ${marked}`, 'ztunnel delivers to the proxy or an open port')),
+    ...deliverable.map((each) =>
+      pass(`-o lo ${port(each)} ${marked}`, 'ztunnel delivers to the proxy or an open port'),
+    ),
     refuse(noted(guarded, 'inbound', `-o lo -p tcp ${marked}`), 'ztunnel would deliver past the proxy'),
     pass(marked, 'ztunnel carries on what the proxy sent'),
     pass(`-o lo ${direct}`, 'the pod with itself'),
@@ -95,7 +100,9 @@ export function departureGuards(guarded: Guarded): readonly Guard[] {
 function istioSidecarGuards(guarded: Guarded): readonly Guard[] {
   const answer = `! -o lo -p tcp -m tcp --sport ${ztunnel.plainPort}`;
   return [
-    ...openPorts(guarded.settings).map((each) => pass(`${answer} ${dialled(each)}`, 'health, or excluded by annotation')),
+    ...openPorts(guarded.settings).map((each) =>
+      pass(`${answer} ${dialled(each)}`, 'health, or excluded by annotation'),
+    ),
     refuse(noted(guarded, 'inbound', `${answer} -m owner --uid-owner ${istioProxyUid}`), "Istio's sidecar came first"),
   ];
 }
