@@ -108,21 +108,24 @@ export function createEntry({ identity, key: { namespace } }: Registration, opti
       return finish(kept.client, kept.afterMs);
     } catch (error) {
       const found = failureOf(error, registrar);
-      if (found.scope === 'realm') return found;
-      if (found.message !== failure?.message)
-        options.log.info('OAuth client fails', { identity, reason: found.message });
-      failure = found;
-      if (client !== undefined && heldReasons.includes(found.reason))
-        client = { ...client, audiences: client.audiences?.filter((each) => desired.audiences.includes(each)) };
-      if (found.reason === 'ClientDisabled') {
-        // The secret may have leaked. If the client is deleted now, its successor gets another.
-        entry.secret = undefined;
-        return finish(undefined, whileDisabledMs);
-      }
-      const baseMs = found.reason === 'ClientPending' ? 1_000 : 30_000;
-      const backOff = { baseMs, capMs: Math.max(baseMs, options.resyncMs), jitter: 0.1 };
-      return finish(undefined, delayMs(backOff, failures++, options.random));
+      return found.scope === 'realm' ? found : fail(found, desired);
     }
+  }
+
+  /** Records a failure of this client alone, and plans the next attempt. */
+  function fail(found: RegistrationFailure, desired: DesiredClient): undefined {
+    if (found.message !== failure?.message) options.log.info('OAuth client fails', { identity, reason: found.message });
+    failure = found;
+    if (client !== undefined && heldReasons.includes(found.reason))
+      client = { ...client, audiences: client.audiences?.filter((each) => desired.audiences.includes(each)) };
+    if (found.reason === 'ClientDisabled') {
+      // The secret may have leaked. If the client is deleted now, its successor gets another.
+      entry.secret = undefined;
+      return finish(undefined, whileDisabledMs);
+    }
+    const baseMs = found.reason === 'ClientPending' ? 1_000 : 30_000;
+    const backOff = { baseMs, capMs: Math.max(baseMs, options.resyncMs), jitter: 0.1 };
+    return finish(undefined, delayMs(backOff, failures++, options.random));
   }
 
   const entry: Entry = {
