@@ -144,5 +144,5 @@ function serialized(topic: Topic, { version, body }: WantedDocument): Uint8Array
 }
 
 function tooLarge(bytes: number): string {
-  return `the settings have ${bytes} bytes, and at most ${longestLine.fromServer} can be sent; shorten them or replace the pod`;
+  return `the settings have ${bytes} bytes, and at most ${longestLine.fromServer} can be sent; until they are shorter, only new pods get them`;
 }

@@ -35,7 +35,7 @@ function readSettings(env: Environment): Reading {
 const methodOf = (env: Environment): string => env['CLIENT_AUTH'] || 'client-secret';
 
 function needsNewPod(setting: string): Reading {
-  return { fault: { setting, sentence: `${setting} cannot change while this pod runs: replace the pod` } };
+  return { fault: { setting, sentence: `${setting} cannot change while this pod runs; only a new pod gets it` } };
 }
 
 /** The variable whose change would make calls fail in a pod that holds no SPIFFE identity. */

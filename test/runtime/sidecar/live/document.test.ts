@@ -16,7 +16,7 @@ const foreign = [
 
 test('a document that names a variable which is not live is refused', () => {
   for (const setting of foreign) {
-    const sentence = `${setting} cannot change while this pod runs: replace the pod`;
+    const sentence = `${setting} cannot change while this pod runs; only a new pod gets it`;
     assert.deepEqual(readDocument(environment, { ROUTES: '[]', [setting]: '1' }), { fault: { setting, sentence } });
   }
 });
