@@ -79,22 +79,6 @@ export function createEntry({ identity, key: { namespace } }: Registration, opti
     return undefined;
   }
 
-  /** Ends an attempt that has failed for this client alone. */
-  function fail(found: RegistrationFailure, desired: DesiredClient): undefined {
-    if (found.message !== failure?.message) options.log.info('OAuth client fails', { identity, reason: found.message });
-    failure = found;
-    if (client !== undefined && heldReasons.includes(found.reason))
-      client = { ...client, audiences: client.audiences?.filter((each) => desired.audiences.includes(each)) };
-    if (found.reason === 'ClientDisabled') {
-      // The secret may have leaked. If the client is deleted now, its successor gets another.
-      entry.secret = undefined;
-      return finish(undefined, whileDisabledMs);
-    }
-    const baseMs = found.reason === 'ClientPending' ? 1_000 : 30_000;
-    const backOff = { baseMs, capMs: Math.max(baseMs, options.resyncMs), jitter: 0.1 };
-    return finish(undefined, delayMs(backOff, failures++, options.random));
-  }
-
   async function run(): Promise<RegistrationFailure | undefined> {
     const { provider, registrar } = options.connection();
     const { ensure } = entry.listing ?? provider;
