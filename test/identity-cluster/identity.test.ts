@@ -7,7 +7,7 @@ import './repair.suite.ts';
 import './tightening.suite.ts';
 import './company.suite.ts';
 import './adoption.suite.ts';
-import '../compatibility/keycloak/clients.suite.ts';
+import './released-clients.suite.ts';
 import './outage.suite.ts';
 import './rotation.suite.ts';
 import './long-tasks.suite.ts';

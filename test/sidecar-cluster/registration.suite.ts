@@ -9,6 +9,7 @@ import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { annotations, containers, credentialFiles, credentialsSecretName, install } from '../../runtime/api/names.ts';
 import { allContainers } from '../../runtime/config/injection/components.ts';
 import type { PartialConfig } from '../../runtime/config/schema/platform.ts';
+import { member } from '../../runtime/encoding/json.ts';
 import { isReady } from '../../runtime/workload/pods.ts';
 import { isInjected, restartsOf, untilInjected } from '../node-cluster/node-bed.ts';
 import { constantCalls } from '../support/constant-calls.ts';
@@ -23,7 +24,7 @@ import { prepareRealm, type Started, serve } from './prepared-realm.ts';
 import { agent, tool } from './programs.ts';
 
 /** Each has a Deployment `agent`. The first also has the enrolled `tool`, and `plain`, which has no sidecar and makes the calls. */
-const [bySecret, bySvid, bySelf] = ['by-secret', 'by-svid', 'by-self'];
+const [bySecret, bySvid, bySelf, byRepair] = ['by-secret', 'by-svid', 'by-self', 'by-repair'];
 const toolId = `${bySecret}/tool`;
 const svidGroup = 20_021;
 
@@ -67,7 +68,7 @@ export function registrationSuite(started: () => Started): () => void {
     const { node, spire } = started();
     ({ provider } = started());
     bed = await bedIn(node, bySecret);
-    for (const namespace of [bySvid, bySelf]) await bedIn(node, namespace);
+    for (const namespace of [bySvid, bySelf, byRepair]) await bedIn(node, namespace);
     await configure(bySecret, { identity, ...toTool });
     await configure(bySelf, registersItself);
     await spire.createPodEntry({ namespace: bySvid, account: 'agent', group: svidGroup });
@@ -84,7 +85,7 @@ export function registrationSuite(started: () => Started): () => void {
     // It serves on until its Service has let go of it.
     await deploy(bySelf, { terminationGracePeriodSeconds: 8 });
     printed = await prepareRealm(started());
-    await serve(node, printed, [bySecret, bySvid]);
+    await serve(node, printed, [bySecret, bySvid, byRepair]);
     await applyAll(bed.client, [
       runtimeFor(enrolled, { type: 'tool', identity: { callers: ['by-*/agent'] } }),
       enrolled,
@@ -132,6 +133,34 @@ export function registrationSuite(started: () => Started): () => void {
     assert.deepEqual((await bed.client.list(kinds.secret, { namespace: bySvid })).items, []);
   });
 
+  test('a refused sidecar has its client repaired and its new secret delivered, but a disabled client stays so', async () => {
+    const id = `${byRepair}/agent`;
+    const admin = (method: string, path: string, body?: object) =>
+      provider.admin.request(method, `/realms/${realm}/clients${path}`, body);
+    const path = async () => `/${member(((await admin('GET', `?clientId=${id}`)) as unknown[])[0], 'id') as string}`;
+    const untilReasons = (...wanted: readonly string[]) =>
+      eventually(async () => {
+        const { status } = await bed.client.get(kinds.agentRuntime, { namespace: byRepair, name: 'agent' });
+        const reasons = ['ClientRegistered', 'TokensReady'].map((type) => conditionOf(status, type)?.reason);
+        assert.deepEqual(reasons, wanted);
+      });
+    await configure(byRepair, { identity, ...toTool });
+    await deploy(byRepair);
+    await claimsAtTool(byRepair);
+    // Each wait ends long before the operator's ten-minute check.
+    await admin('DELETE', await path());
+    await claimsAtTool(byRepair);
+    await provider.admin.renewSecret(realm, id);
+    await claimsAtTool(byRepair);
+
+    const token = await provider.userToken();
+    await admin('PUT', await path(), { clientId: id, enabled: false });
+    await assert.rejects(claimsAt('tool', byRepair, token));
+    await untilReasons('ClientDisabled', 'OAuthClientRefused');
+    await admin('PUT', await path(), { clientId: id, enabled: true });
+    await untilReasons('Registered', 'TokensChecked');
+  });
+
   test('an agent that registers itself moves to the operator without a refused call, and only then is its secret rotated', async (t) => {
     const id = `${bySelf}/agent`;
     const call = async () => assert.equal((await claimsAt('plain', bySelf, await provider.userToken(id))).azp, id);
@@ -140,7 +169,7 @@ export function registrationSuite(started: () => Started): () => void {
     assert.deepEqual([hasRegistrar(old), restartsOf(await untilInjected(bed, bySelf, 'agent'))], [true, 0]);
     const calls = constantCalls(t, call, 300);
 
-    await serve(bed, printed, [bySecret, bySvid, bySelf]);
+    await serve(bed, printed, [bySecret, bySvid, bySelf, byRepair]);
     await untilRegistered(bySelf);
     const rotate = (value: string) =>
       bed.client.mergePatch(

@@ -1,13 +1,13 @@
-/** This checkout's operator takes over the Keycloak clients of a release. It runs with the suites of `identity-cluster/`. */
+/** This checkout's operator takes over the Keycloak clients of a release. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { realm } from '../../identity-cluster/bed.ts';
-import { client } from '../../identity-cluster/server.ts';
-import { eventually } from '../../support/engine-bed.ts';
-import { restore } from '../cluster/restore.ts';
-import { breaks, type Entry, fixture, leaves, read, releasesWith } from '../facts.ts';
-import { assertCallsWork, type Registered, registeredIn, scenarioOf } from './clients.ts';
+import { restore } from '../compatibility/cluster/restore.ts';
+import { breaks, type Entry, fixture, leaves, read, releasesWith } from '../compatibility/facts.ts';
+import { assertCallsWork, type Registered, registeredIn, scenarioOf } from '../compatibility/keycloak/clients.ts';
+import { eventually } from '../support/engine-bed.ts';
+import { realm } from './bed.ts';
+import { client } from './server.ts';
 
 /** What callers and running pods rely on. The operator may add to it. */
 function entries({ scopes, clients, objects }: Registered): Entry[] {
