@@ -172,7 +172,10 @@ describe('leader election', () => {
     let written = 0;
     const one: Replica = await startReplica('one', () => {
       written = writesOf('one').length;
-      if (written > 5) one.time.nowMs += renewDeadlineMs;
+      if (written <= 5) return;
+      one.time.nowMs += renewDeadlineMs;
+      // Otherwise it would take the lease again, which still names it.
+      proxy.rule(({ userAgent }) => (userAgent === 'one-lease' ? { status: 500 } : undefined));
     });
     await eventually(() => one.lost.length === 1);
     await one.manager.stop();
