@@ -84,8 +84,8 @@ function troubleOf(condition: Condition, { runtime, isRolling }: Seen): readonly
 }
 
 /** These problems are read from the pods instead, because the operator may be late, down or of an earlier release. */
-function isOfPods({ type, reason }: Condition): boolean {
-  return type === 'PodsReady' && podReasons.some((each) => each === reason);
+function isOfPods({ type, status, reason }: Condition): boolean {
+  return type === 'PodsReady' && status === 'False' && podReasons.some((each) => each === reason);
 }
 
 /** Prefers the operator's message for the same reason, because it includes the sidecar's report. */
@@ -95,7 +95,7 @@ function podTrouble(seen: Seen, conditions: readonly Condition[]): readonly Trou
   const { reason } = found.trouble;
   // That condition has a line of its own, which says more about the same probe.
   if (reason === 'NotReady' && conditions.some((condition) => condition.reason === 'WrongPort')) return [];
-  const reported = conditions.find((condition) => isOfPods(condition) && condition.status === 'False');
+  const reported = conditions.find((condition) => isOfPods(condition));
   if (reported?.reason === reason) return troubleOf(reported, seen);
   const since = reported && { since: reported.lastTransitionTime };
   return [{ severity: 'error', type: 'PodsReady', reason, message: sentence(found), ...since }];

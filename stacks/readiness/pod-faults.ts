@@ -2,7 +2,7 @@
 
 import { sentence } from '../../runtime/agent-runtime/conditions/pods-ready.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
-import { nameOf, type PodTrouble, troublesOf } from '../../runtime/workload/readiness/pod-trouble.ts';
+import { errorUntilMs, nameOf, type PodTrouble, troublesOf } from '../../runtime/workload/readiness/pod-trouble.ts';
 import type { PodEvent, Sight } from './sight.ts';
 
 /** Something that fails the update if it lasts. */
@@ -69,7 +69,7 @@ const judgements: Readonly<Record<PodTrouble['reason'], Judgement>> = {
     return why === undefined ? {} : { patienceMs: briefMs, why };
   },
   CrashLooping: ({ pod, trouble, now }) => {
-    const hasRecovered = (trouble.untilMs ?? Infinity) <= now.getTime();
+    const hasRecovered = errorUntilMs(trouble) <= now.getTime();
     return hasRecovered || exitsOf(pod, trouble.container) < 3 ? {} : { patienceMs: 2_000 };
   },
   NotScheduled: ({ pod, events }) => {

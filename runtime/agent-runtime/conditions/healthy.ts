@@ -60,6 +60,8 @@ const byStatus = { True: 'none', False: 'error', Unknown: 'waiting' } as const;
 export function severityOf({ type, status, reason }: DesiredCondition): Severity | undefined {
   // As a reason of `Ready` it means that strict mutual TLS refuses every pod.
   if (type === 'Ready' && reason === 'SpiffeUnavailable') return 'error';
+  // Every pod is ready, but one has crashed lately.
+  if (status === 'True' && reason === 'CrashLooping') return 'note';
   // A client that was registered and cannot be checked now.
   const otherwise = type === 'ClientRegistered' && status === 'Unknown' ? 'warning' : byStatus[status];
   const severity = byReason[reason] ?? otherwise;

@@ -2,7 +2,7 @@
 
 import { type DesiredCondition, runtimeCondition } from '../../api/conditions.ts';
 import type { Pod } from '../../api/kubernetes.ts';
-import { bySeverity, type PodTrouble, troublesOf } from '../../workload/readiness/pod-trouble.ts';
+import { bySeverity, errorUntilMs, type PodTrouble, troublesOf } from '../../workload/readiness/pod-trouble.ts';
 import { type StartingPod, withTimeToStart } from '../../workload/readiness/slow-start.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { Observed, PodFacts } from '../observed.ts';
@@ -41,10 +41,11 @@ export function readiness(input: ReadinessInput): Readiness {
   const all = troubledOf(pods.map(explained));
   const lasting = all.filter(({ trouble: { untilMs = Infinity } }) => untilMs > atMs);
   const mostSevere = worst(all, now);
-  const changes = lasting.flatMap(({ trouble: { fromMs, untilMs = 0 } }) => [fromMs, untilMs]);
+  const [recovered] = lasting.filter(({ trouble }) => errorUntilMs(trouble) <= atMs).sort(byTrouble);
+  const changes = lasting.flatMap(({ trouble }) => [trouble.fromMs, errorUntilMs(trouble), trouble.untilMs ?? 0]);
   const next = Math.min(...changes.filter((ms) => ms > atMs));
   return {
-    condition: readyState(input, mostSevere),
+    condition: readyState(input, mostSevere, recovered),
     afterMs: Number.isFinite(next) ? next - atMs : undefined,
   };
 }
@@ -77,16 +78,18 @@ function troubledOf(pods: readonly NamedPod[]): readonly Troubled[] {
 /** The most severe trouble that applies at `now`. */
 function worst(all: readonly Troubled[], now: Date): Troubled | undefined {
   const atMs = now.getTime();
-  return all
-    .filter(({ trouble: { fromMs, untilMs = Infinity } }) => fromMs <= atMs && atMs < untilMs)
-    .sort(byTrouble)[0];
+  return all.filter(({ trouble }) => trouble.fromMs <= atMs && atMs < errorUntilMs(trouble)).sort(byTrouble)[0];
 }
 
 function byTrouble(a: Troubled, b: Troubled): number {
   return bySeverity(a.trouble, b.trouble) || (a.pod < b.pod ? -1 : 1);
 }
 
-function readyState(input: ReadinessInput, first: Troubled | undefined): DesiredCondition {
+function readyState(
+  input: ReadinessInput,
+  first: Troubled | undefined,
+  recovered: Troubled | undefined,
+): DesiredCondition {
   const { obstacle, previous, workload, pods, counts } = input;
   const { kind, name } = workload.ref;
   if (obstacle !== undefined) return blockedBy(type, obstacle);
@@ -97,6 +100,7 @@ function readyState(input: ReadinessInput, first: Troubled | undefined): Desired
   // `AllReady` is not newly reported in the middle of a rollout.
   const isSettled = workload.rollout === 'finished' || counts.wanted === 0;
   if (isSettled && counts.ready >= counts.wanted && pods.every(isReady)) {
+    if (recovered !== undefined) return condition('True', recovered.trouble.reason, sentence(recovered));
     return condition('True', 'AllReady', `Every pod that ${kind} ${name} is to have now is ready.`);
   }
   // Routine replacement of pods and a Job's next run cause no status write.

@@ -111,7 +111,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       NotStarted:
         'A container cannot be created, or was not for a minute: a Secret, ConfigMap or volume that is not there, a program that the image does not have, a network plug-in that does not answer.',
       CrashLooping:
-        'A container ends soon after each start. The message has the command that shows its log, or names the memory limit if that was the cause. A pod that is ready in between still counts, until it has run twice as long as the last time.',
+        'A container ends soon after each start. The message has the command that shows its log, or names the memory limit if that was the cause. A pod that is ready in between still counts, until it has run twice as long as the last time. After 45 seconds of that the condition is `True`, and `rossoctl status` shows only a note.',
       NotScheduled:
         'No node has taken a pod for a minute. Ask for less in `resources.requests`, correct `nodeSelector` or tolerations, or add a node.',
       NotReady:

@@ -10,7 +10,12 @@ export interface Crash {
   readonly step: string;
   /** Set while the container runs again. It counts as recovered at this epoch time, after twice the length of its last run. */
   readonly untilMs?: number;
+  /** Set while the container is ready. From this epoch time on the crash is only worth a note, because callers notice nothing. */
+  readonly servesFromMs?: number;
 }
+
+/** A container that has run this long is taken to serve, even if it may end again. */
+const servingMs = 45_000;
 
 /** A longer run is not part of a loop. Kubernetes also resets its back-off then. */
 const longestRunMs = 600_000;
@@ -24,7 +29,7 @@ export function crashOf(container: ContainerStatus, pod: string): Crash | undefi
     container.ready && running?.startedAt !== undefined
       ? `container ${name} runs again since ${running.startedAt}, but has ended again and again`
       : `container ${name} ends again and again`;
-  const until = running === undefined ? {} : { untilMs: (Date.parse(running.startedAt ?? '') || 0) + 2 * runMs(last) };
+  const until = recoveryOf(container, last);
   const setting = settingOf(name);
   const shortage = memoryShortage(last, setting !== undefined);
   if (shortage !== undefined) {
@@ -33,6 +38,12 @@ export function crashOf(container: ContainerStatus, pod: string): Crash | undefi
   }
   const step = `See its last words: kubectl logs ${pod} -c ${name} --previous`;
   return { what, why: exitSummary(last, setting !== undefined), step, ...until };
+}
+
+function recoveryOf({ ready, state }: ContainerStatus, last: Terminated): Pick<Crash, 'untilMs' | 'servesFromMs'> {
+  if (state?.running === undefined) return {};
+  const startedMs = Date.parse(state.running.startedAt ?? '') || 0;
+  return { untilMs: startedMs + 2 * runMs(last), ...(ready && { servesFromMs: startedMs + servingMs }) };
 }
 
 /** Node's heap is a share of the container's limit. When it is full, Node says so, prints a native stack trace and aborts. */

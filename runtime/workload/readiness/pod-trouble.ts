@@ -30,6 +30,13 @@ export interface PodTrouble {
   readonly fromMs: number;
   /** The epoch time until which it is reported, for a pod that has just recovered. */
   readonly untilMs?: number;
+  /** The epoch time from which such a pod counts as serving, so that the trouble is only a note. */
+  readonly servesFromMs?: number;
+}
+
+/** The epoch time until which the trouble is an error. */
+export function errorUntilMs({ untilMs = Infinity, servesFromMs = Infinity }: PodTrouble): number {
+  return Math.min(untilMs, servesFromMs);
 }
 
 /** A pod has this long to be ready. */
