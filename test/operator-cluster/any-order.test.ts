@@ -12,6 +12,7 @@ import { undelivered } from '../../runtime/api/carried-resources.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { annotations, configMaps, install } from '../../runtime/api/names.ts';
+import { mergePatched } from '../../runtime/encoding/merge-patch.ts';
 import { liveReader } from '../../runtime/engine/client/client.ts';
 import { isInjected, isRunning } from '../../runtime/workload/pods.ts';
 import { isGated } from '../../runtime/workload/scheduling-gate.ts';
@@ -208,10 +209,18 @@ test('in random orders, in which the injection webhook is one of the objects', a
 test('pods that an enrolled template made without the webhook wait, and are replaced when it is back', async () => {
   await client.remove(injector);
   const objects = forThisMachine(plain(wholeApp('unhooked')));
+  // The Job starts only when it is enrolled. A pod from before could outlast a short suspension, and would then wait without a label.
   await applyAll(
     client,
-    objects.filter(({ metadata }) => (metadata.namespace ?? metadata.name) === 'unhooked'),
+    objects
+      .filter(({ metadata }) => (metadata.namespace ?? metadata.name) === 'unhooked')
+      .map((object) => (object.kind === 'Job' ? mergePatched(object, { spec: { suspend: true } }) : object)),
   );
+  const job = { namespace: 'unhooked', name: 'once' };
+  await eventually(
+    async () => (await client.get(kinds.job, job)).spec.template.metadata?.labels?.['rossoctl.io/type'] === 'agent',
+  );
+  await client.mergePatch({ kind: kinds.job, ...job }, { spec: { suspend: false } });
   await eventually(() => {
     const labelled = ['weather', 'once'].map((name) =>
       podsOf('unhooked', name).some(({ metadata }) => metadata.labels?.['rossoctl.io/type']),
