@@ -6,6 +6,7 @@ import type { Pod } from '../../../runtime/api/kubernetes.ts';
 import { containers, install } from '../../../runtime/api/names.ts';
 import { isReady, isRunning } from '../../../runtime/workload/pods.ts';
 import { signalProcess } from '../../lab/process-identity.ts';
+import { applyAll } from '../../support/operator-platform.ts';
 import { agents, type Fault } from './plan.ts';
 import { freeze, freezeComponent, killComponent, processesOf } from './processes.ts';
 import { briefly, type Stage } from './stage.ts';
@@ -62,6 +63,7 @@ async function stopApiServer(step: Step, { how }: Of<'api-server'>): Promise<Men
     resume();
     await persist(step, () => stage.kubectl('get', '--raw=/readyz'));
     for (const restart of restarts) restart();
+    await untilEndpointsFollow(step);
     for (const { agent, pod } of pods) {
       const calls = stage.traffic.calls().filter((call) => call.pod === pod);
       const last = calls.findLast(({ status }) => status !== undefined);
@@ -70,6 +72,19 @@ async function stopApiServer(step: Step, { how }: Of<'api-server'>): Promise<Men
       stage.spans.push({ what: 'ended unseen', agent, pod, fromMs: last.sentMs, toMs: Date.now() + 30_000 });
     }
   };
+}
+
+/** The outage lasts until the restarted controllers keep endpoints again, which takes many seconds on a busy machine. */
+async function untilEndpointsFollow(step: Step): Promise<void> {
+  const { client, kubectl } = step.stage;
+  const metadata = { namespace: 'default', name: `probe-${Date.now()}` };
+  const spec = { clusterIP: 'None', selector: { probe: metadata.name } };
+  await persist(step, () => applyAll(client, [{ apiVersion: 'v1', kind: 'Service', metadata, spec }]));
+  const selector = `kubernetes.io/service-name=${metadata.name}`;
+  await persist(step, async () => {
+    assert.match(await kubectl('get', 'endpointslices', '-n', 'default', '-l', selector, '-o', 'name'), /probe/);
+  });
+  await persist(step, () => kubectl('delete', 'service', metadata.name, '-n', 'default', '--ignore-not-found'));
 }
 
 async function stopOperator(step: Step, { how }: Of<'operator'>): Promise<Mend> {
