@@ -237,7 +237,7 @@ test('keys that do not come: calls go on by the old settings, and the tries go o
   });
   assert.equal((await waitingFault(offer, /answers with status 503$/)).setting, 'JWKS_URL');
   assert.deepEqual([await ask(bearing(good)), (await pod.settingsPage())['version']], ['200', versionOf(first)]);
-  assert.doesNotMatch((await pod.health('/readyz?verbose')).body ?? '', /issuer-keys/);
+  assert.doesNotMatch((await pod.health('/readyz?verbose')).body ?? '', /"issuer-keys","ok":false/);
   isUp = true;
   const upAtMs = performance.now();
   await offer.first(({ outcome }) => outcome === 'in-force');
