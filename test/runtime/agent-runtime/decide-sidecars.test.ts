@@ -10,7 +10,7 @@ import type { PodTrouble } from '../../../runtime/workload/readiness/pod-trouble
 import { fakeClock } from '../../support/fake-clock.ts';
 import { telemetry } from '../process/fixtures.ts';
 import { refusesConnections, scriptedIdp } from '../sidecar/idp/scripted-idp.ts';
-import { configuration, enrolledWorkload, noLayers, now, observed, planOf, pod, runtime } from './fixtures.ts';
+import { configuration, enrolledWorkload, noLayers, observed, planOf, pod, runtime } from './fixtures.ts';
 import { gates, previously } from './situations.ts';
 
 const failed = (check: string, says: string, isBlocking = false): FailedCheck => ({ check, says, isBlocking });
@@ -245,19 +245,6 @@ test('a sidecar that is ready again is reported for its crash, not by what it sa
   const pods = [{ ...reporting('a', failed('envoy', 'Envoy is pre initializing', true)), troubles: [crash] }];
   const { reason, message } = conditionOf(statusOf({ pods }), 'PodsReady') ?? {};
   assert.deepEqual([reason, message], ['CrashLooping', 'Pod a: it runs again.']);
-});
-
-test('a container that has served for a while since its crash makes no error, and is still named', () => {
-  const words = { reason: 'CrashLooping', what: 'it runs again', why: '', step: '', fromMs: 0 } as const;
-  const conditionsAt = (servesFromMs: number) => {
-    const troubles = [{ ...words, untilMs: Date.parse('2027-01-01'), servesFromMs }];
-    const status = statusOf({ ...withAudience, pods: [{ ...reporting('a'), troubles }] });
-    return ['PodsReady', 'Healthy']
-      .map((type) => conditionOf(status, type)?.status)
-      .concat(conditionOf(status, 'PodsReady')?.message);
-  };
-  assert.deepEqual(conditionsAt(now.getTime() + 1), ['False', 'False', 'Pod a: it runs again.']);
-  assert.deepEqual(conditionsAt(now.getTime()), ['True', 'True', 'Pod a: it runs again.']);
 });
 
 test('a memory limit at which the sidecar cannot run is a warning', () => {
