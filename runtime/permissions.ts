@@ -1,17 +1,25 @@
 /** Every permission of the operator: the sum of what each feature declares beside its code. Roles are made from it, and checked against it. */
 
-import { permissions as agentCardPermissions, trustBundlePermissions } from './agent-card/permissions.ts';
-import { permissions as agentCardSyncPermissions } from './agent-card-sync/permissions.ts';
-import { permissions as gatedPodPermissions } from './agent-runtime/gated-pods/permissions.ts';
-import { permissions as agentRuntimePermissions } from './agent-runtime/permissions.ts';
 import { managesSpireOperands } from './api/spire-operands.ts';
-import { authBridgePermissions } from './authbridge/permissions.ts';
-import { type RegistrationUse, permissions as registrationPermissions } from './client-registration/permissions.ts';
-import { permissions as controlPermissions } from './control/permissions.ts';
 import type { Permission } from './engine/types.ts';
+import { permissions as agentCardPermissions, trustBundlePermissions } from './features/agent-card/permissions.ts';
+import { permissions as agentCardSyncPermissions } from './features/agent-card-sync/permissions.ts';
+import { permissions as gatedPodPermissions } from './features/agent-runtime/gated-pods/permissions.ts';
+import { permissions as agentRuntimePermissions } from './features/agent-runtime/permissions.ts';
+import {
+  type RegistrationUse,
+  permissions as registrationPermissions,
+} from './features/client-registration/permissions.ts';
+import { authBridgePermissions } from './features/injection/permissions.ts';
+import { permissions as istioMeshPermissions } from './features/istio-mesh/permissions.ts';
+import { permissions as networkPolicyPermissions } from './features/network-policy/permissions.ts';
+import { permissions as controlPermissions } from './features/sidecar-stream/permissions.ts';
+import {
+  eventPermissions as spireEventPermissions,
+  permissions as spirePermissions,
+} from './features/spire-operand/permissions.ts';
+import { permissions as validationPermissions } from './features/validation/permissions.ts';
 import { permissions as fleetPermissions } from './fleet/permissions.ts';
-import { permissions as istioMeshPermissions } from './istio-mesh/permissions.ts';
-import { permissions as networkPolicyPermissions } from './network-policy/permissions.ts';
 import { carrierReadPermissions } from './operator/carried/permissions.ts';
 import {
   madeCertificatePermissions,
@@ -19,11 +27,6 @@ import {
   operatorPermissions as processPermissions,
   removalPermissions,
 } from './operator/permissions.ts';
-import {
-  eventPermissions as spireEventPermissions,
-  permissions as spirePermissions,
-} from './spire-operand/permissions.ts';
-import { permissions as validationPermissions } from './validation/permissions.ts';
 
 export { carrierWritePermissions } from './operator/carried/permissions.ts';
 

@@ -11,18 +11,7 @@ const sources = globSync('{runtime,constructs,stacks,images,pulumi,scripts,bin,e
 }).sort();
 
 /** Features never import each other: they meet in the Kubernetes API. */
-const features = [
-  'agent-runtime',
-  'authbridge',
-  'validation',
-  'agent-card',
-  'agent-card-sync',
-  'network-policy',
-  'spire-operand',
-  'istio-mesh',
-  'client-registration',
-  'control',
-] as const;
+const features = globSync('runtime/features/*/', { cwd: root });
 const shared = [
   'runtime/api',
   'runtime/encoding',
@@ -44,8 +33,8 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   'runtime/config': ['runtime/api', 'runtime/encoding', 'runtime/engine/types.ts'],
   'runtime/workload': ['runtime/api', 'runtime/encoding', 'runtime/engine/types.ts'],
   'runtime/polling': ['runtime/api', 'runtime/encoding', 'runtime/engine/types.ts'],
-  ...Object.fromEntries(features.map((feature) => [`runtime/${feature}`, shared])),
-  'runtime/client-registration': [...shared, 'runtime/oauth', 'runtime/process/back-off.ts'],
+  ...Object.fromEntries(features.map((feature) => [feature, shared])),
+  'runtime/features/client-registration': [...shared, 'runtime/oauth', 'runtime/process/back-off.ts'],
   'runtime/sidecar': [
     'imports/protocols.ts',
     'runtime/api',
@@ -56,7 +45,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'runtime/process',
   ],
   'runtime/fleet/page': ['runtime/api'],
-  'runtime/diagnosis': [...shared, ...features.map((feature) => `runtime/${feature}`), 'runtime/sidecar'],
+  'runtime/diagnosis': [...shared, 'runtime/features', 'runtime/sidecar'],
   'runtime/fleet': [...shared, 'runtime/diagnosis', 'runtime/engine'],
   'runtime/permissions.ts': ['runtime'],
   'runtime/cli': ['runtime'],
@@ -123,7 +112,7 @@ function rowOf(file: string): readonly [string, readonly string[]] | undefined {
 }
 
 /** Constructs may read each feature's permissions: data, no behaviour. */
-const isPermissions = (file: string) => /^runtime\/[^/]+\/permissions\.ts$/.test(file);
+const isPermissions = (file: string) => /^runtime\/(features\/)?[^/]+\/permissions\.ts$/.test(file);
 
 test('every file imports only what its folder may', () => {
   const wrong = sources.flatMap(imports).filter(({ from, to }) => {

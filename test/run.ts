@@ -125,7 +125,8 @@ function longestFirst(names: readonly string[]): string[] {
 /** Pure tests share one process a core, up to two. The halves take equally long, and need different libraries. */
 async function runUnit(tally: Tally): Promise<void> {
   const isFirst = (file: string) =>
-    availableParallelism() < 2 || /^test\/runtime\/(agent-runtime|authbridge|cli|config|encoding)\//.test(file);
+    availableParallelism() < 2 ||
+    /^test\/runtime\/(features\/(agent-runtime|injection)|cli|config|encoding)\//.test(file);
   const flags = [...nodeFlags, '--min-semi-space-size=64', '--max-semi-space-size=64'];
   const runPart = async (part: readonly string[]): Promise<void> => {
     const child = spawn(process.execPath, [...flags, 'test/support/unit-part.ts', ...part], {

@@ -2,10 +2,10 @@
 
 import { Type } from 'typebox';
 import { install, nameOfInstance } from '../../runtime/api/names.ts';
-import type { RegistrationUse } from '../../runtime/client-registration/permissions.ts';
 import { mergeLayers } from '../../runtime/config/merge.ts';
 import { type Registrar, registrarsIn } from '../../runtime/config/registrars.ts';
 import type { PartialConfig, PlatformConfig } from '../../runtime/config/schema/platform.ts';
+import type { RegistrationUse } from '../../runtime/features/client-registration/permissions.ts';
 import { type KeycloakOwner, keycloakOf } from '../keycloak/settings.ts';
 
 /** How the operator registers OAuth clients. The realms are in `config.oauthClients.registrars`. */

@@ -4,12 +4,12 @@ import { image, init, synth } from '../../stacks/commands/help.ts';
 import { install } from '../api/names.ts';
 import type { Flag } from './arguments.ts';
 import { call } from './call/help.ts';
-import { quarantine, release } from './closing/help.ts';
 import { clusterFlags } from './cluster/flags.ts';
 import type { Command } from './command.ts';
 import { dashboard } from './dashboard/help.ts';
 import { enrol } from './enrol/help.ts';
-import { prepareRealm } from './realm/help.ts';
+import { prepareRealm } from './prepare-realm/help.ts';
+import { quarantine, release } from './quarantine/help.ts';
 import { config, proxyStatus } from './sidecars/help.ts';
 import { why } from './why/help.ts';
 

@@ -7,15 +7,15 @@ import { install } from '../api/names.ts';
 import { liveReader } from '../engine/client/client.ts';
 import { isNotFound } from '../engine/errors.ts';
 import { type Arguments, givenNamespace, valueOf } from './arguments.ts';
-import { askOperator } from './checks/by-operator.ts';
-import { type Cluster, notLooked } from './checks/check.ts';
-import { networkEnforced } from './checks/probe.ts';
-import { type Checked, isOperatorAway, reportLines } from './checks/report.ts';
-import { probeRow, rows } from './checks/table.ts';
 import { CliError, exitCodes } from './cli-error.ts';
 import { type Api, unreadable, withApi } from './cluster/connection.ts';
 import { waitMsOf } from './cluster/report-flags.ts';
 import type { Terminal } from './command.ts';
+import { askOperator } from './doctor/by-operator.ts';
+import { type Cluster, notLooked } from './doctor/check.ts';
+import { networkEnforced } from './doctor/probe.ts';
+import { type Checked, isOperatorAway, reportLines } from './doctor/report.ts';
+import { probeRow, rows } from './doctor/table.ts';
 import { withProgress } from './progress.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {

@@ -1,9 +1,9 @@
 /** `rossoctl inject`: shows offline what the controller and the webhook would make of manifests. */
 
 import type { Pod } from '../api/kubernetes.ts';
-import { judge } from '../authbridge/judge.ts';
-import { malformation } from '../authbridge/shape.ts';
 import { pastedValues } from '../config/rules/pasted-values.ts';
+import { judge } from '../features/injection/judge.ts';
+import { malformation } from '../features/injection/shape.ts';
 import { type Arguments, namespaceOf, valueOf } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
 import type { Terminal } from './command.ts';

@@ -8,14 +8,14 @@ import type { Arguments } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
 import { withApi } from './cluster/connection.ts';
 import type { Terminal } from './command.ts';
+import { type Keycloak, reachKeycloak, textAt } from './prepare-realm/keycloak.ts';
+import { type Cluster, loginSteps } from './prepare-realm/login.ts';
+import { mcpClientAdvice } from './prepare-realm/mcp-client.ts';
+import { type RealmOptions, readOptions } from './prepare-realm/options.ts';
+import { plainHttpWarning, stackConfig } from './prepare-realm/stack-config.ts';
+import { isObstacle, type Step } from './prepare-realm/step.ts';
+import { survey } from './prepare-realm/survey.ts';
 import { withProgress } from './progress.ts';
-import { type Keycloak, reachKeycloak, textAt } from './realm/keycloak.ts';
-import { type Cluster, loginSteps } from './realm/login.ts';
-import { mcpClientAdvice } from './realm/mcp-client.ts';
-import { type RealmOptions, readOptions } from './realm/options.ts';
-import { plainHttpWarning, stackConfig } from './realm/stack-config.ts';
-import { isObstacle, type Step } from './realm/step.ts';
-import { survey } from './realm/survey.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const options = await readOptions(given, terminal);

@@ -7,10 +7,10 @@ import { suggestion } from '../config/suggest.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import { type Arguments, required } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
-import { type Found, patchList, withList } from './closing/list.ts';
-import { otherWay } from './closing/other-way.ts';
-import { awaitPods } from './closing/wait.ts';
 import type { Terminal } from './command.ts';
+import { type Found, patchList, withList } from './quarantine/list.ts';
+import { otherWay } from './quarantine/other-way.ts';
+import { awaitPods } from './quarantine/wait.ts';
 
 /** Leaves room for the time in what the operator reads of a reason. */
 const longestReason = 250;

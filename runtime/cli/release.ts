@@ -4,9 +4,9 @@ import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { entriesClosing } from '../api/quarantine.ts';
 import type { Arguments } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
-import { type Found, patchList, withList } from './closing/list.ts';
-import { awaitPods } from './closing/wait.ts';
 import type { Terminal } from './command.ts';
+import { type Found, patchList, withList } from './quarantine/list.ts';
+import { awaitPods } from './quarantine/wait.ts';
 
 export function run(given: Arguments, terminal: Terminal): Promise<number> {
   return withList(given, terminal, async (found) => {

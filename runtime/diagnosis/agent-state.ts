@@ -1,8 +1,8 @@
 /** The state of one agent in `rossoctl status`. This is the stable shape of `-o json`. */
 
-import type { Severity } from '../agent-runtime/conditions/healthy.ts';
 import type { Condition } from '../api/conditions.ts';
 import type { AgentCalls } from '../api/fleet.ts';
+import type { Severity } from '../features/agent-runtime/conditions/healthy.ts';
 
 /** The highest severity among an agent's troubles; `ok` if it has none, or only notes. */
 export const states = ['error', 'waiting', 'warning', 'ok'] as const;

@@ -1,10 +1,10 @@
 /** Finds an agent's problems in its AgentRuntime's conditions and in its live pods, which also works without an operator. */
 
-import { severities, severityOf } from '../agent-runtime/conditions/healthy.ts';
-import { sentence, worstOfPods } from '../agent-runtime/conditions/pods-ready.ts';
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { type Condition, conditionOf } from '../api/conditions.ts';
 import type { NetworkPolicy, Pod } from '../api/kubernetes.ts';
+import { severities, severityOf } from '../features/agent-runtime/conditions/healthy.ts';
+import { sentence, worstOfPods } from '../features/agent-runtime/conditions/pods-ready.ts';
 import { podReasons } from '../workload/readiness/pod-trouble.ts';
 import { type AgentState, states, type Trouble } from './agent-state.ts';
 import { ingressTroubles } from './ingress.ts';

@@ -1,8 +1,8 @@
 /** Decides whether an agent is in trouble because of its calls, from what the sidecars of its running pods report. */
 
-import { severities } from '../agent-runtime/conditions/healthy.ts';
 import { conditionOf } from '../api/conditions.ts';
 import type { CallFailure, CallFault, RecentCalls } from '../api/recent-calls.ts';
+import { severities } from '../features/agent-runtime/conditions/healthy.ts';
 import type { Trouble } from './agent-state.ts';
 import { causeOf, type Explaining, remedyOf } from './call-causes.ts';
 import type { CallReason } from './meanings/calls.ts';

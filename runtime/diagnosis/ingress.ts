@@ -5,7 +5,7 @@ import { conditionOf } from '../api/conditions.ts';
 import type { NetworkPolicy, Pod } from '../api/kubernetes.ts';
 import { healthPort, labels, operatorPodLabels, policyType } from '../api/names.ts';
 import { compiledDefaults } from '../config/schema/platform.ts';
-import { openedFor } from '../network-policy/policies.ts';
+import { openedFor } from '../features/network-policy/policies.ts';
 import { selects } from '../workload/selector.ts';
 import type { Trouble } from './agent-state.ts';
 

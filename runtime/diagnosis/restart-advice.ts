@@ -1,8 +1,8 @@
 /** Withdraws the advice to restart pods from a stored status when the reader knows of an obstacle that the operator has not reported. */
 
-import { notYet } from '../agent-runtime/conditions/pod-messages.ts';
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import type { Condition } from '../api/conditions.ts';
+import { notYet } from '../features/agent-runtime/conditions/pod-messages.ts';
 
 interface Install {
   /** The namespaces that it should watch; none: all. */

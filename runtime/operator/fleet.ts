@@ -1,8 +1,5 @@
 /** Joins the fleet page to the cache, the ledger and the reports of sidecars. */
 
-import { observe } from '../agent-runtime/observe.ts';
-import { operatorCaOf } from '../agent-runtime/operator-ca.ts';
-import { runtimeSidecars } from '../agent-runtime/propagation/page.ts';
 import { fleetAudience } from '../api/fleet-access.ts';
 import { install } from '../api/names.ts';
 import { known } from '../api/readable.ts';
@@ -13,13 +10,16 @@ import type { Cache } from '../engine/cache/cache.ts';
 import { type Client, liveReader } from '../engine/client/client.ts';
 import type { Manager } from '../engine/controller/manager.ts';
 import type { Watch } from '../engine/types.ts';
+import { observe } from '../features/agent-runtime/observe.ts';
+import { operatorCaOf } from '../features/agent-runtime/operator-ca.ts';
+import { runtimeSidecars } from '../features/agent-runtime/propagation/page.ts';
+import { networkPolicies } from '../features/network-policy/watch.ts';
 import { createAccess } from '../fleet/access/access.ts';
 import { createReviews } from '../fleet/access/fetch.ts';
 import { createPassOn } from '../fleet/fetch.ts';
 import type { SumsReader } from '../fleet/reports/sums.ts';
 import { createRoutes, type RoutesOptions } from '../fleet/routes.ts';
 import type { Sources } from '../fleet/views/sources.ts';
-import { networkPolicies } from '../network-policy/watch.ts';
 import { hostAndPort } from '../polling/failure.ts';
 import type { LedgerReader } from '../workload/sidecars/ledger-types.ts';
 import { type ChecksOptions, makeChecks } from './checks/checks.ts';

@@ -1,11 +1,8 @@
 /** Composes the operator from settings: the only file that knows every part. */
 
 import { randomUUID } from 'node:crypto';
-import { createEnrolmentWebhook } from '../agent-runtime/admission/webhook.ts';
-import { injectorWatch } from '../agent-runtime/operator-ca.ts';
 import { release } from '../api/release.ts';
 import { sidecarsPath } from '../api/sidecars-page.ts';
-import { authBridgeReads, createAuthBridgeWebhook } from '../authbridge/webhook.ts';
 import { parseConfig, parseGates } from '../config/parse-layer.ts';
 import { authBridgeConfigMaps, configWatches, createLayerReader } from '../config/read.ts';
 import { createAdmission } from '../engine/admission/admission.ts';
@@ -16,13 +13,16 @@ import type { Connection } from '../engine/client/kubeconfig.ts';
 import { describeWatches } from '../engine/controller/cache-sync.ts';
 import type { Manager } from '../engine/controller/manager.ts';
 import type { Log, Watch, Webhook } from '../engine/types.ts';
+import { createEnrolmentWebhook } from '../features/agent-runtime/admission/webhook.ts';
+import { injectorWatch } from '../features/agent-runtime/operator-ca.ts';
+import { authBridgeReads, createAuthBridgeWebhook } from '../features/injection/webhook.ts';
+import { createProtectionWebhook } from '../features/validation/protection/webhook.ts';
+import { createAgentCardValidator, createAgentRuntimeValidator } from '../features/validation/webhook.ts';
 import { createReports } from '../fleet/reports/controller.ts';
 import { type Clock, systemClock } from '../process/clock.ts';
 import { createHealth } from '../process/health.ts';
 import { createMetrics } from '../process/metrics.ts';
 import { serveStatus } from '../process/status-server.ts';
-import { createProtectionWebhook } from '../validation/protection/webhook.ts';
-import { createAgentCardValidator, createAgentRuntimeValidator } from '../validation/webhook.ts';
 import { createLedger } from '../workload/sidecars/ledger.ts';
 import { services } from '../workload/watches.ts';
 import { keepCertificate } from './certificates.ts';

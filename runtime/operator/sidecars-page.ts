@@ -1,11 +1,11 @@
 /** Makes the page of sidecars on request, at a bounded cost: anybody on the network can ask for it. */
 
-import { observe } from '../agent-runtime/observe.ts';
-import { runtimeSidecars } from '../agent-runtime/propagation/page.ts';
 import { readable } from '../api/readable.ts';
 import type { ConfigMapVersion, SidecarsPage } from '../api/sidecars-page.ts';
 import type { Manager } from '../engine/controller/manager.ts';
 import type { Reader, Watch } from '../engine/types.ts';
+import { observe } from '../features/agent-runtime/observe.ts';
+import { runtimeSidecars } from '../features/agent-runtime/propagation/page.ts';
 import type { LedgerReader } from '../workload/sidecars/ledger-types.ts';
 import { agentRuntimes } from '../workload/watches.ts';
 import type { Shared } from './controllers.ts';

@@ -1,9 +1,9 @@
 /** Joins the stream server and the feature that speaks to sidecars through it. */
 
 import { operatorHost } from '../api/sidecar-stream.ts';
-import { type ControlOptions, createControl } from '../control/controller.ts';
 import type { Manager } from '../engine/controller/manager.ts';
 import { createStreamServer, type StreamServerOptions } from '../engine/streams/server.ts';
+import { type ControlOptions, createControl } from '../features/sidecar-stream/controller.ts';
 import type { Settings } from './settings.ts';
 
 type Parts = Omit<ControlOptions, 'serve'> &

@@ -1,7 +1,7 @@
 /** The options for fetching and verifying agent cards and for acting on the verdict. */
 
-import type { VerificationOptions } from '../agent-card/controller.ts';
 import { agentCardDefaults, type BindingScope, bindingScopes } from '../api/agent-card.ts';
+import type { VerificationOptions } from '../features/agent-card/controller.ts';
 import {
   booleanOption,
   nameOption,

@@ -2,8 +2,8 @@
 
 import type { HandedKeys } from '../api/sidecar-stream.ts';
 import type { Check, Health } from '../process/health.ts';
-import { createClockSkew } from './audit/clock-skew.ts';
 import type { Decide, Direction } from './decision.ts';
+import { createClockSkew } from './facts/clock-skew.ts';
 import { maxKeyAgeMs } from './inbound/keeper.ts';
 import { createAddresses } from './outbound/addresses.ts';
 import { type Credentials, makerOf } from './outbound/credentials.ts';

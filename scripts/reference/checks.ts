@@ -1,6 +1,6 @@
 /** The reference of `rossoctl doctor`'s checks, from their table. */
 
-import { probeRow, type Row, rows } from '../../runtime/cli/checks/table.ts';
+import { probeRow, type Row, rows } from '../../runtime/cli/doctor/table.ts';
 import { code, pageText, sentence, table } from './markdown.ts';
 
 const intro = `What \`rossoctl doctor\` looks at. [Check an installation](../observability.md#check-an-installation) says how to use it.

@@ -1,7 +1,5 @@
 /** Lists the operator's events by running its event rules on every possible condition change. */
 
-import { conditionEvents as cardEvents } from '../../runtime/agent-card/events.ts';
-import { conditionEvents as runtimeEvents } from '../../runtime/agent-runtime/events.ts';
 import {
   agentCardReasons,
   agentRuntimeReasons,
@@ -9,11 +7,13 @@ import {
   conditionReason,
   signatureReasons,
 } from '../../runtime/api/conditions.ts';
-import { conditionEvents as clientEvents } from '../../runtime/client-registration/decide.ts';
 import { spireOperandMeanings } from '../../runtime/diagnosis/meanings/spire-operand.ts';
 import type { KubeEvent } from '../../runtime/engine/types.ts';
-import { conditionEvents as networkEvents } from '../../runtime/network-policy/events.ts';
-import { eventTypes, type OperandReason } from '../../runtime/spire-operand/events.ts';
+import { conditionEvents as cardEvents } from '../../runtime/features/agent-card/events.ts';
+import { conditionEvents as runtimeEvents } from '../../runtime/features/agent-runtime/events.ts';
+import { conditionEvents as clientEvents } from '../../runtime/features/client-registration/decide.ts';
+import { conditionEvents as networkEvents } from '../../runtime/features/network-policy/events.ts';
+import { eventTypes, type OperandReason } from '../../runtime/features/spire-operand/events.ts';
 import { code, codes } from './markdown.ts';
 
 /** The events that share one cause. */

@@ -1,7 +1,6 @@
 /** Reads the agents of one namespace again and again. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readyMsOf } from '../../runtime/agent-runtime/pod-facts.ts';
 import { keycloakPodLabels } from '../../runtime/api/bundled-keycloak.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { ifForbidden } from '../../runtime/cli/cluster/connection.ts';
@@ -9,6 +8,7 @@ import { listView, watchView } from '../../runtime/cli/cluster/status-read.ts';
 import type { ClusterView } from '../../runtime/diagnosis/agent-states.ts';
 import { liveReader } from '../../runtime/engine/client/client.ts';
 import type { Kind, LiveReader } from '../../runtime/engine/types.ts';
+import { readyMsOf } from '../../runtime/features/agent-runtime/pod-facts.ts';
 import { systemClock } from '../../runtime/process/clock.ts';
 import { rowOf } from '../../runtime/workload/kinds.ts';
 import { isRunning } from '../../runtime/workload/pods.ts';

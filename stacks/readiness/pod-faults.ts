@@ -1,7 +1,7 @@
 /** Tells the pods that will not start without a person from those that are only slow. */
 
-import { sentence } from '../../runtime/agent-runtime/conditions/pods-ready.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
+import { sentence } from '../../runtime/features/agent-runtime/conditions/pods-ready.ts';
 import { errorUntilMs, nameOf, type PodTrouble, troublesOf } from '../../runtime/workload/readiness/pod-trouble.ts';
 import type { PodEvent, Sight } from './sight.ts';
 

@@ -1,12 +1,12 @@
 /** Picks from what was read of a namespace the objects that tell whether one agent serves. */
 
-import { severityOf } from '../../runtime/agent-runtime/conditions/healthy.ts';
 import type { AgentRuntime } from '../../runtime/api/agent-runtime.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import type { Trouble } from '../../runtime/diagnosis/agent-state.ts';
 import { agentJudge, type ClusterView, podsByRuntime } from '../../runtime/diagnosis/agent-states.ts';
 import { member } from '../../runtime/encoding/json.ts';
 import type { KubeObject } from '../../runtime/engine/types.ts';
+import { severityOf } from '../../runtime/features/agent-runtime/conditions/healthy.ts';
 import { controllerUid } from '../../runtime/workload/owner.ts';
 import { isRunning } from '../../runtime/workload/pods.ts';
 

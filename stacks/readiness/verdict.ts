@@ -1,11 +1,11 @@
 /** Decides from the troubles that `rossoctl status` lists whether an update is done with an agent, goes on waiting, or may fail. */
 
-import { readyMsOf } from '../../runtime/agent-runtime/pod-facts.ts';
 import { conditionOf } from '../../runtime/api/conditions.ts';
 import { annotations } from '../../runtime/api/names.ts';
 import type { Trouble } from '../../runtime/diagnosis/agent-state.ts';
 import { member } from '../../runtime/encoding/json.ts';
 import type { KubeObject } from '../../runtime/engine/types.ts';
+import { readyMsOf } from '../../runtime/features/agent-runtime/pod-facts.ts';
 import { rowOf } from '../../runtime/workload/kinds.ts';
 import { podReasons } from '../../runtime/workload/readiness/pod-trouble.ts';
 import { briefMs, type Fault, longMs, podFaults } from './pod-faults.ts';

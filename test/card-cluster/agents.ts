@@ -3,10 +3,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { createFetcher } from '../../runtime/agent-card/fetching/fetch.ts';
+import { createFetcher } from '../../runtime/features/agent-card/fetching/fetch.ts';
 import { hostAndPort } from '../../runtime/polling/failure.ts';
 import type { FetchOnce } from '../../runtime/polling/types.ts';
-import { type Answering, drips, hangs, status } from '../runtime/agent-card/agents.ts';
+import { type Answering, drips, hangs, status } from '../runtime/features/agent-card/agents.ts';
 
 export async function startAgents() {
   /** By a pod's `address:port`, or by the host of a Service. */

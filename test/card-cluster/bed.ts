@@ -1,8 +1,8 @@
 /** The AgentCard controller on a real API server, with agents that the test serves. One operator runs at a time. */
 
 import assert from 'node:assert/strict';
-import { permissions, trustBundlePermissions } from '../../runtime/agent-card/permissions.ts';
-import { permissions as policyPermissions } from '../../runtime/network-policy/permissions.ts';
+import { permissions, trustBundlePermissions } from '../../runtime/features/agent-card/permissions.ts';
+import { permissions as policyPermissions } from '../../runtime/features/network-policy/permissions.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { createAuthority } from '../support/svid.ts';
 import { createNamespace, putConfigMap } from '../support/workload-objects.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { firstCard } from '../../runtime/workload/cards/agent-cards.ts';
-import { status as answers, drips, floods, hangs, json, send } from '../runtime/agent-card/agents.ts';
+import { status as answers, drips, floods, hangs, json, send } from '../runtime/features/agent-card/agents.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { type CardBed, startCardBed } from './bed.ts';
 import { inNamespace } from './namespace.ts';

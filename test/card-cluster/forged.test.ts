@@ -7,7 +7,7 @@ import type { Condition } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { cardHash } from '../../runtime/signature/verify.ts';
 import { createCardVerdicts, judgedPart } from '../../runtime/workload/cards/verdicts.ts';
-import { status as answers } from '../runtime/agent-card/agents.ts';
+import { status as answers } from '../runtime/features/agent-card/agents.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { type CardBed, startCardBed } from './bed.ts';
 import { inNamespace, type Namespace } from './namespace.ts';

@@ -9,7 +9,7 @@ import type { Kind, KubeObject, Watch } from '../../runtime/engine/types.ts';
 import { agentCards } from '../../runtime/workload/cards/agent-cards.ts';
 import { workloadRows } from '../../runtime/workload/kinds.ts';
 import { enrolledPods, enrolledReplicaSets, services } from '../../runtime/workload/watches.ts';
-import { type Answering, send } from '../runtime/agent-card/agents.ts';
+import { type Answering, send } from '../runtime/features/agent-card/agents.ts';
 import { textOf } from '../support/audit-log.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { eventsOf } from '../support/events.ts';

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { permissions } from '../../runtime/agent-card/permissions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
-import { status as answers, json, send } from '../runtime/agent-card/agents.ts';
+import { permissions } from '../../runtime/features/agent-card/permissions.ts';
+import { status as answers, json, send } from '../runtime/features/agent-card/agents.ts';
 import { eventually, metric } from '../support/engine-bed.ts';
 import { type Authority, createAuthority } from '../support/svid.ts';
 import { bundlePlace, type CardBed, startCardBed } from './bed.ts';

@@ -2,8 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
-import { permissions } from '../../runtime/agent-runtime/permissions.ts';
-import type { Tracked } from '../../runtime/agent-runtime/track.ts';
 import type { AgentRuntime } from '../../runtime/api/agent-runtime.ts';
 import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
@@ -11,6 +9,8 @@ import { annotations, configMaps, labels } from '../../runtime/api/names.ts';
 import { defaultsHash } from '../../runtime/config/config-hash.ts';
 import { mergePatched } from '../../runtime/encoding/merge-patch.ts';
 import type { Controller, KubeObject } from '../../runtime/engine/types.ts';
+import { permissions } from '../../runtime/features/agent-runtime/permissions.ts';
+import type { Tracked } from '../../runtime/features/agent-runtime/track.ts';
 import type { WorkloadKind } from '../../runtime/workload/kinds.ts';
 import { keyOf } from '../../runtime/workload/trigger.ts';
 import { type ControllersBed, installRefusal, startControllersBed } from '../support/controllers-bed.ts';

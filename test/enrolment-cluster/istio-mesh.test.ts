@@ -7,7 +7,7 @@ import { conditionOf } from '../../runtime/api/conditions.ts';
 import { ambientLabels } from '../../runtime/api/istio.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { install } from '../../runtime/api/names.ts';
-import { permissions } from '../../runtime/istio-mesh/permissions.ts';
+import { permissions } from '../../runtime/features/istio-mesh/permissions.ts';
 import { findMeshNamespaces, releaseMeshNamespace } from '../../runtime/operator/install/mesh-labels.ts';
 import { platform } from '../constructs/synthesized.ts';
 import { startControllersBed } from '../support/controllers-bed.ts';

@@ -2,7 +2,7 @@
 
 import type { Container, Pod, PodSpec } from '../../runtime/api/kubernetes.ts';
 import type { Json } from '../policy-cluster/kube.ts';
-import { changed, envWith, withSpec } from '../runtime/authbridge/injected-pods.ts';
+import { changed, envWith, withSpec } from '../runtime/features/injection/injected-pods.ts';
 
 export function runtime(name: string, identity: Json = {}): Json {
   const targetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name };

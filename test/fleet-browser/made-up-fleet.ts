@@ -7,16 +7,16 @@ import { annotations, labels } from '../../runtime/api/names.ts';
 import type { SidecarRow } from '../../runtime/api/sidecars-page.ts';
 import { type Dashboard, serveDashboard } from '../../runtime/cli/dashboard/server.ts';
 import type { KubeObject, Reader, Watch } from '../../runtime/engine/types.ts';
+import { networkPolicies } from '../../runtime/features/network-policy/watch.ts';
 import { createSums } from '../../runtime/fleet/reports/sums.ts';
 import { createRoutes } from '../../runtime/fleet/routes.ts';
 import type { Viewer } from '../../runtime/fleet/viewer.ts';
 import type { Sources } from '../../runtime/fleet/views/sources.ts';
-import { networkPolicies } from '../../runtime/network-policy/watch.ts';
 import { pageFiles } from '../../runtime/operator/page-files.ts';
 import { agentCards } from '../../runtime/workload/cards/agent-cards.ts';
 import { workloadRows } from '../../runtime/workload/kinds.ts';
 import { agentRuntimes, enrolledPods, services } from '../../runtime/workload/watches.ts';
-import { readerOf } from '../runtime/agent-runtime/reader.ts';
+import { readerOf } from '../runtime/features/agent-runtime/reader.ts';
 import { memoryLog } from '../support/engine-bed.ts';
 import { fakeClock } from '../support/fake-clock.ts';
 

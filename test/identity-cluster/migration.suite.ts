@@ -6,7 +6,7 @@ import { decodeJwt } from 'jose';
 import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { annotations, credentialFiles, credentialsSecretName, labels, managedBy } from '../../runtime/api/names.ts';
-import { textAt } from '../../runtime/cli/realm/keycloak.ts';
+import { textAt } from '../../runtime/cli/prepare-realm/keycloak.ts';
 import type { ClientCredentials } from '../lab/keycloak/admin.ts';
 import { constantCalls } from '../support/constant-calls.ts';
 import { eventually } from '../support/engine-bed.ts';

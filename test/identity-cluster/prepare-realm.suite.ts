@@ -5,7 +5,7 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { textAt } from '../../runtime/cli/realm/keycloak.ts';
+import { textAt } from '../../runtime/cli/prepare-realm/keycloak.ts';
 import { isProblem, parseConfig } from '../../runtime/config/parse-layer.ts';
 import { member } from '../../runtime/encoding/json.ts';
 import { publicIssuer } from '../lab/keycloak/lab-keycloak.ts';

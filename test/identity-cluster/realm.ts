@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { decodeJwt } from 'jose';
-import type { KeycloakClient } from '../../runtime/client-registration/keycloak/representation.ts';
+import type { KeycloakClient } from '../../runtime/features/client-registration/keycloak/representation.ts';
 import { type ClientAuth, tokenRequest } from '../../runtime/oauth/token-request.ts';
 import type { KeycloakAdmin } from '../lab/keycloak/admin.ts';
 

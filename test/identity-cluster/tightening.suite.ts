@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { annotations, credentialFiles } from '../../runtime/api/names.ts';
-import { textAt } from '../../runtime/cli/realm/keycloak.ts';
+import { textAt } from '../../runtime/cli/prepare-realm/keycloak.ts';
 import { createIdpClient } from '../../runtime/oauth/fetch.ts';
 import { registerClient } from '../../runtime/oauth/register-client.ts';
 import { eventually } from '../support/engine-bed.ts';

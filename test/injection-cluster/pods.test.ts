@@ -15,7 +15,7 @@ import {
   judged,
   type SnapshotParts,
   weatherRuntime,
-} from '../runtime/authbridge/fixtures.ts';
+} from '../runtime/features/injection/fixtures.ts';
 import { createBed, eventually } from '../support/engine-bed.ts';
 import { createNamespace } from '../support/workload-objects.ts';
 

@@ -1,6 +1,6 @@
 /** CRDs of the five SPIRE operands, written for the tests: without rules, or with those of Zero Trust Workload Identity Manager 1.0. */
 
-import { definitionName, operandGroup, operandKinds, type Role } from '../../runtime/spire-operand/kinds.ts';
+import { definitionName, operandGroup, operandKinds, type Role } from '../../runtime/features/spire-operand/kinds.ts';
 import type { Written } from '../support/workload-objects.ts';
 
 const open = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };

@@ -5,7 +5,13 @@ import { before, describe, test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { annotations, labels } from '../../runtime/api/names.ts';
 import { member } from '../../runtime/encoding/json.ts';
-import { definitionName, operandGroup, operandKinds, type Role, roles } from '../../runtime/spire-operand/kinds.ts';
+import {
+  definitionName,
+  operandGroup,
+  operandKinds,
+  type Role,
+  roles,
+} from '../../runtime/features/spire-operand/kinds.ts';
 import { cli } from '../runtime/cli/run-cli.ts';
 import { isWrite, textOf } from '../support/audit-log.ts';
 import { eventually } from '../support/engine-bed.ts';

@@ -5,12 +5,12 @@ import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { test } from 'node:test';
-import { createFetcher } from '../../runtime/agent-card/fetching/fetch.ts';
 import type { Reader } from '../../runtime/engine/types.ts';
+import { createFetcher } from '../../runtime/features/agent-card/fetching/fetch.ts';
 import { createPoller } from '../../runtime/polling/poller.ts';
 import type { FetchOnce } from '../../runtime/polling/types.ts';
 import { systemClock } from '../../runtime/process/clock.ts';
-import { type Answering, json, withoutEnd } from '../runtime/agent-card/agents.ts';
+import { type Answering, json, withoutEnd } from '../runtime/features/agent-card/agents.ts';
 import { wanted } from '../runtime/polling/poller-bed.ts';
 import { eventually } from '../support/engine-bed.ts';
 

@@ -127,7 +127,7 @@ promises:
       - "the outbound port, dialled on loopback"
     sidecar-envoy/captured.test.ts:
       - "what leaves is decided, over IPv4 and IPv6"
-    runtime/authbridge/forged.test.ts:
+    runtime/features/injection/forged.test.ts:
       - "a container of the application as the proxy’s user bypasses it, with a marker as without"
   Token confinement:
     sidecar-envoy/live.test.ts:
@@ -158,11 +158,11 @@ promises:
     runtime/sidecar/outbound/mtls.test.ts:
       - "in strict mode, and no plain fallback without an identity"
   Credential isolation:
-    runtime/authbridge/guarantees.test.ts:
+    runtime/features/injection/guarantees.test.ts:
       - "every mount has its volume"
-    runtime/authbridge/containers/env.test.ts:
+    runtime/features/injection/containers/env.test.ts:
       - "no Secret is ever in an environment"
-    runtime/authbridge/judge.test.ts:
+    runtime/features/injection/judge.test.ts:
       - "a volume of the user with our name"
       - "an init container that mounts an injected volume"
   Read-only admin pages:
@@ -170,7 +170,7 @@ promises:
       - "renders two pages at a time: further requests get a 503, and succeed later"
       - "serves only read-only admin pages of Envoy, with only their display parameters"
   No request forgery:
-    runtime/agent-card/fetching/response.test.ts:
+    runtime/features/agent-card/fetching/response.test.ts:
       - "a redirect to the cloud’s metadata"
     process/io/card-fetch.test.ts:
       - "a redirect to another port of its own host"
@@ -201,7 +201,7 @@ promises:
       - "a pod with the label by hand is not the policy’s business: the webhook gives it nothing"
     operator-cluster/created.test.ts:
       - "without an operator nobody is held up, and an export that came meanwhile keeps its enrolment"
-    runtime/authbridge/forged.test.ts:
+    runtime/features/injection/forged.test.ts:
       - "forged:"
   No forged verdict:
     card-cluster/forged.test.ts:
@@ -244,7 +244,7 @@ promises:
       - "a disabled client stays disabled through every path that writes it"
       - "a secret that is regenerated during a rotation voids both"
   Fair turns:
-    runtime/client-registration/queue.test.ts:
+    runtime/features/client-registration/queue.test.ts:
       - "namespaces take turns"
     identity-cluster/outage.suite.ts:
       - "a realm that does not answer holds up no other"
@@ -270,7 +270,7 @@ promises:
     process/io/streams.test.ts:
       - "is cut off"
       - "beyond what the memory holds streams are refused"
-    runtime/control/followers.test.ts:
+    runtime/features/sidecar-stream/followers.test.ts:
       - "a pod that does not answer holds its place for a second"
       - "a pod’s words are cleaned and cut before anybody sees them"
   No going back:
@@ -351,10 +351,10 @@ promises:
   Live settings only:
     runtime/sidecar/live/document.test.ts:
       - "a document that names a variable which is not live is refused"
-    runtime/authbridge/containers/env.test.ts:
+    runtime/features/injection/containers/env.test.ts:
       - "no injected volume holds settings: of a ConfigMap, only the operator’s CA is mounted"
   Sidecar privileges:
-    runtime/authbridge/guarantees.test.ts:
+    runtime/features/injection/guarantees.test.ts:
       - 'sidecars pass "restricted"; proxy-init adds two capabilities and is not privileged'
     runtime/sidecar/inbound/token.test.ts:
       - "no text is valid that was not signed, and none throws"
@@ -383,7 +383,7 @@ promises:
       - "without the tables nat, mangle and raw nothing passes"
     sidecar-capture/health.test.ts:
       - "removed and overridden rules are reported while they last"
-    runtime/agent-runtime/older-capture.test.ts:
+    runtime/features/agent-runtime/older-capture.test.ts:
       - "a failed capture check is quoted with its pod"
   Outages are 503:
     runtime/sidecar/inbound/decide.test.ts:
@@ -430,7 +430,7 @@ promises:
       - "the proxy is never sent to itself, whatever it is called"
     sidecar-cluster/pod.suite.ts:
       - "nobody outside of the pod uses its proxy"
-    runtime/authbridge/containers/explicit-proxy.test.ts:
+    runtime/features/injection/containers/explicit-proxy.test.ts:
       - "on the host network there is no outbound proxy, and a warning says so"
   Same rules:
     sidecar-envoy/explicit.test.ts:
@@ -442,7 +442,7 @@ promises:
     sidecar-cluster/pod.suite.ts:
       - "by the Service every caller is asked for a token"
   Reported mode:
-    runtime/agent-runtime/decide-pods.test.ts:
+    runtime/features/agent-runtime/decide-pods.test.ts:
       - "mode proxy-sidecar: reports that nothing forces traffic through the proxy"
 
 # Tests that demonstrate a limit or its remedy, by the heading of the limit.
@@ -492,7 +492,7 @@ limits:
       - "the mesh outward: on its way"
     runtime/sidecar/outbound/find.test.ts:
       - "later writes to the files change nothing"
-    runtime/authbridge/risks.test.ts:
+    runtime/features/injection/risks.test.ts:
       - "shared processes"
       - "root"
     policy-cluster/pod-security.test.ts:

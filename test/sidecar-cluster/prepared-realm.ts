@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { parse } from 'yaml';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { configMaps, install } from '../../runtime/api/names.ts';
-import { textAt } from '../../runtime/cli/realm/keycloak.ts';
+import { textAt } from '../../runtime/cli/prepare-realm/keycloak.ts';
 import type { PartialConfig } from '../../runtime/config/schema/platform.ts';
 import type { LabSpire } from '../lab/spire/lab-spire.ts';
 import { cli } from '../runtime/cli/run-cli.ts';

@@ -7,7 +7,7 @@ import https from 'node:https';
 import net from 'node:net';
 import { after, test } from 'node:test';
 import tls from 'node:tls';
-import { throughProxy } from '../../runtime/authbridge/containers/proxy-variables.ts';
+import { throughProxy } from '../../runtime/features/injection/containers/proxy-variables.ts';
 import { ports } from './bed.ts';
 import { bearer, callers, lines, startExplicitBed } from './explicit-bed.ts';
 import { toolTls } from './identities.ts';

@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
-import { permissions } from '../../runtime/agent-card-sync/permissions.ts';
 import type { AgentCard } from '../../runtime/api/agent-card.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { apiVersion } from '../../runtime/api/names.ts';
 import { isNotFound } from '../../runtime/engine/errors.ts';
 import type { KubeObject, ObjectMeta } from '../../runtime/engine/types.ts';
+import { permissions } from '../../runtime/features/agent-card-sync/permissions.ts';
 import { type ControllersBed, startControllersBed } from '../support/controllers-bed.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { eventsOf } from '../support/events.ts';

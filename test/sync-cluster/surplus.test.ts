@@ -6,7 +6,7 @@ import type { AgentCard } from '../../runtime/api/agent-card.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { install } from '../../runtime/api/names.ts';
 import { liveReader } from '../../runtime/engine/client/client.ts';
-import { createAgentCardValidator } from '../../runtime/validation/webhook.ts';
+import { createAgentCardValidator } from '../../runtime/features/validation/webhook.ts';
 import { firstCard, isGenerated } from '../../runtime/workload/cards/agent-cards.ts';
 import { installRefusal } from '../support/controllers-bed.ts';
 import { eventually } from '../support/engine-bed.ts';

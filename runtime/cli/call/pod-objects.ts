@@ -2,7 +2,7 @@
 
 import { callerPodLabels } from '../../api/bundled-keycloak.ts';
 import type { Pod, Secret } from '../../api/kubernetes.ts';
-import { restricted } from '../checks/probe-objects.ts';
+import { restricted } from '../doctor/probe-objects.ts';
 import { type Order, program } from './program.ts';
 import type { Target } from './target.ts';
 

@@ -2,12 +2,12 @@
 
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sentence } from '../../agent-runtime/conditions/pods-ready.ts';
 import { bundledKeycloak, callerPodLabels } from '../../api/bundled-keycloak.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { Pod } from '../../api/kubernetes.ts';
 import { defaultIssuer, realmUrl } from '../../config/schema/oauth-clients.ts';
 import { isNotFound } from '../../engine/errors.ts';
+import { sentence } from '../../features/agent-runtime/conditions/pods-ready.ts';
 import { tokenRequest } from '../../oauth/token-request.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import { troublesOf } from '../../workload/readiness/pod-trouble.ts';

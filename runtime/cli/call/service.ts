@@ -1,7 +1,7 @@
 /** Chooses the Service and the port at which `rossoctl call` calls an agent. */
 
-import { isHeadless, offerOf } from '../../agent-card/endpoint/service-port.ts';
 import type { Pod, Service } from '../../api/kubernetes.ts';
+import { isHeadless, offerOf } from '../../features/agent-card/endpoint/service-port.ts';
 import { selects } from '../../workload/selector.ts';
 import { CliError } from '../cli-error.ts';
 import type { CallOptions } from './options.ts';

@@ -1,11 +1,11 @@
 /** Says what enrolment will change for a workload and its callers, and what deserves a look first. */
 
-import type { Usable } from '../../agent-runtime/observed.ts';
 import { issuerSetting } from '../../config/injection/authbridge-data.ts';
 import { closedGate, optsOut } from '../../config/injection/missing-proxy.ts';
 import { clientIdentity } from '../../config/injection/oauth-client.ts';
 import { registrarFor } from '../../config/registrars.ts';
 import { member } from '../../encoding/json.ts';
+import type { Usable } from '../../features/agent-runtime/observed.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { ownAccountAdvice, settingsOf } from './problems.ts';
 import type { Situation } from './read.ts';

@@ -1,8 +1,5 @@
 /** Finds the reasons not to enrol a workload now: it would stay open, or it would stop serving. */
 
-import { configurationOf } from '../../agent-runtime/configuration.ts';
-import type { Usable } from '../../agent-runtime/observed.ts';
-import { refusalOfNewPods } from '../../agent-runtime/rollout/template-refusal.ts';
 import { credentialsSecretName, labels } from '../../api/names.ts';
 import { webhookFailureOf } from '../../api/webhook-failure.ts';
 import { componentsOf } from '../../config/injection/components.ts';
@@ -11,7 +8,10 @@ import { idRangesOf } from '../../config/injection/id-ranges.ts';
 import { closedGate, missingProxy, optsOut } from '../../config/injection/missing-proxy.ts';
 import { clientIdentity } from '../../config/injection/oauth-client.ts';
 import { registrarFor } from '../../config/registrars.ts';
-import { bypassWarnings } from '../../validation/protection/judge.ts';
+import { configurationOf } from '../../features/agent-runtime/configuration.ts';
+import type { Usable } from '../../features/agent-runtime/observed.ts';
+import { refusalOfNewPods } from '../../features/agent-runtime/rollout/template-refusal.ts';
+import { bypassWarnings } from '../../features/validation/protection/judge.ts';
 import { isWaitingJob } from '../../workload/scheduling-gate.ts';
 import type { Situation } from './read.ts';
 

@@ -1,10 +1,10 @@
 /** Finds out whether the bundled Keycloak is ready, and if it is not, whether waiting will help. */
 
-import { sentence } from '../../agent-runtime/conditions/pods-ready.ts';
 import { bundledKeycloak, keycloakPodLabels, realmStatus } from '../../api/bundled-keycloak.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { Deployment, Pod } from '../../api/kubernetes.ts';
 import type { LiveReader } from '../../engine/types.ts';
+import { sentence } from '../../features/agent-runtime/conditions/pods-ready.ts';
 import { isRunning } from '../../workload/pods.ts';
 import { troublesOf } from '../../workload/readiness/pod-trouble.ts';
 import { selectorText } from '../../workload/selector.ts';

@@ -1,9 +1,9 @@
 /** What the command says about one subject: the object to print, and the lines for people. */
 
-import type { Judgement } from '../../authbridge/snapshot.ts';
 import { explainConfig } from '../../config/explain.ts';
 import type { Layers } from '../../config/layers.ts';
 import { mergeLayers } from '../../config/merge.ts';
+import type { Judgement } from '../../features/injection/snapshot.ts';
 import { textAt } from '../input/parsed-value.ts';
 
 export interface InjectionResult {

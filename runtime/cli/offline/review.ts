@@ -3,11 +3,11 @@
 import { kinds } from '../../api/kinds.ts';
 import type { Pod } from '../../api/kubernetes.ts';
 import { webhooks } from '../../api/names.ts';
-import { judge } from '../../authbridge/judge.ts';
-import type { Judgement } from '../../authbridge/snapshot.ts';
-import { notAPod } from '../../authbridge/webhook.ts';
 import { MalformedReview, respond } from '../../engine/admission/admission-review.ts';
 import type { Webhook } from '../../engine/types.ts';
+import { judge } from '../../features/injection/judge.ts';
+import type { Judgement } from '../../features/injection/snapshot.ts';
+import { notAPod } from '../../features/injection/webhook.ts';
 import { CliError } from '../cli-error.ts';
 import type { InputDocument } from '../input/documents.ts';
 import { textAt } from '../input/parsed-value.ts';

@@ -5,7 +5,7 @@ import { Check } from 'typebox/schema';
 import type { AuditLine } from '../../api/activity.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { refusalRemedy } from '../../diagnosis/meanings/refusals.ts';
-import { pathOf } from '../../sidecar/audit/text.ts';
+import { pathOf } from '../../sidecar/facts/text.ts';
 import type { Cluster } from './cluster.ts';
 
 export interface Step {

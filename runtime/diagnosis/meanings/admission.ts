@@ -1,8 +1,8 @@
 /** What the answers of the webhooks mean, and what to do. */
 
-import type { Reason as WorkloadReason } from '../../agent-runtime/admission/judge.ts';
 import type { conflictReasons } from '../../api/conditions.ts';
-import type { InjectionReason } from '../../authbridge/snapshot.ts';
+import type { Reason as WorkloadReason } from '../../features/agent-runtime/admission/judge.ts';
+import type { InjectionReason } from '../../features/injection/snapshot.ts';
 import type { Meanings } from './meanings.ts';
 
 /** Why `inject.rossoctl.io` refuses a pod. */

@@ -1,6 +1,6 @@
 /** When each event about a SPIRE operand is written, and what to do. */
 
-import type { OperandReason } from '../../spire-operand/events.ts';
+import type { OperandReason } from '../../features/spire-operand/events.ts';
 import type { Meanings } from './meanings.ts';
 
 export const spireOperandMeanings: Meanings<OperandReason> = {

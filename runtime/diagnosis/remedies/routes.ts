@@ -2,9 +2,9 @@
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { withPaste } from '../../api/manual.ts';
-import { consents } from '../../client-registration/realm/consent.ts';
 import type { RouteText } from '../../config/schema/routes.ts';
 import { suggestion } from '../../config/suggest.ts';
+import { consents } from '../../features/client-registration/realm/consent.ts';
 import { audiencesOf, clientOf, code, firstRoute, nameOf, type OwnCall } from './parties.ts';
 import { addCallerCommand, quoted, routesSource, withNewRoute } from './paste.ts';
 import type { RemedyView } from './view.ts';

@@ -1,7 +1,6 @@
 /** The checks of `rossoctl doctor` that the operator makes, because it is where agents are. It calls no address but those of the platform's configuration. */
 
 import { lookup } from 'node:dns/promises';
-import { bundleOf } from '../../agent-card/verification/trust-bundle-configmap.ts';
 import { failed, type OperatorCheck, type OperatorCheckId, type Outcome, ok, unknown } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import { readable } from '../../api/readable.ts';
@@ -12,6 +11,7 @@ import { plainText } from '../../encoding/plain-text.ts';
 import type { ServingCertificate } from '../../engine/admission/server.ts';
 import { type Client, liveReader } from '../../engine/client/client.ts';
 import type { Live, LiveReader, Reader } from '../../engine/types.ts';
+import { bundleOf } from '../../features/agent-card/verification/trust-bundle-configmap.ts';
 import type { Clock } from '../../process/clock.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Settings } from '../settings.ts';

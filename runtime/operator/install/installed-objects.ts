@@ -9,7 +9,7 @@ import { keyOf } from '../../engine/cache/store.ts';
 import { type Client, liveReader } from '../../engine/client/client.ts';
 import { ApiError, isNotFound } from '../../engine/errors.ts';
 import type { Kind, KubeObject, ObjectMeta, ObjectRef } from '../../engine/types.ts';
-import { isMadeByOperator } from '../../network-policy/ownership.ts';
+import { isMadeByOperator } from '../../features/network-policy/ownership.ts';
 import { selectorText } from '../../workload/selector.ts';
 import {
   type Chosen,

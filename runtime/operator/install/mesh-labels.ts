@@ -4,7 +4,7 @@ import { kinds } from '../../api/kinds.ts';
 import { fieldManagers } from '../../api/names.ts';
 import type { Client } from '../../engine/client/client.ts';
 import type { ObjectMeta } from '../../engine/types.ts';
-import { isEnrolled, release } from '../../istio-mesh/decide.ts';
+import { isEnrolled, release } from '../../features/istio-mesh/decide.ts';
 
 /** The Namespaces among `names` (undefined: all) whose labels the operator owns. */
 export async function findMeshNamespaces(client: Client, names?: readonly string[]): Promise<readonly ObjectMeta[]> {

@@ -1,7 +1,5 @@
 /** Uninstalls the platform. It runs the controllers itself to release the workloads, so it needs no running operator. */
 
-import { createAgentCardController, createVerifiedLabelController } from '../../agent-card/controller.ts';
-import { createAgentRuntimeController } from '../../agent-runtime/controller.ts';
 import type { ClientRemoval } from '../../api/client-removal.ts';
 import { kinds } from '../../api/kinds.ts';
 import { configWatches, createLayerReader } from '../../config/read.ts';
@@ -11,6 +9,8 @@ import type { Connection } from '../../engine/client/kubeconfig.ts';
 import { unlimited } from '../../engine/client/limiter.ts';
 import { createTransport } from '../../engine/client/transport.ts';
 import type { Controller, Log, ObjectRef } from '../../engine/types.ts';
+import { createAgentCardController, createVerifiedLabelController } from '../../features/agent-card/controller.ts';
+import { createAgentRuntimeController } from '../../features/agent-runtime/controller.ts';
 import { createPoller } from '../../polling/poller.ts';
 import { systemClock } from '../../process/clock.ts';
 import { createMetrics } from '../../process/metrics.ts';

@@ -2,11 +2,11 @@
 
 import { bundledKeycloak, keycloakPodLabels, type RealmSetup, realmStatus } from '../../api/bundled-keycloak.ts';
 import { kinds } from '../../api/kinds.ts';
-import { type Keycloak, reachKeycloak, textAt } from '../../cli/realm/keycloak.ts';
-import { type Cluster, deleteProbe, standInLogin } from '../../cli/realm/login.ts';
-import type { RealmOptions } from '../../cli/realm/options.ts';
-import { isObstacle } from '../../cli/realm/step.ts';
-import { survey } from '../../cli/realm/survey.ts';
+import { type Keycloak, reachKeycloak, textAt } from '../../cli/prepare-realm/keycloak.ts';
+import { type Cluster, deleteProbe, standInLogin } from '../../cli/prepare-realm/login.ts';
+import type { RealmOptions } from '../../cli/prepare-realm/options.ts';
+import { isObstacle } from '../../cli/prepare-realm/step.ts';
+import { survey } from '../../cli/prepare-realm/survey.ts';
 import type { Client } from '../../engine/client/client.ts';
 import type { Transport } from '../../engine/client/transport.ts';
 import type { Log } from '../../engine/types.ts';

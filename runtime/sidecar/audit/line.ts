@@ -6,8 +6,8 @@ import { authorityOf } from '../../encoding/authority.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { callerOf, type RequestHead, type User } from '../decision.ts';
 import type { Decided } from '../ext-proc/respond.ts';
-import { mcpOf } from './mcp.ts';
-import { cleanText, hostOf, pathOf } from './text.ts';
+import { mcpOf } from '../facts/mcp.ts';
+import { cleanText, hostOf, pathOf } from '../facts/text.ts';
 
 /** A line as it is kept. How the user is named is decided when it leaves, by the settings of that moment. */
 export interface Entry extends Omit<AuditLine, 'log' | 'time' | 'user'> {

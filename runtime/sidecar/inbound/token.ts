@@ -9,8 +9,8 @@ import {
 } from 'jose';
 import { bytesOfBase64Url } from '../../encoding/base64.ts';
 import { unverifiedClaims } from '../../oauth/bearer.ts';
-import { bearerOf } from '../audit/bearer.ts';
 import type { Bearer } from '../decision.ts';
+import { bearerOf } from '../facts/bearer.ts';
 import { type ClaimViolation, type Expectations, earlyViolation, lateViolation } from './claims.ts';
 
 /** Why a token is refused, as a metric's label. `key-unknown`: none of the issuer's keys made it, as far as they are known. */

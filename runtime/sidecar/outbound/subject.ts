@@ -4,8 +4,8 @@ import { sha256Hex } from '../../encoding/digest.ts';
 import { createLru } from '../../encoding/lru.ts';
 import { unverifiedClaims } from '../../oauth/bearer.ts';
 import type { TokenSpec } from '../../oauth/token-request.ts';
-import { bearerOf } from '../audit/bearer.ts';
 import type { Bearer } from '../decision.ts';
+import { bearerOf } from '../facts/bearer.ts';
 
 export interface Subject {
   readonly token: NonNullable<TokenSpec['subject']>;

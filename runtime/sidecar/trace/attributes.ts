@@ -1,10 +1,10 @@
 /** The name and the attributes of a span, by OpenTelemetry's semantic conventions. Every attribute's name stands here. */
 
 import { authorityOf } from '../../encoding/authority.ts';
-import { type Mcp, mcpOf } from '../audit/mcp.ts';
-import { cleanText, hostOf, pathOf } from '../audit/text.ts';
 import { callerOf, type Decision, type RequestHead } from '../decision.ts';
 import type { CallEnd } from '../envoy/call-ends.ts';
+import { type Mcp, mcpOf } from '../facts/mcp.ts';
+import { cleanText, hostOf, pathOf } from '../facts/text.ts';
 import type { ProxySettings } from '../settings.ts';
 import type { Join } from './causes.ts';
 

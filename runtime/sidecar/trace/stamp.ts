@@ -1,9 +1,9 @@
 /** The ids that a decided request is known by, and the headers that carry them on. */
 
 import type { RandomIds } from '../../process/random-ids.ts';
-import { copyOf } from '../audit/text.ts';
 import type { RequestHead } from '../decision.ts';
 import type { Follower } from '../ext-proc/under-way.ts';
+import { copyOf } from '../facts/text.ts';
 
 export interface Stamp {
   /** Printable ASCII, at most 64 characters. */

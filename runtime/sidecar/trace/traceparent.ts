@@ -1,6 +1,6 @@
 /** The header `traceparent` of W3C Trace Context. */
 
-import { copyOf } from '../audit/text.ts';
+import { copyOf } from '../facts/text.ts';
 
 export interface SpanContext {
   /** 32 hex digits. */

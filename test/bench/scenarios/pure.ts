@@ -2,7 +2,6 @@
 
 import fastJsonPatch from 'fast-json-patch';
 import type { Pod } from '../../../runtime/api/kubernetes.ts';
-import { judge } from '../../../runtime/authbridge/judge.ts';
 import { configHash } from '../../../runtime/config/config-hash.ts';
 import { mergeLayers } from '../../../runtime/config/merge.ts';
 import type { PartialConfig } from '../../../runtime/config/schema/platform.ts';
@@ -10,11 +9,12 @@ import { jsonPatch } from '../../../runtime/encoding/json-patch.ts';
 import { createCache } from '../../../runtime/engine/cache/cache.ts';
 import type { Client } from '../../../runtime/engine/client/client.ts';
 import type { KubeObject, Log, Watch } from '../../../runtime/engine/types.ts';
+import { judge } from '../../../runtime/features/injection/judge.ts';
 import { systemClock } from '../../../runtime/process/clock.ts';
 import { createMetrics } from '../../../runtime/process/metrics.ts';
 import { enrolledPods } from '../../../runtime/workload/watches.ts';
-import { after, authBridge, now, observed, planOf } from '../../runtime/agent-runtime/fixtures.ts';
-import { agentPod, layers, snapshot, weatherRuntime } from '../../runtime/authbridge/fixtures.ts';
+import { after, authBridge, now, observed, planOf } from '../../runtime/features/agent-runtime/fixtures.ts';
+import { agentPod, layers, snapshot, weatherRuntime } from '../../runtime/features/injection/fixtures.ts';
 import type { Figure, Finding } from '../figures.ts';
 import { podOf } from '../review.ts';
 import { microseconds } from '../statistics.ts';

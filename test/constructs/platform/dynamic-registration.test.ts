@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { registrationUse } from '../../../constructs/platform/oauth-clients.ts';
-import { permissions } from '../../../runtime/client-registration/permissions.ts';
 import { issuerSetting } from '../../../runtime/config/injection/authbridge-data.ts';
 import { clientFor } from '../../../runtime/config/injection/oauth-client.ts';
 import { registrarFor, registrarsIn } from '../../../runtime/config/registrars.ts';
 import { type RegistrarText, registrarViolations } from '../../../runtime/config/schema/oauth-clients.ts';
 import { compiledDefaults, type PlatformConfig } from '../../../runtime/config/schema/platform.ts';
+import { permissions } from '../../../runtime/features/client-registration/permissions.ts';
 
 const keycloak = { url: 'https://login.example', realm: 'agents', credentialsSecret: 'registrar' };
 const oidc = { provider: 'oidc', url: 'https://login.example/realms/agents/', credentialsSecret: 'initial' } as const;

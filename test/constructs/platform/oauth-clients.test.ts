@@ -5,7 +5,7 @@ import test from 'node:test';
 import type { AgentPlatformProps } from '../../../constructs/index.ts';
 import { registrationUse } from '../../../constructs/platform/oauth-clients.ts';
 import { allPermissions } from '../../../constructs/platform/permissions.ts';
-import { permissions } from '../../../runtime/client-registration/permissions.ts';
+import { permissions } from '../../../runtime/features/client-registration/permissions.ts';
 import { platform } from '../synthesized.ts';
 
 const byToken = { url: 'https://idp.example', realm: 'agents' };

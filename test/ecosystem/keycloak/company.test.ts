@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { decodeJwt } from 'jose';
 import { credentialFiles } from '../../../runtime/api/names.ts';
-import { textAt } from '../../../runtime/cli/realm/keycloak.ts';
+import { textAt } from '../../../runtime/cli/prepare-realm/keycloak.ts';
 import { serverOptions } from '../../identity-cluster/server-options.ts';
 import { ensureFaketime } from '../../lab/node/debian-program.ts';
 import { reportToStderr } from '../../lab/progress.ts';

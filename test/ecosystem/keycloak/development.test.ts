@@ -12,7 +12,7 @@ import { Agent, Tool } from '../../../constructs/index.ts';
 import { effectiveProps } from '../../../constructs/platform/effective-props.ts';
 import { kinds } from '../../../runtime/api/kinds.ts';
 import { compiledDefaults } from '../../../runtime/config/schema/platform.ts';
-import { permissiveRules } from '../../../runtime/network-policy/policies.ts';
+import { permissiveRules } from '../../../runtime/features/network-policy/policies.ts';
 import { provideStorage } from '../../lab/storage.ts';
 import { eventually } from '../../support/engine-bed.ts';
 import { tokenOf } from '../../support/operator-platform.ts';

@@ -15,7 +15,7 @@ import { telemetrySettings } from '../../../runtime/sidecar/telemetry-settings.t
 import { createSpanSink } from '../../../runtime/sidecar/trace/sink.ts';
 import { createTracer, type Tracer } from '../../../runtime/sidecar/trace/tracer.ts';
 import { offlineSdkVariables } from '../../lab/python.ts';
-import { agentPod, containerOf, envOf, injectedPod } from '../../runtime/authbridge/fixtures.ts';
+import { agentPod, containerOf, envOf, injectedPod } from '../../runtime/features/injection/fixtures.ts';
 import { telemetry, tempDir } from '../../runtime/process/fixtures.ts';
 import { traceSettings } from '../../runtime/sidecar/trace/fixtures.ts';
 import { denied, pass, startBed } from '../../sidecar-envoy/bed.ts';

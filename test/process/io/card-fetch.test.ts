@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createFetcher } from '../../../runtime/agent-card/fetching/fetch.ts';
+import { createFetcher } from '../../../runtime/features/agent-card/fetching/fetch.ts';
 import type { FetchOnce, FetchResult, KnownEtag } from '../../../runtime/polling/types.ts';
-import { type Agent, agent, json, status } from '../../runtime/agent-card/agents.ts';
+import { type Agent, agent, json, status } from '../../runtime/features/agent-card/agents.ts';
 
 const newPath = '/.well-known/agent-card.json';
 const oldPath = '/.well-known/agent.json';

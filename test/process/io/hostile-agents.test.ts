@@ -3,9 +3,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deflateSync, gzipSync } from 'node:zlib';
-import { createFetcher } from '../../../runtime/agent-card/fetching/fetch.ts';
+import { createFetcher } from '../../../runtime/features/agent-card/fetching/fetch.ts';
 import type { FetchResult } from '../../../runtime/polling/types.ts';
-import { type Agent, type Answering, agent, rawAgent, send, withoutEnd } from '../../runtime/agent-card/agents.ts';
+import {
+  type Agent,
+  type Answering,
+  agent,
+  rawAgent,
+  send,
+  withoutEnd,
+} from '../../runtime/features/agent-card/agents.ts';
 import { mebibyte, rows, zeros } from './hostile-rows.ts';
 
 const newPath = '/.well-known/agent-card.json';

@@ -2,7 +2,15 @@
 
 import type { Socket } from 'node:net';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
-import { type Answering, drips, floods, hangs, send, status, withoutEnd } from '../../runtime/agent-card/agents.ts';
+import {
+  type Answering,
+  drips,
+  floods,
+  hangs,
+  send,
+  status,
+  withoutEnd,
+} from '../../runtime/features/agent-card/agents.ts';
 
 export const mebibyte = 1024 * 1024;
 

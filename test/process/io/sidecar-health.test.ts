@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { createSidecarFetcher } from '../../../runtime/agent-runtime/sidecar-health/fetch.ts';
+import { createSidecarFetcher } from '../../../runtime/features/agent-runtime/sidecar-health/fetch.ts';
 import type { FetchResult, PodEndpoint } from '../../../runtime/polling/types.ts';
 import { createHealth } from '../../../runtime/process/health.ts';
 import { createMetrics } from '../../../runtime/process/metrics.ts';

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { periodOf } from '../../../runtime/agent-card/fetching/sync-period.ts';
 import type { AgentCard } from '../../../runtime/api/agent-card.ts';
 import { syncPeriodProblem } from '../../../runtime/api/sync-period.ts';
+import { periodOf } from '../../../runtime/features/agent-card/fetching/sync-period.ts';
 
 const day = 86_400_000;
 const rows: readonly (readonly [period: string | undefined, problem: string | undefined, takenForMs: number])[] = [

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { installed } from '../../../runtime/cli/checks/cluster.ts';
+import { installed } from '../../../runtime/cli/doctor/cluster.ts';
 import { kindOf, platformObjects } from '../../support/operator-platform.ts';
 import { condition, runtime } from '../diagnosis/objects.ts';
 import { fakeCluster, listOf } from './api-server.ts';

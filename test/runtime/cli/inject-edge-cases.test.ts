@@ -5,7 +5,7 @@ import test from 'node:test';
 import { parse } from 'yaml';
 import type { Pod } from '../../../runtime/api/kubernetes.ts';
 import { unicodeEscape } from '../../../runtime/encoding/plain-text.ts';
-import { containerOf, envOf } from '../authbridge/fixtures.ts';
+import { containerOf, envOf } from '../features/injection/fixtures.ts';
 import { deploymentYaml, inject, podYaml, runtimeYaml, stream } from './run-cli.ts';
 
 const withContainers = (containers: string) =>

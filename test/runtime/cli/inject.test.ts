@@ -5,7 +5,7 @@ import test from 'node:test';
 import jsonpatch from 'fast-json-patch';
 import { parse } from 'yaml';
 import type { Container, Pod } from '../../../runtime/api/kubernetes.ts';
-import { weatherRuntime } from '../authbridge/fixtures.ts';
+import { weatherRuntime } from '../features/injection/fixtures.ts';
 import {
   configMap,
   defaults,

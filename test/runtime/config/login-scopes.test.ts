@@ -9,7 +9,7 @@ import { wantedSettingsIn } from '../../../runtime/config/injection/wanted-setti
 import { loginScopesOf } from '../../../runtime/config/login-scopes.ts';
 import { runtimeConfig } from '../../../runtime/config/merge-cache.ts';
 import { proxySettings } from '../../../runtime/sidecar/settings.ts';
-import { injectedPod, layers, weatherRuntime } from '../authbridge/fixtures.ts';
+import { injectedPod, layers, weatherRuntime } from '../features/injection/fixtures.ts';
 
 type Identity = NonNullable<AgentRuntime['spec']['identity']>;
 

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { configHash } from '../../../runtime/config/config-hash.ts';
 import { layersOf } from '../../../runtime/config/namespace-layers.ts';
 import type { Reader } from '../../../runtime/engine/types.ts';
-import { unsynced } from '../agent-runtime/reader.ts';
+import { unsynced } from '../features/agent-runtime/reader.ts';
 import { cache, layerReader, operatorNamespace, watches } from './config-cache.ts';
 import { defaultsConfigMap, platformConfigMap } from './layer-values.ts';
 

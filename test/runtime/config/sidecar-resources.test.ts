@@ -6,8 +6,8 @@ import { configHash, defaultsHash } from '../../../runtime/config/config-hash.ts
 import { runtimeConfig, workloadHash } from '../../../runtime/config/merge-cache.ts';
 import { parseConfig } from '../../../runtime/config/parse-layer.ts';
 import { compiledDefaults } from '../../../runtime/config/schema/platform.ts';
-import { judgeResources } from '../../../runtime/validation/sidecar-resources.ts';
-import { noLayers, runtime } from '../agent-runtime/fixtures.ts';
+import { judgeResources } from '../../../runtime/features/validation/sidecar-resources.ts';
+import { noLayers, runtime } from '../features/agent-runtime/fixtures.ts';
 
 const sized = (sidecarResources: object, more: object = {}) => runtime({ spec: { sidecarResources, ...more } });
 const source = { layer: 'platform', where: 'the platform' } as const;

@@ -10,8 +10,8 @@ import { violationsOf } from '../../../runtime/config/check.ts';
 import { portExclusions } from '../../../runtime/config/injection/port-exclusions.ts';
 import { isProblem, parseConfig } from '../../../runtime/config/parse-layer.ts';
 import { type FailureKind, failureOf } from '../../../runtime/sidecar/capture/failure.ts';
-import { containerOf, injectedPod } from '../authbridge/fixtures.ts';
 import { namespaceSource } from '../config/layer-values.ts';
+import { containerOf, injectedPod } from '../features/injection/fixtures.ts';
 
 const root = path.resolve(import.meta.dirname, '../../..');
 const read = (file: string) => readFileSync(path.join(root, file), 'utf8');

@@ -4,13 +4,13 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rootCertificates } from 'node:tls';
 import type { EnvVar } from '../../../runtime/api/kubernetes.ts';
-import type { BuilderInput } from '../../../runtime/authbridge/containers/builder-input.ts';
-import { identityEnv } from '../../../runtime/authbridge/containers/env.ts';
-import { envoyProxy } from '../../../runtime/authbridge/containers/envoy-proxy.ts';
 import { authBridgeData } from '../../../runtime/config/injection/authbridge-data.ts';
 import { componentsOf } from '../../../runtime/config/injection/components.ts';
 import { mergeLayers } from '../../../runtime/config/merge.ts';
 import type { PartialConfig } from '../../../runtime/config/schema/platform.ts';
+import type { BuilderInput } from '../../../runtime/features/injection/containers/builder-input.ts';
+import { identityEnv } from '../../../runtime/features/injection/containers/env.ts';
+import { envoyProxy } from '../../../runtime/features/injection/containers/envoy-proxy.ts';
 import {
   helperSettings,
   proxySettings,

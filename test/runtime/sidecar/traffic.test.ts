@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { compiledDefaults } from '../../../runtime/config/schema/platform.ts';
-import { createClockSkew } from '../../../runtime/sidecar/audit/clock-skew.ts';
+import { createClockSkew } from '../../../runtime/sidecar/facts/clock-skew.ts';
 import { credentialsOf } from '../../../runtime/sidecar/outbound/credentials.ts';
 import { createRules, type RuleParts } from '../../../runtime/sidecar/rules.ts';
 import { proxySettings } from '../../../runtime/sidecar/settings.ts';

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import type { Reader } from '../../../runtime/engine/types.ts';
 import { findTarget } from '../../../runtime/workload/find.ts';
 import type { WorkloadKind } from '../../../runtime/workload/kinds.ts';
-import { readerOf, unsynced } from '../agent-runtime/reader.ts';
+import { readerOf, unsynced } from '../features/agent-runtime/reader.ts';
 import { object, workload } from './workloads.ts';
 
 const cache = (...kinds: readonly WorkloadKind[]) =>

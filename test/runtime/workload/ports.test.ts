@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Container } from '../../../runtime/api/kubernetes.ts';
 import { cardPort, declaredPortOf, targetPortOf } from '../../../runtime/workload/ports.ts';
-import { pod } from '../agent-card/endpoint-fixtures.ts';
+import { pod } from '../features/agent-card/endpoint-fixtures.ts';
 
 const named = (...names: readonly string[]) => names.map((name, i) => ({ name, number: 8000 + i }));
 const portRows: readonly (readonly [string, ReturnType<typeof named>, string | undefined])[] = [

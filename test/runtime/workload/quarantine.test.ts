@@ -10,7 +10,7 @@ import { NotSynced } from '../../../runtime/engine/errors.ts';
 import type { KubeObject, Watch } from '../../../runtime/engine/types.ts';
 import { quarantineOf, runtimesConcerned } from '../../../runtime/workload/quarantine.ts';
 import { agentRuntimes } from '../../../runtime/workload/watches.ts';
-import { readerOf } from '../agent-runtime/reader.ts';
+import { readerOf } from '../features/agent-runtime/reader.ts';
 
 const watch = configWatches('rossoctl-system').quarantine;
 

@@ -6,7 +6,7 @@ import type { EndpointSlice, Pod, Service } from '../../../runtime/api/kubernete
 import type { KubeObject, Watch } from '../../../runtime/engine/types.ts';
 import { selects, servicesOf, slicesOf } from '../../../runtime/workload/services.ts';
 import { endpointSlices, enrolledPods, services } from '../../../runtime/workload/watches.ts';
-import { readerOf } from '../agent-runtime/reader.ts';
+import { readerOf } from '../features/agent-runtime/reader.ts';
 import { workload } from './workloads.ts';
 
 const whole = {

@@ -60,7 +60,7 @@ test('the decisions of the validators and the failures of both are those of the 
     ['allow', passedResourceMeanings],
   ] as const;
   for (const [verdict, meanings] of verdicts) {
-    const words = found('runtime/validation', new RegExp(`\\b${verdict}\\(\\s*'(\\w+)'`, 'g'));
+    const words = found('runtime/features/validation', new RegExp(`\\b${verdict}\\(\\s*'(\\w+)'`, 'g'));
     assert.deepEqual(words, Object.keys(meanings).sort(), verdict);
   }
   const failures = [...found('runtime/engine', /decision: 'error', reason: '(\w+)'/g), 'other'];
@@ -73,7 +73,7 @@ test('what is refused and what is let pass of pods is what the sources say', () 
     ['allow', passedPodMeanings],
   ] as const;
   for (const [verdict, meanings] of verdicts) {
-    const words = found('runtime/authbridge', new RegExp(`\\b${verdict}(?:At)?\\([^;]*?reason: '(\\w+)'`, 'g'));
+    const words = found('runtime/features/injection', new RegExp(`\\b${verdict}(?:At)?\\([^;]*?reason: '(\\w+)'`, 'g'));
     assert.ok(words.length > 1);
     assert.deepEqual(
       words.filter((word) => !(word in meanings)),
@@ -85,7 +85,7 @@ test('what is refused and what is let pass of pods is what the sources say', () 
 
 test('an event that the sources write out is in the table', () => {
   const named = found(
-    'runtime/{agent-runtime,agent-card,agent-card-sync,network-policy}',
+    'runtime/features/{agent-runtime,agent-card,agent-card-sync,network-policy}',
     /\breason: '(\w+)',\s*action:/g,
   );
   assert.ok(named.length >= 4);

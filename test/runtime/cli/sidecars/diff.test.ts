@@ -5,10 +5,10 @@ import test from 'node:test';
 import { diffLines, parseSettingsPage, settingsDiff } from '../../../../runtime/cli/sidecars/diff.ts';
 import { wantedSettingsIn } from '../../../../runtime/config/injection/wanted-settings.ts';
 import type { Layers } from '../../../../runtime/config/layers.ts';
-import { noLayers, runtime } from '../../agent-runtime/fixtures.ts';
-import { layers } from '../../agent-runtime/settled.ts';
-import { broken } from '../../agent-runtime/situations.ts';
 import { pod as podOf } from '../../diagnosis/objects.ts';
+import { noLayers, runtime } from '../../features/agent-runtime/fixtures.ts';
+import { layers } from '../../features/agent-runtime/settled.ts';
+import { broken } from '../../features/agent-runtime/situations.ts';
 import { assertUsageError, cli } from '../run-cli.ts';
 
 const pod = podOf('weather', 0, { 'rossoctl.io/settings': '{}' });

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { credentialsSecretName } from '../../../../runtime/api/names.ts';
 import { volumeNamesOf } from '../../../../runtime/config/injection/volume-names.ts';
-import { judged, weatherRuntime } from '../../authbridge/fixtures.ts';
+import { judged, weatherRuntime } from '../../features/injection/fixtures.ts';
 
 /** Every combination of seven switches. */
 const combinations = Array.from({ length: 128 }, (_, bits) => (bit: number) => (bits >> bit) % 2 === 1);

@@ -12,7 +12,13 @@ import { type WantedSettings, wantedSettingsIn } from '../../../../runtime/confi
 import { mergeLayers } from '../../../../runtime/config/merge.ts';
 import type { PartialConfig } from '../../../../runtime/config/schema/platform.ts';
 import { keepPod } from '../../../../runtime/workload/keep-pod.ts';
-import { containerOf, injectedPod, layers, type SnapshotParts, weatherRuntime } from '../../authbridge/fixtures.ts';
+import {
+  containerOf,
+  injectedPod,
+  layers,
+  type SnapshotParts,
+  weatherRuntime,
+} from '../../features/injection/fixtures.ts';
 import { problem } from '../layer-values.ts';
 
 function running(parts: SnapshotParts): Pod {

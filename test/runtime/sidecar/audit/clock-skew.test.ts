@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { IdpAnswer } from '../../../../runtime/oauth/fetch.ts';
-import { createClockSkew } from '../../../../runtime/sidecar/audit/clock-skew.ts';
+import { createClockSkew } from '../../../../runtime/sidecar/facts/clock-skew.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { now, nowSeconds, tokenWith } from '../outbound/fixtures.ts';
 

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { hostOf, pathOf } from '../../../../runtime/sidecar/audit/text.ts';
+import { hostOf, pathOf } from '../../../../runtime/sidecar/facts/text.ts';
 import { sentRequestId } from '../../../../runtime/sidecar/trace/stamp.ts';
 import { head } from '../inbound/fixtures.ts';
 

@@ -5,7 +5,7 @@ import test from 'node:test';
 import type { AgentCard } from '../../../../runtime/api/agent-card.ts';
 import { apiVersion, generatedCardName } from '../../../../runtime/api/names.ts';
 import { agentCards, firstCard, isGenerated } from '../../../../runtime/workload/cards/agent-cards.ts';
-import { card, generated } from '../../agent-card-sync/fixtures.ts';
+import { card, generated } from '../../features/agent-card-sync/fixtures.ts';
 
 const first = '2026-01-01T00:00:00Z';
 const second = '2026-01-02T00:00:00Z';

@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { worstOfPods } from '../../../../runtime/agent-runtime/conditions/pods-ready.ts';
-import { podFacts } from '../../../../runtime/agent-runtime/pod-facts.ts';
 import { conditionOf } from '../../../../runtime/api/conditions.ts';
 import type { ContainerStatus, Pod } from '../../../../runtime/api/kubernetes.ts';
+import { worstOfPods } from '../../../../runtime/features/agent-runtime/conditions/pods-ready.ts';
+import { podFacts } from '../../../../runtime/features/agent-runtime/pod-facts.ts';
 import { keepPod } from '../../../../runtime/workload/keep-pod.ts';
-import { enrolledWorkload, now, observed, planOf } from '../../agent-runtime/fixtures.ts';
+import { enrolledWorkload, now, observed, planOf } from '../../features/agent-runtime/fixtures.ts';
 import { container, ended, pod, running, waiting } from '../pod-troubles.ts';
 
 function aged(seconds: number, revision: string, { metadata, status, ...rest }: Pod): Pod {

@@ -1,0 +1,36 @@
+/** What the controller remembers of each AgentCard between reconciles. */
+
+import type { AgentCard } from '../../api/agent-card.ts';
+import { createPreviousStatus, type PreviousStatus } from './previous-status.ts';
+import type { Judge } from './verification/assess.ts';
+import { type AssessmentCache, createAssessmentCache } from './verification/assessment-cache.ts';
+
+export interface CardRecord {
+  readonly previous: PreviousStatus;
+  /** Assesses the card that the agent serves. */
+  readonly served: AssessmentCache;
+  /** Assesses the card in the previous status, until the agent has answered. */
+  readonly stored: AssessmentCache;
+}
+
+export interface CardStore {
+  /** Creates the record on first use. */
+  of(card: AgentCard): CardRecord;
+  forget(card: AgentCard): void;
+}
+
+export function createCardStore(judge: Judge): CardStore {
+  const records = new Map<string, CardRecord>();
+  return {
+    of: ({ metadata: { uid = '' } }) => {
+      const record = records.get(uid) ?? {
+        previous: createPreviousStatus(),
+        served: createAssessmentCache(judge),
+        stored: createAssessmentCache(judge),
+      };
+      records.set(uid, record);
+      return record;
+    },
+    forget: ({ metadata: { uid = '' } }) => void records.delete(uid),
+  };
+}

@@ -1,0 +1,59 @@
+/** Explains a fetch timeout by the NetworkPolicies that block the operator. */
+
+import type {
+  NetworkPolicy,
+  NetworkPolicyPeer,
+  NetworkPolicyPort,
+  NetworkPolicyRule,
+} from '../../../api/kubernetes.ts';
+import { namespaceNameLabel, operatorPodLabels } from '../../../api/names.ts';
+import { selects } from '../../../workload/selector.ts';
+
+export interface Asked {
+  readonly namespace: string;
+  /** The labels of the workload's pod template. */
+  readonly labels: Readonly<Record<string, string>>;
+  readonly port: number;
+  readonly operatorNamespace: string;
+}
+
+const mostNamed = 3;
+
+/**
+ * Names the blocking policies and the remedy. Undefined if any policy admits the operator, or may do so by an address, a named port or a
+ * namespace label.
+ */
+export function blockingAdvice(policies: readonly NetworkPolicy[], asked: Asked): string | undefined {
+  const closing = policies.filter(
+    ({ spec }) => spec?.policyTypes?.includes('Ingress') === true && selects(spec.podSelector, asked.labels),
+  );
+  const isAdmitted = closing.some(({ spec }) => spec?.ingress?.some((rule) => mayAdmit(rule, asked)));
+  if (closing.length === 0 || isAdmitted) return undefined;
+  const names = closing.map(({ metadata }) => metadata.name ?? '').toSorted();
+  const more = names.length > mostNamed ? ` and ${names.length - mostNamed} more` : '';
+  const who = `${names.length === 1 ? 'NetworkPolicy' : 'NetworkPolicies'} ${names.slice(0, mostNamed).join(', ')}${more}`;
+  const pods = Object.entries(operatorPodLabels).map(([key, value]) => `${key}=${value}`);
+  return `${who} ${names.length === 1 ? 'does' : 'do'} not let the operator in: add one that admits pods with ${pods.join(',')} of namespace ${asked.operatorNamespace} to port ${asked.port}.`;
+}
+
+function mayAdmit({ from = [], ports = [] }: NetworkPolicyRule, asked: Asked): boolean {
+  const isPeer = from.length === 0 || from.some((peer) => mayBeOperator(peer, asked));
+  return isPeer && (ports.length === 0 || ports.some((port) => mayBePort(port, asked.port)));
+}
+
+function mayBeOperator({ ipBlock, namespaceSelector, podSelector }: NetworkPolicyPeer, asked: Asked): boolean {
+  if (ipBlock !== undefined) return true;
+  if (podSelector !== undefined && !selects(podSelector, operatorPodLabels)) return false;
+  if (namespaceSelector === undefined) return asked.namespace === asked.operatorNamespace;
+  const { matchLabels = {}, matchExpressions = [] } = namespaceSelector;
+  const keys = [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)];
+  // Only the name of the operator's namespace is known here.
+  if (keys.some((key) => key !== namespaceNameLabel)) return true;
+  return selects(namespaceSelector, { [namespaceNameLabel]: asked.operatorNamespace });
+}
+
+function mayBePort({ protocol = 'TCP', port, endPort }: NetworkPolicyPort, asked: number): boolean {
+  if (protocol !== 'TCP') return false;
+  if (typeof port !== 'number') return true;
+  return endPort === undefined ? port === asked : port <= asked && asked <= endPort;
+}

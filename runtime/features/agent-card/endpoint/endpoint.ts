@@ -1,0 +1,203 @@
+/** Finds where a workload's card is asked for: through one of its Services, or straight from a pod that is ready. */
+
+import type { EndpointSlice, Pod, Service } from '../../../api/kubernetes.ts';
+import { annotations } from '../../../api/names.ts';
+import { type CardPath, cardPathOf } from '../../../config/injection/card-path.ts';
+import { hostAndPort } from '../../../polling/failure.ts';
+import type { PodEndpoint, PodEndpoints } from '../../../polling/types.ts';
+import { declaredPortOf, type Port, portText, type ServedPort, targetPortOf } from '../../../workload/ports.ts';
+import { selects } from '../../../workload/services.ts';
+import type { Workload } from '../../../workload/workload.ts';
+import { candidatePods, inOrder, type ReadyPod, readyPods } from './ready-pods.ts';
+import { isHeadless, offerOf, type ServicePortOffer } from './service-port.ts';
+
+export interface EndpointFacts {
+  readonly workload: Workload;
+  /** The Services that select a running pod of the workload (`servicesOf`). */
+  readonly services: readonly Service[];
+  /** The slices of a headless Service. */
+  readonly slicesOf: (service: Service) => readonly EndpointSlice[];
+  /** Its running pods (`podsOf`). */
+  readonly pods: readonly Pod[];
+}
+
+/** `message` says what is missing and what to do. It is stable between reconciles. */
+export type EndpointResult =
+  | { readonly found: PodEndpoints }
+  | { readonly reason: 'ServiceNotFound' | 'WorkloadNotReady'; readonly message: string };
+
+interface Candidate {
+  readonly service: Service;
+  readonly name: string;
+  readonly offer: ServicePortOffer;
+  /** The Service selects every pod made from the template. */
+  readonly isWhole: boolean;
+  /** The ready pods that the Service selects. */
+  readonly ready: readonly ReadyPod[];
+}
+
+/** How to address a pod, and the result when no pod can be addressed. */
+interface Route {
+  readonly to: (pod: ReadyPod) => Omit<PodEndpoint, 'pod' | 'revision'> | undefined;
+  readonly otherwise: Exclude<EndpointResult, { readonly found: PodEndpoints }>;
+}
+
+/**
+ * Finds the pods to poll. Services rank in this order: annotated with `rossoctl.io/port`, a port named a2a, another likely port, headless
+ * without ports. Ties go to one that selects every pod, then to one named like the workload, then by name. Without a Service the
+ * container ports count. A Service without a ready pod is skipped; it is waited for only if it selects the whole template.
+ *
+ * Pods are dialled directly at the target port, because pods of other workloads may be behind the Service's address. For the same reason
+ * an EndpointSlice address counts only if it belongs to a ready pod of this workload.
+ */
+export function findCardEndpoint(facts: EndpointFacts): EndpointResult {
+  const ready = readyPods(facts.pods);
+  if (ready.length === 0) return { reason: 'WorkloadNotReady', message: notReady(facts) };
+  const known = candidates(facts, ready);
+  const best = known.find((candidate) => candidate.ready.length > 0);
+  const missed = best === undefined ? known.find(({ isWhole }) => isWhole) : undefined;
+  if (missed !== undefined) return unselected(facts, missed);
+  const { to, otherwise } = routeOf(facts, best);
+  const paths = (best?.ready ?? ready).map((pod) => ({ pod, ...pathOf(facts, pod, best) }));
+  const reached = paths.flatMap(({ pod, ...card }) => {
+    const place = to(pod);
+    if (place === undefined || 'problem' in card) return [];
+    return [{ ...place, ...(card.path && { path: card.path }), pod: pod.name, revision: pod.revision }];
+  });
+  const [first, ...others] = candidatePods(reached);
+  if (first !== undefined) return { found: [first, ...others] };
+  const invalid = paths.find((each) => 'problem' in each);
+  if (invalid !== undefined) return { reason: 'ServiceNotFound', message: invalid.problem };
+  const [partial] = best === undefined ? known : [];
+  return partial === undefined ? otherwise : unselected(facts, partial);
+}
+
+/** The pod's annotation comes before the Service's, because it is the path that the sidecar opens. */
+function pathOf({ workload }: EndpointFacts, { pod }: ReadyPod, best: Candidate | undefined): CardPath {
+  const own = cardPathOf(pod.metadata.annotations);
+  if ('problem' in own) return { problem: `The pods of ${nameOf(workload)}: ${own.problem}` };
+  if (own.path !== undefined || best === undefined) return own;
+  const shared = cardPathOf(best.service.metadata.annotations);
+  return 'problem' in shared ? { problem: `Service ${best.name}: ${shared.problem}` } : shared;
+}
+
+function routeOf(facts: EndpointFacts, best: Candidate | undefined): Route {
+  if (best === undefined) return viaPod(facts);
+  const { offer } = best;
+  switch (offer.kind) {
+    case 'invalid':
+      return { to: () => undefined, otherwise: { reason: 'ServiceNotFound', message: offer.message } };
+    case 'port':
+      return isHeadless(best.service) ? viaSlice(facts, best, offer.port) : viaService(facts, best, offer.port);
+    default:
+      return viaPod(facts, best);
+  }
+}
+
+/** The best first. */
+function candidates({ services, workload }: EndpointFacts, ready: readonly ReadyPod[]): readonly Candidate[] {
+  return services
+    .flatMap((service) => {
+      const offer = offerOf(service);
+      if (offer === undefined) return [];
+      const selected = ready.filter(({ pod }) => selects(service, pod.metadata.labels ?? {}));
+      const isWhole = selects(service, workload.templateLabels);
+      return [{ service, name: service.metadata.name ?? '', offer, isWhole, ready: selected }];
+    })
+    .sort(
+      (a, b) =>
+        a.offer.rank - b.offer.rank ||
+        Number(b.isWhole) - Number(a.isWhole) ||
+        Number(b.name === workload.name) - Number(a.name === workload.name) ||
+        inOrder(a.name, b.name),
+    );
+}
+
+function viaService({ workload }: EndpointFacts, { service, name }: Candidate, port: ServedPort): Route {
+  return {
+    to: ({ pod, addresses: [address = ''] }) => {
+      const target = targetPortOf(pod, port);
+      const host = serviceHost(service, port.number);
+      const via = `Service ${name}, port ${portText(port)}`;
+      return target === undefined ? undefined : { address, port: target, host, via };
+    },
+    otherwise: { reason: 'ServiceNotFound', message: unknownTargetPort(workload, name, port) },
+  };
+}
+
+function unknownTargetPort(workload: Workload, service: string, port: ServedPort): string {
+  const target = JSON.stringify(String(port.targetPort).slice(0, 64));
+  return `Service ${service} leads port ${portText(port)} to ${target}, which no container in the ready pods of ${nameOf(workload)} calls a port. Correct targetPort, or name the container's port so`;
+}
+
+function viaSlice({ slicesOf, workload }: EndpointFacts, { service, name }: Candidate, port: Port): Route {
+  const targets = slicesOf(service).flatMap((slice) => targetsOf(slice, port));
+  return {
+    to: (pod) => {
+      const target = targets.find(({ address }) => pod.addresses.includes(address));
+      if (target === undefined) return undefined;
+      const via = `headless Service ${name}, port ${portText(port)}`;
+      return { ...target, host: serviceHost(service, target.port), via };
+    },
+    otherwise: {
+      reason: 'WorkloadNotReady',
+      message: `Service ${name} does not list a ready pod of ${nameOf(workload)} yet; the card is fetched as soon as it does`,
+    },
+  };
+}
+
+/** Ports of a slice bear the names of the Service's ports; each slice has numbers of its own. */
+function targetsOf(slice: EndpointSlice, port: Port): readonly { readonly address: string; readonly port: number }[] {
+  const number = slice.ports?.find(({ name }) => (name ?? '') === (port.name ?? ''))?.port;
+  if (number === undefined || slice.addressType === 'FQDN') return [];
+  return (slice.endpoints ?? [])
+    .filter(({ conditions }) => conditions?.ready !== false)
+    .flatMap(({ addresses }) => addresses.map((address) => ({ address, port: number })));
+}
+
+function viaPod(facts: EndpointFacts, best?: Candidate): Route {
+  const number = best?.offer.kind === 'pods' ? best.offer.number : undefined;
+  const through = best === undefined ? 'container' : `headless Service ${best.name},`;
+  return {
+    to: ({ pod, addresses: [address = ''] }) => {
+      const port = number === undefined ? declaredPortOf(pod) : { number };
+      if (port === undefined) return undefined;
+      const host = best ? serviceHost(best.service, port.number) : hostAndPort({ address, port: port.number });
+      return { address, port: port.number, host, via: `${through} port ${portText(port)}` };
+    },
+    otherwise: { reason: 'ServiceNotFound', message: noPortMessage(facts) },
+  };
+}
+
+function serviceHost({ metadata }: Service, port: number): string {
+  return `${metadata.name}.${metadata.namespace}.svc:${port}`;
+}
+
+function nameOf({ row, name }: Workload): string {
+  return `${row.kind} ${name}`;
+}
+
+function notReady({ workload, pods }: EndpointFacts): string {
+  const what = pods.length === 0 ? 'has no running pod' : 'has no pod that is ready';
+  return `${nameOf(workload)} ${what}; its card is fetched as soon as one is`;
+}
+
+function unselected({ workload }: EndpointFacts, { name }: Candidate): EndpointResult {
+  const message = `Service ${name} selects no pod of ${nameOf(workload)} that is ready; the card is fetched as soon as it does`;
+  return { reason: 'WorkloadNotReady', message };
+}
+
+function noPortMessage({ workload, services }: EndpointFacts): string {
+  const [first] = services;
+  const through =
+    first === undefined
+      ? `no Service of namespace ${workload.namespace} selects its pods`
+      : `of the Services that select its pods none has a port for it (${services.slice(0, 3).map(described).join('; ')})`;
+  return `Nothing says where ${nameOf(workload)} serves its card: ${through}, and the containers of its ready pods declare no port for it. Name a port a2a, or set annotation ${annotations.port} on the Service`;
+}
+
+function described({ metadata, spec }: Service): string {
+  if (spec?.type === 'ExternalName') return `${metadata.name} is an ExternalName, which is not followed`;
+  const ports = (spec?.ports ?? []).map(({ name, port }) => portText({ name, number: port }));
+  return `${metadata.name}: ${ports.length === 0 ? 'no ports' : ports.slice(0, 8).join(', ')}`;
+}

@@ -1,0 +1,71 @@
+/** The Kubernetes events for changes of an AgentCard's status. */
+
+import type { AgentCardStatus } from '../../api/agent-card.ts';
+import { type Condition, fetchReasons } from '../../api/conditions.ts';
+import type { KubeEvent } from '../../engine/types.ts';
+
+interface Row {
+  readonly type: string;
+  /** Undefined: every reason that no row before names. */
+  readonly reasons?: readonly string[];
+  /** Undefined: no event. */
+  readonly event?: KubeEvent['type'];
+  /** The event's reason; default: the condition's. */
+  readonly reason?: string;
+  readonly action: string;
+  /** No event when the condition first appears with this reason, which is normal at the start. */
+  readonly onlyLater?: boolean;
+}
+
+/** The first row that names type and reason counts. */
+const rows: readonly Row[] = [
+  { type: 'Synced', reasons: ['CardSynced'], event: 'Normal', action: 'FetchCard' },
+  { type: 'Synced', reasons: ['Fetching'], action: 'FetchCard' },
+  { type: 'Synced', reasons: fetchReasons, event: 'Warning', action: 'FetchCard' },
+  { type: 'Synced', reasons: ['WorkloadNotReady'], event: 'Warning', action: 'FindAgent', onlyLater: true },
+  { type: 'Synced', event: 'Warning', action: 'FindAgent' },
+  { type: 'Verified', reasons: ['SignatureVerified'], event: 'Normal', action: 'VerifySignature' },
+  { type: 'Verified', reasons: ['NotFetched'], action: 'VerifySignature' },
+  { type: 'Verified', reasons: ['NotBound'], event: 'Warning', reason: 'BindingFailed', action: 'EvaluateBinding' },
+  { type: 'Verified', event: 'Warning', action: 'VerifySignature' },
+  { type: 'Bound', reasons: ['Bound'], event: 'Normal', action: 'EvaluateBinding', onlyLater: true },
+  { type: 'Bound', reasons: ['NoIdentity'], action: 'EvaluateBinding' },
+  { type: 'Bound', event: 'Warning', reason: 'BindingFailed', action: 'EvaluateBinding' },
+  { type: 'Reachable', event: 'Warning', action: 'CheckUrl' },
+];
+
+export function conditionEvents(before: AgentCardStatus | undefined, after: AgentCardStatus): readonly KubeEvent[] {
+  const old = new Map((before?.conditions ?? []).map((condition) => [condition.type, condition]));
+  const now = after.conditions ?? [];
+  const isBindingReported = now.some(
+    ({ type, status, reason }) => type === 'Bound' && status === 'False' && reason !== 'NoIdentity',
+  );
+  const events = now.flatMap((condition) => {
+    // The condition Bound says the same, and more exactly.
+    if (condition.reason === 'NotBound' && isBindingReported) return [];
+    return eventsOf(condition, old.get(condition.type));
+  });
+  return [...changed(before, after), ...events];
+}
+
+function eventsOf(condition: Condition, old: Condition | undefined): readonly KubeEvent[] {
+  const row = rows.find(
+    ({ type, reasons }) => type === condition.type && (reasons?.includes(condition.reason) ?? true),
+  );
+  if (row?.event === undefined || !isChanged(row, old, condition)) return [];
+  const { event: type, action, reason = condition.reason } = row;
+  return [{ type, reason, action, note: condition.message }];
+}
+
+function isChanged(row: Row, old: Condition | undefined, now: Condition): boolean {
+  if (old === undefined) return row.onlyLater !== true;
+  return old.reason !== now.reason;
+}
+
+function changed(before: AgentCardStatus | undefined, after: AgentCardStatus): readonly KubeEvent[] {
+  const { cardHash: old } = before ?? {};
+  const { cardHash: now } = after;
+  if (old === undefined || now === undefined || old === now) return [];
+  const note = `The agent serves another card than before: SHA-256 ${now}.`;
+  return [{ type: 'Normal', reason: 'CardChanged', action: 'FetchCard', note }];
+}

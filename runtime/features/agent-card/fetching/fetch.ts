@@ -1,0 +1,120 @@
+/** Fetches a card from a possibly hostile agent, within limits on time, size and redirects. */
+
+import type { IncomingMessage } from 'node:http';
+import { annotations } from '../../../api/names.ts';
+import { type FetchFailure, failed, forbiddenAddress, networkFailure, timedOut } from '../../../polling/failure.ts';
+import { ask, isForbidden, withinMs } from '../../../polling/fetch.ts';
+import { maxPieces, readBody } from '../../../polling/response-body.ts';
+import type { FetchOnce, FetchResult, KnownEtag, PodEndpoint } from '../../../polling/types.ts';
+import { cardLimits, readCard } from '../../../signature/document.ts';
+import { type CardRequest, type NextStep, nextStepOf, wellKnownPaths } from './response.ts';
+
+export interface FetcherOptions {
+  /** Covers all paths and redirects. Default 10,000. */
+  readonly timeoutMs?: number;
+  /** For tests: overrides where to connect, and disables the check for forbidden addresses. */
+  readonly reach?: (endpoint: PodEndpoint) => { readonly address: string; readonly port: number };
+}
+
+const maxRedirects = 3;
+/** Of a body, after decompression. */
+const maxBytes = cardLimits.bytes;
+
+/** The state of one fetch. `isVersioned` turns false after a 400. */
+interface FetchContext {
+  readonly endpoint: PodEndpoint;
+  readonly known: KnownEtag | undefined;
+  readonly target: { readonly address: string; readonly port: number };
+  readonly signal: AbortSignal;
+  isVersioned: boolean;
+}
+
+type Found = FetchResult | ({ readonly kind: 'absent' } & FetchFailure);
+type Absence = FetchFailure & { readonly path: string };
+type Retry = Extract<NextStep, { kind: 'plain' } | { kind: 'follow' }>;
+
+/** Tries the endpoint's path, or each well-known path in order. Refuses loopback, link-local (cloud metadata) and multicast addresses. */
+export function createFetcher(options: FetcherOptions = {}): FetchOnce {
+  const { timeoutMs = 10_000, reach } = options;
+  return async (endpoint, known, signal) => {
+    if (reach === undefined && isForbidden(endpoint.address)) return failed(endpoint, '', forbiddenAddress);
+    const target = reach?.(endpoint) ?? endpoint;
+    return withinMs(timeoutMs, signal, (ending) =>
+      eachPath({ endpoint, known, target, signal: ending, isVersioned: true }, timedOut(timeoutMs)),
+    );
+  };
+}
+
+async function eachPath(context: FetchContext, late: FetchFailure): Promise<FetchResult> {
+  const absences: Absence[] = [];
+  for (const path of context.endpoint.path === undefined ? wellKnownPaths : [context.endpoint.path]) {
+    const found = await onePath(context, path).catch((error: unknown) =>
+      failed(context.endpoint, path, context.signal.aborted ? late : networkFailure(error)),
+    );
+    if (found.kind !== 'absent') return found;
+    absences.push({ path, ...found });
+  }
+  // A body at either path was probably meant as the card, so its error takes precedence.
+  const hasBody = absences.some(({ reason }) => reason === 'NotJSON');
+  const advice = hasBody ? '' : `; if it is elsewhere, set annotation ${annotations.cardPath} on the pod template`;
+  return failed(context.endpoint, '', {
+    reason: hasBody ? 'NotJSON' : 'HTTPStatus',
+    cause: `serves no card: ${absences.map(({ path, cause }) => `${path.split('?', 1)[0]} ${cause}`).join(', ')}${advice}`,
+  });
+}
+
+/** One path with its redirects, each on a connection of its own. */
+async function onePath(context: FetchContext, path: string): Promise<Found> {
+  let at: string = path;
+  for (let hops = 0; hops <= maxRedirects; ) {
+    const isConditional = at === path && context.known?.path === path;
+    const asked = { endpoint: context.endpoint, path: at, isVersioned: context.isVersioned, isConditional };
+    const outcome = await exchange(context, asked, path);
+    if (outcome.kind === 'plain') context.isVersioned = false;
+    else if (outcome.kind !== 'follow') return outcome;
+    else {
+      at = outcome.path;
+      hops += 1;
+    }
+  }
+  return failed(context.endpoint, path, { reason: 'Redirected', cause: `redirects more than ${maxRedirects} times` });
+}
+
+function exchange(context: FetchContext, asked: CardRequest, path: string): Promise<Found | Retry> {
+  const { endpoint, known, target, signal } = context;
+  const headers = {
+    host: endpoint.host,
+    accept: 'application/json, application/a2a+json',
+    ...(asked.isVersioned ? { 'a2a-version': '1.0' } : {}),
+    ...(asked.isConditional ? { 'if-none-match': known?.etag } : {}),
+  };
+  return ask({ target, path: asked.path, headers, signal }, async (answer) => {
+    const step = nextStepOf(asked, answer.statusCode ?? 0, answer.headers.location);
+    if (step.kind === 'read') return await readDocument(asked, answer, path);
+    return step.kind === 'failed' ? failed(endpoint, asked.path, step) : step;
+  });
+}
+
+/** `path` is the first path, before any redirect. */
+async function readDocument(asked: CardRequest, answer: IncomingMessage, path: string): Promise<Found> {
+  const { endpoint } = asked;
+  const failure = (reason: FetchFailure['reason'], cause: string) => failed(endpoint, asked.path, { reason, cause });
+  const body = await readBody(answer, maxBytes);
+  if (body.kind === 'too-large') return failure('TooLarge', `sends more than ${maxBytes} bytes`);
+  if (body.kind === 'shredded') return failure('TooLarge', `sends its body in more than ${maxPieces} pieces`);
+  if (body.kind === 'unknown-encoding')
+    return failure('NotJSON', `sends a body compressed as ${body.encoding}, which is not understood`);
+  const reading = readCard(body.bytes);
+  if ('card' in reading) {
+    const etag = asked.path === path ? usableEtag(answer.headers.etag) : undefined;
+    return { kind: 'document', body: body.bytes, path, ...(etag === undefined ? {} : { etag }) };
+  }
+  if (reading.refused === 'not-json')
+    return { kind: 'absent', reason: 'NotJSON', cause: `sends no JSON: ${reading.detail}` };
+  return failure('NotACard', `sends no card: ${reading.detail}`);
+}
+
+/** RFC 9110 8.8.3, without bytes beyond ASCII, which could not be sent back. */
+function usableEtag(etag: string | undefined): string | undefined {
+  return etag !== undefined && /^(W\/)?"[\x21\x23-\x7e]{0,512}"$/.test(etag) ? etag : undefined;
+}

@@ -1,0 +1,51 @@
+/** Decides the next step of a fetch from a response's status and headers. */
+
+import { annotations } from '../../../api/names.ts';
+import { plainText } from '../../../encoding/plain-text.ts';
+import { type FetchFailure, hostAndPort } from '../../../polling/failure.ts';
+import type { PodEndpoint } from '../../../polling/types.ts';
+
+/** The second is a fallback: A2A up to 0.2 serves only that path. */
+export const wellKnownPaths = ['/.well-known/agent-card.json', '/.well-known/agent.json'] as const;
+
+export type NextStep =
+  | { readonly kind: 'read' }
+  | { readonly kind: 'unchanged' }
+  /** Once more without the header `A2A-Version`. */
+  | { readonly kind: 'plain' }
+  | { readonly kind: 'follow'; readonly path: string }
+  /** No card at this path, maybe at the other. */
+  | ({ readonly kind: 'absent' } & FetchFailure)
+  | ({ readonly kind: 'failed' } & FetchFailure);
+
+export interface CardRequest {
+  readonly endpoint: PodEndpoint;
+  /** With query. */
+  readonly path: string;
+  readonly isVersioned: boolean;
+  readonly isConditional: boolean;
+}
+
+const absentStatuses: ReadonlySet<number> = new Set([404, 405, 410, 501]);
+const redirectStatuses: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
+
+export function nextStepOf(asked: CardRequest, status: number, location: string | undefined): NextStep {
+  if (status === 200) return { kind: 'read' };
+  if (status === 304 && asked.isConditional) return { kind: 'unchanged' };
+  if (status === 400 && asked.isVersioned) return { kind: 'plain' };
+  if (redirectStatuses.has(status) && location !== undefined) return followed(asked, location);
+  const advice = asked.endpoint.path !== undefined && (status === 401 || status === 403) ? closedPath : '';
+  const cause = `answered ${status}${advice}`;
+  return { kind: absentStatuses.has(status) ? 'absent' : 'failed', reason: 'HTTPStatus', cause };
+}
+
+const closedPath = `; the sidecar opens the path only if annotation ${annotations.cardPath} is on the pod template, or identity.bypassPaths has it`;
+
+/** Follows same-origin redirects only, so that an agent cannot point the operator at another host. */
+function followed({ endpoint, path }: CardRequest, location: string): NextStep {
+  const to = URL.parse(location, `http://${endpoint.host}${path}`);
+  const here = [endpoint.host, hostAndPort(endpoint)].map((host) => URL.parse(`http://${host}`)?.origin);
+  if (to !== null && here.includes(to.origin)) return { kind: 'follow', path: `${to.pathname}${to.search}` };
+  const place = plainText(to?.origin ?? location, 100);
+  return { kind: 'failed', reason: 'Redirected', cause: `redirects to ${place}, which is not followed` };
+}

@@ -1,0 +1,198 @@
+/** Gathers everything a decision needs into one value, from the cache and from the poller. */
+
+import type { AgentCard } from '../../api/agent-card.ts';
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { kinds } from '../../api/kinds.ts';
+import type { ConfigMap } from '../../api/kubernetes.ts';
+import { isSameTarget, type TargetRef } from '../../api/target-ref.ts';
+import type { ObserveContext, Reader, Watch } from '../../engine/types.ts';
+import { cardsOf, firstCard, targetOf } from '../../workload/cards/agent-cards.ts';
+import { findTarget, lookUpTarget, type Target } from '../../workload/find.ts';
+import { firstRuntime } from '../../workload/precedence.ts';
+import { closedBecause } from '../../workload/quarantine.ts';
+import { servicesOf, slicesOf } from '../../workload/services.ts';
+import { agentRuntimes, targetIndex } from '../../workload/watches.ts';
+import type { Workload } from '../../workload/workload.ts';
+import type { CardStore } from './card-store.ts';
+import { blockingAdvice } from './endpoint/blocking-policies.ts';
+import { findCardEndpoint } from './endpoint/endpoint.ts';
+import { type FetchStatus, type FetchTracker, neverFetched } from './fetching/fetch-status.ts';
+import { type LabelledObject, type LabelledPods, labelledPodsOf, ownPodsOf } from './labelled-pods.ts';
+import type { Facts, Observed, Policy } from './observed.ts';
+import { labelObstacleOf, obstacleOf, protocolsOf } from './obstacles.ts';
+import { previousCondition } from './previous-status.ts';
+import { isStillValid, mayBeStillValid } from './verdict.ts';
+import type { Assessment, VerificationRules } from './verification/assess.ts';
+import { verifyStoredCard } from './verification/assessment-cache.ts';
+import { bindingPolicyOf, expectedIdentity, type InstallBinding } from './verification/identity-binding.ts';
+import type { TrustBundleState } from './verification/trust-bundle-configmap.ts';
+
+export interface Observing {
+  readonly policy: Policy;
+  readonly fetches: FetchTracker;
+  readonly cards: CardStore;
+  /** Where the operator's own pods run. */
+  readonly operatorNamespace: string;
+  readonly installBindingOf: (reader: Reader, namespace: string) => InstallBinding;
+  /** Undefined where signatures are not verified. */
+  readonly bundleOf: ((reader: Reader) => TrustBundleState) | undefined;
+  readonly quarantine: Watch<ConfigMap>;
+  readonly now: () => Date;
+}
+
+export async function observe(card: AgentCard, context: ObserveContext, by: Observing): Promise<Observed> {
+  const { reader } = context;
+  const facts = factsOf(card, reader);
+  const { namespace = '' } = card.metadata;
+  const workload = 'found' in facts.target ? facts.target.found : undefined;
+  const known = {
+    ...facts,
+    policy: by.policy,
+    previousStatus: by.cards.of(card).previous.of(card, by.now()),
+    obstacle: obstacleOf(facts),
+    binding: bindingPolicyOf(card, workload, by.installBindingOf(reader, namespace)),
+    bundle: by.bundleOf?.(reader),
+  };
+  const seen: Seen = { ...known, previousSignature: previousSignatureOf(known, by) };
+  const fetchStatus = fetchStatusOf(seen, by);
+  const isOthers = seen.winner !== undefined && card.metadata.deletionTimestamp === undefined;
+  return {
+    ...seen,
+    fetchStatus,
+    quarantine: closedBecause(reader, by.quarantine, { namespace, runtime: facts.runtime, workload: targetOf(card) }),
+    blockingAdvice: fetchStatus.failure?.reason === 'Timeout' ? await blockingAdviceOf(seen, context, by) : undefined,
+    assessment: assessmentOf(seen, fetchStatus, by),
+    ...(workload === undefined || isOthers ? noPods : labelledPodsOf(reader, workload)),
+    ofPreviousTarget: previousTargetLabels(card, reader),
+  };
+}
+
+/** Read live, since few cards need it. A failed read only costs the advice. */
+async function blockingAdviceOf(seen: Seen, { live }: ObserveContext, by: Observing): Promise<string | undefined> {
+  const { target, endpointResult } = seen;
+  if (!('found' in target)) return undefined;
+  if (endpointResult === undefined || !('found' in endpointResult)) return undefined;
+  const { namespace, templateLabels: labels } = target.found;
+  const [{ port }] = endpointResult.found;
+  const policies = await live.list(kinds.networkPolicy, { namespace }).catch(() => undefined);
+  return policies && blockingAdvice(policies, { namespace, labels, port, operatorNamespace: by.operatorNamespace });
+}
+
+const noPods: LabelledPods = { labelTargets: [], strays: [] };
+
+/** What is known before the agent is asked. */
+type Seen = Facts &
+  Pick<Observed, 'policy' | 'previousStatus' | 'previousSignature' | 'obstacle' | 'binding' | 'bundle'>;
+
+function factsOf(card: AgentCard, reader: Reader): Facts {
+  const { namespace = '', deletionTimestamp } = card.metadata;
+  const ref = targetOf(card);
+  // An unreadable workload cannot be unlabelled, so a deletion waits and the reason is logged.
+  const find = deletionTimestamp === undefined ? lookUpTarget : findTarget;
+  const target: Target =
+    ref === undefined ? { unsupported: 'spec.targetRef is missing' } : find(reader, namespace, ref);
+  const first = ref === undefined ? undefined : firstCard(cardsOf(reader, namespace, ref));
+  const workload = 'found' in target ? target.found : undefined;
+  const other = first?.metadata.uid === card.metadata.uid ? undefined : first;
+  return {
+    card,
+    target,
+    winner: other,
+    runtime: ref === undefined ? undefined : runtimeOf(reader, namespace, ref),
+    protocols: workload === undefined ? [] : protocolsOf(workload),
+    ...(workload === undefined || other !== undefined ? noEndpoints : endpointsOf(reader, workload)),
+  };
+}
+
+/** A failed read only costs the advice. */
+function runtimeOf(reader: Reader, namespace: string, ref: TargetRef): AgentRuntime | undefined {
+  try {
+    return firstRuntime(reader.list(agentRuntimes, { namespace, index: { name: 'target', value: targetIndex(ref) } }));
+  } catch {
+    return undefined;
+  }
+}
+
+const noEndpoints = { endpointResult: undefined };
+
+function endpointsOf(reader: Reader, workload: Workload): Pick<Facts, 'endpointResult' | 'services'> {
+  if (labelObstacleOf(workload) !== undefined) return noEndpoints;
+  const pods = ownPodsOf(reader, workload);
+  const services = servicesOf(reader, workload, pods);
+  const endpointResult = findCardEndpoint({ workload, services, slicesOf: (each) => slicesOf(reader, each), pods });
+  return { endpointResult, services };
+}
+
+/** Starts or continues polling. A final obstacle discards the fetch state; an unreachable agent keeps it. */
+function fetchStatusOf(seen: Seen, { fetches, now }: Observing): FetchStatus {
+  const { card, obstacle, target, endpointResult } = seen;
+  const { uid = '', deletionTimestamp } = card.metadata;
+  if (deletionTimestamp !== undefined || obstacle?.isFinal === true) {
+    fetches.forget(uid);
+    return neverFetched;
+  }
+  const isFirst = !fetches.has(card);
+  return fetches.with(card, {
+    workload: 'found' in target ? target.found.uid : undefined,
+    endpoints: endpointResult !== undefined && 'found' in endpointResult ? endpointResult.found : undefined,
+    isNew: !isFirst || !isUpToDate(seen, now()),
+    silentSince: isFirst ? silentSince(seen, now()) : undefined,
+  });
+}
+
+/** Restarts must not extend a verdict. Any answer since Synced became False would have changed the condition. */
+function silentSince(seen: Seen, now: Date): Date | undefined {
+  const synced = previousCondition(seen.previousStatus, 'Synced');
+  if (synced?.status !== 'False' || !isStillValid(seen, now)) return undefined;
+  // A time in the future is forged, and would postpone the deadline.
+  return new Date(Math.min(now.getTime(), Date.parse(synced.lastTransitionTime)));
+}
+
+/** The previous status is up to date, so the first fetch is not urgent. */
+function isUpToDate(seen: Seen, now: Date): boolean {
+  const { card, previousStatus } = seen;
+  const isSynced = previousCondition(previousStatus, 'Synced')?.status === 'True';
+  if (!isSynced || previousStatus.observedGeneration !== card.metadata.generation) return false;
+  return !seen.policy.isRequired || isStillValid(seen, now);
+}
+
+function assessmentOf(seen: Seen, fetchStatus: FetchStatus, by: Observing): Assessment | undefined {
+  const { served } = by.cards.of(seen.card);
+  if (fetchStatus === neverFetched) served.clear();
+  if (fetchStatus.received === undefined) return undefined;
+  const request = { received: fetchStatus.received, rules: rulesOf(seen), now: by.now() };
+  const { assessment, needsBody } = served.of(request);
+  if (needsBody) by.fetches.askAgain(seen.card);
+  return assessment;
+}
+
+/** Verifies the stored card only when the result can affect the verdict. */
+function previousSignatureOf(known: Omit<Seen, 'previousSignature'>, by: Observing): Observed['previousSignature'] {
+  const { card, previousStatus } = known;
+  const { stored } = by.cards.of(card);
+  const rules = rulesOf(known);
+  if (rules !== undefined && !by.fetches.hasAnswered(card) && mayBeStillValid(known)) {
+    return verifyStoredCard(stored, previousStatus, { rules, now: by.now() });
+  }
+  stored.clear();
+  return undefined;
+}
+
+/** Without a bundle or a trust domain nothing can be verified; the card is read all the same. */
+function rulesOf({ policy, bundle, binding }: Omit<Seen, 'previousSignature'>): VerificationRules | undefined {
+  if (!policy.isRequired || bundle?.kind !== 'usable') return undefined;
+  return { bundle: bundle.bundle, ...expectedIdentity(binding), profiles: policy.profiles };
+}
+
+/** The labelled objects of the target in the status, when the spec now names another and no other card has taken it. */
+function previousTargetLabels(card: AgentCard, reader: Reader): readonly LabelledObject[] {
+  const { namespace = '' } = card.metadata;
+  const remembered = card.status?.targetRef;
+  const ref = targetOf(card);
+  if (remembered === undefined || (ref !== undefined && isSameTarget(remembered, ref))) return [];
+  if (firstCard(cardsOf(reader, namespace, remembered)) !== undefined) return [];
+  const target = findTarget(reader, namespace, remembered);
+  if (!('found' in target)) return [];
+  const { labelTargets, strays } = labelledPodsOf(reader, target.found);
+  return [...labelTargets, ...strays];
+}

@@ -1,0 +1,101 @@
+/** Handles pods that have the verified label but no AgentCard: orphans of a deleted workload, or forgeries. */
+
+import type { AgentCard } from '../../api/agent-card.ts';
+import { labels } from '../../api/names.ts';
+import type { TargetRef } from '../../api/target-ref.ts';
+import type { Change, KubeObject, ObjectKey, ObjectRef, Plan, Reader, Trigger, Watch } from '../../engine/types.ts';
+import { agentCards, cardsOf, targetOf } from '../../workload/cards/agent-cards.ts';
+import { lookUpTarget } from '../../workload/find.ts';
+import { workloadRows } from '../../workload/kinds.ts';
+import { controllerUid, ownerOf } from '../../workload/owner.ts';
+import { podOwnersOf } from '../../workload/pods.ts';
+import { keyOf, trigger } from '../../workload/trigger.ts';
+import { enrolledPods, enrolledReplicaSets, targetIndex } from '../../workload/watches.ts';
+import { isSetByOperator, labelledPods, verifiedLabelPatch, verifiedPods } from './labelled-pods.ts';
+
+export interface LabelOrigin {
+  readonly pod: ObjectRef;
+  /** A live card targets the pod's workload, and will find this pod when the label must go. */
+  readonly isVouchedFor: boolean;
+  /** The operator set the label. */
+  readonly isOurs: boolean;
+}
+
+export function labelOriginOf(pod: KubeObject, reader: Reader): LabelOrigin {
+  const { namespace = '', name = '', uid } = pod.metadata;
+  const ref: ObjectRef = { kind: verifiedPods.kind, namespace, name, uid };
+  const target = workloadRefOf(pod, reader);
+  const isVouchedFor = target !== undefined && isTarget(target, namespace, reader) && isFound(pod, target, reader);
+  return { pod: ref, isVouchedFor, isOurs: isSetByOperator(pod) };
+}
+
+/** A verdict ends when the deletion of its card begins. */
+function isTarget(target: TargetRef, namespace: string, reader: Reader): boolean {
+  return cardsOf(reader, namespace, target).some(isStaying);
+}
+
+function isStaying({ metadata }: KubeObject): boolean {
+  return metadata.deletionTimestamp === undefined;
+}
+
+/** By the owner chain alone: a name proves nothing. */
+function workloadRefOf(pod: KubeObject, reader: Reader): TargetRef | undefined {
+  const { namespace } = pod.metadata;
+  const owner = ownerOf(pod, (kind, name) => {
+    if (kind === 'ReplicaSet') return reader.get(enrolledReplicaSets, { namespace, name });
+    return jobs === undefined ? undefined : reader.get(jobs, { namespace, name });
+  });
+  if ('none' in owner || owner.kind === undefined) return undefined;
+  return { apiVersion: `${owner.group ?? ''}/v1`, kind: owner.kind, name: owner.name };
+}
+
+const jobs = workloadRows.find(({ kind }) => kind === 'Job')?.watch;
+
+/** A kind that cannot be read now is left alone until it can. */
+function isFound(pod: KubeObject, target: TargetRef, reader: Reader): boolean {
+  const workload = lookUpTarget(reader, pod.metadata.namespace ?? '', target);
+  if ('unreadable' in workload) return true;
+  const [owner = ''] = controllerUid(pod);
+  return 'found' in workload && podOwnersOf(reader, workload.found).includes(owner);
+}
+
+/** Removing the operator's own label is routine. Only a forged label gets an event. */
+export function decideLabel({ pod, isVouchedFor, isOurs }: LabelOrigin): Plan {
+  if (isVouchedFor) return {};
+  if (isOurs) return { patch: [verifiedLabelPatch(pod, null)] };
+  const note = `No AgentCard answers for this pod, so the label ${labels.signatureVerified}, which somebody else has set, was removed. Only the operator sets it, on pods of a workload whose card is verified.`;
+  return {
+    patch: [verifiedLabelPatch(pod, null)],
+    events: [{ type: 'Warning', reason: 'UnvouchedLabelRemoved', action: 'RemoveLabel', note, regarding: pod }],
+  };
+}
+
+/** Changes that can orphan a label: a card, workload or ReplicaSet is deleted, retargeted or gets another owner. */
+export function labelTriggers(): readonly Trigger[] {
+  const owners: readonly Watch[] = [enrolledReplicaSets, ...workloadRows.map((row) => row.watch)];
+  return [trigger(agentCards, ofCard), trigger(enrolledPods, ofPod), ...owners.map((watch) => trigger(watch, ofOwner))];
+}
+
+/** The engine skips a patch that another watch's copy of the pod makes look redundant, so reconcile again when that watch catches up. */
+function ofPod({ old, now }: Change): readonly ObjectKey[] {
+  const value = now?.metadata.labels?.[labels.signatureVerified];
+  if (now === undefined || value === undefined || value === old?.metadata.labels?.[labels.signatureVerified]) return [];
+  return [keyOf(now)];
+}
+
+function ofOwner({ old, now }: Change, reader: Reader): readonly ObjectKey[] {
+  if (old === undefined) return [];
+  const isSame = now !== undefined && controllerUid(old)[0] === controllerUid(now)[0];
+  const { namespace, uid = '' } = old.metadata;
+  return isSame ? [] : reader.list(verifiedPods, { namespace, index: { name: 'owner', value: uid } }).map(keyOf);
+}
+
+function ofCard({ old, now }: Change<AgentCard>, reader: Reader): readonly ObjectKey[] {
+  const ref = old && targetOf(old);
+  if (old === undefined || ref === undefined) return [];
+  const next = now && targetOf(now);
+  const isSame = next !== undefined && targetIndex(next) === targetIndex(ref);
+  if (isSame && now !== undefined && isStaying(old) === isStaying(now)) return [];
+  const target = lookUpTarget(reader, old.metadata.namespace ?? '', ref);
+  return 'found' in target ? labelledPods(reader, target.found).map(keyOf) : [];
+}

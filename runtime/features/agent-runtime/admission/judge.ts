@@ -1,0 +1,203 @@
+/** Enrols a workload as it is created or updated, so that none of its pods starts without sidecars. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { type AgentRuntime, agentTypes } from '../../../api/agent-runtime.ts';
+import { annotations, labels } from '../../../api/names.ts';
+import { mergePatched } from '../../../encoding/merge-patch.ts';
+import type { AdmissionDecision, KubeObject } from '../../../engine/types.ts';
+import {
+  type Enrolment,
+  enrolled,
+  releaseEnrolment,
+  statement,
+  takesManagedBy,
+  withoutTemplateGate,
+} from '../../../workload/enrolment.ts';
+import { hasGatedTemplate } from '../../../workload/scheduling-gate.ts';
+import { strayNote } from '../../../workload/stray.ts';
+import { type Workload, workloadOf } from '../../../workload/workload.ts';
+import { wayAround } from './quarantine.ts';
+
+/** The reasons of a decision, a bounded set because they are metric labels. */
+export type Reason =
+  | 'Enrolled'
+  | 'NotEnrolled'
+  | 'AlreadyInjected'
+  | 'NoAgentRuntime'
+  | 'LabelledByHand'
+  | 'FinalizerSet'
+  | 'NotWatched'
+  | 'Quarantined'
+  | 'NotAWorkload';
+
+export interface WorkloadRequest {
+  /** The object in the request. */
+  readonly workload: Workload;
+  /** The stored object; undefined on CREATE. */
+  readonly before: Workload | undefined;
+  readonly enrolledBy: EnrolledBy | undefined;
+  /** Why the workload is closed, if it is. */
+  readonly quarantine?: string | undefined;
+}
+
+/** The AgentRuntime that names the workload. */
+export interface EnrolledBy {
+  readonly runtime: AgentRuntime;
+  /** The hash of the current configuration. */
+  readonly configHash: string;
+  /** Why new pods of the workload are certain to be refused. */
+  readonly refusal: string | undefined;
+}
+
+/** Denies only for a quarantine. The `agent-label-protection` policy runs afterwards and refuses any false label that is left here. */
+export function judge(request: WorkloadRequest): AdmissionDecision {
+  const { workload, before, enrolledBy, quarantine } = request;
+  if (quarantine === undefined) return judgeEnrolment(request);
+  const closed = `${workload.ref.kind} ${workload.name} is in quarantine`;
+  const why = wayAround(workload, before, enrolledBy !== undefined);
+  if (why !== undefined) {
+    const note = `${closed}, and ${why}. Wait until rossoctl release opens it. The reason of the quarantine: ${quarantine}`;
+    return { kind: 'deny', reason: 'Quarantined', note };
+  }
+  const isKept = enrolledBy === undefined && before !== undefined;
+  return isKept ? unchanged('Quarantined', `${closed} and stays enrolled`) : judgeEnrolment(request);
+}
+
+function judgeEnrolment({ workload: given, before: stored, enrolledBy }: WorkloadRequest): AdmissionDecision {
+  const workload = stored === undefined ? asNew(given) : withStoredRecord(withStoredGate(given, stored), stored);
+  const before = stored !== undefined && hasHash(stored) ? stored : undefined;
+  if (before === undefined && stored !== undefined && !hasHash(workload)) {
+    return unchanged('NotEnrolled', 'the workload is there already: the controller enrols it');
+  }
+  if (before === undefined && isPrinted(workload)) {
+    return unchanged('AlreadyInjected', 'the template is what rossoctl inject has printed');
+  }
+  return enrolledBy === undefined
+    ? (awaiting(workload, before) ?? released(workload, before))
+    : retained(workload, before, enrolledBy);
+}
+
+function retained(workload: Workload, before: Workload | undefined, by: EnrolledBy): AdmissionDecision {
+  const wanted = wantedOf(workload, before, by);
+  const note = `AgentRuntime ${by.runtime.metadata.name ?? ''} says ${wanted.type}`;
+  if (isByHand(workload, before, wanted.type)) {
+    return { ...unchanged('LabelledByHand', note), warnings: [`${note}: leave the label ${labels.type} out`] };
+  }
+  const corrected = typesOn(workload).find((type) => type !== wanted.type);
+  return {
+    kind: 'mutate',
+    reason: 'Enrolled',
+    note,
+    object: mergePatched(withStoredVerifiedLabel(workload, before), statement(workload.row, wanted)),
+    warnings: [
+      ...(corrected === undefined ? [] : [`the label ${labels.type} is ${wanted.type}, not ${corrected}: ${note}`]),
+      ...(before === undefined && by.refusal !== undefined ? [by.refusal] : []),
+    ],
+  };
+}
+
+/** A Job's template becomes immutable only after the Job is created. */
+function asNew(workload: Workload): Workload {
+  return { ...workload, row: { ...workload.row, canLabelTemplate: () => true } };
+}
+
+/** A Job that was started from a template without the scheduling gate cannot take one, and the update would be refused. */
+function withStoredGate(workload: Workload, stored: Workload): Workload {
+  const isFixed = !stored.row.canLabelTemplate(stored.object) && !hasGatedTemplate(stored);
+  return isFixed ? workloadOf(workload.row, withoutTemplateGate(workload)) : workload;
+}
+
+/** Only the operator removes the record of a quarantine. `kubectl replace` would drop it. */
+function withStoredRecord(workload: Workload, stored: Workload): Workload {
+  const record = stored.object.metadata.annotations?.[annotations.quarantine];
+  if (record === undefined) return workload;
+  const metadata = { annotations: { [annotations.quarantine]: record } };
+  return workloadOf(workload.row, mergePatched(workload.object, { metadata }));
+}
+
+const noRuntimeNote = 'no AgentRuntime names the workload';
+
+export function unchanged(reason: Reason, note: string): AdmissionDecision {
+  return { kind: 'allow', reason, note };
+}
+
+/** Only the operator writes the hash, so exports and backups of enrolled workloads have it and hand-written manifests do not. */
+function hasHash(workload: Workload): boolean {
+  return enrolled(workload).configHash !== undefined;
+}
+
+function isPrinted(workload: Workload): boolean {
+  return hasHash(workload) && annotations.injected in workload.templateAnnotations;
+}
+
+function typesOn({ labels: own, templateLabels }: Workload): readonly string[] {
+  return [own[labels.type], templateLabels[labels.type]].filter((type) => type !== undefined);
+}
+
+/**
+ * An enrolled workload keeps its type and hash, because the controller decides when pods restart. If the update replaces the pods
+ * anyway, it gets the current hash, which saves a second restart.
+ */
+function wantedOf(workload: Workload, before: Workload | undefined, { runtime, configHash }: EnrolledBy): Enrolment {
+  const { type } = runtime.spec;
+  const managedBy = takesManagedBy(workload);
+  const was = before === undefined ? undefined : enrolled(before);
+  const storedType = agentTypes.find((each) => each === was?.type);
+  if (before === undefined || storedType === undefined || was?.configHash === undefined) {
+    return { type, configHash, managedBy };
+  }
+  const retained = { type: storedType, configHash: was.configHash, managedBy };
+  const object = mergePatched(workload.object, statement(workload.row, retained));
+  const isRestart = !isDeepStrictEqual(workload.row.template(object), before.row.template(before.object));
+  return isRestart && storedType === type ? { ...retained, configHash } : retained;
+}
+
+/** A type label that disagrees and does not come from an export was written by hand. */
+function isByHand(workload: Workload, before: Workload | undefined, type: string): boolean {
+  if (before === undefined) return !hasHash(workload) && typesOn(workload).some((each) => each !== type);
+  const own = workload.labels[labels.type];
+  return own !== undefined && own !== type && own !== before.labels[labels.type];
+}
+
+/** An export also contains the verified label. Only the operator may set it, so the stored value is restored. */
+function withStoredVerifiedLabel(workload: Workload, before: Workload | undefined): KubeObject {
+  const label = labels.signatureVerified;
+  if (!hasHash(workload) || workload.labels[label] === undefined) return workload.object;
+  return mergePatched(workload.object, { metadata: { labels: { [label]: before?.labels[label] ?? null } } });
+}
+
+/**
+ * Without an AgentRuntime, an export keeps its enrolment, and so does a workload that is replaced by its plain manifest. Undefined if
+ * there is no whole enrolment to keep, which is how a person ends one: by removing the workload's own type label.
+ */
+function awaiting(workload: Workload, before: Workload | undefined): AdmissionDecision | undefined {
+  const source = hasHash(workload) ? workload : before;
+  if (source === undefined) return undefined;
+  const { type: label, configHash, complete } = enrolled(source);
+  const type = agentTypes.find((each) => each === label);
+  if (!complete || type === undefined || configHash === undefined) return undefined;
+  const kept = statement(workload.row, { type, configHash, managedBy: false });
+  return {
+    kind: 'mutate',
+    reason: 'NoAgentRuntime',
+    note: noRuntimeNote,
+    object: mergePatched(withStoredVerifiedLabel(workload, before), kept),
+    warnings: [strayNote(workload.namespace, workload.ref)],
+  };
+}
+
+function released(workload: Workload, before: Workload | undefined): AdmissionDecision {
+  const patch = hasHash(workload) ? releaseEnrolment(workload) : undefined;
+  if (patch === undefined) return unchanged('NoAgentRuntime', noRuntimeNote);
+  const { kind, name } = workload.ref;
+  const meanwhile = hasGatedTemplate(workload) ? 'its new pods do not start' : 'its pods start without sidecars';
+  return {
+    kind: 'mutate',
+    reason: 'NoAgentRuntime',
+    note: noRuntimeNote,
+    object: mergePatched(withStoredVerifiedLabel(workload, before), patch.body),
+    warnings: [
+      `no AgentRuntime names ${kind} ${name}, so it is not enrolled and ${meanwhile}; it is enrolled as soon as there is one`,
+    ],
+  };
+}

@@ -1,0 +1,105 @@
+/** The severity of each AgentRuntime condition, and the `Healthy` condition that summarizes them. */
+
+import type { DesiredCondition } from '../../../api/conditions.ts';
+
+/**
+ * Most severe first. `error`: calls fail or are not checked as configured. `waiting`: the agent has not been seen working yet.
+ * `warning`: it serves but lacks something. `note`: possibly intended, but worth knowing.
+ */
+export const severities = ['error', 'waiting', 'warning', 'note'] as const;
+export type Severity = (typeof severities)[number];
+
+/** Reasons whose severity does not follow from the condition's status. */
+const byReason: Readonly<Record<string, Severity | 'none'>> = {
+  Closed: 'error',
+  TargetNotFound: 'waiting',
+  RolloutPending: 'waiting',
+  ClientAwaited: 'waiting',
+  ClientPending: 'waiting',
+  ProviderUnavailable: 'waiting',
+  Waiting: 'waiting',
+  Propagating: 'waiting',
+  Disconnected: 'warning',
+  SpiffeUnavailable: 'warning',
+  IdentityMissing: 'warning',
+  OAuthClientMissing: 'warning',
+  SkillsInvalid: 'warning',
+  ConfigWarning: 'warning',
+  OpenedByOthers: 'warning',
+  PolicyHindered: 'warning',
+  OtherPortClosed: 'warning',
+  InjectionOff: 'warning',
+  ProxyOff: 'warning',
+  OlderCapture: 'warning',
+  LabelsMissing: 'warning',
+  SharedIdentity: 'warning',
+  IssuerDiffers: 'warning',
+  SecretTaken: 'warning',
+  ClientConflict: 'warning',
+  NoService: 'note',
+  ExplicitProxy: 'note',
+  PortsUnknown: 'note',
+  SpiffeDisabled: 'none',
+  SpiffeNotUsed: 'none',
+  RealmNotServed: 'none',
+  NotManaged: 'none',
+  // Routes are shared by a namespace, so this agent may never use the one at fault. If it does, its refused calls are the trouble.
+  NotGranted: 'none',
+  TokenRefused: 'none',
+  OptedOut: 'none',
+  SidecarMode: 'none',
+  // `Ready` and `PodsInjected` report these when there is something to do.
+  HeldBack: 'none',
+  OlderSidecars: 'none',
+  NewPodsOnly: 'none',
+};
+
+const byStatus = { True: 'none', False: 'error', Unknown: 'waiting' } as const;
+
+/** Undefined if the condition reports no problem. */
+export function severityOf({ type, status, reason }: DesiredCondition): Severity | undefined {
+  // As a reason of `Ready` it means that strict mutual TLS refuses every pod.
+  if (type === 'Ready' && reason === 'SpiffeUnavailable') return 'error';
+  // Every pod is ready, but one has crashed lately.
+  if (status === 'True' && reason === 'CrashLooping') return 'note';
+  // A client that was registered and cannot be checked now.
+  const otherwise = type === 'ClientRegistered' && status === 'Unknown' ? 'warning' : byStatus[status];
+  const severity = byReason[reason] ?? otherwise;
+  return severity === 'none' ? undefined : severity;
+}
+
+/** Breaks ties in severity. `PodsReady` precedes `PodsInjected` because a failing new pod is what keeps outdated pods running. */
+const tieBreakOrder: readonly string[] = [
+  'Quarantined',
+  'Ready',
+  'Protected',
+  'PodsReady',
+  'StrictMutualTLS',
+  'PodsInjected',
+  'ConfigPropagated',
+  'TrafficCaptured',
+  'NetworkOpen',
+  'ClientRegistered',
+  'TokensReady',
+];
+
+const statusBySeverity = { error: 'False', waiting: 'Unknown', warning: 'True', note: 'True' } as const;
+
+/** Takes the reason and message of the most severe condition. */
+export function healthy(conditions: readonly DesiredCondition[], isScaledToZero: boolean): DesiredCondition {
+  const type = 'Healthy';
+  const ordered = [
+    ...tieBreakOrder.flatMap((first) => conditions.filter((each) => each.type === first)),
+    ...conditions,
+  ];
+  for (const severity of severities) {
+    if (severity === 'waiting' && isScaledToZero) {
+      return { type, status: 'Unknown', reason: 'NoPods', message: 'The workload needs no pods at the moment.' };
+    }
+    const found = ordered.find((each) => severityOf(each) === severity);
+    if (found !== undefined)
+      return { type, status: statusBySeverity[severity], reason: found.reason, message: found.message };
+  }
+  const message = 'Its pods are ready, have the current settings, and lack nothing.';
+  return { type, status: 'True', reason: 'Serving', message };
+}

@@ -1,0 +1,183 @@
+/** Messages about refused, missing and outdated pods. They avoid counts and pod names, so that the status does not keep changing. */
+
+import type { Deployment, StatefulSet } from '../../../api/kubernetes.ts';
+import { annotations, proxyInitScc, webhooks } from '../../../api/names.ts';
+import { webhookFailureOf } from '../../../api/webhook-failure.ts';
+import type { PlatformConfig } from '../../../config/schema/platform.ts';
+import { member } from '../../../encoding/json.ts';
+import type { OwnerReference } from '../../../engine/types.ts';
+import type { PodCounts } from '../../../workload/pod-counts.ts';
+import { isRolling } from '../../../workload/rollout.ts';
+import type { Workload } from '../../../workload/workload.ts';
+import { addsPodFirst } from '../dry-run/quota.ts';
+import { type EnrolmentObstacle, error } from '../obstacles.ts';
+
+/** Quotes the API server's refusal, which may come from a webhook. */
+export function refused(
+  workload: Workload,
+  refusal: string,
+  unseen: number,
+  config?: PlatformConfig,
+): EnrolmentObstacle {
+  const { kind, name } = workload.ref;
+  const sentence = /[.!?…]$/.test(refusal) ? refusal : `${refusal}.`;
+  return error(
+    'PodsRefused',
+    `New pods of ${kind} ${name} are refused: ${sentence} ${nextStep(refusal, config)}; Kubernetes goes on trying.${olderRun(unseen)}`,
+  );
+}
+
+const correctIt = 'Correct what it names';
+const setProxySidecar = 'set authBridgeMode: proxy-sidecar on the AgentRuntime';
+const withoutProxyInit = `Container proxy-init needs root, NET_ADMIN and NET_RAW: ${setProxySidecar}, which needs none but captures no traffic`;
+
+type NextStep = readonly [refusal: RegExp, step: string, when?: (config: PlatformConfig) => boolean];
+
+const hasProxyInit = ({ authBridge }: PlatformConfig) => authBridge.mode === 'envoy-sidecar';
+
+/** The first matching row counts. Policies have their own words, so a row that may mistake them says "if". */
+const nextSteps: readonly NextStep[] = [
+  [/failed calling webhook/, 'Make that webhook answer the API server'],
+  [/exceeded quota|^ResourceQuota /, 'Raise the quota, or lower the resources of the pods or their sidecars'],
+  [
+    /failed quota/,
+    'Give the namespace a LimitRange with defaults, or set what is missing under resources in the configuration',
+  ],
+  [
+    /(usage|ratio) per (Container|Pod) is/,
+    "Widen the namespace's LimitRange, or fit the pod and the sidecars' resources in the configuration to it",
+  ],
+  // OpenShift lists what every SCC objects to, so it names NET_ADMIN even where ours is bound and refuses something else.
+  [
+    /(security context constraint|required-scc).*NET_ADMIN/s,
+    `Container proxy-init needs the SCC ${proxyInitScc}: list the namespace in the platform's proxyInitScc.namespaces, or ${setProxySidecar}. If it is listed, correct what else the refusal names`,
+  ],
+  [
+    /autogke-default-linux-capabilities/,
+    `${withoutProxyInit}, or update the cluster with --workload-policies=allow-net-admin`,
+    hasProxyInit,
+  ],
+  [
+    /NET_ADMIN|NET_RAW|capabilit|runAsNonRoot|\broot\b(?![ -]?file)|user[ =]0\b/i,
+    `${withoutProxyInit}, or exempt it from that policy`,
+    hasProxyInit,
+  ],
+  [/host-?path/i, 'Set spiffe.volume: csi in the platform configuration', ({ spiffe }) => spiffe.volume === 'hostPath'],
+  [
+    /\bimages?\b|registr(y|ies)/i,
+    `${correctIt}; if that is an injected image, allow it or set another under images in the platform configuration`,
+  ],
+];
+
+/** What to do about a refusal, without a full stop. Our own webhook's refusals say that themselves. */
+export function nextStep(refusal: string, config: PlatformConfig | undefined): string {
+  if (refusal.includes(`"${webhooks.inject.name}" denied`)) return correctIt;
+  const [, step = correctIt] =
+    nextSteps.find(([words, , when]) => words.test(refusal) && (when === undefined || (config && when(config)))) ?? [];
+  return webhookFailureOf(refusal)?.remedy ?? step;
+}
+
+/** For workload kinds whose status gives no reason. */
+export function stalled(workload: Workload, { lacking }: PodCounts, unseen: number): EnrolmentObstacle {
+  const { namespace, ref } = workload;
+  const { kind, name } = lacking ?? ref;
+  const message = `${kind} ${name} makes no new pod. Its events say why: kubectl describe ${kind.toLowerCase()} ${name} -n ${namespace}.${olderRun(unseen)}`;
+  return { reason: 'RolloutStalled', phase: 'Pending', message };
+}
+
+function olderRun(unseen: number): string {
+  return unseen > 0 ? ' Pods from before its enrolment run on without sidecars.' : '';
+}
+
+/** For pods that predate the enrolment and are not being replaced. */
+export function ofOlderPods({ row, ref: { kind, name } }: Workload): string {
+  const why = row.restartsPods
+    ? 'They stay while spec.paused is true, while updateStrategy waits for a person, and while a new pod does not become ready'
+    : 'They end with their Job';
+  return `Pods of ${kind} ${name} from before its enrolment run without sidecars. ${why}.`;
+}
+
+/** For pods that another controller makes from the workload's template. */
+export function ofBorrowedTemplate({ ref: { kind, name } }: Workload, borrower: OwnerReference): string {
+  return `${borrower.kind} ${borrower.name} runs pods from the template of ${kind} ${name}. They get no sidecars, because a ${borrower.kind} cannot be enrolled: run the agent as the ${kind} alone.`;
+}
+
+/** A pod and the settings in which it differs from a new pod; empty if they are unknown. */
+export interface OutdatedPod {
+  readonly name: string;
+  readonly settings: readonly string[];
+}
+
+const settingsShown = 8;
+
+/** Says why pods must stay for now. `cause` is whole sentences; `see` is a clause that says where to learn more. */
+export function notYet(cause: string, see?: string): string {
+  return `${cause} Do not restart them yet${see === undefined ? '' : `: ${see}`}.`;
+}
+
+/** For pods that were created while the webhook was not called. `hold` is the result of `restartHold`. */
+export function deletionAdvice(workload: Workload, count: number, hold: string | undefined): string {
+  if (hold !== undefined) return hold;
+  const { wanted } = workload.row.pods(workload.object);
+  const isOnly = workload.row.restartsPods && wanted === 1;
+  const pace = workload.row.restartsPods && count > 1 ? ' one at a time' : '';
+  return `${isOnly ? outage('it has only one pod') : ''}Delete them${pace}, so that their successors are injected.`;
+}
+
+/** Names settings instead of pods, so that the message stays the same while pods are replaced. */
+export function outdatedPods(workload: Workload, pods: readonly OutdatedPod[], hold?: string): string {
+  const { kind, name } = workload.ref;
+  return `Pods of ${kind} ${name} are from before a change of ${changed(pods)}. ${replacement(workload, pods, hold)}`;
+}
+
+/** For pods that take other changes while they run. */
+export function newPodsMessage(
+  workload: Workload,
+  pods: readonly OutdatedPod[],
+  isRolling: boolean,
+  hold?: string,
+): string {
+  const step = isRolling ? (hold ?? 'The running ones are being replaced.') : replacement(workload, pods, hold);
+  return `Only new pods take the change of ${changed(pods)}. ${step}`;
+}
+
+function changed(pods: readonly OutdatedPod[]): string {
+  const settings = [...new Set(pods.flatMap((pod) => pod.settings))].sort();
+  const shown = `${settings.slice(0, settingsShown).join(', ')}${settings.length > settingsShown ? ' and more' : ''}`;
+  return settings.length === 0 ? 'the configuration' : shown;
+}
+
+/** How to replace the pods, ending in the command if there is one. */
+function replacement(workload: Workload, pods: readonly OutdatedPod[], hold: string | undefined): string {
+  const { row, ref, namespace, templateAnnotations } = workload;
+  const kind = ref.kind.toLowerCase();
+  if (hold !== undefined && row.restartsPods) return hold;
+  if (templateAnnotations[annotations.injected] !== undefined) {
+    return 'Their template holds the injected containers; print it anew: npx rossoctl inject';
+  }
+  if (ref.kind === 'CronJob') return 'The next run has what is set now.';
+  if (!row.restartsPods) return 'They end with their Job.';
+  const isOnly = row.pods(workload.object).wanted === 1;
+  if (isReplacedByHand(workload)) {
+    const [first, ...more] = pods.map(({ name }) => name).sort();
+    const pace = more.length === 0 ? '' : ' one at a time, each when all others are ready';
+    return `${isOnly ? outage('it has only one pod') : ''}Replace them${pace}: kubectl delete pod -n ${namespace} ${first}`;
+  }
+  return `${rolloutOutage(workload, isOnly)}Restart them: kubectl rollout restart ${kind}/${ref.name} -n ${namespace}`;
+}
+
+function outage(why: string): string {
+  return `Replacing them takes the agent down until a new pod is ready, because ${why}. `;
+}
+
+/** Empty if some pod serves throughout a rollout. */
+function rolloutOutage(workload: Workload, isOnly: boolean): string {
+  if (member(workload.object, 'spec', 'strategy', 'type') === 'Recreate') return outage('its strategy is Recreate');
+  return isOnly && !addsPodFirst(workload) ? outage('its only pod ends before the next one starts') : '';
+}
+
+/** True if `rollout restart` would fail or skip some pods. Deleting a pod replaces it under any strategy. */
+function isReplacedByHand({ object }: Workload): boolean {
+  const { paused = false, updateStrategy } = (object as Deployment & StatefulSet).spec;
+  return paused || !isRolling(updateStrategy) || (updateStrategy?.rollingUpdate?.partition ?? 0) > 0;
+}

@@ -1,0 +1,101 @@
+/** The `Quarantined` condition: which pods have confirmed that they are closed or open again. A command ends the message, to be copied. */
+
+import { conditionOf, type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
+import { quarantineCount } from '../../../api/frozen-messages.ts';
+import { annotations } from '../../../api/names.ts';
+import { streamPort } from '../../../api/sidecar-stream.ts';
+import { enrolled } from '../../../workload/enrolment.ts';
+import { stopCommand } from '../../../workload/stop-command.ts';
+import { injectionOff } from '../injection-off.ts';
+import type { Observed } from '../observed.ts';
+import type { PodState } from '../quarantine/pods.ts';
+import type { PodProgress } from '../quarantine/progress.ts';
+
+const condition = runtimeCondition('Quarantined');
+
+/** Empty for an agent that is open. While the list cannot be read, the stored condition stands. */
+export function quarantined(observed: Observed): readonly DesiredCondition[] {
+  const { quarantine, quarantineProgress: progress, runtime } = observed;
+  if (quarantine?.kind === 'unreadable') return [conditionOf(runtime.status, 'Quarantined') ?? []].flat();
+  if (progress === undefined) return [];
+  const { reason, pods } = progress;
+  return reason === undefined ? opening(observed, pods) : [closing(observed, pods, reason)];
+}
+
+function closing(observed: Observed, all: readonly PodProgress[], reason: string): DesiredCondition {
+  const pods = all.filter(({ state }) => state !== 'starting');
+  const left = pods.filter(({ state }) => state !== 'confirmed');
+  const count = `${quarantineCount(pods.length - left.length, pods.length, reason)}${restored(observed)}`;
+  const gap = gapOf(observed);
+  if (gap !== undefined) return condition('False', 'NotCaptured', `${count} ${gap}${scaleDown(observed)}`);
+  if (left.length === 0) return condition('True', 'Closed', `${count}${excludedPorts(observed)}`);
+  // Pods that only the workload's status counts may be gone already.
+  const uncaptured = left.filter(({ state, name, isLate }) => state === 'uncaptured' && (name !== '' || isLate));
+  if (uncaptured.length > 0) {
+    const which = `The traffic of ${listed(uncaptured)} need not pass a proxy.`;
+    return condition('False', 'NotCaptured', `${count} ${which}${scaleDown(observed)}`);
+  }
+  if (!left.some(({ isLate }) => isLate)) return condition('False', 'Closing', `${count} Waited for: ${listed(left)}.`);
+  const open = having(left, 'unconfirmed', 'ending');
+  const created = having(left, 'created-closed');
+  const sentences = [
+    created.length === 0 ? '' : ` Created closed, but silent: ${listed(created)}. ${reach}`,
+    open.length === 0 ? '' : ` May still be open: ${listed(open)}.${deletion(observed, open)}`,
+  ];
+  return condition('False', 'PodsSilent', `${count}${sentences.join('')}`);
+}
+
+function opening(observed: Observed, pods: readonly PodProgress[]): readonly DesiredCondition[] {
+  const left = pods.filter(({ state }) => state !== 'confirmed');
+  if (left.length === 0) return [];
+  const count = `${pods.length - left.length} of ${pods.length} pods confirmed that they are open.`;
+  const late = left.filter(({ isLate }) => isLate);
+  return [condition('Unknown', 'Opening', `${count} May still be closed: ${listed(left)}.${deletion(observed, late)}`)];
+}
+
+const reach = `Let them reach port ${streamPort} of the operator, and check that images.envoyProxy is of its release.`;
+
+/** Why pods, also future ones, are out of sight. */
+function gapOf(observed: Observed): string | undefined {
+  const { target } = observed;
+  if ('missing' in target) return undefined;
+  if (!('found' in target)) return 'Its pods cannot be seen; condition TargetResolved says why.';
+  if (!enrolled(target.found).complete) return 'The workload is not enrolled; condition Ready says why.';
+  const off = injectionOff(observed, target.found);
+  return off && `Its pods get no sidecars: ${off}.`;
+}
+
+function restored({ quarantine }: Observed): string {
+  const wasLost = quarantine?.kind === 'closed' && quarantine.wasLost === true;
+  return wasLost ? ' The list of closed agents had lost it, and the record on its workload has kept it closed.' : '';
+}
+
+function excludedPorts({ target }: Observed): string {
+  const names = [annotations.inboundPortsExclude, annotations.outboundPortsExclude];
+  const set = names.filter((name) => 'found' in target && target.found.templateAnnotations[name]);
+  return set.length === 0 ? '' : ` The ports in ${set.join(' and ')} stay open.`;
+}
+
+function scaleDown({ target }: Observed): string {
+  if (!('found' in target)) return '';
+  return ` Only this is sure: ${stopCommand(target.found.namespace, target.found.ref)}`;
+}
+
+const mostNames = 10;
+
+const having = (pods: readonly PodProgress[], ...states: readonly PodState[]) =>
+  pods.filter(({ state }) => states.includes(state));
+
+const namesOf = (pods: readonly PodProgress[]) => pods.flatMap(({ name }) => name || []).slice(0, mostNames);
+
+function listed(pods: readonly PodProgress[]): string {
+  const names = namesOf(pods);
+  const more = pods.length - names.length;
+  if (names.length === 0) return `${more} pods from before the enrolment`;
+  return `${names.join(', ')}${more === 0 ? '' : ` and ${more} more`}`;
+}
+
+function deletion({ runtime }: Observed, pods: readonly PodProgress[]): string {
+  const names = namesOf(pods).join(' ');
+  return names && ` To end them now: kubectl -n ${runtime.metadata.namespace} delete pod ${names} --grace-period=1`;
+}

@@ -1,0 +1,55 @@
+/** The `TrafficCaptured` condition: what is not enforced when pod traffic is not redirected to the proxy. */
+
+import { captureChecks } from '../../../api/capture-checks.ts';
+import { type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
+import { containers } from '../../../api/names.ts';
+import { componentsOf } from '../../../config/injection/components.ts';
+import type { Effective } from '../../../config/layers.ts';
+import type { Workload } from '../../../workload/workload.ts';
+import type { Observed } from '../observed.ts';
+import { olderCaptures } from '../older-capture.ts';
+
+/** Undefined if traffic is redirected, or if injection is `off`. */
+export function trafficCaptured(
+  workload: Workload,
+  effective: Effective,
+  off: string | undefined,
+): DesiredCondition | undefined {
+  const pod = { metadata: { labels: workload.templateLabels } };
+  const chosen = componentsOf(pod, effective, true).containers;
+  if (off !== undefined || chosen[containers.proxyInit].inject) return undefined;
+  const proxy = chosen[containers.envoyProxy];
+  if (!proxy.inject) {
+    const message = `Callers are not asked for a token: pods get no proxy, since ${proxy.reason}.`;
+    return { type: 'TrafficCaptured', status: 'False', reason: 'ProxyOff', message };
+  }
+  return {
+    type: 'TrafficCaptured',
+    status: 'False',
+    reason: 'ExplicitProxy',
+    message: explicitProxy(effective.config.proxy.inboundPort),
+  };
+}
+
+const explicitProxy = (port: number) =>
+  `Mode proxy-sidecar redirects no traffic. A call of the application passes envoy-proxy only if its HTTP client heeds HTTP_PROXY, and a caller is asked for a token only at port ${port}, not at the application's own port. Mode envoy-sidecar lets nothing past.`;
+
+const condition = runtimeCondition('TrafficCaptured');
+const podsShown = 5;
+
+/** For a workload whose traffic is meant to be redirected. Undefined unless running pods show otherwise. */
+export function captureTrouble(observed: Observed, workload: Workload): DesiredCondition | undefined {
+  const reported = Object.values(captureChecks).flatMap((name) =>
+    observed.pods.flatMap(({ name: pod, sidecar }) => {
+      const failed =
+        sidecar?.kind === 'reported' ? sidecar.failedChecks.find(({ check }) => check === name) : undefined;
+      return failed === undefined ? [] : [`Pod ${pod}: ${failed.says}.`];
+    }),
+  );
+  if (reported[0] !== undefined) return condition('False', 'CaptureLost', reported[0]);
+  const names = olderCaptures(observed, workload).map(({ name }) => name);
+  if (names.length === 0) return undefined;
+  const more = names.length > podsShown ? ` and ${names.length - podsShown} more` : '';
+  const message = `Pods ${names.toSorted().slice(0, podsShown).join(', ')}${more} have the capture rules of an earlier release. In Istio's ambient mesh, plain calls to them can skip Istio's policies, and their own calls can skip the proxy. New pods with this release's images.proxyInit and images.envoyProxy have neither fault.`;
+  return condition('False', 'OlderCapture', message);
+}

@@ -1,0 +1,42 @@
+/** Resolves the configuration of an AgentRuntime from the layers of its namespace. */
+
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { namespaceText } from '../../config/last-good.ts';
+import type { Layers } from '../../config/layers.ts';
+import { namespaceConfig, perLayers, runtimeConfig, workloadHash } from '../../config/merge-cache.ts';
+import { registrarsOf } from '../../config/registrars.ts';
+import { pastedValues } from '../../config/rules/pasted-values.ts';
+import { resourceWarnings } from '../../config/sidecar-resources.ts';
+import type { Configuration, Usable } from './observed.ts';
+
+const cachedNamespaceText = perLayers(namespaceText);
+
+/** The configuration that new pods are built from; undefined if they are refused. */
+export function inForce(configuration: Configuration): Usable | undefined {
+  return configuration.kind === 'broken' ? configuration.fallback : configuration;
+}
+
+/** Pods are built from `lastGood` while `layers` have problems. An invalid AgentRuntime counts as one more broken layer. */
+export function configurationOf(layers: Layers, runtime: AgentRuntime, lastGood?: Layers): Configuration {
+  const effective = runtimeConfig(layers, runtime);
+  if ('message' in effective || layers.problems.length > 0) {
+    const problems = 'message' in effective ? [...layers.problems, effective] : layers.problems;
+    if (lastGood === undefined || lastGood === layers) return { kind: 'broken', problems };
+    const fallback = inForce(configurationOf(lastGood, runtime));
+    return { kind: 'broken', problems, fallback, fallbacks: lastGood.fallbacks };
+  }
+  return {
+    kind: 'usable',
+    hash: workloadHash(layers, runtime),
+    warnings: [
+      ...layers.warnings,
+      ...pastedValues(runtime.spec, 'spec'),
+      ...resourceWarnings(runtime.spec.sidecarResources, effective.config.sidecarResources),
+    ],
+    layers,
+    shared: namespaceConfig(layers),
+    effective,
+    registrars: registrarsOf(layers),
+    lastGood: cachedNamespaceText(layers),
+  };
+}

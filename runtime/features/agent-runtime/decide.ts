@@ -1,0 +1,232 @@
+/** Plans the writes to the workload and its prerequisites, the status and the events. */
+
+import type { AgentRuntimeStatus } from '../../api/agent-runtime.ts';
+import { conditionOf, quietClientWaitMs, stampConditions } from '../../api/conditions.ts';
+import { recordOf } from '../../api/quarantine-record.ts';
+import { withoutUndefined } from '../../encoding/json.ts';
+import type { MergePatch, Plan } from '../../engine/types.ts';
+import { deliberateRelease, enrolled, enrolment, releaseEnrolment } from '../../workload/enrolment.ts';
+import type { Workload } from '../../workload/workload.ts';
+import { healthy } from './conditions/healthy.ts';
+import { istioMeshEnrolled } from './conditions/istio-mesh-enrolled.ts';
+import { soonest } from './conditions/pods-injected.ts';
+import { quarantined } from './conditions/quarantined.ts';
+import { configCondition, readyCondition, targetCondition } from './conditions/ready.ts';
+import { conditionEvents, uncheckedEvents } from './events.ts';
+import type { Observed } from './observed.ts';
+import type { EnrolmentObstacle } from './obstacles.ts';
+import { leftovers, prerequisites, settingsFor } from './prerequisites.ts';
+import { clientConditions } from './rollout/awaited-client.ts';
+import { withdrawalOf } from './rollout/first-pods.ts';
+import type { EnrolmentStep, Settled } from './step.ts';
+import { emptyStatus, spiffePart, type WorkloadStatus, workloadStatusOf } from './workload-status.ts';
+
+/** Pure. Applying the plan and observing again gives a plan that changes nothing. */
+export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan<AgentRuntimeStatus> {
+  const patch = previousTargetRelease(observed) ?? systemNamespaceRelease(observed, step);
+  if (patch !== undefined) return { patch: [patch], afterMs: 1 };
+  const gate = applyGateOf(observed, step);
+  const quietMs = quietForMs(observed, step, gate, now);
+  const deadlineMs = soonest(step.afterMs, observed.quarantineProgress?.afterMs);
+  if (isQuiet(quietMs, observed))
+    return { apply: writes(observed, step, gate), events: [], ...earliest(quietMs, deadlineMs) };
+  const written = gate.isApplied ? step.apply : undefined;
+  const isPending = step.apply !== undefined && written === undefined;
+  const report =
+    step.owns === undefined
+      ? emptyStatus
+      : workloadStatusOf(observed, { workload: step.owns, written, isPending, blockedBy: step.obstacle, now });
+  const status = statusOf(observed, { step, gate, report, now });
+  return {
+    apply: writes(observed, step, gate),
+    ...(observed.firstPods.length === 0 ? {} : { patch: observed.firstPods.map(withdrawalOf) }),
+    status,
+    events: [
+      ...conditionEvents(observed.runtime.status?.conditions ?? [], status.conditions ?? []),
+      ...(gate.isApplied && step.owns !== undefined ? uncheckedEvents(observed, step.owns) : []),
+    ],
+    ...earliest(deadlineMs, gate.afterMs, report.afterMs, 'unreadable' in observed.target ? unreadableMs : undefined),
+  };
+}
+
+/** A new quarantine is recorded at once, because only the condition tells a later release that pods may be closed. */
+function isQuiet(quietMs: number, { quarantineProgress, runtime }: Observed): boolean {
+  return quietMs > 0 && (quarantineProgress === undefined || conditionOf(runtime.status, 'Quarantined') !== undefined);
+}
+
+/** How long the status stays as it is, because a wait is still short: for a rollout slot, for sidecars, or for a first client. */
+function quietForMs(
+  { runtime: { status, metadata }, answersAwaitedMs = quietWaitMs }: Observed,
+  { apply, obstacle }: EnrolmentStep,
+  gate: ApplyGate,
+  now: Date,
+): number {
+  if (gate.isQuiet === true && status?.observedGeneration === metadata.generation) return gate.afterMs ?? 0;
+  // A step that writes to the workload or is blocked has to be recorded at once.
+  if (apply === undefined && obstacle === undefined && status !== undefined) return quietWaitMs - answersAwaitedMs;
+  if (obstacle?.reason !== 'ClientAwaited' || status !== undefined) return 0;
+  // Long enough for `clientregistration` to report first. The API server's clock may be ahead of ours.
+  const ageMs = now.getTime() - Date.parse(metadata.creationTimestamp ?? '');
+  return ageMs > -quietWaitMs ? quietClientWaitMs + quietWaitMs - ageMs : 0;
+}
+
+/** The retry interval for an unreadable kind. If the target does not exist, no watch event signals that access is restored. */
+const unreadableMs = 30_000;
+
+/** Prerequisites are written before the label that causes new pods. */
+function writes(observed: Observed, { apply, owns, obstacle }: EnrolmentStep, { isApplied }: ApplyGate) {
+  // A workload created later is enrolled at admission, and its first pod needs the ConfigMap at once.
+  if (obstacle?.reason === 'TargetNotFound') return settingsFor(observed);
+  const isClosed = obstacle?.reason === 'TargetImmutable';
+  const isIdle = apply === undefined && owns !== undefined && enrolled(owns).configHash === undefined;
+  if (owns === undefined || isClosed || isIdle) return [];
+  const around = prerequisites(observed, owns);
+  return isApplied && apply !== undefined ? [...around, enrolment(owns, apply)] : around;
+}
+
+/** The previous target is released first, in a separate reconcile. */
+function previousTargetRelease({ previousTarget }: Observed): MergePatch | undefined {
+  return previousTarget === undefined ? undefined : releaseEnrolment(previousTarget);
+}
+
+/** Releases a workload enrolled in a namespace that is never injected. The template hash or `status.target` shows that we enrolled it. */
+function systemNamespaceRelease({ target, runtime }: Observed, { obstacle }: EnrolmentStep): MergePatch | undefined {
+  if (obstacle?.reason !== 'SystemNamespace' || !('found' in target)) return undefined;
+  const isOurs = enrolled(target.found).configHash !== undefined || runtime.status?.target?.uid === target.found.uid;
+  return isOurs ? releaseEnrolment(target.found) : undefined;
+}
+
+interface StatusInput {
+  readonly step: EnrolmentStep;
+  readonly gate: ApplyGate;
+  readonly report: WorkloadStatus;
+  readonly now: Date;
+}
+
+function statusOf(observed: Observed, { step, gate, report, now }: StatusInput): AgentRuntimeStatus {
+  const { runtime, target } = observed;
+  const obstacle = mostSevere(gate.obstacle, step.obstacle, report.obstacle);
+  const whenReady =
+    'found' in target ? `${target.found.ref.kind} ${target.found.name} is enrolled as ${runtime.spec.type}.` : '';
+  const ready = readyCondition(obstacle, whenReady);
+  const conditions = [
+    targetCondition(observed, step),
+    configCondition(observed),
+    ready,
+    ...report.conditions,
+    ...istioMeshEnrolled(observed),
+    ...quarantined(observed),
+  ];
+  const generation = runtime.metadata.generation;
+  const health = healthy([...conditions, ...clientConditions(observed, step.owns)], isScaledToZero(observed));
+  return withoutUndefined({
+    phase: obstacle?.phase ?? 'Active',
+    message: ready.message,
+    observedGeneration: generation,
+    conditions: stampConditions([...conditions, health], now, generation),
+    ...('unreadable' in target
+      ? lastKnownStatus(runtime)
+      : { ...report.status, ...settledStatus(runtime, step, gate) }),
+  });
+}
+
+function isScaledToZero({ target, counts, pods }: Observed): boolean {
+  return 'found' in target && target.found.row.restartsPods && counts.wanted === 0 && pods.length === 0;
+}
+
+/** A configuration that still waits for a rollout slot has not reached the pods and is not recorded. */
+function settledStatus(
+  { status = {} }: Observed['runtime'],
+  step: EnrolmentStep,
+  { isApplied }: ApplyGate,
+): Partial<Settled> {
+  if (step.owns === undefined) return {};
+  const { layersHash, podSettings } = status;
+  const isReached = step.settled !== undefined && (step.apply === undefined || isApplied);
+  return isReached ? step.settled : ({ layersHash, podSettings } as Partial<Settled>);
+}
+
+/** The first obstacle in phase `Error`, else the first. */
+function mostSevere(...obstacles: readonly (EnrolmentObstacle | undefined)[]): EnrolmentObstacle | undefined {
+  const known = obstacles.filter((obstacle) => obstacle !== undefined);
+  return known.find(({ phase }) => phase === 'Error') ?? known[0];
+}
+
+/** The last known status of an unreadable target. `target` matters most: it is needed for the release if the spec changes. */
+function lastKnownStatus({ status = {} }: Observed['runtime']): AgentRuntimeStatus {
+  const { configuredPods, configHash, layersHash, podSettings, target, linkedSkills } = status;
+  const identity = spiffePart(status);
+  return withoutUndefined({ configuredPods, configHash, layersHash, podSettings, target, identity, linkedSkills });
+}
+
+function earliest(...times: readonly (number | undefined)[]): { readonly afterMs?: number } {
+  const ms = soonest(...times);
+  return ms === undefined ? {} : { afterMs: Math.max(1, Math.ceil(ms)) };
+}
+
+/** A missing target, an unsupported kind or a spec that is no longer valid leaves nothing to do, and never blocks the finalizer. */
+export function release(observed: Observed): Plan<AgentRuntimeStatus> {
+  const { target, siblings } = observed;
+  const current =
+    'found' in target && siblings.length === 0 && !isClosed(observed, target.found) ? target.found : undefined;
+  const ofPrevious = previousTargetRelease(observed);
+  const patch = [
+    ...(current === undefined ? [] : deliberateRelease(current)),
+    ...(ofPrevious === undefined ? [] : [ofPrevious]),
+  ];
+  return { patch, remove: leftovers(observed) };
+}
+
+/** A closed workload is not released, not even by an uninstall: its pods would come back without sidecars. */
+function isClosed({ quarantine }: Observed, { object }: Workload): boolean {
+  return quarantine?.kind === 'closed' || (quarantine?.kind === 'unreadable' && recordOf(object) !== undefined);
+}
+
+interface ApplyGate {
+  /** Whether the step's `apply` is written now. */
+  readonly isApplied: boolean;
+  /** Reported in `Ready` ahead of the step's own obstacle. */
+  readonly obstacle: EnrolmentObstacle | undefined;
+  readonly afterMs: number | undefined;
+  /** The wait for a slot is still short, so the status is left unchanged. */
+  readonly isQuiet?: boolean;
+}
+
+/** Waiting shorter than this is not worth a status write. */
+const quietWaitMs = 5_000;
+
+/** Holds back a valid step while its pods would be refused, it has no rollout slot, or another actor keeps reverting it. */
+function applyGateOf(observed: Observed, step: EnrolmentStep): ApplyGate {
+  const { conflict, slot, dryRun } = observed;
+  if (dryRun?.kind === 'held') return { isApplied: false, obstacle: dryRun.obstacle, afterMs: dryRun.retryMs };
+  if (conflict.kind === 'paused') {
+    return { isApplied: false, obstacle: fieldConflict(observed, conflict.manager), afterMs: conflict.forMs };
+  }
+  if (step.apply !== undefined && step.pace === 'rollout' && slot.kind !== 'held') return queued(observed);
+  const afterMs = slot.kind === 'held' ? slot.leftMs : undefined;
+  const isApplied = step.apply !== undefined;
+  if (conflict.kind !== 'probation') return { isApplied, obstacle: undefined, afterMs };
+  const obstacle = fieldConflict(observed, conflict.manager);
+  return { isApplied, obstacle, afterMs: Math.min(conflict.forMs, afterMs ?? conflict.forMs) };
+}
+
+function queued({ slot }: Observed): ApplyGate {
+  if (slot.kind !== 'waiting') return { isApplied: false, obstacle: undefined, afterMs: undefined };
+  if (slot.waitedMs < quietWaitMs) {
+    return { isApplied: false, obstacle: undefined, afterMs: quietWaitMs - slot.waitedMs, isQuiet: true };
+  }
+  const message = slot.isPaused
+    ? 'A new configuration waits: rollout.paused is true in the platform configuration. Set it to false to go on.'
+    : 'A new configuration waits for its turn: rollout.maxConcurrentWorkloads other workloads are being restarted.';
+  return { isApplied: false, obstacle: { reason: 'RolloutPending', phase: 'Pending', message }, afterMs: slot.retryMs };
+}
+
+function fieldConflict({ runtime }: Observed, manager: string): EnrolmentObstacle {
+  const { kind, name } = runtime.spec.targetRef;
+  const who = manager === '' ? 'Another actor' : `Field manager "${manager}"`;
+  return {
+    reason: 'FieldConflict',
+    phase: 'Error',
+    message: `${who} keeps undoing what the operator sets on ${kind} ${name}: label rossoctl.io/type (metadata and pod template) and annotation rossoctl.io/config-hash. The operator tries again at growing intervals. Let the other tool ignore these fields.`,
+  };
+}

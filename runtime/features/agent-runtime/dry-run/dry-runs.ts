@@ -1,0 +1,108 @@
+/** Holds back a step that would replace running pods until their successors would be admitted (decision 0025). */
+
+import { annotations } from '../../../api/names.ts';
+import { member } from '../../../encoding/json.ts';
+import { plainText } from '../../../encoding/plain-text.ts';
+import { enrolled } from '../../../workload/enrolment.ts';
+import type { Workload } from '../../../workload/workload.ts';
+import { nextStep } from '../conditions/pod-messages.ts';
+import { inForce } from '../configuration.ts';
+import type { ClusterState, DryRunOutcome } from '../observed.ts';
+import { type EnrolmentObstacle, wouldBeRefused } from '../obstacles.ts';
+import type { EnrolmentStep } from '../step.ts';
+import { type Growth, quotaRoom } from './quota.ts';
+import { type Answer, type Asking, type Question, readAnswer } from './read.ts';
+
+export interface DryRuns {
+  /** `isTurn` is false while the step waits for a rollout slot. An answer from before that would be stale. */
+  check(state: ClusterState, step: EnrolmentStep, isTurn: boolean, asking: Asking): Promise<DryRunOutcome | undefined>;
+}
+
+interface Hold {
+  /** What the answer was given for; a change repeats the dry run at once. */
+  readonly inputs: string;
+  readonly obstacle: EnrolmentObstacle;
+  readonly sinceMs: number;
+  readonly dueMs: number;
+}
+
+/** No watch reports a change of admission, so a dry run is repeated after half the time that the hold has lasted. */
+const retry = { leastMs: 2_000, mostMs: 60_000 };
+
+/** The memory is keyed by `namespace/name` of the AgentRuntime, and cleared by the reconcile that releases it. */
+export function createDryRuns(monotonicMs: () => number): DryRuns {
+  const holds = new Map<string, Hold>();
+  const growths = new Map<string, Growth>();
+
+  function obstacleOf(answer: Answer, { state, workload }: Question, id: string): EnrolmentObstacle | undefined {
+    if (answer.kind === 'early') return early(workload, answer.awaited);
+    if (answer.kind === 'refused') return refused(state, workload, answer.refusal);
+    if (answer.kind === 'unavailable' || answer.replacement === undefined) return undefined;
+    const others = [...growths].filter(([other]) => other !== id && other.startsWith(`${workload.namespace}/`));
+    const promised = others.map(([, growth]) => growth);
+    const { shortage, growth } = quotaRoom(answer.quotas, answer.replacement, promised);
+    if (shortage !== undefined) return refused(state, workload, shortage);
+    growths.set(id, growth);
+    return undefined;
+  }
+
+  async function ask(question: Question, id: string, asking: Asking, known: Hold | undefined) {
+    const answer = await readAnswer(question, asking);
+    const obstacle = obstacleOf(answer, question, id);
+    holds.delete(id);
+    if (obstacle === undefined) return answer.kind === 'unavailable' ? answer : undefined;
+    const atMs = monotonicMs();
+    const { sinceMs = atMs } = known ?? {};
+    const retryMs = Math.min(Math.max((atMs - sinceMs) / 2, retry.leastMs), retry.mostMs);
+    holds.set(id, { inputs: inputsOf(question), obstacle, sinceMs, dueMs: atMs + retryMs });
+    return { kind: 'held', obstacle, retryMs } as const;
+  }
+
+  return {
+    check: async (state, step, isTurn, asking) => {
+      const { namespace, name, deletionTimestamp } = state.runtime.metadata;
+      const id = `${namespace}/${name}`;
+      if (deletionTimestamp !== undefined || step.owns?.rollout !== 'running') growths.delete(id);
+      const question = questionOf(state, step);
+      if (question === undefined || holds.get(id)?.inputs !== inputsOf(question)) holds.delete(id);
+      if (question === undefined) return undefined;
+      const known = holds.get(id);
+      const leftMs = (known?.dueMs ?? 0) - monotonicMs();
+      if (isTurn && (known === undefined || leftMs <= 0)) return await ask(question, id, asking, known);
+      return known && { kind: 'held', obstacle: known.obstacle, retryMs: leftMs > 0 ? leftMs : undefined };
+    },
+  };
+}
+
+/** Undefined unless the step changes the template of a workload that has pods to lose. */
+function questionOf(state: ClusterState, step: EnrolmentStep): Question | undefined {
+  const { owns: workload, apply: enrolment, skipsDryRun = false } = step;
+  if (workload === undefined || enrolment === undefined || !workload.row.restartsPods) return undefined;
+  const { deletionTimestamp, annotations: own = {} } = state.runtime.metadata;
+  if (skipsDryRun || deletionTimestamp !== undefined || own[annotations.skipDryRun] === 'true') return undefined;
+  const { type, configHash } = enrolled(workload);
+  if (type === enrolment.type && configHash === enrolment.configHash) return undefined;
+  // A rolling Deployment without a ready pod has nothing to lose. Holding it back could let it start serving without sidecars.
+  const isRolled =
+    workload.row.kind === 'Deployment' && member(workload.object, 'spec', 'strategy', 'type') !== 'Recreate';
+  return (isRolled ? state.counts.ready : state.counts.existing) > 0 ? { state, workload, enrolment } : undefined;
+}
+
+function inputsOf({ state: { runtime, namespace, hasServiceAccount }, workload, enrolment }: Question): string {
+  const versions = [runtime, workload.object].map(({ metadata }) => [metadata.uid, metadata.generation]);
+  return JSON.stringify([versions, enrolment, namespace.labels, hasServiceAccount]);
+}
+
+function refused({ configuration }: ClusterState, workload: Workload, refusal: string): EnrolmentObstacle {
+  const step = nextStep(refusal, inForce(configuration)?.effective.config);
+  // The name of the dry run's pod would only mislead.
+  const quoted = plainText(refusal.replace(/^pods "[^"]*" is forbidden: /, ''), longestRefusal).replace(/\.$/, '');
+  return wouldBeRefused(workload, 'PodsRefused', `${quoted}. ${step}; the operator tries again by itself`);
+}
+
+const longestRefusal = 600;
+
+function early({ ref }: Workload, awaited: string): EnrolmentObstacle {
+  const message = `Pods of ${ref.kind} ${ref.name} are not restarted until ${awaited}.`;
+  return { reason: 'RolloutPending', phase: 'Pending', message };
+}

@@ -1,0 +1,62 @@
+/** The pod that Kubernetes would create from a workload once it is enrolled. */
+
+import type { Pod, PodTemplate } from '../../../api/kubernetes.ts';
+import { mergePatched } from '../../../encoding/merge-patch.ts';
+import type { KubeObject } from '../../../engine/types.ts';
+import { type Enrolment, statement } from '../../../workload/enrolment.ts';
+import type { Workload } from '../../../workload/workload.ts';
+
+/** `workload` must be whole, not cached. Names are fixed, so that a refusal reads the same each time. */
+export function newPod(workload: Workload, enrolment: Enrolment): Pod {
+  const { row, object, namespace, name, uid } = workload;
+  const template = row.template(mergePatched(object, statement(row, enrolment))) as PodTemplate;
+  const revision = enrolment.configHash.slice(0, 10);
+  // The ReplicaSet does not exist yet. The injector then finds the Deployment by name and template hash.
+  const owner =
+    row.kind === 'Deployment'
+      ? { kind: 'ReplicaSet', name: `${name}-${revision}`, label: 'pod-template-hash' }
+      : { kind: row.kind, name, label: 'controller-revision-hash' };
+  const generateName = `${owner.name}-`;
+  const pod: Pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: {
+      namespace,
+      name: `${generateName.slice(0, 58)}trial`,
+      generateName,
+      labels: { ...template.metadata?.labels, [owner.label]: revision },
+      annotations: { ...template.metadata?.annotations },
+      // `blockOwnerDeletion` would need a right on the owner's finalizers.
+      ownerReferences: [{ apiVersion: 'apps/v1', kind: owner.kind, name: owner.name, uid, controller: true }],
+    },
+    spec: template.spec,
+  };
+  return row.kind === 'StatefulSet' ? mergePatched(pod, identityIn(object as StatefulSet, pod)) : pod;
+}
+
+interface StatefulSet extends KubeObject {
+  readonly spec: {
+    readonly replicas?: number;
+    readonly serviceName?: string;
+    readonly ordinals?: { readonly start?: number };
+    readonly volumeClaimTemplates?: readonly KubeObject[];
+  };
+}
+
+/** What a StatefulSet adds to its next pod: a name, and a volume for each claim, which replaces one of the same name. */
+function identityIn({ metadata, spec }: StatefulSet, pod: Pod) {
+  const index = (spec.ordinals?.start ?? 0) + (spec.replicas ?? 1);
+  const name = `${metadata.name}-${index}`;
+  const claims = (spec.volumeClaimTemplates ?? []).map((claim) => ({
+    name: claim.metadata.name,
+    persistentVolumeClaim: { claimName: `${claim.metadata.name}-${name}` },
+  }));
+  const others = (pod.spec.volumes ?? []).filter((volume) => !claims.some((claim) => claim.name === volume.name));
+  return {
+    metadata: {
+      name,
+      labels: { 'statefulset.kubernetes.io/pod-name': name, 'apps.kubernetes.io/pod-index': `${index}` },
+    },
+    spec: { hostname: name, subdomain: spec.serviceName ?? '', volumes: [...claims, ...others] },
+  };
+}

@@ -1,0 +1,87 @@
+/** Whether a namespace's quotas have room for a whole rollout. A dry run only shows whether they have room for one more pod. */
+
+import type { ResourceQuota } from '../../../api/kubernetes.ts';
+import { member } from '../../../encoding/json.ts';
+import type { Workload } from '../../../workload/workload.ts';
+import { chargeOf, numberOf, type PodUsage, sum } from './pod-usage.ts';
+
+export interface Replacement {
+  readonly running: readonly PodUsage[];
+  /** What replaces each of them. */
+  readonly next: PodUsage;
+  /** See `addsPodFirst`. */
+  readonly addsFirst: boolean;
+}
+
+/** How much more a rollout uses in the end, by `quota/key`. */
+export type Growth = ReadonlyMap<string, number>;
+
+export interface QuotaRoom {
+  /** The first limit that the rollout would exceed, as a clause. */
+  readonly shortage: string | undefined;
+  readonly growth: Growth;
+}
+
+/** `others` are the namespace's rollouts under way, which count with all that they may still take. */
+export function quotaRoom(
+  quotas: readonly ResourceQuota[],
+  { running, next, addsFirst }: Replacement,
+  others: readonly Growth[],
+): QuotaRoom {
+  const growth = new Map<string, number>();
+  const limits = quotas.flatMap((quota) =>
+    Object.entries(quota.status?.hard ?? {}).map(([key, hard]) => ({ quota, key, hard })),
+  );
+  for (const { quota, key, hard } of limits) {
+    const charge = chargeOf(next, quota, key);
+    if (charge === 0) continue;
+    const id = `${quota.metadata.name}/${key}`;
+    const freed = sum(running.map((pod) => chargeOf(pod, quota, key))) / running.length;
+    const total = running.length * (charge - freed);
+    const promised = sum(others.map((other) => other.get(id) ?? 0));
+    // Pods that grow need most at the last replacement, pods that shrink at the first.
+    const peak = Math.max(total, charge - freed) + (addsFirst ? freed : 0);
+    const needed = numberOf(quota.status?.used?.[key]) + promised + peak;
+    if (thousandths(needed) > thousandths(numberOf(hard))) {
+      const who = promised > 0 ? 'this rollout and others under way need' : 'the rollout needs';
+      const shortage = `ResourceQuota ${quota.metadata.name} limits ${key} to ${hard}, and ${who} ${shown(key, needed)} in the namespace`;
+      return { shortage, growth: new Map() };
+    }
+    if (total > 0) growth.set(id, total);
+  }
+  return { shortage: undefined, growth };
+}
+
+const thousandths = (amount: number) => Math.round(amount * 1000);
+
+function shown(key: string, amount: number): string {
+  if (key.endsWith('cpu')) return `${thousandths(amount)}m`;
+  return /memory|storage|hugepages/.test(key) ? `${Math.ceil(amount / 2 ** 20)}Mi` : `${Math.ceil(amount)}`;
+}
+
+/** The quota that a refusal names, and what the pod asks of each limit that it exceeds. */
+export function exceededQuota(refusal: string) {
+  const [, name, amounts = ''] =
+    /^pods "[^"]*" is forbidden: exceeded quota: (\S+), requested: (\S+), used: /.exec(refusal) ?? [];
+  const requested: Readonly<Record<string, string>> = Object.fromEntries(
+    amounts.split(',').map((pair) => pair.split('=')),
+  );
+  return name === undefined ? undefined : { name, requested };
+}
+
+/** Whether the rollout removes no pod before its successor runs, and so needs room for both. */
+export function addsPodFirst({ row, object }: Workload): boolean {
+  const spec = member(object, 'spec');
+  if (row.kind === 'DaemonSet')
+    return podsIn(member(spec, 'updateStrategy', 'rollingUpdate', 'maxSurge') ?? 0, 100) > 0;
+  if (row.kind !== 'Deployment' || member(spec, 'strategy', 'type') === 'Recreate') return false;
+  const { maxSurge = '25%', maxUnavailable = '25%' } = (member(spec, 'strategy', 'rollingUpdate') ?? {}) as Bounds;
+  return podsIn(maxSurge, 100) > 0 && podsIn(maxUnavailable, Number(member(spec, 'replicas') ?? 1)) === 0;
+}
+
+type Bounds = Partial<Record<'maxSurge' | 'maxUnavailable', number | string>>;
+
+/** A number, or a percentage of `all` rounded down. */
+function podsIn(bound: unknown, all: number): number {
+  return typeof bound === 'string' ? Math.floor((Number.parseInt(bound, 10) * all) / 100) : Number(bound);
+}

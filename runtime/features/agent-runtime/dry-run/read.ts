@@ -1,0 +1,116 @@
+/** Asks the API server whether a workload's pods could be replaced: a dry run of one new pod, and the quotas for all of them. */
+
+import { kinds } from '../../../api/kinds.ts';
+import type { Pod, ResourceQuota, ResourceRequirements } from '../../../api/kubernetes.ts';
+import { annotations, containers } from '../../../api/names.ts';
+import { componentsOf } from '../../../config/injection/components.ts';
+import { plainText } from '../../../encoding/plain-text.ts';
+import type { LiveReader, ObserveContext } from '../../../engine/types.ts';
+import type { Enrolment } from '../../../workload/enrolment.ts';
+import { isRunning } from '../../../workload/pods.ts';
+import { selectorOf, selectorText } from '../../../workload/selector.ts';
+import { type Workload, workloadOf } from '../../../workload/workload.ts';
+import { inForce } from '../configuration.ts';
+import { injectionOff } from '../injection-off.ts';
+import type { ClusterState } from '../observed.ts';
+import { newPod } from './new-pod.ts';
+import { corrected, type PodUsage, usageOf, usageWith } from './pod-usage.ts';
+import { addsPodFirst, exceededQuota, type Replacement } from './quota.ts';
+
+export type Answer =
+  /** Everything but the quotas admits the pod. */
+  | { readonly kind: 'admitted'; readonly quotas: readonly ResourceQuota[]; readonly replacement?: Replacement }
+  | { readonly kind: 'refused'; readonly refusal: string }
+  /** There is no answer yet that would hold for the real pods. */
+  | { readonly kind: 'early'; readonly awaited: string }
+  /** No dry run is possible here. */
+  | { readonly kind: 'unavailable'; readonly why: string };
+
+export interface Question {
+  readonly state: ClusterState;
+  readonly workload: Workload;
+  readonly enrolment: Enrolment;
+}
+
+export type Asking = Pick<ObserveContext, 'live' | 'dryRun'>;
+
+/** The roles are older than this operator, or a webhook has side effects. Neither concerns the real pods. */
+const noDryRun = /^pods is forbidden: User "[^"]*" cannot create resource "pods"|" does not support dry run$/;
+
+export async function readAnswer(question: Question, { live, dryRun }: Asking): Promise<Answer> {
+  const { state, workload, enrolment } = question;
+  if (!state.hasServiceAccount) return { kind: 'early', awaited: `ServiceAccount ${workload.serviceAccount} exists` };
+  // The cache keeps only a part of the template.
+  const object = await live.get(workload.row.watch.kind, workload.key);
+  if (object?.metadata.uid !== workload.uid) return { kind: 'early', awaited: 'the operator has seen its deletion' };
+  const whole = workloadOf(workload.row, object);
+  const { created, refusal, failure } = await dryRun(kinds.pod, newPod(whole, enrolment));
+  if (failure !== undefined) {
+    return { kind: 'early', awaited: `the API server completes a dry run of a new one (${plainText(failure, 300)})` };
+  }
+  if (refusal !== undefined) return readAfterRefusal(refusal, whole, state, live);
+  if (isOfOtherConfiguration(created, question)) {
+    return { kind: 'early', awaited: 'every replica of the operator has read the same configuration' };
+  }
+  const quotas = await readQuotas(workload.namespace, live);
+  const running = quotas.length === 0 ? [] : await readRunning(whole, live);
+  if (running[0] === undefined) return { kind: 'admitted', quotas };
+  const next = created === undefined ? usageWith(running[0].spec, sidecarsOf(whole, state)) : usageOf(created.spec);
+  return { kind: 'admitted', quotas, replacement: { running, next, addsFirst: addsPodFirst(whole) } };
+}
+
+/**
+ * Quotas are checked last, so a pod that exceeds one has passed all other admission. It may still fit in place of a running pod,
+ * which only a ResourceQuota shows: OpenShift's ClusterResourceQuota refuses in the same words.
+ */
+async function readAfterRefusal(
+  refusal: string,
+  workload: Workload,
+  state: ClusterState,
+  live: LiveReader,
+): Promise<Answer> {
+  if (noDryRun.test(refusal)) return { kind: 'unavailable', why: refusal };
+  const refused = { kind: 'refused', refusal } as const;
+  const exceeded = exceededQuota(refusal);
+  if (exceeded === undefined || addsPodFirst(workload)) return refused;
+  const quotas = await readQuotas(workload.namespace, live);
+  if (!quotas.some(({ metadata }) => metadata.name === exceeded.name)) return refused;
+  const running = await readRunning(workload, live);
+  if (running[0] === undefined) return refused;
+  const next = corrected(usageWith(running[0].spec, sidecarsOf(workload, state)), exceeded.requested);
+  return { kind: 'admitted', quotas, replacement: { running, next, addsFirst: false } };
+}
+
+/** Another replica may have injected the pod before it saw the change. */
+function isOfOtherConfiguration(created: Pod | undefined, { state, enrolment }: Question): boolean {
+  const hash = created?.metadata.annotations?.[annotations.configHash];
+  const { configuration } = state;
+  return configuration.kind === 'usable' && ![undefined, enrolment.configHash, configuration.hash].includes(hash);
+}
+
+/** Without the right to list them, the dry run alone decides. */
+function readQuotas(namespace: string, live: LiveReader): Promise<readonly ResourceQuota[]> {
+  return live.list(kinds.resourceQuota, { namespace }).catch((error: unknown) => {
+    if (error instanceof Error && 'status' in error && error.status === 403) return [];
+    throw error;
+  });
+}
+
+/** Pods from before the enrolment are not cached. */
+async function readRunning(workload: Workload, live: LiveReader): Promise<readonly PodUsage[]> {
+  const pods = await live.list(kinds.pod, {
+    namespace: workload.namespace,
+    labels: selectorText(selectorOf(workload)),
+  });
+  return pods.filter(isRunning).map(({ spec }) => usageOf(spec));
+}
+
+/** The resources of the injected containers that keep running. */
+function sidecarsOf(workload: Workload, state: ClusterState): readonly ResourceRequirements[] {
+  const effective = inForce(state.configuration)?.effective;
+  if (effective === undefined || injectionOff(state, workload) !== undefined) return [];
+  const chosen = componentsOf({ metadata: { labels: workload.templateLabels } }, effective, state.hasCsiDriver);
+  return (Object.keys(containers) as (keyof typeof containers)[])
+    .filter((name) => name !== 'proxyInit' && chosen.containers[containers[name]].inject)
+    .map((name) => effective.config.resources[name]);
+}

@@ -1,0 +1,105 @@
+/** Creates a new pod as a dry run while the status asks a person to replace pods, because any admission policy or quota may refuse it. */
+
+import { conditionOf } from '../../../api/conditions.ts';
+import { annotations } from '../../../api/names.ts';
+import { createLru } from '../../../encoding/lru.ts';
+import { plainText } from '../../../encoding/plain-text.ts';
+import { enrolled } from '../../../workload/enrolment.ts';
+import { nextStep } from '../conditions/pod-messages.ts';
+import { inForce } from '../configuration.ts';
+import { injectionOff } from '../injection-off.ts';
+import type { Observed } from '../observed.ts';
+import { outdatedAmong, podStates } from '../propagation/pod-states.ts';
+import { currentOf } from '../rollout/outdated.ts';
+import type { Tracked } from '../track.ts';
+import { quotaRoom } from './quota.ts';
+import { type Answer, type Asking, type Question, readAnswer } from './read.ts';
+
+export interface RestartChecked extends Observed {
+  /** Present while a person has to replace pods. `objection` says in sentences why a new one would not be admitted. */
+  readonly restartCheck?: { readonly objection: string | undefined; readonly retryMs: number } | undefined;
+}
+
+/** No watch reports a change of admission, so an answer is renewed after this time. */
+const validMs = { answered: 60_000, early: 5_000 };
+const capacity = 10_000;
+
+interface Known {
+  /** What the answer was given for; a change repeats the dry run at once. */
+  readonly inputs: string;
+  readonly objection: string | undefined;
+  readonly dueMs: number;
+}
+
+/** Returns a function that adds `restartCheck` to an observation that needs it. */
+export function createRestartChecks(clock: { monotonicMs(): number; now(): Date }) {
+  const answers = createLru<Known>(capacity);
+  return async (tracked: Tracked, asking: Asking): Promise<Tracked> => {
+    const { observed } = tracked;
+    const id = observed.runtime.metadata.uid ?? '';
+    const question = questionOf(tracked, clock.now());
+    if (question === undefined) {
+      answers.delete(id);
+      return tracked;
+    }
+    const inputs = inputsOf(question);
+    let known = answers.get(id);
+    if (known?.inputs !== inputs || known.dueMs <= clock.monotonicMs()) {
+      const answer = await readAnswer(question, asking);
+      const dueMs = clock.monotonicMs() + (answer.kind === 'early' ? validMs.early : validMs.answered);
+      known = { inputs, objection: objectionOf(answer, observed), dueMs };
+      answers.set(id, known);
+    }
+    const restartCheck = { objection: known.objection, retryMs: known.dueMs - clock.monotonicMs() };
+    const checked: RestartChecked = { ...observed, restartCheck };
+    return { ...tracked, observed: checked };
+  };
+}
+
+function questionOf(tracked: Tracked, now: Date): Question | undefined {
+  const { observed: state, step } = tracked;
+  const { owns: workload } = step;
+  if (workload === undefined || !workload.row.restartsPods || isPointless(state)) return undefined;
+  const { configHash } = enrolled(workload);
+  if (configHash === undefined) return undefined;
+  const hasBarePods = state.pods.some(({ isInjected, isGated }) => !isInjected && !isGated);
+  const isAdvised =
+    (hasBarePods && injectionOff(state, workload) === undefined) ||
+    (isLeftToPerson(tracked) &&
+      outdatedAmong(podStates({ ...state, current: currentOf(state, workload, configHash), now })).length > 0);
+  const enrolment = { type: state.runtime.spec.type, configHash, managedBy: false };
+  return isAdvised ? { state, workload, enrolment } : undefined;
+}
+
+/** A restart is known to be unsafe already, or the user has turned dry runs off. */
+function isPointless({ runtime: { metadata }, quarantine, webhookProblem, dryRun }: Observed): boolean {
+  const isSkipped =
+    metadata.deletionTimestamp !== undefined || metadata.annotations?.[annotations.skipDryRun] === 'true';
+  return isSkipped || quarantine?.kind === 'closed' || webhookProblem !== undefined || dryRun?.kind === 'held';
+}
+
+/** False for outdated pods that the operator replaces, or Kubernetes is replacing, without anybody having been asked to. */
+function isLeftToPerson({ observed: { runtime }, step }: Tracked): boolean {
+  if (step.apply === undefined && step.owns?.rollout !== 'running') return true;
+  const isEdited = runtime.status?.observedGeneration !== runtime.metadata.generation;
+  return isEdited || conditionOf(runtime.status, 'PodsInjected')?.reason === 'PodsOutdated';
+}
+
+function inputsOf({ state, workload }: Question): string {
+  const { runtime, namespace, hasServiceAccount, hasCsiDriver, configuration } = state;
+  const versions = [runtime, workload.object].map(({ metadata }) => [metadata.uid, metadata.generation]);
+  return JSON.stringify([versions, inForce(configuration)?.hash, namespace.labels, hasServiceAccount, hasCsiDriver]);
+}
+
+function objectionOf(answer: Answer, { configuration }: Observed): string | undefined {
+  if (answer.kind === 'unavailable') return undefined;
+  if (answer.kind === 'early') return `Whether new pods are admitted is not known until ${answer.awaited}.`;
+  const refusal =
+    answer.kind === 'refused'
+      ? answer.refusal
+      : answer.replacement && quotaRoom(answer.quotas, answer.replacement, []).shortage;
+  if (refusal === undefined) return undefined;
+  // The name of the dry run's pod would only mislead.
+  const quoted = plainText(refusal.replace(/^pods "[^"]*" is forbidden: /, ''), 400).replace(/\.$/, '');
+  return `New pods would be refused: ${quoted}. ${nextStep(refusal, inForce(configuration)?.effective.config)}.`;
+}

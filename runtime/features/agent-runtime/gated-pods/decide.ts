@@ -1,0 +1,83 @@
+/** Plans what becomes of gated pods: they are replaced by injected ones, or let go where injection is off. */
+
+import { agentTypes } from '../../../api/agent-runtime.ts';
+import { kinds } from '../../../api/kinds.ts';
+import type { Job, Pod } from '../../../api/kubernetes.ts';
+import { annotations, labels } from '../../../api/names.ts';
+import type { MergePatch, ObjectRef, Plan } from '../../../engine/types.ts';
+import { enrolled, resumption, statement } from '../../../workload/enrolment.ts';
+import { gateRemoval } from '../../../workload/scheduling-gate.ts';
+import type { Workload } from '../../../workload/workload.ts';
+import type { Gated } from './observe.ts';
+
+/** The least time between two replacements in one workload, in case its new pods are gated again. */
+export const replacementIntervalMs = 10_000;
+
+/** The pods that would be deleted now. Pods of the enrolled template need no replacement where injection is off. */
+export function podsToReplace({ pods, isInjectionOff, hasInjector }: Gated): readonly Pod[] {
+  if (isInjectionOff) return pods.filter((pod) => !isOfEnrolledTemplate(pod));
+  return hasInjector ? pods : [];
+}
+
+/** `mayReplace` is false if pods of this workload were replaced a moment ago. */
+export function decide(gated: Gated, mayReplace: boolean): Plan {
+  const released = gated.isInjectionOff ? gated.pods.filter(isOfEnrolledTemplate) : [];
+  const replaced = mayReplace ? podsToReplace(gated) : [];
+  return {
+    patch: [
+      ...released.map((pod) => ({ target: refOf(pod), body: { spec: gateRemoval(pod.spec) }, mayBeGone: true })),
+      ...replaced.flatMap(uncounted),
+      ...gated.jobs.flatMap((job) => jobStep(job, gated.workload)),
+    ],
+    remove: replaced.map(refOf),
+    // No watch reports on pods without the type label.
+    ...(gated.pods.length === 0 ? {} : { afterMs: replacementIntervalMs }),
+  };
+}
+
+function isOfEnrolledTemplate({ metadata }: Pod): boolean {
+  return metadata.labels?.[labels.type] !== undefined;
+}
+
+const jobTracking = 'batch.kubernetes.io/job-tracking';
+
+/** A Job counts a deleted pod against its `backoffLimit` only if the pod has this finalizer. */
+function uncounted(pod: Pod): readonly MergePatch[] {
+  const { finalizers = [] } = pod.metadata;
+  if (!finalizers.includes(jobTracking)) return [];
+  const body = { metadata: { finalizers: finalizers.filter((name) => name !== jobTracking) } };
+  return [{ target: refOf(pod), body, mayBeGone: true }];
+}
+
+/**
+ * A Job's template can be changed only while the Job is suspended and has no start time. So the Job is suspended, which deletes its
+ * pods without counting them as failed, loses its start time, is enrolled, and is resumed. A Job that its owner suspended stays so.
+ */
+function jobStep(job: Workload, workload: Workload): readonly MergePatch[] {
+  const target = { kind: kinds.job, ...job.key, uid: job.uid };
+  const patch = (body: MergePatch['body']) => [{ target, body, mayBeGone: true }];
+  if (enrolled(job).configHash !== undefined) return patch(resumption(job));
+  const isRun = job.uid !== workload.uid;
+  const template = isRun ? enrolledTemplateOf(workload, job) : {};
+  if (template === undefined) return [];
+  const { spec, status = {} } = job.object as Job;
+  if (job.row.canLabelTemplate(job.object)) return isRun ? patch(template) : [];
+  if (spec.suspend !== true) {
+    return patch({ metadata: { annotations: { [annotations.suspended]: 'true' } }, spec: { suspend: true } });
+  }
+  if ((status.active ?? 0) > 0) return [];
+  return [{ target, subresource: 'status', body: { status: { startTime: null } }, mayBeGone: true }];
+}
+
+/** What a run would have inherited, had its CronJob been enrolled. Undefined while it is not. Enrolment itself labels only targets. */
+function enrolledTemplateOf(cronJob: Workload, run: Workload): MergePatch['body'] | undefined {
+  const { type: label, configHash } = enrolled(cronJob);
+  const type = agentTypes.find((each) => each === label);
+  if (type === undefined || configHash === undefined) return undefined;
+  const { metadata: _, ...template } = statement(run.row, { type, configHash, managedBy: false });
+  return template;
+}
+
+function refOf({ metadata: { namespace, name = '', uid } }: Pod): ObjectRef {
+  return { kind: kinds.pod, namespace, name, uid };
+}

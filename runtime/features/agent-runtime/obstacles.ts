@@ -1,0 +1,102 @@
+/** The obstacles to an enrolment, each with a reason and a message that says what to do. */
+
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import type { agentRuntimeReasons, DesiredCondition } from '../../api/conditions.ts';
+import type { Layers } from '../../config/layers.ts';
+import { sentences } from '../../encoding/sentence.ts';
+import { enrolled } from '../../workload/enrolment.ts';
+import { isWaitingJob } from '../../workload/scheduling-gate.ts';
+import type { Workload } from '../../workload/workload.ts';
+
+/** Why `Ready` is False. `phase` says whether a person must act (`Error`) or an event is awaited (`Pending`). */
+export interface EnrolmentObstacle {
+  readonly reason: (typeof agentRuntimeReasons.Ready)[number];
+  readonly phase: 'Pending' | 'Error';
+  readonly message: string;
+}
+
+export const error = (reason: EnrolmentObstacle['reason'], message: string): EnrolmentObstacle => ({
+  reason,
+  phase: 'Error',
+  message,
+});
+
+export function blockedBy(type: string, { reason, message }: EnrolmentObstacle): DesiredCondition {
+  return { type, status: 'False', reason, message };
+}
+
+/** For an AgentRuntime in a namespace that is never injected; `never` describes the namespace. */
+export function systemNamespace(never: string): EnrolmentObstacle {
+  return error(
+    'SystemNamespace',
+    `${never}, so nothing is enrolled. Delete this AgentRuntime; an agent belongs in another namespace.`,
+  );
+}
+
+export function targetNotFound({ spec, metadata }: AgentRuntime): EnrolmentObstacle {
+  const { kind, name } = spec.targetRef;
+  const message = `${kind} ${name} does not exist in namespace ${metadata.namespace ?? ''}. Create it, or correct spec.targetRef; enrolment follows by itself.`;
+  return { reason: 'TargetNotFound', phase: 'Pending', message };
+}
+
+export function targetUnreadable({ spec }: AgentRuntime, why: string): EnrolmentObstacle {
+  const { kind } = spec.targetRef;
+  const message = `Objects of kind ${kind} cannot be read, so this AgentRuntime waits; all others are served. Give the operator's account the right that is missing. ${why}`;
+  return error('TargetUnavailable', sentences([message]));
+}
+
+export function duplicate(winner: AgentRuntime, workload: Workload): EnrolmentObstacle {
+  const name = winner.metadata.name ?? '';
+  return error(
+    'DuplicateTarget',
+    `AgentRuntime ${name} is older and has ${workload.ref.kind} ${workload.name} as its target. Delete one of the two, or change spec.targetRef.`,
+  );
+}
+
+export function immutable(workload: Workload): EnrolmentObstacle {
+  if (isWaitingJob(workload) && enrolled(workload).configHash === undefined) {
+    const message = `Job ${workload.name} was created before it could be enrolled, so its pods wait at the scheduling gate. The operator suspends it, enrols it and resumes it, unless the gate was removed from one of its pods.`;
+    return { reason: 'TargetImmutable', phase: 'Pending', message };
+  }
+  return error(
+    'TargetImmutable',
+    `The pod template of ${workload.ref.kind} ${workload.name} cannot be changed any more. Delete the ${workload.ref.kind} and create it anew: this AgentRuntime is there now, so it is enrolled from the start.`,
+  );
+}
+
+export function selectorConflict(workload: Workload, type: string): EnrolmentObstacle {
+  const { kind } = workload.ref;
+  return error(
+    'TargetImmutable',
+    `The selector of ${kind} ${workload.name} asks for another value of label rossoctl.io/type than ${type}, and a selector cannot be changed. Create the ${kind} anew without that label in its selector.`,
+  );
+}
+
+/** `why` ends in the next step, without a full stop. */
+export function wouldBeRefused(
+  workload: Workload,
+  reason: EnrolmentObstacle['reason'],
+  why: string,
+): EnrolmentObstacle {
+  const { kind, name } = workload.ref;
+  const stays =
+    enrolled(workload).configHash === undefined
+      ? 'It is not enrolled until then, and its pods are left alone'
+      : 'It stays enrolled, and the operator does not restart its pods until then';
+  return error(reason, `New pods of ${kind} ${name} would be refused: ${why}. ${stays}.`);
+}
+
+/** Each problem, with what new pods are built from meanwhile. */
+export function configurationObstacle({
+  problems,
+  fallbacks = [],
+}: Pick<Layers, 'problems' | 'fallbacks'>): EnrolmentObstacle {
+  const isUnavailable = problems.some((problem) => problem.kind === 'unavailable');
+  const messages = problems.map(({ message }) => fallbacks.find((sentence) => sentence.startsWith(message)) ?? message);
+  return error(isUnavailable ? 'ConfigUnavailable' : 'ConfigInvalid', sentences(messages));
+}
+
+/** Whether the obstacle keeps a change from running pods too, not only from the template. */
+export function holdsBackSettings(obstacle: EnrolmentObstacle | undefined): boolean {
+  return ['ConfigInvalid', 'ConfigUnavailable', 'ClientAwaited'].includes(obstacle?.reason ?? '');
+}

@@ -1,0 +1,149 @@
+/** Compares each pod with what is wanted of it: by its sidecar's word if it has connected, else by how it was built. */
+
+import { type Fault, type Topic, topics } from '../../../api/sidecar-stream.ts';
+import type { SidecarState } from '../../../api/sidecars-page.ts';
+import { noSidecars, settingNames } from '../../../config/injection/pod-settings.ts';
+import { newPodsOnly, type WantedSettings } from '../../../config/injection/wanted-settings.ts';
+import type { PodEntry, TopicEntry } from '../../../workload/sidecars/ledger-types.ts';
+import { failoverWaits } from '../failover.ts';
+import type { Observed, PodFacts } from '../observed.ts';
+import { type Current, outdatedSettings } from '../rollout/outdated.ts';
+
+export interface TopicState extends TopicEntry {
+  readonly topic: Topic;
+}
+
+export interface PodState {
+  readonly pod: PodFacts;
+  readonly state: SidecarState;
+  /** The pod is known to have everything that is wanted. */
+  readonly isCurrent: boolean;
+  /** The settings that the pod gets only by being replaced, as `outdatedSettings` names them. */
+  readonly outdated: readonly string[] | undefined;
+  /** With `refused` and `waiting`. */
+  readonly blocked?: TopicState & { readonly fault: Fault };
+  /** When the state changes by time alone, in epoch milliseconds. */
+  readonly untilMs?: number | undefined;
+}
+
+export interface Compared extends Pick<Observed, 'pods' | 'portOpenedMs'> {
+  /** Undefined while no layer can stand in for a broken one. */
+  readonly current: Current | undefined;
+  readonly now: Date;
+}
+
+/** How long a pod may be without a stream: after it became ready, and after it lost one. */
+const graceMs = 30_000;
+
+export function podStates({ pods, current, portOpenedMs, now }: Compared): readonly PodState[] {
+  if (current === undefined)
+    return pods.map((pod) => ({ pod, state: 'held-back', isCurrent: false, outdated: undefined }));
+  const context = {
+    current,
+    portOpenedMs,
+    nowMs: now.getTime(),
+    isReached: pods.some(({ entry }) => entry?.isConnected),
+  };
+  return pods.map((pod) => {
+    const found = { pod, ...stateOf(pod, context) };
+    if (pod.entry !== undefined || pod.hasOtherQuarantine !== true) return found;
+    return { ...found, isCurrent: false, state: found.state === 'starting' ? 'behind' : found.state };
+  });
+}
+
+/** How long until one of the states changes by time alone. */
+export function nextChangeMs(states: readonly PodState[], now: Date): number | undefined {
+  const nextMs = states.reduce((first, { untilMs = Infinity }) => Math.min(first, untilMs), Infinity);
+  return nextMs === Infinity ? undefined : nextMs - now.getTime();
+}
+
+export function outdatedAmong(states: readonly PodState[]) {
+  return states.flatMap(({ pod: { name }, outdated }) =>
+    outdated === undefined ? [] : [{ name, settings: outdated }],
+  );
+}
+
+/** The ledger learns of a change a moment after the cache, so its entry counts only if it is about the version wanted now. */
+export function topicStates({ entry, wanted: settings }: PodFacts): readonly TopicState[] {
+  return topics.flatMap((topic) => {
+    const known = entry?.topics[topic];
+    if (known === undefined) return [];
+    const wanted = topic === 'settings' ? settings?.version : known.wanted;
+    return [
+      wanted === known.wanted ? { ...known, topic } : { ...known, topic, wanted, state: 'behind', fault: undefined },
+    ];
+  });
+}
+
+/** Whether an answer of the pod may still put a wanted version in force. */
+export function isAnswerAwaited(pod: PodFacts): boolean {
+  return topicStates(pod).some(
+    ({ state, wanted }) => wanted !== undefined && (state === 'behind' || state === 'waiting'),
+  );
+}
+
+interface Context extends Pick<Compared, 'portOpenedMs'> {
+  readonly current: Current;
+  readonly nowMs: number;
+  /** Some pod of the workload has a stream. */
+  readonly isReached: boolean;
+}
+
+type State = Omit<PodState, 'pod'>;
+
+function stateOf(pod: PodFacts, context: Context): State {
+  const { current } = context;
+  if (!pod.isInjected) return { state: 'no-proxy', isCurrent: current.settings === noSidecars, outdated: undefined };
+  const { follows, settings, wanted, entry } = pod;
+  if (follows === undefined || settings === undefined) {
+    const outdated = outdatedSettings(pod, current);
+    return { state: pod.hasProxy ? 'older' : 'no-proxy', isCurrent: outdated === undefined, outdated };
+  }
+  const fixed = (by: WantedSettings) => {
+    const names = settingNames(newPodsOnly(settings, current.settings, by));
+    return names.length === 0 ? undefined : names;
+  };
+  if (wanted === undefined) {
+    const outdated = pod.fallback === undefined ? outdatedSettings(pod, current) : fixed(pod.fallback);
+    return { state: 'held-back', isCurrent: false, outdated };
+  }
+  return entry?.topics.settings === undefined
+    ? ofSilent(pod, fixed(wanted), context)
+    : ofHeard(pod, entry, fixed(wanted), context);
+}
+
+function ofHeard(pod: PodFacts, entry: PodEntry, outdated: State['outdated'], { nowMs }: Context): State {
+  const all = topicStates(pod);
+  const lacking = { isCurrent: false, outdated };
+  for (const state of entry.isConnected ? (['refused', 'waiting'] as const) : []) {
+    const found = all.find((each) => each.state === state);
+    if (found?.fault !== undefined) return { ...lacking, state, blocked: { ...found, fault: found.fault } };
+  }
+  if (all.some(({ wanted }) => wanted === undefined)) return { ...lacking, state: 'held-back' };
+  const hasAll = all.every(({ state }) => state === 'in-force');
+  if (!entry.isConnected && !hasAll) return { ...lacking, state: 'disconnected', outdated: outdated ?? [] };
+  const untilMs = entry.isConnected ? undefined : entry.sinceMs + graceMs;
+  const isCurrent = hasAll && outdated === undefined;
+  if (nowMs >= (untilMs ?? Infinity)) return { state: 'disconnected', isCurrent, outdated };
+  if (outdated !== undefined) return { ...lacking, state: 'needs-restart', untilMs };
+  return { state: hasAll ? 'in-force' : 'behind', isCurrent, outdated, untilMs };
+}
+
+/** A pod that has not connected has what it was built with, unless it ran under an earlier holder of the Lease. */
+function ofSilent(pod: PodFacts, fixed: State['outdated'], context: Context): State {
+  const { current, portOpenedMs = -Infinity, nowMs, isReached } = context;
+  const built = outdatedSettings(pod, current);
+  const createdMs = Date.parse(pod.createdAt);
+  // The time of creation is rounded down to a second.
+  if (pod.isStarted && createdMs + 1_000 <= portOpenedMs) {
+    const untilMs = portOpenedMs + failoverWaits.longMs;
+    if (nowMs < untilMs) return { state: 'unheard', isCurrent: false, outdated: fixed, untilMs };
+    return { state: 'disconnected', isCurrent: false, outdated: built };
+  }
+  const untilMs = pod.readyMs === undefined ? undefined : Math.max(createdMs, pod.readyMs) + graceMs;
+  if (nowMs >= (untilMs ?? Infinity)) return { state: 'disconnected', isCurrent: built === undefined, outdated: built };
+  if (built === undefined) return { state: 'starting', isCurrent: true, outdated: undefined, untilMs };
+  // It will most likely connect if others do.
+  if (isReached && fixed === undefined) return { state: 'behind', isCurrent: false, outdated: undefined, untilMs };
+  return { state: fixed === undefined ? 'behind' : 'needs-restart', isCurrent: false, outdated: built, untilMs };
+}

@@ -1,0 +1,27 @@
+/** The facts of a pod, with what the ledger knows of it and what it is to have in force. */
+
+import type { Pod } from '../../../api/kubernetes.ts';
+import { sidecarLevel } from '../../../api/sidecar-stream.ts';
+import { wantedSettings } from '../../../config/injection/wanted-settings.ts';
+import type { LedgerReader } from '../../../workload/sidecars/ledger-types.ts';
+import { inForce } from '../configuration.ts';
+import type { ClusterState, PodFacts } from '../observed.ts';
+import { podFacts } from '../pod-facts.ts';
+import { createdWith } from '../quarantine/pods.ts';
+
+export function podFactsWithStream(
+  pod: Pod,
+  { configuration, quarantine }: Pick<ClusterState, 'configuration' | 'quarantine'>,
+  ledger: Pick<LedgerReader, 'of'> | undefined,
+): PodFacts {
+  const facts = podFacts(pod);
+  const { follows } = facts;
+  const entry = ledger?.of(pod.metadata.uid ?? '');
+  const reason = quarantine?.kind === 'closed' ? quarantine.reason : undefined;
+  const known = { ...facts, entry, hasOtherQuarantine: createdWith(pod) !== reason };
+  const used = inForce(configuration);
+  if (follows === undefined || used === undefined) return known;
+  const wanted = wantedSettings(used, pod, Math.min((entry ?? follows).level, sidecarLevel));
+  if ('why' in wanted) return known;
+  return configuration.kind === 'broken' ? { ...known, fallback: wanted } : { ...known, wanted };
+}

@@ -1,0 +1,43 @@
+/** Reads whether an agent is closed, and says which changes concern its quarantine. */
+
+import type { AgentRuntime } from '../../../api/agent-runtime.ts';
+import { conditionOf } from '../../../api/conditions.ts';
+import type { ConfigMap, Pod } from '../../../api/kubernetes.ts';
+import type { Change, ObjectKey, Reader, Trigger, Watch } from '../../../engine/types.ts';
+import { podTargets } from '../../../workload/owner-targets.ts';
+import { existingPodsOf } from '../../../workload/pods.ts';
+import { quarantineOf, runtimesConcerned } from '../../../workload/quarantine.ts';
+import { isSame, keyOf, targetQueries, trigger } from '../../../workload/trigger.ts';
+import { agentRuntimes, enrolledPods } from '../../../workload/watches.ts';
+import type { Workload } from '../../../workload/workload.ts';
+
+/** The pods are listed only where a quarantine is on, or has not ended in all of them. */
+export function observeQuarantine(
+  runtime: AgentRuntime,
+  workload: Workload | undefined,
+  reader: Reader,
+  list: Watch<ConfigMap>,
+) {
+  const quarantine = quarantineOf(reader, list, runtime);
+  const isConcerned = workload !== undefined && (quarantine.kind === 'closed' || isReported(runtime));
+  return { quarantine, existingPods: isConcerned ? existingPodsOf(reader, workload) : [] };
+}
+
+export function quarantineTriggers(list: Watch<ConfigMap>): readonly Trigger[] {
+  return [trigger(list, runtimesConcerned), trigger(enrolledPods, ofPod), trigger(agentRuntimes, ofCondition)];
+}
+
+const reportedReason = (runtime: AgentRuntime | undefined) => conditionOf(runtime?.status, 'Quarantined')?.reason;
+const isReported = (runtime: AgentRuntime | undefined) => reportedReason(runtime) !== undefined;
+
+/** No other condition minds when a terminating pod is gone, or a pending one starts. */
+function ofPod(change: Change<Pod>, reader: Reader): readonly ObjectKey[] {
+  if (isSame(change, ({ status }) => [status?.phase])) return [];
+  const keys = targetQueries(agentRuntimes).targeting(reader, change, podTargets(change, reader));
+  return keys.filter((key) => isReported(reader.get(agentRuntimes, key)));
+}
+
+/** The stored condition decides the next step: a release may have overtaken it, and it dates the pods' replacement. */
+function ofCondition({ old, now }: Change<AgentRuntime>): readonly ObjectKey[] {
+  return now === undefined || reportedReason(now) === reportedReason(old) ? [] : [keyOf(now)];
+}

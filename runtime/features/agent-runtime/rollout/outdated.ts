@@ -1,0 +1,73 @@
+/** Finds the settings in which a running pod differs from a new pod of its workload. */
+
+import { settingsOfPod } from '../../../config/injection/authbridge-data.ts';
+import { componentsOf } from '../../../config/injection/components.ts';
+import {
+  differingSettings,
+  noSidecars,
+  type PodSettings,
+  podSettings,
+  settingNames,
+} from '../../../config/injection/pod-settings.ts';
+import type { Workload } from '../../../workload/workload.ts';
+import { inForce } from '../configuration.ts';
+import { injectionOff } from '../injection-off.ts';
+import type { Facts, PodFacts, Usable } from '../observed.ts';
+
+/** What pods are compared with. */
+export interface Current {
+  /** See `newPodSettings`. */
+  readonly settings: PodSettings;
+  readonly configuration: Usable;
+  /** The hash on the template. */
+  readonly hash: string;
+}
+
+/** Undefined while new pods are refused for a broken layer. */
+export function currentOf(facts: Facts, workload: Workload, hash: string): Current | undefined {
+  const used = inForce(facts.configuration);
+  return used && { settings: newPodSettings(facts, used, workload), configuration: used, hash };
+}
+
+/** Undefined if the pod is current. Empty if only its hash is known to be outdated. */
+export function outdatedSettings(pod: PodFacts, now: Current): readonly string[] | undefined {
+  if (pod.settings !== undefined) return someOf(differingSettings(pod.settings, now.settings));
+  const { configuration, hash } = now;
+  const isOlder = pod.hash !== undefined && pod.hash !== hash && pod.hash !== configuration.hash;
+  return someOf(differingVariables(pod, now)) ?? (isOlder ? [] : undefined);
+}
+
+function someOf(names: readonly string[]): readonly string[] | undefined {
+  return names.length === 0 ? undefined : names;
+}
+
+/**
+ * For a pod that an earlier release injected without a settings annotation. AgentRuntime overrides are literals in its
+ * environment, and the rest usually references the namespace's ConfigMap, whose values are unchanged as long as the hash is.
+ */
+function differingVariables({ variables, hash }: PodFacts, { settings, configuration }: Current): readonly string[] {
+  const { shared, effective } = configuration;
+  const { config, origins } = effective;
+  if (variables['MTLS_MODE'] === undefined) return [];
+  const hasIdentity = settings['SPIFFE identity'] !== 'false';
+  const mtls = hasIdentity ? config.mtls.mode : 'disabled';
+  const shape = Object.entries({
+    'authBridge.mode': [variables['AUTHBRIDGE_MODE'], config.authBridge.mode],
+    'mtls.mode': [variables['MTLS_MODE'], mtls],
+  }).flatMap(([path, [had, now]]) => (had === now ? [] : [path]));
+  const others = settingsOfPod(hasIdentity).filter(({ name, paths, value, isUsed }) => {
+    const had = variables[name];
+    if (had === undefined || !isUsed(config)) return false;
+    if (had !== null) return had !== value(config);
+    const isOwn = paths(config).some((path) => origins.get(path)?.layer === 'agent-runtime');
+    return isOwn && (hash !== configuration.hash || value(shared.config) !== value(config));
+  });
+  return settingNames([...shape, ...others.map(({ path }) => path)]);
+}
+
+/** The settings that the webhook would record on a new pod of the workload. */
+export function newPodSettings(facts: Facts, { effective }: Usable, workload: Workload): PodSettings {
+  if (injectionOff(facts, workload) !== undefined) return noSidecars;
+  const pod = { metadata: { labels: workload.templateLabels } };
+  return podSettings(effective, componentsOf(pod, effective, facts.hasCsiDriver));
+}

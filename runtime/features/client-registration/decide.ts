@@ -1,0 +1,220 @@
+/** Plans this controller's part of the status: `ClientRegistered`, `AudiencesGranted` and the client in `identity`. */
+
+import type { AgentRuntime, AgentRuntimeStatus } from '../../api/agent-runtime.ts';
+import {
+  clientConditionTypes,
+  conditionOf,
+  type DesiredCondition,
+  passingClientReasons,
+  quietClientWaitMs,
+  runtimeCondition,
+  stampConditions,
+} from '../../api/conditions.ts';
+import { annotations } from '../../api/names.ts';
+import { whereOf } from '../../config/registrars.ts';
+import { withoutUndefined } from '../../encoding/json.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import type { KubeEvent, ObjectRef, Plan } from '../../engine/types.ts';
+import { heldReasons, type RegistrationFailure } from './failure.ts';
+import type { Need, Wanted } from './observe.ts';
+import type { Registered, Report } from './registration.ts';
+
+export interface Observed {
+  readonly runtime: AgentRuntime;
+  readonly need: Need;
+  /** Present if the client is wanted. */
+  readonly report?: Report | undefined;
+  /** The pods whose Secret has just got other values. */
+  readonly stalePods?: readonly ObjectRef[];
+}
+
+interface Part {
+  readonly conditions: readonly (DesiredCondition | undefined)[];
+  readonly identity?: AgentRuntimeStatus['identity'];
+}
+
+const registered = runtimeCondition('ClientRegistered');
+const granted = runtimeCondition('AudiencesGranted');
+
+export function decide(observed: Observed, now: Date): Plan<AgentRuntimeStatus> {
+  const { stalePods = [] } = observed;
+  const plan = statusPlan(observed, now);
+  // The kubelet refreshes a mounted Secret within a minute or two, but at once when its pod changes.
+  const body = { metadata: { annotations: { [annotations.credentialsWrittenAt]: now.toISOString() } } };
+  const patch = stalePods.map((target) => ({ target, body, mayBeGone: true }));
+  return patch.length === 0 ? plan : { ...plan, patch };
+}
+
+function statusPlan({ runtime, need, report }: Observed, now: Date): Plan<AgentRuntimeStatus> {
+  if (need.kind === 'unknown') return {};
+  if (need.kind === 'none') return release({ runtime });
+  if (need.kind === 'idle') return planOf(runtime, { conditions: [], identity: ownIdentity(runtime) }, now);
+  if (need.kind === 'refused') return planOf(runtime, unregistered(runtime, need.failure), now);
+  if (report === undefined) return {};
+  const part = partOf(runtime, need, report);
+  if (part !== undefined) return planOf(runtime, part, now, report.events);
+  if (need.registration.wasRegistered) return {};
+  const leftMs = quietClientWaitMs - (report.waitingMs ?? 0);
+  if (leftMs > 0) return { afterMs: Math.ceil(leftMs) };
+  const message = `Client ${need.registration.identity} waits for its turn ${whereOf(need.registrar)}.`;
+  return planOf(runtime, unregistered(runtime, { reason: 'ClientPending', message }), now);
+}
+
+/** Removes this controller's fields. The client stays. */
+export function release({ runtime }: Pick<Observed, 'runtime'>): Plan<AgentRuntimeStatus> {
+  return hasOwnFields(runtime) ? { status: {} } : {};
+}
+
+function hasOwnFields(runtime: AgentRuntime): boolean {
+  return ownIdentity(runtime) !== undefined || clientConditionTypes.some((type) => conditionOf(runtime.status, type));
+}
+
+function ownIdentity({ status }: AgentRuntime): AgentRuntimeStatus['identity'] {
+  const { idpRegistered, clientId, clientFor, loginScope } = status?.identity ?? {};
+  return idpRegistered === undefined ? undefined : withoutUndefined({ idpRegistered, clientId, clientFor, loginScope });
+}
+
+/** Undefined while the realm has no news. An outage is no news for a client that was registered. */
+function partOf(runtime: AgentRuntime, need: Wanted, report: Report): Part | undefined {
+  const { client, failure, waitingMs } = report;
+  const isKnown = client !== undefined || need.registration.wasRegistered;
+  if (failure !== undefined && !isKnown) return unregistered(runtime, failure);
+  const identity =
+    client &&
+    withoutUndefined({
+      idpRegistered: true,
+      clientId: client.clientId,
+      clientFor: need.clientFor,
+      loginScope: client.loginScope,
+    });
+  const previous = conditionOf(runtime.status, 'AudiencesGranted');
+  if (failure !== undefined && !isDelay(failure)) {
+    const condition = conditionOfKnown(failure);
+    if (condition === undefined) return unregistered(runtime, failure);
+    return {
+      conditions: [condition, heldAudiences(need, report) ?? previous],
+      identity: identity ?? ownIdentity(runtime),
+    };
+  }
+  if (client === undefined) return undefined;
+  // An audience that is about to be sent is neither granted nor refused.
+  const isSending = waitingMs !== undefined && failure === undefined;
+  const audiences = isSending ? previous : audiencesCondition(need, client, failure);
+  return { conditions: [registeredCondition(need, client, report), audiences], identity };
+}
+
+/** A withdrawal gets through although the client is held up. */
+function heldAudiences(need: Wanted, { client, failure }: Report): DesiredCondition | undefined {
+  const isHeld = client !== undefined && failure !== undefined && heldReasons.includes(failure.reason);
+  return isHeld ? audiencesCondition(need, client, failure) : undefined;
+}
+
+function isDelay({ reason, scope }: RegistrationFailure): boolean {
+  return reason === 'ClientPending' || (reason === 'ProviderUnavailable' && scope === 'realm');
+}
+
+/** For a client that was registered. Undefined if it cannot be taken for ours any more. */
+function conditionOfKnown({ reason, message, scope }: RegistrationFailure): DesiredCondition | undefined {
+  if (heldReasons.includes(reason)) return registered('False', reason, message);
+  if (['ClientTaken', 'ClientRefused', 'ClientUnconfirmed', 'RealmNotServed'].includes(reason)) return undefined;
+  // Only a client that is gone needs an initial access token again.
+  if (reason === 'LoginRefused' && scope === 'client') return undefined;
+  return registered('Unknown', reason, `The client was registered, and cannot be checked now. ${message}`);
+}
+
+/** `clientFor` stays, and so tells the enrolment controller that pods are about to change their client. */
+function unregistered(
+  runtime: AgentRuntime,
+  { reason, message }: Pick<RegistrationFailure, 'reason' | 'message'>,
+): Part {
+  if (reason === 'RealmNotServed') return { conditions: [registered('Unknown', reason, message)] };
+  const identity = withoutUndefined({ idpRegistered: false, clientFor: runtime.status?.identity?.clientFor });
+  return { conditions: [registered('False', reason, message)], identity };
+}
+
+function registeredCondition(need: Wanted, client: Registered, { issuer, sharedWith }: Report): DesiredCondition {
+  const { registration, registrar } = need;
+  const isKeycloak = registrar.provider === 'keycloak';
+  const isAdoptedId = client.clientId !== registration.identity && registration.method !== 'client-secret';
+  const say = (...more: readonly string[]) =>
+    [
+      `Client ${client.clientId} is registered ${whereOf(registrar)}; tokens for this workload ${isKeycloak ? 'have' : 'need'} that audience.`,
+      ...(isAdoptedId ? ['Only pods created since it was adopted accept them.'] : []),
+      ...more,
+      ...client.notes,
+    ].join(' ');
+  if (registration.logsIn && issuer !== undefined && issuer !== need.issuer) {
+    const differs = `But the provider at ${registrar.url} calls itself ${plainText(issuer, 300)} and the pods expect ${need.issuer}, so tokens will be refused.`;
+    const remedy = `Correct identity.issuer${isKeycloak ? ', or start Keycloak with --hostname and --hostname-backchannel-dynamic=true' : ''}.`;
+    return registered('True', 'IssuerDiffers', say(differs, remedy));
+  }
+  if (sharedWith.length === 0) return registered('True', 'Registered', say());
+  const remedy = registration.method === 'client-secret' ? 'another name' : 'a serviceAccountName of its own';
+  const shared = `A token for it is also good at other AgentRuntimes, among them ${sharedWith.join(', ')}. Each can call whatever one of them may call. Give each workload ${remedy}.`;
+  return registered('True', 'SharedIdentity', say(shared));
+}
+
+const mostAudiences = 8;
+
+/** The message is the same whether an audience's client exists or not. */
+function audiencesCondition(
+  { needed, registration }: Wanted,
+  { audiences }: Registered,
+  failure: RegistrationFailure | undefined,
+): DesiredCondition | undefined {
+  if (needed.length === 0) return undefined;
+  if (audiences === undefined) {
+    return granted(
+      'Unknown',
+      'NotManaged',
+      'The operator cannot grant audiences at this identity provider; its administrator does.',
+    );
+  }
+  const missing = needed.filter((audience) => !audiences.includes(audience));
+  const listed = (all: readonly string[]) =>
+    `${all
+      .slice(0, mostAudiences)
+      .map((each) => plainText(each, 300))
+      .join(', ')}${all.length > mostAudiences ? ' and more' : ''}`;
+  if (missing.length === 0) return granted('True', 'Granted', `Its client may get tokens for ${listed(needed)}.`);
+  const caller = `${registration.key.namespace}/${registration.workload.name}`;
+  const next =
+    failure?.message ??
+    `An audience must be the status.identity.clientId of an AgentRuntime whose spec.identity.callers allow ${caller}, or a client in audiences of the registrar.`;
+  return granted(
+    'False',
+    'NotGranted',
+    `The operator has not granted its client tokens for ${listed(missing)}. ${next}`,
+  );
+}
+
+function planOf(
+  runtime: AgentRuntime,
+  part: Part,
+  now: Date,
+  more: readonly KubeEvent[] = [],
+): Plan<AgentRuntimeStatus> {
+  const desired = part.conditions.filter((condition) => condition !== undefined);
+  if (desired.length === 0 && !hasOwnFields(runtime)) return {};
+  const conditions = stampConditions(desired, now, runtime.metadata.generation);
+  const before = runtime.status?.conditions ?? [];
+  return {
+    status: withoutUndefined({ conditions: conditions.length === 0 ? undefined : conditions, identity: part.identity }),
+    events: [...conditionEvents(before, conditions), ...more],
+  };
+}
+
+/** One event for each new reason of `ClientRegistered`. */
+export function conditionEvents(
+  before: readonly DesiredCondition[],
+  after: readonly DesiredCondition[],
+): readonly KubeEvent[] {
+  const [old, now] = [before, after].map((all) => all.find(({ type }) => type === 'ClientRegistered'));
+  if (now === undefined || now.reason === old?.reason || now.reason === 'RealmNotServed') return [];
+  const { reason, message: note } = now;
+  // The first client of every new install waits for the identity provider to start.
+  const isAwaited = now.status === 'False' && passingClientReasons.includes(reason);
+  return [
+    { type: reason === 'Registered' || isAwaited ? 'Normal' : 'Warning', reason, action: 'RegisterClient', note },
+  ];
+}

@@ -1,0 +1,40 @@
+/** Which existing clients the operator must not take for a workload, although they have its ID. */
+
+import type { Registrar } from '../../../config/registrars.ts';
+import { RegistrationFailure } from '../failure.ts';
+import type { DesiredClient } from '../provider.ts';
+import { aliasOf, attributeOf, federated, type KeycloakClient } from './representation.ts';
+
+/** Throws for a client of another install, or one of ours for another identity. */
+export function refuseTaken(live: KeycloakClient, { identity }: DesiredClient, owner: string): void {
+  const [holder = owner, holds = identity] = [attributeOf(live, 'owner'), attributeOf(live, 'identity')];
+  if (holder === owner && holds === identity) return;
+  const why =
+    holder === owner
+      ? 'serves another identity or authentication method. Delete it, or give the workload another ServiceAccount'
+      : 'belongs to another install of rossoctl. Give each install a realm of its own; one that replaces another takes its oauthClients.owner, which is the client’s attribute rossoctl.owner';
+  throw new RegistrationFailure('ClientTaken', `Client ${live.clientId} ${why}.`);
+}
+
+/** Throws for a client without an owner that evidently has another purpose. Adoption would hand its roles to the workload. */
+export function refuseAdoption(
+  live: KeycloakClient,
+  { method }: DesiredClient,
+  registrar: Registrar,
+  registrarId: string | undefined,
+): void {
+  const refuse = (why: string) => new RegistrationFailure('ClientTaken', `Client ${live.clientId} ${why}.`);
+  if (
+    [registrarId, ...registrar.userClients, ...registrar.loginClients, ...registrar.audiences].includes(live.clientId)
+  ) {
+    throw refuse(
+      'is the platform’s: the registrar, or one of its userClients, loginClients or audiences. Rename the workload',
+    );
+  }
+  const isFederated = method !== 'client-secret' && live.clientAuthenticatorType === federated;
+  if (isFederated && attributeOf(live, 'issuerAlias') !== aliasOf(method, registrar)) {
+    throw refuse(
+      `trusts another identity provider than ${aliasOf(method, registrar)}, perhaps of another cluster. Check kubernetesAlias and spiffeAlias of the registrar`,
+    );
+  }
+}

@@ -1,0 +1,56 @@
+/** Gives a client of Keycloak another secret, and reads when the realm's rotation policy lets the present one expire. */
+
+import { member } from '../../../encoding/json.ts';
+import type { AdminRequest } from '../../../oauth/admin-session.ts';
+import type { ClientProvider, EnsuredClient, Expiry, OwnClient } from '../provider.ts';
+import { attributeOf, attributes, type KeycloakClient, update } from './representation.ts';
+
+export interface ClientSecretOptions {
+  readonly request: AdminRequest;
+  readonly now: () => Date;
+  readonly readOwn: (client: OwnClient) => Promise<KeycloakClient | undefined>;
+}
+
+/** `served` is the last request for a rotation. */
+export function secretAttributes(now: Date, served: string): Readonly<Record<string, string>> {
+  return { [attributes.secretSince]: now.toISOString(), [attributes.secretRequest]: served };
+}
+
+export function expiryOf(live: KeycloakClient): Expiry | undefined {
+  const msOf = (name: 'secretCreated' | 'secretExpires') => Number(attributeOf(live, name)) * 1000;
+  const expiresMs = new Date(msOf('secretExpires')).getTime();
+  // Keycloak records no time for a secret that the operator chose.
+  const issuedMs = msOf('secretCreated') || Date.parse(attributeOf(live, 'secretSince') ?? '') || 0;
+  return expiresMs > 0 ? { expiresMs, issuedMs: Math.min(issuedMs, expiresMs) } : undefined;
+}
+
+export function createSecretChanges(
+  options: ClientSecretOptions,
+): Required<Pick<ClientProvider, 'replaceSecret' | 'regenerateSecret'>> {
+  const { request, now, readOwn } = options;
+
+  /** An administrator may have disabled the client or regenerated its secret since it was read. */
+  async function readUnchanged(client: EnsuredClient): Promise<KeycloakClient> {
+    const live = await readOwn(client);
+    if (live === undefined) throw new Error(`client ${client.clientId} is gone`);
+    if (live.enabled === false || live.secret !== client.secret?.value)
+      throw new Error(`client ${client.clientId} has changed`);
+    return live;
+  }
+
+  return {
+    replaceSecret: async (client, secret, served) => {
+      const live = await readUnchanged(client);
+      const body = update(live, { secret, attributes: secretAttributes(now(), served) });
+      await request('rotate', 'PUT', `/clients/${live.id}`, body);
+    },
+    regenerateSecret: async (client, keepsOld) => {
+      const path = `/clients/${(await readUnchanged(client)).id}/client-secret`;
+      const secret = member(await request('rotate', 'POST', path), 'value');
+      // Keycloak would accept even an expired secret again, as the previous one.
+      if (!keepsOld) await request('rotate', 'DELETE', `${path}/rotated`);
+      if (typeof secret !== 'string') throw new Error(`Keycloak has not told the new secret of ${client.clientId}`);
+      return secret;
+    },
+  };
+}

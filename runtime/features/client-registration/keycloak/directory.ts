@@ -1,0 +1,101 @@
+/** Finds the client of an identity in a realm: in a listing of all candidates, or by asking for it. */
+
+import { isObject } from '../../../encoding/json.ts';
+import { type AdminRequest, ProviderError } from '../../../oauth/admin-session.ts';
+import type { DesiredClient } from '../provider.ts';
+import { aliasOf, attributeOf, attributes, federated, type KeycloakClient, type Stating } from './representation.ts';
+
+export interface Directory {
+  /** Every client that could be an agent's, and how many requests that took. */
+  list(): Promise<{ readonly clients: readonly KeycloakClient[]; readonly requests: number }>;
+  byId(clientId: string): Promise<KeycloakClient | undefined>;
+  /** `knownId`: the ID that the client had when it was last seen. */
+  lookUp(desired: DesiredClient, knownId: string | undefined): Promise<KeycloakClient | undefined>;
+}
+
+export function createDirectory(request: AdminRequest, by: Stating): Directory {
+  const { registrar } = by;
+  let pageSize = 200;
+
+  async function search(operation: string, query: Readonly<Record<string, string>>) {
+    const found = await request(operation, 'GET', `/clients?${new URLSearchParams(query).toString()}`);
+    if (!Array.isArray(found)) throw new Error(`${registrar.url} does not answer with a list of clients`);
+    return found.filter((each) => isObject(each) && typeof each['clientId'] === 'string') as readonly KeycloakClient[];
+  }
+
+  /** Undefined if the page was too large, and the next attempt asks for a smaller one. */
+  async function page(query: Readonly<Record<string, string>>, first: number) {
+    try {
+      return await search('list', { ...query, first: String(first), max: String(pageSize) });
+    } catch (error) {
+      if (!(error instanceof ProviderError)) throw error;
+      // Releases without federated clients refuse a search by their attributes.
+      if (error.status === 400 && 'q' in query) return [];
+      if (error.reason !== 'too-large' || pageSize === 1) throw error;
+      pageSize = Math.ceil(pageSize / 4);
+      return undefined;
+    }
+  }
+
+  const byId = async (clientId: string) =>
+    (await search('read', { clientId })).find((each) => each.clientId === clientId);
+
+  return {
+    byId,
+    list: async () => {
+      const clients = new Map<string, KeycloakClient>();
+      let requests = 0;
+      const aliases = new Set([registrar.kubernetesAlias, registrar.spiffeAlias]);
+      // Keycloak cannot search by our own attributes. NAMESPACE/WORKLOAD and SPIFFE IDs have a slash.
+      const queries = [
+        { search: 'true', clientId: '/' },
+        ...[...aliases].map((it) => ({ q: `${attributes.issuerAlias}:${it}` })),
+      ];
+      for (const query of queries) {
+        for (let first = 0, isDone = false; !isDone; requests += 1) {
+          const found = await page(query, first);
+          for (const client of found ?? []) clients.set(client.id, client);
+          first += found?.length ?? 0;
+          isDone = found !== undefined && found.length < pageSize;
+        }
+      }
+      return { clients: [...clients.values()], requests };
+    },
+    lookUp: async (desired, knownId) => {
+      const { identity, method, spiffeId } = desired;
+      const ids = new Set([knownId ?? identity, identity, ...(method === 'client-secret' ? [spiffeId] : [])]);
+      const bySubject = { q: `${attributes.subject}:"${identity}"` };
+      const queries = [
+        ...(method === 'client-secret' ? [] : [bySubject]),
+        ...[...ids].map((clientId) => ({ clientId })),
+      ];
+      for (const query of queries) {
+        const found = indexClients(await search('read', query), by)(desired);
+        if (found !== undefined) return found;
+      }
+      return undefined;
+    },
+  };
+}
+
+/** Returns the function that picks an identity's client: ours, else the one that Keycloak would take for it, else the Go operator's. */
+export function indexClients(clients: readonly KeycloakClient[], { owner, registrar }: Stating) {
+  const enabledLast = clients.toSorted((a, b) => Number(a.enabled === true) - Number(b.enabled === true));
+  const index = (keyOf: (client: KeycloakClient) => string | undefined) =>
+    new Map(enabledLast.map((client) => [keyOf(client), client]));
+  const ours = index((each) => (attributeOf(each, 'owner') === owner ? attributeOf(each, 'identity') : undefined));
+  // A disabled client counts too: a new one beside it would let the workload log in again.
+  const bySubject = index((each) =>
+    each.clientAuthenticatorType === federated
+      ? `${attributeOf(each, 'issuerAlias')} ${attributeOf(each, 'subject')}`
+      : undefined,
+  );
+  const byId = index(({ clientId }) => clientId);
+  return ({ identity, method, spiffeId }: DesiredClient): KeycloakClient | undefined => {
+    if (method !== 'client-secret')
+      return ours.get(identity) ?? bySubject.get(`${aliasOf(method, registrar)} ${identity}`) ?? byId.get(identity);
+    const earlier = byId.get(spiffeId);
+    const isEarlier = earlier?.name === identity && earlier.clientAuthenticatorType === method;
+    return ours.get(identity) ?? byId.get(identity) ?? (isEarlier ? earlier : undefined);
+  };
+}

@@ -1,0 +1,31 @@
+/** What an administrator has disabled in Keycloak: a client, or its service account. The operator enables neither. */
+
+import { member } from '../../../encoding/json.ts';
+import { type AdminRequest, ProviderError } from '../../../oauth/admin-session.ts';
+import { RegistrationFailure } from '../failure.ts';
+import type { KeycloakClient } from './representation.ts';
+
+export function refuseDisabled({ clientId, enabled }: KeycloakClient, realm: string): void {
+  if (enabled !== false) return;
+  const message = `Client ${clientId} is disabled in realm ${realm}, and the operator leaves it so. The workload gets no tokens, and no token can be exchanged for it. Ask Keycloak’s administrator why. When the cause is removed, and a secret that has leaked is regenerated, enable it there.`;
+  throw new RegistrationFailure('ClientDisabled', message);
+}
+
+const accountNote =
+  'Its service account user is disabled, and the operator leaves it so. The workload gets no tokens of its own, but still exchanges its callers’; to stop that too, disable the client.';
+
+/** Returns the function that gives a client's notes. It costs a request, so only a suspect client is asked, and one that was found disabled. */
+export function createAccountCheck(request: AdminRequest) {
+  const disabled = new Set<string>();
+  return async ({ id }: KeycloakClient, isSuspect: boolean): Promise<readonly string[]> => {
+    if (!isSuspect && !disabled.has(id)) return [];
+    const user = await request('read', 'GET', `/clients/${id}/service-account-user`).catch((error: unknown) => {
+      // The client has no service account, or this release of Keycloak does not show it.
+      if (error instanceof ProviderError && [400, 403, 404].includes(error.status ?? 0)) return null;
+      throw error;
+    });
+    if (member(user, 'enabled') === false) disabled.add(id);
+    else disabled.delete(id);
+    return disabled.has(id) ? [accountNote] : [];
+  };
+}

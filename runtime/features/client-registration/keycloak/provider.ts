@@ -1,0 +1,192 @@
+/** Registers clients through Keycloak's admin API, with the role `manage-clients` alone. */
+
+import { ProviderError } from '../../../oauth/admin-session.ts';
+import { RegistrationFailure } from '../failure.ts';
+import type { ClientProvider, DesiredClient, EnsuredClient, EnsureSteps, OwnClient } from '../provider.ts';
+import { refuseAdoption, refuseTaken } from './adoption.ts';
+import { createSecretChanges, expiryOf, secretAttributes } from './client-secret.ts';
+import { createDirectory, indexClients } from './directory.ts';
+import { createAccountCheck, refuseDisabled } from './disabled.ts';
+import {
+  attributeOf,
+  attributes,
+  audienceMapper,
+  audienceOf,
+  differingFields,
+  type KeycloakClient,
+  type Mapper,
+  mapperChanges,
+  ownClient,
+  ownMappers,
+  type Stated,
+  statedFields,
+  update,
+} from './representation.ts';
+import { createSession, type SessionOptions } from './session.ts';
+import { readUserScopes, type UserScopes } from './user-scopes.ts';
+
+export interface KeycloakOptions extends SessionOptions {
+  /** Names this install on its clients. */
+  readonly owner: string;
+  readonly now: () => Date;
+  readonly newId: () => string;
+}
+
+/** Keycloak names a client's service account `service-account-ID`, in at most 255 characters. */
+const longestId = 239;
+
+export function createKeycloak(options: KeycloakOptions): ClientProvider {
+  const { registrar, owner, now, newId } = options;
+  const { request, issuer, registrarId } = createSession(options);
+  const directory = createDirectory(request, options);
+  /** The IDs of our clients that differ from their identity. */
+  const adoptedIds = new Map<string, string>();
+  let scopes: UserScopes | undefined;
+
+  const lookUp = (desired: DesiredClient) => directory.lookUp(desired, adoptedIds.get(desired.identity));
+  const isOurs = (client: KeycloakClient | undefined) => attributeOf(client, 'owner') === owner;
+  const hasSecret = ({ method, logsIn }: DesiredClient) => logsIn && method === 'client-secret';
+  const accountNotes = createAccountCheck(request);
+
+  async function ensure(desired: DesiredClient, steps: EnsureSteps, live: KeycloakClient | undefined) {
+    const client = live === undefined ? await create(desired, steps) : await converge(desired, steps, live);
+    if (client.clientId !== client.identity) adoptedIds.set(client.identity, client.clientId);
+    const scope = await scopes?.ensure(client, desired);
+    return { ...client, ...scope, notes: [...client.notes, ...(scope?.notes ?? [])] };
+  }
+
+  async function create(desired: DesiredClient, steps: EnsureSteps): Promise<EnsuredClient> {
+    const { identity: clientId } = desired;
+    if (clientId.length > longestId) {
+      const message = `The client ID would have ${clientId.length} characters, and Keycloak takes ${longestId}. Shorten the name of the workload or of its ServiceAccount.`;
+      throw new RegistrationFailure('ClientIdTooLong', message);
+    }
+    if (steps.isExpected) steps.correcting([]);
+    const secret = hasSecret(desired) ? steps.newSecret() : undefined;
+    if (secret !== undefined) await steps.deliver({ clientId, secret }, true);
+    const fields = statedFields(desired, undefined, options);
+    const stated = {
+      ...fields,
+      attributes: { ...fields.attributes, ...secretAttributes(now(), desired.rotationRequest) },
+    };
+    const audiences = desired.logsIn ? desired.audiences : [];
+    try {
+      await request('create', 'POST', '/clients', {
+        ...stated,
+        enabled: true,
+        secret,
+        protocolMappers: audiences.map(audienceMapper),
+      });
+    } catch (error) {
+      const other = error instanceof ProviderError && error.status === 409 ? await lookUp(desired) : undefined;
+      if (other === undefined) throw error;
+      return converge(desired, steps, other);
+    }
+    return ensured(stated, audiences, secret);
+  }
+
+  async function converge(desired: DesiredClient, steps: EnsureSteps, live: KeycloakClient): Promise<EnsuredClient> {
+    refuseTaken(live, desired, owner);
+    if (!isOurs(live)) refuseAdoption(live, desired, registrar, registrarId());
+    const withdrawn = isOurs(live) ? await withdraw(desired, live) : [];
+    refuseDisabled(live, registrar.realm);
+    const fields = statedFields(desired, live, options);
+    const { clientId } = fields;
+    const secret = hasSecret(desired) ? live.secret || steps.newSecret() : undefined;
+    if (secret !== undefined) await steps.deliver({ clientId, secret }, false);
+    const since = attributeOf(live, 'secretSince') ?? now().toISOString();
+    const stated = { ...fields, attributes: { ...fields.attributes, [attributes.secretSince]: since } };
+    const held = ownMappers(live).map(audienceOf);
+    const audiences = desired.audiences.filter((audience) => desired.logsIn || held.includes(audience));
+    const differing = [
+      ...differingFields(live, stated),
+      ...(secret === undefined || secret === live.secret ? [] : ['secret']),
+    ];
+    const { wrong, missing } = mapperChanges(live, audiences);
+    const drift = [...differing, ...(wrong.length + missing.length > 0 ? ['protocolMappers'] : [])];
+    if (isOurs(live) && drift.length > 0) steps.correcting(drift);
+    // Mappers first: an adopted client may owe an audience to `fullScopeAllowed`, which the update turns off.
+    await removeMappers(
+      live,
+      wrong.filter((mapper) => !withdrawn.includes(mapper)),
+    );
+    const path = `/clients/${live.id}/protocol-mappers/add-models`;
+    if (missing.length > 0) await request('mappers', 'POST', path, missing.map(audienceMapper));
+    // Never with protocolMappers: that list would replace people's mappers too.
+    const body = update(live, { ...stated, ...(differing.includes('secret') ? { secret } : {}) });
+    if (differing.length > 0) await request('update', 'PUT', `/clients/${live.id}`, body);
+    return {
+      ...ensured({ clientId, attributes: { ...live.attributes, ...stated.attributes } }, audiences, secret),
+      expiry: expiryOf(live),
+      notes: await accountNotes(live, steps.isSuspect),
+    };
+  }
+
+  /** Comes before every step that can fail for another reason, such as the Secret. Resolves to the mappers that it has removed. */
+  async function withdraw(desired: DesiredClient, live: KeycloakClient): Promise<readonly Mapper[]> {
+    const mappers = ownMappers(live).filter((mapper) => !desired.audiences.includes(audienceOf(mapper) ?? ''));
+    await removeMappers(live, mappers);
+    await scopes?.withdraw(ownClient(live, []), desired);
+    return mappers;
+  }
+
+  async function removeMappers({ id }: KeycloakClient, mappers: readonly Mapper[]): Promise<void> {
+    for (const mapper of mappers)
+      await request('mappers', 'DELETE', `/clients/${id}/protocol-mappers/models/${mapper.id}`);
+  }
+
+  /** Undefined if the client is gone, or no longer ours. */
+  async function readOwn({ clientId }: OwnClient): Promise<KeycloakClient | undefined> {
+    const live = await directory.byId(clientId);
+    return isOurs(live) ? live : undefined;
+  }
+
+  return {
+    list: async () => {
+      const { clients, requests } = await directory.list();
+      const audiences: string[] = [];
+      for (const id of registrar.audiences) if ((await directory.byId(id)) !== undefined) audiences.push(id);
+      scopes = await readUserScopes({ request, directory, registrar, newId });
+      const find = indexClients(clients, options);
+      const grantedTo = (client: KeycloakClient) => ownMappers(client).flatMap((mapper) => audienceOf(mapper) ?? []);
+      return {
+        issuer: await issuer(),
+        clients: clients.filter(isOurs).map((client) => ownClient(client, grantedTo(client))),
+        audiences,
+        requests: requests + registrar.audiences.length + registrar.userClients.length + registrar.loginClients.length,
+        // A client can be missing from pages that were read while others were deleted.
+        ensure: async (desired, steps) =>
+          ensure(desired, steps, find(desired) ?? (steps.isExpected ? await lookUp(desired) : undefined)),
+      };
+    },
+    ensure: async (desired, steps) => ensure(desired, steps, await lookUp(desired)),
+    ...createSecretChanges({ request, now, readOwn }),
+    revoke: async (client, audiences) => {
+      const live = await readOwn(client);
+      if (live === undefined) return;
+      await removeMappers(
+        live,
+        ownMappers(live).filter((mapper) => audiences.includes(audienceOf(mapper) ?? '')),
+      );
+    },
+    remove: async (client) => {
+      const live = await readOwn(client);
+      if (live === undefined) return undefined;
+      if (live.enabled === false) return 'It has just been disabled, so it stays.';
+      await scopes?.remove(client);
+      await request('delete', 'DELETE', `/clients/${live.id}`);
+      adoptedIds.delete(client.identity);
+      return undefined;
+    },
+  };
+}
+
+function ensured(client: Stated, audiences: readonly string[], value: string | undefined): EnsuredClient {
+  const sinceMs = Date.parse(client.attributes[attributes.secretSince] ?? '') || 0;
+  const request = client.attributes[attributes.secretRequest] ?? '';
+  return {
+    ...ownClient(client, audiences),
+    secret: value === undefined ? undefined : { value, sinceMs, request },
+    notes: [],
+  };
+}

@@ -1,0 +1,179 @@
+/** Reads from the cache which client an AgentRuntime needs. It changes nothing. */
+
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { conditionOf } from '../../api/conditions.ts';
+import { annotations, containers, labels, spiffeId } from '../../api/names.ts';
+import { neverInjected } from '../../api/system-namespaces.ts';
+import { componentsOf } from '../../config/injection/components.ts';
+import { injectionSwitch } from '../../config/injection/injection-switch.ts';
+import { clientFor, clientIdentity } from '../../config/injection/oauth-client.ts';
+import type { Effective } from '../../config/layers.ts';
+import { runtimeConfig } from '../../config/merge-cache.ts';
+import type { LayerReader } from '../../config/read.ts';
+import { type Registrar, registrarFor, registrarsOf } from '../../config/registrars.ts';
+import { defaultIssuer, realmKey } from '../../config/schema/oauth-clients.ts';
+import type { KubeObject, Reader } from '../../engine/types.ts';
+import { targetOf } from '../../workload/cards/agent-cards.ts';
+import { lookUpTarget } from '../../workload/find.ts';
+import { firstRuntime } from '../../workload/precedence.ts';
+import { namespaces, runtimesTargeting } from '../../workload/watches.ts';
+import type { Workload } from '../../workload/workload.ts';
+import { RegistrationFailure } from './failure.ts';
+import type { Registration, Served } from './registration.ts';
+
+export interface Observing {
+  readonly layers: LayerReader;
+  readonly operatorNamespace: string;
+  readonly needsEnabledNamespace: boolean;
+}
+
+/** The realm and identity of a workload's pods. */
+export interface Place {
+  readonly realmKey: string;
+  readonly identity: string;
+}
+
+export interface Wanted extends Served {
+  readonly kind: 'wanted';
+  readonly place: Place;
+  readonly clientFor: string;
+  /** The issuer that the pods expect. */
+  readonly issuer: string;
+  /** The audiences that nothing but a grant can provide. */
+  readonly needed: readonly string[];
+}
+
+export type Need =
+  /** The operator has no part in its client. */
+  | { readonly kind: 'none' }
+  /** There is no workload to register now, or ever. */
+  | { readonly kind: 'idle' }
+  /** Its configuration or workload cannot be read, so nothing changes. */
+  | { readonly kind: 'unknown' }
+  | { readonly kind: 'refused'; readonly place: Place; readonly failure: RegistrationFailure }
+  | Wanted;
+
+export function needOf(runtime: AgentRuntime, reader: Reader, by: Observing): Need {
+  const { namespace = '' } = runtime.metadata;
+  const layers = by.layers.lastGood(reader, namespace);
+  if (layers.problems.length > 0) return { kind: 'unknown' };
+  const registrars = registrarsOf(layers);
+  const ref = targetOf(runtime);
+  if (registrars.length === 0 || ref === undefined || neverInjected(namespace, by.operatorNamespace) !== undefined) {
+    return { kind: 'none' };
+  }
+  const effective = runtimeConfig(layers, runtime);
+  const target = lookUpTarget(reader, namespace, ref);
+  if ('message' in effective || 'unreadable' in target) return { kind: 'unknown' };
+  const own = reader.get(namespaces, { name: namespace });
+  const isFirst = firstRuntime(runtimesTargeting(reader, namespace, ref))?.metadata.uid === runtime.metadata.uid;
+  const isEnding = [runtime, own].some((each) => each?.metadata.deletionTimestamp !== undefined);
+  if (!('found' in target) || !isFirst || isEnding) return { kind: 'idle' };
+  const subject = subjectOf({ runtime, workload: target.found, effective }, own, by);
+  return subject === undefined
+    ? { kind: 'none' }
+    : needIn(registrarFor(registrars, effective.config, namespace), subject);
+}
+
+/** Undefined if the workload has opted out of credentials. */
+function subjectOf(
+  facts: Omit<Subject, 'logsIn'>,
+  namespace: KubeObject | undefined,
+  by: Observing,
+): Subject | undefined {
+  const {
+    runtime,
+    workload: { templateLabels },
+    effective,
+  } = facts;
+  const components = componentsOf({ metadata: { labels: templateLabels } }, effective, true);
+  if (!components.credentials.inject) return undefined;
+  const isEnabled = !by.needsEnabledNamespace || namespace?.metadata.labels?.[labels.enabled] === 'true';
+  const off = injectionSwitch({ type: runtime.spec.type, templateLabels, isEnabled, gates: effective.gates });
+  const users = [containers.envoyProxy, containers.clientRegistration];
+  return { ...facts, logsIn: off === undefined && users.some((name) => components.containers[name].inject) };
+}
+
+interface Subject {
+  readonly runtime: AgentRuntime;
+  readonly workload: Workload;
+  readonly effective: Effective;
+  readonly logsIn: boolean;
+}
+
+function needIn(registrar: Registrar | undefined, subject: Subject): Need {
+  const { runtime, workload, effective, logsIn } = subject;
+  const { config } = effective;
+  const { identity: settings, oauthClients, spiffe } = config;
+  const { namespace, name, uid, ref } = workload;
+  const place = { realmKey: realmKey(settings), identity: clientIdentity(config, workload) };
+  if (registrar === undefined) {
+    const what = settings.provider === 'oidc' ? 'provider oidc' : `realm ${settings.realm}`;
+    const message = `No entry of oauthClients.registrars serves ${what} at ${settings.url} for this namespace, so the operator registers no client there.`;
+    return { kind: 'refused', place, failure: new RegistrationFailure('RealmNotServed', message) };
+  }
+  if (settings.clientAuth === 'spiffe' && spiffe.trustDomain !== registrar.trustDomain) {
+    const message = `The operator registers only SPIFFE IDs of the platform’s trust domain, ${registrar.trustDomain}. Remove the override of spiffe.trustDomain.`;
+    return { kind: 'refused', place, failure: new RegistrationFailure('ClientRefused', message) };
+  }
+  const hash = clientFor(config, workload, logsIn);
+  const status = runtime.status?.identity;
+  const annotated = (key: string) => runtime.metadata.annotations?.[key] ?? '';
+  const asked = audiencesOf(effective);
+  return {
+    kind: 'wanted',
+    registrar,
+    place,
+    clientFor: hash,
+    issuer: settings.issuer || defaultIssuer(settings),
+    needed: logsIn ? distinct(asked.filter(({ scopes = [] }) => scopes.length === 0)) : [],
+    registration: {
+      key: { namespace, name: runtime.metadata.name ?? '' },
+      workload: { apiVersion: ref.apiVersion, kind: ref.kind, name, uid },
+      type: runtime.spec.type,
+      identity: place.identity,
+      method: settings.clientAuth,
+      logsIn,
+      spiffeId: spiffeId(registrar.trustDomain, namespace, workload.serviceAccount),
+      audiences: distinct(asked),
+      callers: oauthClients.callers,
+      hasLongTasks: settings.taskMinutes > 0,
+      allowsToolLogin: oauthClients.toolLogin,
+      isRetained: oauthClients.deletion === 'retain',
+      secretDays: oauthClients.secretDays,
+      rotationRequest: annotated(annotations.rotateClientSecret),
+      checkRequest: annotated(annotations.checkClient),
+      refusal: refusalOf(runtime),
+      wasRegistered: status?.idpRegistered === true && status.clientFor === hash,
+      revision: `${runtime.metadata.generation} ${workload.object.metadata.generation}`,
+    },
+  };
+}
+
+/** What the enrolment controller has made of the sidecars' reports. */
+export function refusalOf({ status }: AgentRuntime): Registration['refusal'] {
+  const { reason, message = '' } = conditionOf(status, 'TokensReady') ?? {};
+  const isOfRoute = reason === 'TokenRefused';
+  // A Secret that was deleted leaves the pod without its client.
+  const isOfClient = ['OAuthClientRefused', 'OAuthClientMissing', 'NoAudience'].includes(reason ?? '');
+  return isOfRoute || isOfClient ? { message, isOfRoute } : undefined;
+}
+
+interface Asked {
+  readonly audience?: string;
+  /** A client scope that people made may add the audience. */
+  readonly scopes?: readonly string[];
+}
+
+/** What the sidecar asks of this realm. The compiled default audience is only a placeholder. */
+function audiencesOf({ config: { tokenExchange }, origins }: Effective): readonly Asked[] {
+  const isNamed = origins.get('tokenExchange.audience')?.layer !== 'default';
+  return [
+    ...tokenExchange.routes.filter(({ tokenUrl }) => tokenUrl === undefined),
+    ...(isNamed ? [tokenExchange] : []),
+  ];
+}
+
+function distinct(asked: readonly Asked[]): readonly string[] {
+  return [...new Set(asked.flatMap(({ audience = '' }) => (audience === '' ? [] : [audience])))].sort();
+}

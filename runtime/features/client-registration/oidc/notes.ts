@@ -1,0 +1,32 @@
+/** What the condition of a dynamically registered client tells people. `secret` is the name of its record's Secret. */
+
+import { annotations } from '../../../api/names.ts';
+import { plainText } from '../../../encoding/plain-text.ts';
+import { type IssuedClient, withheldGrants } from './client-information.ts';
+import type { ClientRecord } from './records.ts';
+
+export function unconfirmedNote({ identity, unconfirmed }: ClientRecord, secret: string): string {
+  return `The provider may hold unused clients named ${identity}, at most ${unconfirmed}, which it has not confirmed to the operator. Delete them there, then remove the annotation ${annotations.unconfirmedClients} from Secret ${secret}.`;
+}
+
+export const replacement = (secret: string): string =>
+  `To register a new client, with another ID, delete Secret ${secret}, and the old client at the provider.`;
+
+/** Why the operator cannot read, correct or delete a client. */
+export const obstacles = {
+  unsupported: 'The provider does not offer that (RFC 7592).',
+  refused: 'The provider refuses its registration access token.',
+  foreign: ({ uri }: IssuedClient) =>
+    `Its registration_client_uri has another origin, which origins of the registrar would have to name: ${plainText(uri, 300)}.`,
+} as const;
+
+export function clientNotes(client: IssuedClient, rotationRequest: string): readonly string[] {
+  const withheld = withheldGrants(client);
+  return [
+    ...(withheld.length > 0 ? [`The provider has not given it the grant type ${withheld.join(' and ')}.`] : []),
+    ...(client.expiresMs > 0 ? [`Its secret expires at ${new Date(client.expiresMs).toISOString()}.`] : []),
+    ...(rotationRequest === ''
+      ? []
+      : [`Only the provider can replace its secret, so ${annotations.rotateClientSecret} has no effect.`]),
+  ];
+}

@@ -1,0 +1,67 @@
+/** What the operator logs in with: the Secret of a registrar, or a token of its own ServiceAccount. */
+
+import { kinds } from '../../api/kinds.ts';
+import type { Registrar } from '../../config/registrars.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import type { SourceContext } from '../../engine/types.ts';
+import { RegistrationFailure } from './failure.ts';
+
+export interface OperatorAccount {
+  /** The values of these keys of the registrar's Secret, as it is now. */
+  readonly readCredentials: <Key extends string>(...keys: readonly Key[]) => Promise<Readonly<Record<Key, string>>>;
+  readonly accountToken: (audience: string) => Promise<string>;
+  /** Whether a login is worth another attempt: the Secret has changed, or it was the API server that refused. Never throws. */
+  readonly hasNewCredentials: () => Promise<boolean>;
+}
+
+const declare = 'Name the registrar in config of the AgentPlatform, which grants that right.';
+
+export function createOperatorAccount(
+  { credentialsSecret: name, isImplied }: Registrar,
+  own: { readonly namespace: string; readonly name: string },
+  { live, writer }: SourceContext,
+): OperatorAccount {
+  const { namespace } = own;
+  const read = () => live.get(kinds.secret, { namespace, name });
+  const refused = (message: string) => new RegistrationFailure('LoginRefused', message, 'realm');
+  const notServed = `The operator registers no clients: it has no Secret ${name}, which identity.adminCredentialsSecret names, in its own namespace.`;
+  const absent = (message: string) =>
+    isImplied ? new RegistrationFailure('RealmNotServed', notServed, 'realm') : refused(message);
+  let usedVersion: string | undefined;
+  let isTokenRefused = false;
+
+  return {
+    readCredentials: async <Key extends string>(...keys: readonly Key[]) => {
+      usedVersion = undefined;
+      const secret = await read().catch((error: unknown) => {
+        if (!(error instanceof Error && 'status' in error && error.status === 403)) throw error;
+        throw absent(`The operator may not read Secret ${namespace}/${name}. ${declare}`);
+      });
+      usedVersion = secret?.metadata.resourceVersion;
+      if (secret === undefined)
+        throw absent(`Create Secret ${namespace}/${name}, with the keys ${keys.join(' and ')}.`);
+      const entries = keys.map((key) => {
+        // Also drops a byte order mark.
+        const value = Buffer.from(secret.data?.[key] ?? '', 'base64')
+          .toString()
+          .trim();
+        if (value === '') throw refused(`Secret ${namespace}/${name} lacks the key ${key}.`);
+        return [key, value];
+      });
+      return Object.fromEntries(entries) as Record<Key, string>;
+    },
+    accountToken: async (audience) => {
+      const answer = await writer.createToken(own, audience);
+      isTokenRefused = !('stored' in answer);
+      if ('stored' in answer) return answer.stored;
+      throw refused(`The operator gets no token of its ServiceAccount: ${plainText(answer.message, 300)}. ${declare}`);
+    },
+    hasNewCredentials: async () =>
+      name === ''
+        ? isTokenRefused
+        : read().then(
+            (secret) => secret?.metadata.resourceVersion !== usedVersion,
+            () => false,
+          ),
+  };
+}

@@ -1,0 +1,72 @@
+/** Has clients checked between resyncs: when a sidecar's token request was refused, and when a person asks. */
+
+import { isEqualJson } from '../../../encoding/json.ts';
+import type { Clock } from '../../../engine/types.ts';
+import { type BackOff, delayMs } from '../../../process/back-off.ts';
+import type { Registration } from '../registration.ts';
+import type { Members } from './members.ts';
+
+export interface ChecksOptions {
+  readonly members: Pick<Members, 'calleesOf'>;
+  readonly clock: Clock;
+  readonly random: () => number;
+  readonly check: (identity: string) => void;
+}
+
+export interface Checks {
+  /** `before` is the same AgentRuntime's previous registration. */
+  follow(registration: Registration, before: Registration | undefined): void;
+  forget(registration: Registration): void;
+  stop(): void;
+}
+
+/** A second fault changes nothing in a report that still stands, so the check is repeated for as long as it does. */
+const repetition: BackOff = { baseMs: 5_000, capMs: 30_000, jitter: 0.1 };
+/** However many sidecars complain, a realm gets five checks a second on average, and a client one a second at most. */
+const spacingMs = { perClient: 200, least: 1_000 } as const;
+
+export function createChecks({ members, clock, random, check }: ChecksOptions): Checks {
+  const due = new Set<string>();
+  const repeating = new Map<string, () => void>();
+  let endRest: (() => void) | undefined;
+  const idOf = ({ key }: Registration) => `${key.namespace}/${key.name}`;
+
+  function flush(): void {
+    const identities = [...due];
+    due.clear();
+    const restMs = Math.max(spacingMs.least, identities.length * spacingMs.perClient);
+    endRest = identities.length === 0 ? undefined : clock.after(restMs, flush);
+    identities.forEach(check);
+  }
+
+  /** A client that only receives calls has no sidecar that is refused. Its callers' are. */
+  function ask({ identity, refusal }: Registration): void {
+    for (const each of [identity, ...(refusal?.isOfRoute ? members.calleesOf(identity) : [])]) due.add(each);
+    if (endRest === undefined) flush();
+  }
+
+  function keepAsking(registration: Registration, times: number): void {
+    ask(registration);
+    const again = () => keepAsking(registration, times + 1);
+    repeating.set(idOf(registration), clock.after(delayMs(repetition, times, random), again));
+  }
+
+  function forget(registration: Registration): void {
+    repeating.get(idOf(registration))?.();
+    repeating.delete(idOf(registration));
+  }
+
+  return {
+    forget,
+    follow: (registration, before) => {
+      if (before !== undefined && registration.checkRequest !== before.checkRequest) ask(registration);
+      if (isEqualJson(registration.refusal, before?.refusal)) return;
+      forget(registration);
+      if (registration.refusal !== undefined) keepAsking(registration, 0);
+    },
+    stop: () => {
+      endRest?.();
+      for (const cancel of repeating.values()) cancel();
+    },
+  };
+}

@@ -1,0 +1,37 @@
+/** Removes all of a realm's unused clients at once, for an uninstall, and says what became of each. */
+
+import type { ClientRemoval } from '../../../api/client-removal.ts';
+import { type Registrar, whereOf } from '../../../config/registrars.ts';
+import { failureOf } from '../failure.ts';
+import type { ClientProvider, OwnClient } from '../provider.ts';
+import type { OrphansOptions } from './orphans.ts';
+
+/** Ends at the first error, so a provider that is down costs one timeout. Never throws. */
+export async function removeUnused(
+  { provider, registrar }: { readonly provider: ClientProvider; readonly registrar: Registrar },
+  { releases, log }: Pick<OrphansOptions, 'releases' | 'log'>,
+): Promise<readonly ClientRemoval[]> {
+  async function remove(client: OwnClient): Promise<ClientRemoval> {
+    const name = `client ${client.clientId} ${whereOf(registrar)}`;
+    if (client.isRetained) return { outcome: 'kept', text: `${name}: oauthClients.deletion is retain` };
+    if (client.isDisabled) return { outcome: 'kept', text: `${name}: somebody has disabled it` };
+    if (!(await releases.release(client))) {
+      return { outcome: 'kept', text: `${name}: an AgentRuntime may still name ${client.workload}` };
+    }
+    const obstacle = await provider.remove(client);
+    if (obstacle !== undefined) return { outcome: 'failed', text: `${name}: ${obstacle}` };
+    log.info('OAuth client removed', { client: client.clientId, workload: client.workload });
+    return { outcome: 'removed', text: name };
+  }
+
+  const removals: ClientRemoval[] = [];
+  try {
+    for (const client of (await provider.list()).clients) removals.push(await remove(client));
+  } catch (error) {
+    const { reason, message } = failureOf(error, registrar);
+    const text = `the remaining clients ${whereOf(registrar)}: ${message}`;
+    // An implied registrar without its Secret is none.
+    if (reason !== 'RealmNotServed') removals.push({ outcome: 'failed', text });
+  }
+  return removals;
+}

@@ -1,0 +1,46 @@
+/** Answers `rossoctl uninstall --oauth-clients`, which asks through a ConfigMap in the operator's namespace. */
+
+import { kinds } from '../../api/kinds.ts';
+import type { ConfigMap } from '../../api/kubernetes.ts';
+import { configMaps } from '../../api/names.ts';
+import type { Clock, Log, Watch, Writer } from '../../engine/types.ts';
+import type { Realms } from './realms.ts';
+
+export interface RemovalRequestOptions {
+  readonly realms: Realms;
+  readonly writer: Writer;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+const { name, result } = configMaps.clientRemoval;
+/** A request that an interrupted command left behind must not cost a later install its clients. */
+const validMs = 300_000;
+
+export function removalRequestWatch(namespace: string): Watch<ConfigMap> & { readonly name: string } {
+  return { id: 'client-removal-configmap', kind: kinds.configMap, namespace, name };
+}
+
+/** Returns the function to call with each version of the ConfigMap. */
+export function createRemovalRequests({ realms, writer, clock, log }: RemovalRequestOptions) {
+  let served: string | undefined;
+
+  async function answer({ metadata: { namespace = '', uid = '' } }: ConfigMap): Promise<void> {
+    const removals = await Promise.all(realms.all().map((realm) => realm.removeUnused()));
+    const data = { [result]: JSON.stringify(removals.flat()) };
+    // The uid keeps this answer out of a later request.
+    const metadata = { namespace, name, uid };
+    const written = await writer.replace(kinds.configMap, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
+    if (!('stored' in written)) throw new Error(written.message);
+  }
+
+  return (request: ConfigMap | undefined): void => {
+    if (request === undefined || request.metadata.uid === served || request.data?.[result] !== undefined) return;
+    served = request.metadata.uid;
+    if (clock.now().getTime() - Date.parse(request.metadata.creationTimestamp ?? '') > validMs) {
+      log.warn('a request to remove OAuth clients is too old, and is ignored', { name });
+      return;
+    }
+    answer(request).catch((err: unknown) => log.warn('the removal of OAuth clients cannot be reported', { err }));
+  };
+}

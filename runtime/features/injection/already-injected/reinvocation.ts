@@ -1,0 +1,66 @@
+/** Determines whether our containers came from the pod's template or from an earlier invocation in the same request. */
+
+import { kinds } from '../../../api/kinds.ts';
+import type { Pod, PodTemplate } from '../../../api/kubernetes.ts';
+import { annotations } from '../../../api/names.ts';
+import { groupOf } from '../../../api/target-ref.ts';
+import { ourNamesIn } from '../../../config/injection/marker.ts';
+import type { Kind, KubeObject } from '../../../engine/types.ts';
+import { rowOf } from '../../../workload/kinds.ts';
+import { declaredController, type Owner } from '../../../workload/owner.ts';
+
+/** The controllers that create pods from a template, with their ServiceAccounts. */
+const podControllers = Object.freeze([
+  { kind: kinds.replicaSet as Kind, account: 'replicaset-controller' },
+  { kind: kinds.statefulSet as Kind, account: 'statefulset-controller' },
+  { kind: kinds.daemonSet as Kind, account: 'daemon-set-controller' },
+  { kind: kinds.job as Kind, account: 'job-controller' },
+]);
+
+/**
+ * Locates the pod's template; undefined unless `user` is the pod's own controller. A StatefulSet may still create pods from an
+ * older template, so the ControllerRevision named on the pod is used.
+ */
+export function templateOf(pod: Pod, user: string): { readonly kind: Kind; readonly name: string } | undefined {
+  const owner = declaredController(pod);
+  const controller = podControllers.find(
+    ({ kind }) => owner?.kind === kind.kind && groupOf(owner.apiVersion) === groupOf(kind.apiVersion),
+  );
+  const account = `system:serviceaccount:kube-system:${controller?.account}`;
+  if (owner === undefined || controller === undefined) return undefined;
+  if (user !== account && user !== 'system:kube-controller-manager') return undefined;
+  if (controller.kind !== kinds.statefulSet) return { kind: controller.kind, name: owner.name };
+  const revision = pod.metadata.labels?.['controller-revision-hash'];
+  return revision === undefined ? undefined : { kind: kinds.controllerRevision, name: revision };
+}
+
+/** The operator makes the pod of a dry run from the workload itself, whose uid is in the owner reference. */
+export function templateOfDryRun(owner: Owner): ReturnType<typeof templateOf> {
+  if ('none' in owner) return undefined;
+  const row = rowOf({ apiVersion: `${owner.group}/v1`, kind: owner.kind ?? '' });
+  return row && { kind: row.watch.kind, name: owner.name };
+}
+
+/** An object that contains a pod template. A ControllerRevision contains its owner's. */
+type Holder = KubeObject & {
+  readonly spec?: { readonly template?: PodTemplate };
+  readonly data?: { readonly spec?: { readonly template?: PodTemplate } };
+};
+
+/**
+ * True if the template has neither our marker nor our container names. The containers were then added at admission, and are ours
+ * regardless of what other webhooks have changed since.
+ */
+export function isAddedSince(pod: Pod, holder: KubeObject): boolean {
+  const { uid, template } = held(holder as Holder);
+  if (!Array.isArray(template?.spec?.containers) || uid === undefined || uid !== declaredController(pod)?.uid)
+    return false;
+  return template.metadata?.annotations?.[annotations.injected] === undefined && ourNamesIn(template).length === 0;
+}
+
+/** The template and the uid of the workload that it belongs to. */
+function held(holder: Holder): { readonly uid: string | undefined; readonly template: PodTemplate | undefined } {
+  return holder.kind === kinds.controllerRevision.kind
+    ? { uid: declaredController(holder)?.uid, template: holder.data?.spec?.template }
+    : { uid: holder.metadata.uid, template: holder.spec?.template };
+}

@@ -1,0 +1,137 @@
+/** Compares a container with the one we would inject, in every property that protects the pod. */
+
+import type { Container, Volume } from '../../../api/kubernetes.ts';
+import { canonicalJson } from '../../../encoding/canonical-json.ts';
+import { isObject, member } from '../../../encoding/json.ts';
+import { truncated } from '../../../encoding/plain-text.ts';
+
+export interface ExpectedContainer {
+  readonly container: Container;
+  /** The same container with references instead of literals, and before its client was registered. Both are accepted. */
+  readonly variant: Container;
+  /** Accepted images. Tags are ignored, so containers of older releases pass. */
+  readonly images: readonly string[];
+}
+
+/** Fields that we never set, and that change what the container does. */
+const foreignFields = ['command', 'workingDir', 'envFrom', 'volumeDevices'] as const;
+const fixedFields = ['args', 'restartPolicy', 'securityContext'] as const;
+
+/** Names the first difference, if any. Resources, probes, pull policy and image tag may differ. */
+export function containerDifference(actual: Container, expected: ExpectedContainer): string | undefined {
+  const { image, lifecycle } = actual;
+  const { container, images } = expected;
+  if (!images.some((ours) => repositoryOf(ours) === repositoryOf(image ?? ''))) return `image ${shown(image)}`;
+  const foreign = foreignFields.find((field) => isSet(member(actual, field)));
+  if (foreign !== undefined) return foreign;
+  const changed = fixedFields.find((field) => !isSame(actual[field], container[field]));
+  if (changed !== undefined) return `${changed} ${shown(actual[changed])}`;
+  // Templates printed by the first release have no lifecycle hook.
+  if (isSet(lifecycle) && !isSame(lifecycle, container.lifecycle)) return 'lifecycle';
+  return environment(actual, expected) ?? mounts(actual, expected);
+}
+
+/** Ignores defaults that the API server fills in. */
+export function isOurVolume(actual: Volume | undefined, built: Volume): boolean {
+  return actual !== undefined && isSame(withoutDefaults(actual), withoutDefaults(built));
+}
+
+function withoutDefaults(volume: Volume): unknown {
+  const { secret } = volume;
+  if (secret === undefined) return volume;
+  const { defaultMode, ...rest } = secret;
+  return defaultMode === undefined || defaultMode === 0o644 ? { ...volume, secret: rest } : volume;
+}
+
+/** Our variables must have our values. No other variable may be set that our containers read or that loads code. */
+function environment({ env = [] }: Container, { container, variant }: ExpectedContainer): string | undefined {
+  const built = [container, variant].map(
+    (one) => new Map((one.env ?? []).map((variable) => [variable.name, variable])),
+  );
+  const names = new Set([...built.flatMap((one) => [...one.keys()]), ...env.map(({ name }) => name).filter(isOurName)]);
+  const unlike = [...names].find((name) => {
+    const found = env.filter((variable) => variable.name === name);
+    const wanted = built.map((one) => one.get(name));
+    // Telemetry settings protect nothing and may come from an older configuration.
+    if (name.startsWith('OTEL_')) return false;
+    return found.length === 0
+      ? !wanted.includes(undefined) && !laterVariables.test(name)
+      : !found.every((each) => wanted.some((one) => one !== undefined && holds(each, one)));
+  });
+  return unlike && `variable ${unlike}`;
+}
+
+/** Templates printed by an older release may lack these. A message is then less detailed, TCP probes reach the proxy, preflights and the card's path need a token, and telemetry has its defaults. */
+const laterVariables =
+  /^(CREDENTIALS_SECRET|APPLICATION_PROBES|OUTBOUND_TASK_MINUTES|INBOUND_(PREFLIGHTS|CARD_PATH|RESOURCE_METADATA|LOGIN_SCOPES|REGISTERED_SCOPE|OPEN_POST_PATHS)|(TRACE|AUDIT|WORKLOAD)_.*)$/;
+
+/** Variables that our containers read. OpenTelemetry's, proxy and cloud identity variables are not restricted. */
+const sidecarVariables = new RegExp(
+  `^(${[
+    '(AUTHBRIDGE|MTLS|SPIFFE|KEYCLOAK|TARGET|POD|PROXY|IDP|JWKS|JWT|CLIENT|IPTABLES|PLAIN|TRACE|AUDIT|WORKLOAD)_.*',
+    '(IN|OUT)BOUND_.*',
+    '(ADMIN_|HEALTH_|APPLICATION_)?PORT',
+    'ISSUER|TOKEN_URL|ALLOWED_AUDIENCES|CLOCK_SKEW_SECONDS|SERVICE_ACCOUNT',
+    '((ADMIN_)?CREDENTIALS|SVID|WORK|OPERATOR)_DIR|OPERATOR_ADDRESS|QUARANTINE',
+    '(APPLICATION_)?PROBES|ROUTES|BYPASS_PATHS|DRAIN_SECONDS|LOG_LEVEL|ACCESS_LOG',
+  ].join('|')})$`,
+);
+/** Variables that decide which code runs and what it trusts. With `XTABLES_LIBDIR`, iptables loads extensions with proxy-init's privileges. */
+const loaderVariables = new RegExp(
+  `^(${[
+    '(LD|ENVOY|NODE|SSL_CERT|OPENSSL|XTABLES|IP6TABLES)_.*',
+    'GODEBUG|PATH|(BASH_)?ENV|PYTHON(PATH|STARTUP|HOME)|SSLKEYLOGFILE|GCONV_PATH',
+    'HOSTALIASES|LOCALDOMAIN|RES_OPTIONS',
+  ].join('|')})$`,
+);
+
+function isOurName(name: string): boolean {
+  return sidecarVariables.test(name) || loaderVariables.test(name);
+}
+
+/** Deep equality, ignoring the `apiVersion` that the API server adds to a field reference. */
+function holds(actual: unknown, wanted: unknown): boolean {
+  if (!isObject(actual) || !isObject(wanted)) return isSame(actual, wanted);
+  const { apiVersion: _, ...rest } = actual;
+  const names = [...Object.keys(rest).filter((name) => isSet(rest[name])), ...Object.keys(wanted)];
+  return names.every((name) => holds(rest[name], wanted[name]));
+}
+
+/** Requires our mounts. The only others allowed are identities that a cluster mounts into every container. */
+function mounts({ volumeMounts = [] }: Container, { container }: ExpectedContainer): string | undefined {
+  const known = container.volumeMounts ?? [];
+  const missing = known.find((wanted) => !volumeMounts.some((mount) => isSame(mount, wanted)));
+  if (missing !== undefined) return `mount ${missing.mountPath}`;
+  const extra = volumeMounts.find(
+    (mount) => !known.some((wanted) => isSame(mount, wanted)) && !/^\/(var\/)?run\/secrets\//.test(mount.mountPath),
+  );
+  return extra === undefined ? undefined : `mount ${extra.mountPath}`;
+}
+
+/** `ghcr.io/x/envoy` of `ghcr.io/x/envoy:1@sha256:…`. */
+function repositoryOf(image: string): string {
+  return image.replace(/@.*$/, '').replace(/:[^/:]*$/, '');
+}
+
+/** Absent is the same as empty. */
+function isSame(a: unknown, b: unknown): boolean {
+  const textOf = (value: unknown) => (isSet(value) ? canonicalJson(plain(value)) : '');
+  return textOf(a) === textOf(b);
+}
+
+/** Drops undefined and null members. */
+function plain(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(plain);
+  if (!isObject(value)) return value;
+  const entries = Object.entries(value).filter(([, each]) => each !== undefined && each !== null);
+  return Object.fromEntries(entries.map(([name, each]) => [name, plain(each)]));
+}
+
+function isSet(value: unknown): boolean {
+  if (value === undefined || value === null || value === '') return false;
+  return !Array.isArray(value) || value.length > 0;
+}
+
+function shown(value: unknown): string {
+  return truncated(JSON.stringify(value) ?? 'none', 120);
+}

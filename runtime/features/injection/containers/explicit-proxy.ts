@@ -1,0 +1,48 @@
+/** Settings and warnings for the explicit proxy, which serves pods whose traffic is not redirected. */
+
+import type { PodSpec } from '../../../api/kubernetes.ts';
+import { containers } from '../../../api/names.ts';
+import { meshContainers } from '../../../config/injection/conflicts.ts';
+import type { InjectionFacts } from '../snapshot.ts';
+import { proxyDefeats } from './proxy-variables.ts';
+
+export interface ExplicitProxySettings {
+  /** Where inbound calls are forwarded; undefined if the pod declares no TCP port. */
+  readonly applicationPort: number | undefined;
+  /** False on the host network, where every process on the node could use a loopback proxy. */
+  readonly isOutbound: boolean;
+}
+
+/** Undefined where the traffic is redirected, or where there is no proxy. */
+export function explicitProxyOf({ pod, effective, components }: InjectionFacts): ExplicitProxySettings | undefined {
+  const isExplicit = effective.config.authBridge.mode === 'proxy-sidecar';
+  if (!isExplicit || !components.containers[containers.envoyProxy].inject) return undefined;
+  return { applicationPort: applicationPort(pod.spec), isOutbound: pod.spec.hostNetwork !== true };
+}
+
+/** The port named `a2a`, else `http`, else the first, as for fetching cards. */
+function applicationPort({ containers: own }: PodSpec): number | undefined {
+  const declared = own
+    .filter(({ name }) => !meshContainers.includes(name))
+    .flatMap(({ ports }) => ports ?? [])
+    .filter(({ protocol = 'TCP' }) => protocol === 'TCP');
+  const named = (wanted: string) => declared.find(({ name }) => name === wanted);
+  return (named('a2a') ?? named('http') ?? declared[0])?.containerPort;
+}
+
+/** Warns about pod settings that defeat the explicit proxy. */
+export function explicitWarnings(facts: InjectionFacts): readonly string[] {
+  const explicit = explicitProxyOf(facts);
+  if (explicit === undefined) return [];
+  const { spec } = facts.pod;
+  return [
+    ...(explicit.applicationPort === undefined ? [noPort] : []),
+    ...(explicit.isOutbound ? spec.containers.flatMap(proxyDefeats) : [sharedLoopback]),
+  ];
+}
+
+const noPort =
+  'no container declares a TCP port, so envoy-proxy has nowhere to pass callers on to and answers 503 at its port rossoctl-in; declare the port of the application (ports.containerPort)';
+
+const sharedLoopback =
+  "the pod uses the host's network, where loopback is everybody's on the node, so envoy-proxy offers no proxy for the pod's own calls and no HTTP_PROXY is set: no tokens are exchanged; remove hostNetwork";

@@ -1,0 +1,59 @@
+/** The kubelet's probe requests to application containers. The proxy admits exactly these without a token. */
+
+import type { Asking, Container, PodSpec, Probe } from '../../../api/kubernetes.ts';
+import { allContainers } from '../../../config/injection/components.ts';
+
+/** An entry of the sidecar's `PROBES` variable. */
+export interface ProbedPath {
+  readonly port: number;
+  readonly path: string;
+}
+
+const grpcHealth = '/grpc.health.v1.Health/Check';
+/** The sidecar accepts no more. Further paths have to be opened by hand. */
+const most = 64;
+/** The sidecar does not start with a longer path. */
+const longest = 1_024;
+
+/**
+ * The distinct HTTP and gRPC probes, in order. Lifecycle hooks are excluded because they have side effects and would be open to
+ * anyone. Unknown port names are skipped, since the kubelet cannot probe them either. For TCP and HTTPS see
+ * `application-probes.ts`.
+ */
+export function probedPaths(spec: PodSpec): readonly ProbedPath[] {
+  const all = allContainers(spec)
+    .flatMap((container) => probesOf(container).flatMap((probe) => pathsOf(probe, container)))
+    .filter(({ path }) => path.length <= longest);
+  const distinct = new Map(all.map((probed) => [`${probed.port} ${probed.path}`, probed]));
+  return [...distinct.values()].slice(0, most);
+}
+
+export function probesOf({ startupProbe, livenessProbe, readinessProbe }: Container): readonly Probe[] {
+  return [startupProbe, livenessProbe, readinessProbe].flatMap((probe) => probe ?? []);
+}
+
+function pathsOf({ httpGet, grpc }: Asking, container: Container): readonly ProbedPath[] {
+  if (grpc !== undefined) return [{ port: grpc.port, path: grpcHealth }];
+  if (httpGet === undefined || isHttps(httpGet)) return [];
+  const port = portOf(httpGet.port, container);
+  return port === undefined ? [] : [{ port, path: pathOf(httpGet) }];
+}
+
+type HttpGet = NonNullable<Asking['httpGet']>;
+
+/** The kubelet ignores case. */
+export function isHttps({ scheme }: HttpGet): boolean {
+  return scheme?.toUpperCase() === 'HTTPS';
+}
+
+/** The path as the kubelet requests it. */
+export function pathOf({ path = '' }: HttpGet): string {
+  return path.startsWith('/') ? path : `/${path}`;
+}
+
+/** Resolves a probe port as the kubelet does, which reads quoted digits as a number. Undefined for an unknown name. */
+export function portOf(port: number | string, { ports }: Container): number | undefined {
+  if (typeof port === 'number') return port;
+  if (/^\d{1,5}$/.test(port)) return Number(port);
+  return ports?.find(({ name }) => name === port)?.containerPort;
+}

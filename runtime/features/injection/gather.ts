@@ -1,0 +1,159 @@
+/** Reads the inputs of the injection decision from the cache, and confirms cache misses with a live read. */
+
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { kinds } from '../../api/kinds.ts';
+import type { ConfigMap, Pod } from '../../api/kubernetes.ts';
+import { known } from '../../api/readable.ts';
+import { operatorHost } from '../../api/sidecar-stream.ts';
+import { groupOf } from '../../api/target-ref.ts';
+import { spiffeCsiDriver } from '../../config/injection/components.ts';
+import { csiRefusalOf } from '../../config/injection/csi-driver.ts';
+import { idRangesOf, sccAnnotation } from '../../config/injection/id-ranges.ts';
+import { markerOf } from '../../config/injection/marker.ts';
+import type { LayerReader } from '../../config/read.ts';
+import { defaultCollector } from '../../config/schema/telemetry.ts';
+import type { AdmissionRequest, KubeObject, LiveReader, OwnerReference, Reader, Watch } from '../../engine/types.ts';
+import { readIsEnrolled } from '../../workload/find.ts';
+import { declaredController, matches, type Owner, ownerOf } from '../../workload/owner.ts';
+import { firstRuntime } from '../../workload/precedence.ts';
+import { closedBecause, closesAnyIn } from '../../workload/quarantine.ts';
+import {
+  agentRuntimes,
+  csiDrivers,
+  enrolledReplicaSets,
+  namespaces,
+  services,
+  targetIndex,
+} from '../../workload/watches.ts';
+import { isAddedSince, templateOf, templateOfDryRun } from './already-injected/reinvocation.ts';
+import { type Basics, basicEligibility } from './eligibility.ts';
+import { malformation } from './shape.ts';
+import { type PodOwner, type Snapshot, unknownOwner } from './snapshot.ts';
+
+export interface Sources {
+  readonly reader: Reader;
+  readonly live: LiveReader;
+  readonly layers: LayerReader;
+  /** Whether the API server is 1.29 or later. */
+  readonly nativeSidecars: () => boolean;
+  readonly operatorNamespace: string;
+  /** The operator's Service, if it is not the install's. */
+  readonly webhookService?: string;
+  readonly quarantine: Watch<ConfigMap>;
+}
+
+/**
+ * With a warm cache, only a pod that claims to be injected or belongs to a Job costs a request. A failed read throws, which
+ * denies. Pods ruled out by labels or gates need no request, so the kill switch works without the API server, except
+ * in a namespace with a closed agent.
+ */
+export async function gather(request: AdmissionRequest<Pod>, sources: Sources): Promise<Snapshot> {
+  const { reader, layers, nativeSidecars, operatorNamespace } = sources;
+  const { operation, object: pod, namespace } = request;
+  const basics = { operation, pod, namespace, operatorNamespace, layers: layers.lastGood(reader, namespace) };
+  const nothing = {
+    operatorHost: undefined,
+    namespaceLabels: {},
+    owner: undefined,
+    runtime: undefined,
+    csiDriver: false,
+    isAddedAtAdmission: false,
+  };
+  if (pod === undefined || malformation(pod) !== undefined || isRuledOut(basics, sources)) {
+    return { ...basics, ...nothing, nativeSidecars: nativeSidecars() };
+  }
+  // `ownerOf` is pure, so the ReplicaSet or Job between the pod and its workload is read first.
+  const controller = declaredController(pod);
+  const between = controller && (await readBetween(controller, namespace, sources));
+  const owner = ownerOf(pod, () => between ?? 'unknown');
+  const runtime = await readRuntime(owner, namespace, sources);
+  const found = await readNamespace(pod, namespace, sources);
+  const driver = reader.get(csiDrivers, { name: spiffeCsiDriver });
+  const csiRefusal = csiRefusalOf(driver, found);
+  return {
+    ...basics,
+    namespaceLabels: found?.metadata.labels ?? {},
+    namespaceAnnotations: found?.metadata.annotations,
+    idRanges: idRangesOf(found?.metadata.annotations),
+    owner: podOwner(owner),
+    runtime,
+    isStray: runtime === undefined && (await readIsEnrolled(pod, podOwner(owner), namespace, sources.live)),
+    quarantine: closedBecause(reader, sources.quarantine, { namespace, runtime, workload: podOwner(owner) }),
+    csiDriver: driver !== undefined && csiRefusal === undefined,
+    csiRefusal,
+    // An install that does not watch the collector's namespace cannot know, and injects only for a collector that is named.
+    hasDefaultCollector: known(() => reader.get(services, defaultCollector)) !== undefined,
+    nativeSidecars: nativeSidecars(),
+    operatorHost: operatorHost({ namespace: operatorNamespace, webhookService: sources.webhookService }),
+    isAddedAtAdmission: await readOrigin(pod, owner, request, sources),
+  };
+}
+
+function isRuledOut(basics: Basics, { reader, quarantine }: Sources): boolean {
+  const mayBeClosed = basics.operation === 'CREATE' && closesAnyIn(reader, quarantine, basics.namespace);
+  return !mayBeClosed && basicEligibility(basics).settled !== undefined;
+}
+
+/**
+ * The Pod Security level and the range of users must not be guessed, so a cache miss is read live. OpenShift adds the range a moment
+ * after the namespace is created, and before it admits a pod there.
+ */
+async function readNamespace({ metadata }: Pod, name: string, { reader, live }: Sources) {
+  const cached = reader.get(namespaces, { name });
+  const isBehind = metadata.annotations?.[sccAnnotation] !== undefined && !idRangesOf(cached?.metadata.annotations);
+  return cached === undefined || isBehind ? await live.get(kinds.namespace, { name }) : cached;
+}
+
+/** For a pod that claims to be injected, reads its template live. */
+async function readOrigin(pod: Pod, owner: Owner, request: AdmissionRequest<Pod>, sources: Sources): Promise<boolean> {
+  if (markerOf(pod).state !== 'claimed') return false;
+  const { user, namespace, dryRun } = request;
+  const isOurDryRun = dryRun && user.startsWith(`system:serviceaccount:${sources.operatorNamespace}:`);
+  const template = isOurDryRun ? templateOfDryRun(owner) : templateOf(pod, user);
+  const found = template && (await sources.live.get(template.kind, { namespace, name: template.name }));
+  return found !== undefined && isAddedSince(pod, found);
+}
+
+/** The AgentRuntime with the highest precedence among those that target the owner. */
+export function runtimeOf(owner: Owner, runtimes: readonly AgentRuntime[]): AgentRuntime | undefined {
+  return firstRuntime(runtimes.filter(({ spec }) => matches(owner, spec.targetRef)));
+}
+
+/** A cache miss is confirmed by one live list. */
+async function readRuntime(
+  owner: Owner,
+  namespace: string,
+  { reader, live }: Sources,
+): Promise<AgentRuntime | undefined> {
+  if ('none' in owner) return undefined;
+  const { kind, group, name } = owner;
+  const index =
+    kind === undefined || group === undefined
+      ? { name: 'targetName', value: name }
+      : { name: 'target', value: targetIndex({ apiVersion: `${group}/v1`, kind, name }) };
+  const cached = runtimeOf(owner, reader.list(agentRuntimes, { namespace, index }));
+  return cached ?? runtimeOf(owner, await live.list(kinds.agentRuntime, { namespace }));
+}
+
+async function readBetween(
+  owner: OwnerReference,
+  namespace: string,
+  { reader, live }: Sources,
+): Promise<KubeObject | undefined> {
+  const key = { namespace, name: owner.name };
+  switch (`${groupOf(owner.apiVersion)}/${owner.kind}`) {
+    case 'apps/ReplicaSet': {
+      const cached = reader.get(enrolledReplicaSets, key);
+      return cached?.metadata.uid === owner.uid ? cached : await live.get(kinds.replicaSet, key);
+    }
+    case 'batch/Job':
+      return await live.get(kinds.job, key);
+    default:
+      return undefined;
+  }
+}
+
+/** The owner as messages name it. */
+export function podOwner(owner: Owner): PodOwner | undefined {
+  return 'none' in owner ? undefined : { kind: owner.kind ?? unknownOwner, name: owner.name };
+}

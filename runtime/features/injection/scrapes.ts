@@ -1,0 +1,55 @@
+/** Admission warnings about metrics that a pod's annotations offer to a scraper, and that the proxy keeps from it. */
+
+import { annotations, containers } from '../../api/names.ts';
+import { allContainers } from '../../config/injection/components.ts';
+import { portExclusions } from '../../config/injection/port-exclusions.ts';
+import { matcherOf } from '../../config/schema/bypass-paths.ts';
+import { probedPaths } from './containers/probes.ts';
+import type { InjectionFacts } from './snapshot.ts';
+
+/** The annotations of each convention: the switch, the path, the port by number or name, and the one that asks for TLS. */
+const conventions = [
+  { prefix: 'prometheus.io/', path: 'path', ports: ['port'], tls: 'scheme' },
+  {
+    prefix: 'k8s.grafana.com/',
+    path: 'metrics.path',
+    ports: ['metrics.portNumber', 'metrics.portName'],
+    tls: 'metrics.scheme',
+  },
+  { prefix: 'metrics.dynatrace.com/', path: 'path', ports: ['port'], tls: 'secure' },
+] as const;
+
+/** A scraper sends no token. An annotation opens nothing by itself, because open paths are open to everybody. */
+export function scrapeWarnings({ pod, effective, components }: InjectionFacts): readonly string[] {
+  if (!components.containers[containers.proxyInit].inject) return [];
+  const { annotations: own = {} } = pod.metadata;
+  return conventions.flatMap((convention) => {
+    const read = (name: string) => own?.[`${convention.prefix}${name}`] || undefined;
+    if (read('scrape') !== 'true') return [];
+    const exclusions = portExclusions(own);
+    const ports = scrapedPorts(pod, convention.ports.map(read).find(Boolean));
+    const captured = ports.filter((port) => !(exclusions.ok && exclusions.inbound.includes(port)));
+    if (ports.length > 0 && captured.length === 0) return [];
+    const what = `the annotation ${convention.prefix}scrape asks for scrapes`;
+    const exclude = `on a port of their own, listed in the annotation ${annotations.inboundPortsExclude}`;
+    if (['https', 'true'].includes(read(convention.tls) ?? '')) {
+      return [`${what} by HTTPS, which the proxy does not pass on; serve the metrics ${exclude}`];
+    }
+    const path = (read(convention.path) ?? '/metrics').replace(/^\/?/, '/').replace(/\?.*/s, '');
+    const isProbed = (port: number) => probedPaths(pod.spec).some((each) => each.port === port && each.path === path);
+    const isOpen = effective.config.identity.bypassPaths.some((glob) => matcherOf(glob)(path));
+    if (isOpen || (captured.length > 0 && captured.every(isProbed))) return [];
+    return [
+      `${what} of ${JSON.stringify(path)}, which the proxy refuses without a token; add the path to identity.bypassPaths, or serve the metrics ${exclude}`,
+    ];
+  });
+}
+
+/** Without an annotation for it, every declared port is scraped. */
+function scrapedPorts({ spec }: InjectionFacts['pod'], wanted: string | undefined): readonly number[] {
+  if (wanted !== undefined && /^\d+$/.test(wanted)) return [Number(wanted)];
+  return allContainers(spec)
+    .flatMap(({ ports }) => ports ?? [])
+    .filter(({ name }) => wanted === undefined || name === wanted)
+    .map(({ containerPort }) => containerPort);
+}

@@ -1,0 +1,78 @@
+/** The NetworkPolicy that keeps the pods of a deleted workload closed until the last of them is gone. */
+
+import type { AgentCard } from '../../../api/agent-card.ts';
+import { kinds } from '../../../api/kinds.ts';
+import type { LabelSelector, Pod } from '../../../api/kubernetes.ts';
+import { networkPolicyName } from '../../../api/names.ts';
+import { canonicalJson } from '../../../encoding/canonical-json.ts';
+import { sha256Hex } from '../../../encoding/digest.ts';
+import type { KubeObject, Plan } from '../../../engine/types.ts';
+import { declaredController, ownerOf } from '../../../workload/owner.ts';
+import { listed } from '../other-policies.ts';
+import { type PolicyRules, policyLabels } from '../policies.ts';
+
+/** Each owner makes the object larger and costs the garbage collector one more check. */
+const maxOwners = 100;
+
+interface SelectedPods {
+  readonly outliving: readonly Pod[];
+  /** Other workloads whose pods have the same labels: `Deployment other`. */
+  readonly others: readonly string[];
+}
+
+/** Pods of another workload, or of a `successor` with the same name, must not own the policy: it would last as long as they do. */
+export function sortPods(card: AgentCard, pods: readonly Pod[], successor: KubeObject | undefined): SelectedPods {
+  const target = `${card.spec.targetRef.kind} ${card.spec.targetRef.name}`;
+  const replacedAt = successor?.metadata.creationTimestamp;
+  const outliving: Pod[] = [];
+  const others = new Set<string>();
+  for (const pod of pods) {
+    const { deletionTimestamp, creationTimestamp = '' } = pod.metadata;
+    const workload = workloadNameOf(pod) ?? target;
+    // The phase of a terminating pod proves nothing: controllers other than its kubelet set it.
+    if (deletionTimestamp !== undefined) outliving.push(pod);
+    else if (pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') continue;
+    else if (workload !== target) others.add(workload);
+    else if (replacedAt === undefined || creationTimestamp < replacedAt) outliving.push(pod);
+  }
+  return { outliving, others: [...others].toSorted() };
+}
+
+function workloadNameOf(pod: Pod): string | undefined {
+  const controller = declaredController(pod);
+  const owner = ownerOf(pod, () => 'unknown');
+  const workload = controller === undefined || 'none' in owner ? controller : owner;
+  return workload && `${workload.kind} ${workload.name}`;
+}
+
+/** The pods own the policy, so it is collected without an operator. Its name is unique, so a later workload cannot take it over. */
+export function closePods(
+  card: AgentCard,
+  podSelector: LabelSelector,
+  pods: SelectedPods,
+  rules: PolicyRules,
+): Plan<never> {
+  if (pods.outliving.length === 0) return {};
+  const { namespace = '', uid = '' } = card.metadata;
+  const { targetRef } = card.spec;
+  const name = networkPolicyName(targetRef.name, sha256Hex(canonicalJson({ uid, podSelector })).slice(0, 8));
+  const ownerReferences = pods.outliving
+    .toSorted((a, b) => endOf(b) - endOf(a))
+    .slice(0, maxOwners)
+    .map(({ metadata }) => ({ apiVersion: 'v1', kind: 'Pod', name: metadata.name ?? '', uid: metadata.uid ?? '' }));
+  const { apiVersion, kind } = kinds.networkPolicy;
+  const metadata = { namespace, name, labels: policyLabels(card), ownerReferences };
+  const spec = { podSelector, policyTypes: ['Ingress', 'Egress'], ...rules };
+  const create = [{ kind: kinds.networkPolicy, body: { apiVersion, kind, metadata, spec } }];
+  if (pods.others.length === 0) return { create };
+  const note = `NetworkPolicy ${name} closes the pods that outlive ${targetRef.kind} ${targetRef.name} until the last of them has ended, and meanwhile those of ${listed(pods.others)}, which it selects as well. Give the pods of different workloads different labels.`;
+  return {
+    create,
+    events: [{ type: 'Warning', reason: 'NetworkPolicySelectsOthers', action: 'EnforceNetworkPolicy', note }],
+  };
+}
+
+/** The end of the pod's grace period. A pod that is not terminating lasts longest. */
+function endOf({ metadata: { deletionTimestamp } }: Pod): number {
+  return deletionTimestamp === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(deletionTimestamp);
+}

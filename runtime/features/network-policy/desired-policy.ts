@@ -1,0 +1,156 @@
+/** Decides an AgentCard's NetworkPolicy, or finds the obstacle to it, with the condition that explains the result. */
+
+import type { agentCardReasons, DesiredCondition } from '../../api/conditions.ts';
+import type { LabelSelector, NetworkPolicy } from '../../api/kubernetes.ts';
+import { operatorPodLabels } from '../../api/names.ts';
+import { isSameTarget } from '../../api/target-ref.ts';
+import { judgedPart } from '../../workload/cards/verdicts.ts';
+import type { Target } from '../../workload/find.ts';
+import { isEverything, isSameSelector, selectorOf, selects } from '../../workload/selector.ts';
+import { networkVerdictOf } from './network-verdict.ts';
+import type { Observed } from './observed.ts';
+import { othersOpen } from './other-policies.ts';
+import { controllingCard, isUnrecorded } from './ownership.ts';
+import { openedFor, type PolicyFacts, permissiveRules, restrictiveRules } from './policies.ts';
+
+export const conditionType = 'NetworkPolicyReady';
+export type NetworkPolicyReason = (typeof agentCardReasons)[typeof conditionType][number];
+
+export interface DesiredPolicy {
+  readonly condition: DesiredCondition;
+  /** Absent: the existing policy is left as it is. */
+  readonly policy?: PolicyFacts;
+  /** The card's policy no longer applies and is deleted. */
+  readonly isWithdrawn?: boolean;
+  /** Requeue delay, for what changes with time alone. */
+  readonly afterMs?: number | undefined;
+}
+
+/** No watch event may report that a kind is readable again, or that another card has freed the name. */
+export const requeueMs = 30_000;
+
+/** Call it only for the card that takes precedence. */
+export function desiredPolicyOf(observed: Observed, now: Date): DesiredPolicy {
+  const { policy, isOurs } = observed;
+  if (policy !== undefined && !isOurs) return notOurs(policy);
+  const selection = selectionOf(observed);
+  if ('condition' in selection) return selection;
+  const outcome = judged(observed, selection, now);
+  return usesHostNetwork(observed.target) ? { ...outcome, condition: unenforced(observed) } : outcome;
+}
+
+/** Only labels tell a user's policy from a restored one of ours, so neither is taken over. */
+function notOurs(policy: NetworkPolicy): DesiredPolicy {
+  const { name } = policy.metadata;
+  if (!isUnrecorded(policy)) {
+    const remedy = 'rename or delete it, and the agent’s own takes its place';
+    return obstacle('NameTaken', `NetworkPolicy ${name} is not the operator’s and is left as it is: ${remedy}.`);
+  }
+  const why = 'the API server has no record that the operator wrote it, as after a restore or a copy';
+  const message = `NetworkPolicy ${name} has the operator’s labels, but ${why}. It is left as it is, and the agent is as open as it says: delete it, and the agent’s own takes its place.`;
+  return obstacle('Unenforced', message);
+}
+
+function usesHostNetwork(target: Target): boolean {
+  return 'found' in target && target.found.row.template(target.found.object)?.spec?.hostNetwork === true;
+}
+
+/** The policy is still written: it applies to the first pod that leaves the host's network. */
+function unenforced({ card }: Observed): DesiredCondition {
+  const { kind, name } = card.spec.targetRef;
+  const message = `${kind} ${name} uses the host’s network, where no NetworkPolicy applies: its pods reach and are reached by whatever their node is, verified or not. Remove spec.template.spec.hostNetwork.`;
+  return { type: conditionType, status: 'False', reason: 'HostNetwork' satisfies NetworkPolicyReason, message };
+}
+
+function obstacle(
+  reason: NetworkPolicyReason,
+  message: string,
+  more: Omit<DesiredPolicy, 'condition'> = {},
+): DesiredPolicy {
+  return { condition: { type: conditionType, status: 'False', reason, message }, ...more };
+}
+
+/** The pods that the policy is for, or why there are none. */
+function selectionOf(observed: Observed): LabelSelector | DesiredPolicy {
+  const { card, target, holder, name, policySettings } = observed;
+  if ('unsupported' in target) return obstacle('TargetUnsupported', `${target.unsupported}.`, { isWithdrawn: true });
+  const { kind, name: workload } = card.spec.targetRef;
+  const selector = 'found' in target ? selectorOf(target.found) : existingSelector(observed);
+  if (selector === undefined) return unselected(observed);
+  if (isEverything(selector)) return withoutSelector(kind, workload);
+  if (holder !== undefined && !isForUs(observed, selector)) {
+    const message = `NetworkPolicy ${name} is still that of AgentCard ${holder.metadata.name ?? ''}; it is waited for.`;
+    return obstacle('NameHeld', message, { afterMs: requeueMs });
+  }
+  const isOperator =
+    card.metadata.namespace === policySettings.operatorNamespace && selects(selector, operatorPodLabels);
+  if (!isOperator) return selector;
+  const message = `${kind} ${workload} selects the operator’s own pods, which no policy may cut off.`;
+  return obstacle('SelectsOperator', message, { isWithdrawn: true });
+}
+
+/** Pods may outlive their workload, so the existing policy keeps its selector and still follows the verdict. */
+function existingSelector({ card, policy, holder }: Observed): LabelSelector | undefined {
+  const isHeldByOther = holder !== undefined && !isSameTarget(holder.spec.targetRef, card.spec.targetRef);
+  return isHeldByOther ? undefined : policy?.spec?.podSelector;
+}
+
+function unselected({ card, target }: Observed): DesiredPolicy {
+  const { kind, name } = card.spec.targetRef;
+  return 'unreadable' in target
+    ? obstacle('TargetUnavailable', `${kind} ${name} cannot be read: ${target.unreadable}.`, { afterMs: requeueMs })
+    : obstacle('TargetNotFound', `${kind} ${name} does not exist; its policy follows when it does.`);
+}
+
+function withoutSelector(kind: string, name: string): DesiredPolicy {
+  const message = `${kind} ${name} has no pod selector of its own, by which a policy could find its pods and no others.`;
+  return obstacle('NoPodSelector', message, { isWithdrawn: true });
+}
+
+/** We take a policy over when its card has the same target, or when it already selects our pods. */
+function isForUs({ card, holder, policy }: Observed, selector: LabelSelector): boolean {
+  const ref = holder?.spec.targetRef;
+  if (ref !== undefined && isSameTarget(ref, card.spec.targetRef)) return true;
+  return isSameSelector(policy?.spec?.podSelector, selector);
+}
+
+function judged(observed: Observed, podSelector: LabelSelector, now: Date): DesiredPolicy {
+  const { card, name, policy, policySettings, problems } = observed;
+  const isMine = policy !== undefined && controllingCard(policy)?.uid === card.metadata.uid;
+  const opened = isMine ? openedFor(policy) : undefined;
+  const verdict = networkVerdictOf(card, now, { reached: observed.verdict, opened });
+  const facts = { card, name, podSelector, uid: policy?.metadata.uid };
+  const closed: PolicyFacts = { ...facts, rules: restrictiveRules(policySettings) };
+  if (!verdict.isOpen) return { condition: restrictive(observed, closed, verdict.why), policy: closed };
+  const { afterMs } = verdict;
+  const [problem] = problems;
+  if (problem !== undefined) {
+    const isAlreadyOpen = opened !== undefined && isSameSelector(policy?.spec?.podSelector, podSelector);
+    // Permissive rules depend on the configuration. While that is invalid an open policy stays, and no new one opens.
+    return isAlreadyOpen
+      ? obstacle('ConfigInvalid', `NetworkPolicy ${name} stays open as it is: ${problem.message}`, { afterMs })
+      : obstacle('ConfigInvalid', `The network stays closed: ${problem.message}`, { policy: closed });
+  }
+  const open: PolicyFacts = { ...facts, rules: permissiveRules(policySettings), verdictFor: judgedPart(card) };
+  return { condition: permissive(observed, open), policy: open, afterMs };
+}
+
+/** The condition is False when another policy opens the network, because the verdict then has no effect. */
+function restrictive({ card, others }: Observed, { name, rules }: PolicyFacts, why: string): DesiredCondition {
+  const { kind, name: workload } = card.spec.targetRef;
+  const opened = othersOpen(others, rules);
+  const own = `NetworkPolicy ${name} lets ${kind} ${workload} reach DNS and the operator alone, and nobody else in: ${why}.`;
+  const reason = 'Restrictive' satisfies NetworkPolicyReason;
+  if (opened === undefined) return { type: conditionType, status: 'True', reason, message: own };
+  const message = `${own} It is not closed all the same, for policies add up: ${opened}.`;
+  return { type: conditionType, status: 'False', reason, message };
+}
+
+/** A namespace may admit more callers than verified agents. They still need a token. */
+function permissive({ card, others }: Observed, { name, rules }: PolicyFacts): DesiredCondition {
+  const { kind, name: workload } = card.spec.targetRef;
+  const opened = othersOpen(others, rules);
+  const more = opened === undefined ? '' : `; ${opened}`;
+  const message = `NetworkPolicy ${name} opens ${kind} ${workload} to verified agents${more}.`;
+  return { type: conditionType, status: 'True', reason: 'Permissive' satisfies NetworkPolicyReason, message };
+}

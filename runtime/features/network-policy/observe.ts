@@ -1,0 +1,114 @@
+/** Gathers everything a decision about one AgentCard's network needs: from the cache alone. */
+
+import type { AgentCard } from '../../api/agent-card.ts';
+import type { NetworkPolicy } from '../../api/kubernetes.ts';
+import type { TargetRef } from '../../api/target-ref.ts';
+import { namespaceConfig } from '../../config/merge-cache.ts';
+import type { LayerReader } from '../../config/read.ts';
+import type { Reader } from '../../engine/types.ts';
+import { agentCards, cardsOf, firstCard, targetOf } from '../../workload/cards/agent-cards.ts';
+import type { CardVerdicts } from '../../workload/cards/verdicts.ts';
+import { lookUpTarget } from '../../workload/find.ts';
+import { isSameSelector, selectorOf } from '../../workload/selector.ts';
+import { namespaces } from '../../workload/watches.ts';
+import type { Observed } from './observed.ts';
+import { selectsPods } from './other-policies.ts';
+import { controllingCard, isOurs } from './ownership.ts';
+import { cardsForPolicy, policyName } from './policy-name.ts';
+import { networkPolicies, type OwnPolicies, policiesOf } from './watch.ts';
+
+export interface Observing {
+  readonly layers: LayerReader;
+  readonly operatorNamespace: string;
+  readonly isAudit: boolean;
+  readonly admitsAmbientProbes?: boolean;
+  readonly verdicts: Pick<CardVerdicts, 'of'>;
+  readonly ownPolicies: Pick<OwnPolicies, 'has'>;
+}
+
+export function observe(card: AgentCard, reader: Reader, by: Observing): Observed {
+  const { namespace = '' } = card.metadata;
+  const layers = by.layers.lastGood(reader, namespace);
+  const { config } = namespaceConfig(layers);
+  const own = policiesOf(reader, card);
+  const awaited = awaitedOf(own, card, reader);
+  const target = ofTarget(card, reader, targetOf(card));
+  return {
+    ...target,
+    isOurs: target.policy !== undefined && by.ownPolicies.has(target.policy),
+    card,
+    verdict: by.verdicts.of(card),
+    isAudit: by.isAudit,
+    isTerminating: reader.get(namespaces, { name: namespace })?.metadata.deletionTimestamp !== undefined,
+    policySettings: {
+      operatorNamespace: by.operatorNamespace,
+      settings: config.networkPolicy,
+      metricsPort: config.proxy.healthPort,
+      admitsAmbientProbes: by.admitsAmbientProbes,
+    },
+    problems: layers.problems,
+    own,
+    awaited: new Set(awaited.map(({ metadata }) => metadata.name ?? '')),
+    others: othersOf(target, own, reader.list(networkPolicies, { namespace })),
+  };
+}
+
+function othersOf(
+  { target, policy }: OfTarget,
+  own: readonly NetworkPolicy[],
+  all: readonly NetworkPolicy[],
+): readonly NetworkPolicy[] {
+  if (!('found' in target)) return [];
+  const { templateLabels } = target.found;
+  return all.filter((each) => each !== policy && !own.includes(each) && selectsPods(each, templateLabels));
+}
+
+type OfTarget = Pick<Observed, 'target' | 'counts' | 'name' | 'policy' | 'holder'>;
+
+function ofTarget(card: AgentCard, reader: Reader, ref: TargetRef | undefined): OfTarget {
+  const { namespace = '' } = card.metadata;
+  if (ref === undefined) {
+    const target = { unsupported: 'spec.targetRef is missing' };
+    return { target, counts: true, name: '', policy: undefined, holder: undefined };
+  }
+  const name = policyName(reader, namespace, ref);
+  const policy = reader.get(networkPolicies, { namespace, name });
+  return {
+    target: lookUpTarget(reader, namespace, ref),
+    counts: isCounted(card, reader),
+    name,
+    policy,
+    holder: policy === undefined || !isOurs(policy) ? undefined : holderOf(policy, card, reader),
+  };
+}
+
+function holderOf(policy: NetworkPolicy, card: AgentCard, reader: Reader): AgentCard | undefined {
+  const reference = controllingCard(policy);
+  if (reference === undefined || reference.uid === card.metadata.uid) return undefined;
+  const holder = reader.get(agentCards, { namespace: card.metadata.namespace, name: reference.name });
+  return holder?.metadata.uid === reference.uid ? holder : undefined;
+}
+
+/** Whether the card takes precedence among its workload's cards. */
+function isCounted(card: AgentCard, reader: Reader): boolean {
+  const { namespace, uid } = card.metadata;
+  const ref = targetOf(card);
+  if (ref === undefined) return false;
+  return firstCard(cardsOf(reader, namespace, ref))?.metadata.uid === uid;
+}
+
+/** Those of a card's policies that another card takes over. */
+export function awaitedOf(own: readonly NetworkPolicy[], card: AgentCard, reader: Reader): readonly NetworkPolicy[] {
+  return own.filter((policy) => isAwaited(policy, card, reader));
+}
+
+/** Whether another active card wants this policy's name, and the policy already selects that card's pods. */
+function isAwaited(policy: NetworkPolicy, card: AgentCard, reader: Reader): boolean {
+  const { namespace = '', name = '' } = policy.metadata;
+  return cardsForPolicy(reader, namespace, name).some((other) => {
+    if (other.metadata.uid === card.metadata.uid || !isCounted(other, reader)) return false;
+    if (policyName(reader, namespace, other.spec.targetRef) !== name) return false;
+    const target = lookUpTarget(reader, namespace, other.spec.targetRef);
+    return 'found' in target && isSameSelector(policy.spec?.podSelector, selectorOf(target.found));
+  });
+}

@@ -1,0 +1,106 @@
+/** Describes what other NetworkPolicies allow beyond an agent's own. Policies are additive. */
+
+import type { LabelSelector, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyRule } from '../../api/kubernetes.ts';
+import { canonicalJson } from '../../encoding/canonical-json.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { isEverything, selectorText, selects } from '../../workload/selector.ts';
+import type { PolicyRules } from './policies.ts';
+
+/** `labels`: those of the workload's pod template. */
+export function selectsPods({ spec }: NetworkPolicy, labels: Readonly<Record<string, string>>): boolean {
+  return spec !== undefined && selects(spec.podSelector, labels);
+}
+
+const mostNamed = 3;
+
+/**
+ * `NetworkPolicy allow-all also admits everybody`, for each policy that allows more than `own`; undefined if none does. DNS-only rules
+ * are ignored, because nearly every default-deny namespace has one.
+ */
+export function othersOpen(others: readonly NetworkPolicy[], own: PolicyRules): string | undefined {
+  const sentences = others
+    .toSorted((a, b) => ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1))
+    .map((policy) => opening(policy, own))
+    .filter((text) => text !== undefined);
+  const more = sentences.length > mostNamed ? ` and ${sentences.length - mostNamed} more do` : '';
+  return sentences.length === 0 ? undefined : `${sentences.slice(0, mostNamed).join(', ')}${more}`;
+}
+
+function opening({ metadata, spec }: NetworkPolicy, own: PolicyRules): string | undefined {
+  const { ingress = [], egress = [], policyTypes = [] } = spec ?? {};
+  const from = policyTypes.includes('Ingress') ? added(ingress, own.ingress, 'from') : [];
+  const to = policyTypes.includes('Egress') ? added(egress, own.egress, 'to') : [];
+  const clauses = [
+    ...(from.length === 0 ? [] : [`admits ${listed(from)}`]),
+    ...(to.length === 0 ? [] : [`lets it reach ${listed(to)}`]),
+  ];
+  return clauses.length === 0 ? undefined : `NetworkPolicy ${metadata.name ?? ''} also ${clauses.join(' and ')}`;
+}
+
+type Side = 'from' | 'to';
+
+/** The peers that `rules` allow and ours do not. A rule of ours with ports does not cover its peers in general. */
+function added(rules: readonly NetworkPolicyRule[], own: readonly NetworkPolicyRule[], side: Side): readonly string[] {
+  if (own.some((rule) => isOpen(rule, side))) return [];
+  const known = new Set(
+    own
+      .filter(({ ports }) => ports === undefined)
+      .flatMap((rule) => rule[side] ?? [])
+      .map(textOf),
+  );
+  const texts = rules
+    .filter((rule) => side === 'from' || !isForDns(rule))
+    .flatMap((rule) => {
+      const peers = rule[side] ?? [];
+      const addedPeers = peers.filter((peer) => !known.has(textOf(peer))).map((peer) => nameOf(peer, side));
+      return (peers.length === 0 ? [everyone[side]] : addedPeers).map((name) => `${name}${onPorts(rule)}`);
+    });
+  return [...new Set(texts)];
+}
+
+const textOf = (peer: NetworkPolicyPeer): string => canonicalJson(peer);
+
+/** Everything, on every port. */
+function isOpen(rule: NetworkPolicyRule, side: Side): boolean {
+  return (rule[side] ?? []).length === 0 && (rule.ports ?? []).length === 0;
+}
+
+function isForDns({ ports = [] }: NetworkPolicyRule): boolean {
+  return (
+    ports.length > 0 && ports.every(({ port, endPort }) => (port === 53 || port === 5353) && endPort === undefined)
+  );
+}
+
+const everyone = { from: 'everybody', to: 'everything' } as const;
+
+function nameOf({ ipBlock, namespaceSelector, podSelector }: NetworkPolicyPeer, side: Side): string {
+  if (ipBlock !== undefined) return blockText(ipBlock, side);
+  const pods =
+    podSelector === undefined || isEverything(podSelector) ? 'all pods' : `pods with ${selected(podSelector)}`;
+  if (namespaceSelector === undefined) return `${pods} of its namespace`;
+  return isEverything(namespaceSelector)
+    ? `${pods} of all namespaces`
+    : `${pods} of namespaces with ${selected(namespaceSelector)}`;
+}
+
+function blockText({ cidr, except = [] }: NonNullable<NetworkPolicyPeer['ipBlock']>, side: Side): string {
+  if (except.length > 0) return `${cidr} without ${listed(except)}`;
+  return cidr === '0.0.0.0/0' ? everyone[side] : cidr;
+}
+
+/** Truncated, because a selector may list any number of values. */
+const selected = (selector: LabelSelector): string => plainText(selectorText(selector), 200);
+
+function onPorts({ ports = [] }: NetworkPolicyRule): string {
+  const named = ports.map(({ port, endPort, protocol = 'TCP' }) => {
+    const range = endPort === undefined ? String(port ?? 'all') : `${port}-${endPort}`;
+    return protocol === 'TCP' ? range : `${protocol} ${range}`;
+  });
+  return named.length === 0 ? '' : ` on port ${listed(named)}`;
+}
+
+/** `a, b, c and 2 more`. */
+export function listed(texts: readonly string[]): string {
+  const more = texts.length > mostNamed ? ` and ${texts.length - mostNamed} more` : '';
+  return `${texts.slice(0, mostNamed).join(', ')}${more}`;
+}

@@ -1,0 +1,75 @@
+/** Tells running sidecars their settings and their quarantine, on the holder of the Lease. Wiring only. */
+
+import type { Clock, LeaderTask, Live, Metrics, ServeStreams, TaskContext, Watch } from '../../engine/types.ts';
+import { workloadRows } from '../../workload/kinds.ts';
+import type { Ledger } from '../../workload/sidecars/ledger.ts';
+import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../../workload/watches.ts';
+import { createFanOut } from './fan-out.ts';
+import type { Follower } from './follower.ts';
+import { createFollowers, type FollowersOptions } from './followers.ts';
+import { createMarks } from './marks.ts';
+import { type Observing, observe } from './observe.ts';
+import { subscribeAll } from './triggers.ts';
+
+export interface ControlOptions extends Observing, Pick<FollowersOptions, 'onReport'> {
+  readonly serve: ServeStreams;
+  readonly ledger: Ledger;
+  /** The mounted files, by name. */
+  readonly files: Readonly<Record<string, Live<unknown>>>;
+  readonly clock: Clock;
+  readonly metrics: Metrics;
+}
+
+/** The port opens only when the cache holds all that an earlier holder can have sent, so no pod goes back to an older version. */
+export function createControl(options: ControlOptions): LeaderTask {
+  const { platform, gates, defaults, quarantine } = options.watches;
+  const optional = [quarantine as Watch, ...workloadRows.map(({ watch }) => watch)];
+  const reads = [enrolledPods, enrolledReplicaSets, platform, gates, defaults, ...optional] as readonly Watch[];
+  const propagation = options.metrics.histogram<'topic'>({
+    name: 'rossoctl_propagation_seconds',
+    help: 'Time from the moment the operator saw a change to its confirmation by a pod, for each pod.',
+    labels: ['topic'],
+    buckets: [0.1, 0.25, 0.5, 1, 2, 5, 10, 30, 60],
+  });
+  return {
+    name: 'sidecar-streams',
+    reads: [agentRuntimes as Watch, ...reads],
+    optional,
+    start: (context) => start(options, context, (topic, seconds) => propagation.observe({ topic }, seconds)),
+  };
+}
+
+function start(options: ControlOptions, context: TaskContext, onPropagated: (topic: string, seconds: number) => void) {
+  const { ledger, clock, watches } = options;
+  const fanOut = createFanOut({ ledger, clock, isLeading: context.isLeading });
+  const followers = createFollowers({
+    ledger,
+    fanOut,
+    clock,
+    onPropagated,
+    onReport: options.onReport,
+    observe: (pod) => observe(pod, context.reader, options),
+  });
+  const sources = new Map<string, string | undefined>();
+  const marks = createMarks<Follower>({
+    clock,
+    refresh: followers.refresh,
+    done: () => {
+      ledger.noteSources(sources);
+      sources.clear();
+    },
+  });
+  const onSource = (name: string, version: string | undefined): void => void sources.set(name, version);
+  const ends = [
+    ...subscribeAll(context, { watches, followers, mark: marks.mark, onSource }),
+    ...Object.values(options.files).map((file) => file.subscribe(() => marks.mark(followers.in()))),
+    options.issuerKeys?.subscribe(() => marks.mark(followers.in())),
+    options.serve({ accept: followers.accept, opened: ledger.open, unavailable: ledger.close }),
+  ];
+  return (): void => {
+    for (const end of ends) end?.();
+    marks.stop();
+    followers.in().forEach(followers.forget);
+    ledger.close();
+  };
+}

@@ -1,0 +1,121 @@
+/** The pods that follow: accepts their streams, keeps what they should have current, and passes their answers and health to the ledger. */
+
+import { readHealth } from '../../api/sidecar-health.ts';
+import { readAnswer, readHello } from '../../api/sidecar-messages.ts';
+import { type Hello, type Topic, topics } from '../../api/sidecar-stream.ts';
+import type { Clock, Stream, StreamHandler, StreamListener, StreamPod } from '../../engine/types.ts';
+import type { Ledger } from '../../workload/sidecars/ledger.ts';
+import { keyOf } from '../../workload/trigger.ts';
+import { type AccessFirst, createAccessFirst } from './access-first.ts';
+import type { FanOut } from './fan-out.ts';
+import type { Follower } from './follower.ts';
+import type { Observed, observe } from './observe.ts';
+
+export interface FollowersOptions {
+  readonly ledger: Ledger;
+  readonly fanOut: FanOut;
+  readonly clock: Clock;
+  readonly observe: (pod: Parameters<typeof observe>[0]) => ReturnType<typeof observe>;
+  /** Any message but an answer or a health report. */
+  readonly onReport?: ((pod: StreamPod, runtime: Observed['runtime'], message: unknown) => void) | undefined;
+  /** A change is in force in one more pod. */
+  readonly onPropagated: (topic: Topic, seconds: number) => void;
+}
+
+export interface Followers extends Pick<StreamHandler, 'accept'> {
+  of(podUid: string): Follower | undefined;
+  /** Without a namespace: all. */
+  in(namespace?: string): readonly Follower[];
+  /** Makes its documents again because of a change that was seen at monotonic time `sinceMs`. */
+  readonly refresh: (follower: Follower, sinceMs: number) => void;
+  /** Ends its stream. The pod keeps what it has. */
+  readonly forget: (follower: Follower) => void;
+}
+
+export function createFollowers(options: FollowersOptions): Followers {
+  const { ledger, fanOut, clock, observe, onReport, onPropagated } = options;
+  const byUid = new Map<string, Follower>();
+  const byNamespace = new Map<string, Set<Follower>>();
+
+  function remove(follower: Follower): void {
+    const { uid, namespace, stream } = follower;
+    follower.stream = undefined;
+    stream?.end();
+    fanOut.drop(follower);
+    byUid.delete(uid);
+    byNamespace.get(namespace)?.delete(follower);
+    if (byNamespace.get(namespace)?.size === 0) byNamespace.delete(namespace);
+  }
+
+  function forget(follower: Follower): void {
+    remove(follower);
+    ledger.forget(follower.uid);
+  }
+
+  /** A second stream of a pod ends the first. */
+  function begin(follower: Follower, hello: Hello): StreamListener {
+    const { namespace, name, uid, observed } = follower;
+    const before = byUid.get(uid);
+    if (before !== undefined) remove(before);
+    byUid.set(uid, follower);
+    byNamespace.set(namespace, (byNamespace.get(namespace) ?? new Set()).add(follower));
+    ledger.connect({ namespace, name, uid }, hello, runtimeOf(observed), versionsOf(observed));
+    const accessFirst = createAccessFirst(follower, ledger);
+    fanOut.offer(follower);
+    return {
+      message: (message) => hear(follower, message, accessFirst),
+      closed: () => {
+        if (follower.stream === undefined) return;
+        follower.stream = undefined;
+        fanOut.drop(follower);
+        ledger.disconnect(uid);
+      },
+    };
+  }
+
+  function hear(follower: Follower, message: unknown, accessFirst: AccessFirst): void {
+    if (follower.stream === undefined) return;
+    const failedChecks = readHealth(message);
+    if (failedChecks !== undefined) return ledger.noteHealth(follower.uid, failedChecks);
+    const answer = readAnswer(message);
+    if (answer === undefined) return onReport?.(follower, follower.observed.runtime, message);
+    accessFirst.hear(answer, (heard) => fanOut.answered(follower, heard));
+    const { topic } = answer;
+    const changedMs = follower.changedMs[topic];
+    if (changedMs === undefined || ledger.of(follower.uid)?.topics[topic]?.state !== 'in-force') return;
+    follower.changedMs[topic] = undefined;
+    onPropagated(topic, (clock.monotonicMs() - changedMs) / 1000);
+  }
+
+  return {
+    of: (uid) => byUid.get(uid),
+    in: (namespace) => [...(namespace === undefined ? byUid.values() : (byNamespace.get(namespace) ?? []))],
+    forget,
+    accept: (pod, said) => {
+      const hello = readHello(said);
+      if (hello === undefined) return { cause: 'hello', sentence: 'the hello lacks release, level or versions' };
+      const { level, takesKeys } = hello;
+      const observed = observe({ ...pod, level, takesKeys });
+      if ('why' in observed) return { cause: 'pod', sentence: observed.why };
+      return (stream: Stream) => begin({ ...pod, level, takesKeys, stream, observed, changedMs: {} }, hello);
+    },
+    refresh: (follower, sinceMs) => {
+      if (byUid.get(follower.uid) !== follower) return;
+      const observed = observe(follower);
+      if ('why' in observed) return forget(follower);
+      const [before, wanted] = [versionsOf(follower.observed), versionsOf(observed)];
+      for (const topic of topics) if (before[topic] !== wanted[topic]) follower.changedMs[topic] = sinceMs;
+      follower.observed = observed;
+      ledger.want(follower.uid, runtimeOf(observed), wanted);
+      fanOut.offer(follower);
+    },
+  };
+}
+
+function runtimeOf({ runtime }: Observed) {
+  return { ...keyOf(runtime), generation: runtime.metadata.generation };
+}
+
+function versionsOf({ documents }: Observed) {
+  return { quarantine: documents.quarantine?.version, settings: documents.settings?.version };
+}

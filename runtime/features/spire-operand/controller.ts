@@ -1,0 +1,71 @@
+/** The SPIRE operand controller: the platform's configuration in, the objects of Zero Trust Workload Identity Manager out. */
+
+import { fieldManagers } from '../../api/names.ts';
+import type { ConfigWatches, PlatformReader } from '../../config/read.ts';
+import type { Controller, Live, Log, Metrics, Reader } from '../../engine/types.ts';
+import { fileSources, keyOf, trigger } from '../../workload/trigger.ts';
+import { csiDrivers } from '../../workload/watches.ts';
+import { decide } from './decide.ts';
+import { operandGauge } from './metrics.ts';
+import { readOperands } from './observe.ts';
+import type { Observed, OperandSettings } from './observed.ts';
+import { type Definition, definitions, neededWatches } from './watches.ts';
+
+export interface SpireOperandOptions {
+  readonly settings: OperandSettings;
+  readonly layers: PlatformReader;
+  readonly watches: ConfigWatches;
+  /** The mounted files, by name. */
+  readonly files: Readonly<Record<string, Live<unknown>>>;
+  readonly metrics: Pick<Metrics, 'gauge'>;
+  readonly log: Pick<Log, 'info' | 'warn'>;
+}
+
+/** What this process remembers while one CRD exists. */
+interface Memory {
+  readonly uid: string | undefined;
+  isAnnounced: boolean;
+  hadParent: boolean;
+  /** The warnings that still hold, each of which was reported once. */
+  notes: readonly string[];
+}
+
+/** The only primary object is the parent's CRD, so a cluster without it costs one idle watch. An uninstall releases nothing. */
+export function createSpireOperandController(options: SpireOperandOptions): Controller<Definition, Observed> {
+  const { settings, layers, watches, files, metrics, log } = options;
+  const every = (reader: Reader) => reader.list(definitions.parent).map(keyOf);
+  const memoryOf = (uid?: string): Memory => ({ uid, isAnnounced: false, hadParent: false, notes: [] });
+  let memory = memoryOf();
+  return {
+    name: 'spire-operand',
+    fieldManager: fieldManagers.spireOperand,
+    primary: definitions.parent,
+    triggers: [watches.platform, watches.gates, csiDrivers].map((watch) =>
+      trigger(watch, (_, reader) => every(reader)),
+    ),
+    dependentWatches: neededWatches,
+    sources: [operandGauge(metrics, settings.operatorNamespace), ...fileSources(files, every)],
+    concurrency: 1,
+    wakeOn: 'any',
+    observe: async (definition, context) => {
+      const { reader } = context;
+      if (memory.uid !== definition.metadata.uid) memory = memoryOf(definition.metadata.uid);
+      const live = await readOperands(context);
+      if (live !== undefined && !memory.isAnnounced) log.info('the CRDs of the SPIRE operands are installed');
+      memory.isAnnounced ||= live !== undefined;
+      memory.hadParent ||= live?.parent !== undefined;
+      const hasCsiDriver = reader.list(csiDrivers).length > 0;
+      const { hadParent } = memory;
+      return { ...settings, definition, live, hadParent, hasCsiDriver, layers: layers.readPlatform(reader) };
+    },
+    decide: (observed) => {
+      const { plan, warnings } = decide(observed);
+      // The events of a plan are lost if its write fails.
+      if (plan.events !== undefined) return plan;
+      const events = warnings.filter(({ note }) => !memory.notes.includes(note));
+      memory.notes = warnings.map(({ note }) => note);
+      for (const { reason, note } of events) log.warn('the SPIRE operands need attention', { reason, note });
+      return { events };
+    },
+  };
+}

@@ -1,0 +1,85 @@
+/** The write that brings one operand in line: its creation, its adoption, or the correction of drift. */
+
+import { annotations, fieldManagers, labels, managedBy } from '../../api/names.ts';
+import { isEqualJson, isObject, type JsonRecord, member } from '../../encoding/json.ts';
+import type { KubeEvent, Plan } from '../../engine/types.ts';
+import { operandEvent } from './events.ts';
+import { type Operand, operandKinds, operandName, type Role } from './kinds.ts';
+import { isAdopted, leftAlone } from './ownership.ts';
+
+export interface Wanted {
+  readonly role: Role;
+  readonly spec: JsonRecord;
+  /** `spec` without the values that follow another operand. */
+  readonly configured: JsonRecord;
+  readonly immutable: readonly string[];
+  readonly operatorNamespace: string;
+}
+
+export function creation({ role, spec, operatorNamespace }: Wanted): Plan {
+  const kind = operandKinds[role];
+  const metadata = { name: operandName, ...marks(operatorNamespace, []) };
+  return {
+    create: [{ kind, body: { apiVersion: kind.apiVersion, kind: kind.kind, metadata, spec } }],
+    events: [operandEvent('Created', role, undefined, 'was created.')],
+  };
+}
+
+/**
+ * Undefined if nothing is to be written. It is a merge patch, because server-side apply would remove a field that somebody takes over
+ * from us. The resourceVersion keeps it from undoing a change that we have not seen.
+ */
+export function correction(wanted: Wanted, live: Operand): Plan | undefined {
+  const { role, spec, configured, immutable, operatorNamespace } = wanted;
+  const isSet = (field: string) => live.spec?.[field] !== undefined;
+  const isAs = (other: JsonRecord, field: string) => holds(live.spec?.[field], other[field]);
+  const open = Object.keys(spec).filter(
+    (field) => !leftAlone(live).includes(field) && !(immutable.includes(field) && isSet(field)),
+  );
+  const theirs = isAdopted(live)
+    ? []
+    : open.filter((field) => isSet(field) && !(isAs(spec, field) && isAs(configured, field)));
+  const fields = open.filter((field) => !theirs.includes(field) && !isAs(spec, field));
+  const isMarked = isAdopted(live) && live.metadata.annotations?.[annotations.operatorNamespace] !== undefined;
+  if (isMarked && fields.length === 0) return undefined;
+  const { uid, resourceVersion } = live.metadata;
+  const body = {
+    metadata: {
+      resourceVersion,
+      ...marks(operatorNamespace, theirs.length === 0 ? [] : [...leftAlone(live), ...theirs]),
+    },
+    spec: Object.fromEntries(fields.map((field) => [field, spec[field]])),
+  };
+  const target = { kind: operandKinds[role], name: operandName, uid };
+  const done = fields.length === 0 ? 'is now managed by rossoctl.' : `had ${paths(fields)} set by rossoctl. ${keeping}`;
+  return {
+    patch: [{ target, body, mayBeGone: true, fieldManager: fieldManagers.spireOperand }],
+    events: [operandEvent('Updated', role, live, done), ...differs(role, live, theirs)],
+  };
+}
+
+const keeping = `To keep a value of your own, list its field in the annotation ${annotations.leftAlone}.`;
+
+function marks(operatorNamespace: string, theirs: readonly string[]) {
+  const listed: Readonly<Record<string, string>> =
+    theirs.length === 0 ? {} : { [annotations.leftAlone]: theirs.join(',') };
+  return {
+    labels: { [labels.managedBy]: managedBy },
+    annotations: { [annotations.operatorNamespace]: operatorNamespace, ...listed },
+  };
+}
+
+/** Whether `live` has every leaf of `wanted`. */
+function holds(live: unknown, wanted: unknown): boolean {
+  if (!isObject(wanted)) return isEqualJson(live, wanted);
+  return Object.entries(wanted).every(([key, value]) => holds(member(live, key), value));
+}
+
+/** Names no value: a datastore's connection string may hold a password. */
+function differs(role: Role, live: Operand, theirs: readonly string[]): readonly KubeEvent[] {
+  if (theirs.length === 0) return [];
+  const note = `keeps its own ${paths(theirs)}. To hand a field over, remove it from the annotation ${annotations.leftAlone}.`;
+  return [operandEvent('OperandDiffers', role, live, note)];
+}
+
+const paths = (fields: readonly string[]) => fields.map((field) => `spec.${field}`).join(', ');

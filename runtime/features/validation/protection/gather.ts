@@ -1,0 +1,96 @@
+/** Reads what the warnings about protection need. It sends requests only where a warning is possible, and never fails a review. */
+
+import type { AgentRuntime } from '../../../api/agent-runtime.ts';
+import type { Service } from '../../../api/kubernetes.ts';
+import { known } from '../../../api/readable.ts';
+import { runtimeConfig } from '../../../config/merge-cache.ts';
+import type { LayerReader } from '../../../config/read.ts';
+import type { LiveReader, Reader } from '../../../engine/types.ts';
+import { rowOf } from '../../../workload/kinds.ts';
+import { firstRuntime } from '../../../workload/precedence.ts';
+import { agentRuntimes, namespaces, runtimesTargeting, services } from '../../../workload/watches.ts';
+import { type Workload, workloadOf } from '../../../workload/workload.ts';
+import { bypassWarnings, type Enrolling, hasExplicitProxy, missingProxyWarnings } from './judge.ts';
+
+export interface ProtectionSources {
+  readonly reader: Reader;
+  readonly live: LiveReader;
+  readonly layers: LayerReader;
+  /** The install injects only in namespaces labelled `rossoctl-enabled: "true"`. */
+  readonly needsEnabledNamespace: boolean;
+}
+
+export async function runtimeWarnings(
+  runtime: AgentRuntime,
+  namespace: string,
+  sources: ProtectionSources,
+): Promise<readonly string[]> {
+  const enrolling = enrollingOf(runtime, namespace, sources);
+  if (enrolling === undefined) return [];
+  if (!hasExplicitProxy(enrolling) && missingProxyWarnings(enrolling).length === 0) return [];
+  return allWarnings(enrolling, await readWorkload(runtime, namespace, sources), namespace, sources);
+}
+
+export function workloadWarnings(workload: Workload, namespace: string, sources: ProtectionSources): readonly string[] {
+  const runtime = firstRuntime(known(() => runtimesTargeting(sources.reader, namespace, workload.ref)) ?? []);
+  const enrolling = runtime && enrollingOf(runtime, namespace, sources);
+  return enrolling === undefined ? [] : allWarnings(enrolling, workload, namespace, sources);
+}
+
+/** Only the leader caches workloads, so they are read from the API server. The status reports what this limit misses. */
+const mostWorkloads = 10;
+
+export async function serviceWarnings(
+  service: Service,
+  namespace: string,
+  sources: ProtectionSources,
+): Promise<readonly string[]> {
+  const likelyNames = [service.metadata.name, ...Object.values(service.spec?.selector ?? {})];
+  const isLikely = ({ runtime }: Enrolling) => Number(likelyNames.includes(runtime.spec.targetRef.name));
+  const candidates = (known(() => sources.reader.list(agentRuntimes, { namespace })) ?? [])
+    .flatMap((runtime) => enrollingOf(runtime, namespace, sources) ?? [])
+    .filter(hasExplicitProxy)
+    .sort((a, b) => isLikely(b) - isLikely(a))
+    .slice(0, mostWorkloads);
+  const found = candidates.map(async (enrolling) => {
+    const workload = await readWorkload(enrolling.runtime, namespace, sources);
+    return workload === undefined ? [] : bypassWarnings(enrolling, workload, [service]);
+  });
+  return (await Promise.all(found)).flat();
+}
+
+function allWarnings(
+  enrolling: Enrolling,
+  workload: Workload | undefined,
+  namespace: string,
+  { reader }: ProtectionSources,
+) {
+  const missing = missingProxyWarnings(enrolling, workload);
+  if (workload === undefined || !hasExplicitProxy(enrolling)) return missing;
+  return bypassWarnings(enrolling, workload, known(() => reader.list(services, { namespace })) ?? []);
+}
+
+/** Undefined while the settings are not known or not valid. */
+function enrollingOf(runtime: AgentRuntime, namespace: string, sources: ProtectionSources): Enrolling | undefined {
+  const { reader, needsEnabledNamespace } = sources;
+  return known(() => {
+    const layers = sources.layers.lastGood(reader, namespace);
+    const effective = runtimeConfig(layers, runtime);
+    if (layers.problems.length > 0 || 'message' in effective) return undefined;
+    // A namespace that was created a moment ago may not be cached yet.
+    const own = needsEnabledNamespace ? reader.get(namespaces, { name: namespace }) : undefined;
+    return { runtime, effective, requiredIn: own && (own.metadata.labels ?? {}) };
+  });
+}
+
+/** A workload that cannot be read is treated like one that does not exist yet. */
+async function readWorkload(
+  { spec }: AgentRuntime,
+  namespace: string,
+  { live }: ProtectionSources,
+): Promise<Workload | undefined> {
+  const row = rowOf(spec.targetRef);
+  if (row === undefined) return undefined;
+  const object = await live.get(row.watch.kind, { namespace, name: spec.targetRef.name }).catch(() => undefined);
+  return object && workloadOf(row, object);
+}

@@ -1,0 +1,51 @@
+/** The admission warnings for a workload that asks for protection and would not get it. */
+
+import type { AgentRuntime } from '../../../api/agent-runtime.ts';
+import type { Service } from '../../../api/kubernetes.ts';
+import { labels } from '../../../api/names.ts';
+import { injectionSwitch } from '../../../config/injection/injection-switch.ts';
+import { missingProxyParts, optsOut } from '../../../config/injection/missing-proxy.ts';
+import { proxySetup } from '../../../config/injection/port-exclusions.ts';
+import type { Effective } from '../../../config/layers.ts';
+import { selects } from '../../../workload/services.ts';
+import { bypassParts } from '../../../workload/unchecked-ports.ts';
+import type { Workload } from '../../../workload/workload.ts';
+
+/** An AgentRuntime with the settings that apply to it. */
+export interface Enrolling {
+  readonly runtime: AgentRuntime;
+  readonly effective: Effective;
+  /** The labels of the namespace, if the install injects only where `rossoctl-enabled` is "true". */
+  readonly requiredIn: Readonly<Record<string, string>> | undefined;
+}
+
+/** `workload` is undefined if it does not exist yet. */
+export function missingProxyWarnings(
+  { runtime, effective, requiredIn }: Enrolling,
+  workload?: Workload,
+): readonly string[] {
+  const templateLabels = workload?.templateLabels ?? {};
+  return missingProxyParts({ spec: runtime.spec, templateLabels, gates: effective.gates, requiredIn }) ?? [];
+}
+
+/** Whether its pods get a proxy that Services have to lead to, unless their labels opt out. */
+export function hasExplicitProxy({ runtime, effective: { config, gates }, requiredIn }: Enrolling): boolean {
+  const isEnabled = requiredIn === undefined || requiredIn[labels.enabled] === 'true';
+  const off = injectionSwitch({ type: runtime.spec.type, templateLabels: {}, isEnabled, gates });
+  return config.authBridge.mode === 'proxy-sidecar' && gates.envoyProxy && off === undefined;
+}
+
+/** `services` may include Services that do not select the workload. */
+export function bypassWarnings(
+  enrolling: Enrolling,
+  workload: Workload,
+  services: readonly Service[],
+): readonly string[] {
+  const template = workload.row.template(workload.object);
+  if (template === undefined || !hasExplicitProxy(enrolling) || optsOut(workload.templateLabels)) return [];
+  const { authBridge, proxy } = enrolling.effective.config;
+  const selecting = services.filter((service) => selects(service, workload.templateLabels));
+  return (
+    bypassParts(template, selecting, proxySetup(authBridge.mode, proxy.inboundPort, workload.templateAnnotations)) ?? []
+  );
+}
