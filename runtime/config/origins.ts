@@ -1,6 +1,6 @@
 /** Finds the setting and the layer behind a variable of the sidecar. */
 
-import { authBridgeSettings, platformCollectorVariable, registeredScopeVariable } from './injection/authbridge-data.ts';
+import { platformCollectorVariable, registeredScopeVariable, sidecarVariables } from './injection/sidecar-variables.ts';
 import type { Effective, LayerName, LayerSource } from './layers.ts';
 import { compiledIn } from './merge.ts';
 import type { PlatformConfig } from './schema/platform.ts';
@@ -10,7 +10,7 @@ export function variablePaths(variable: string, config: PlatformConfig): readonl
   if (variable === 'MTLS_MODE') return ['mtls.mode'];
   if (variable === platformCollectorVariable) return ['trace.endpoint'];
   if (variable === registeredScopeVariable) return ['identity.loginScopes'];
-  return authBridgeSettings.find(({ name }) => name === variable)?.paths(config) ?? [];
+  return sidecarVariables.find(({ name }) => name === variable)?.paths(config) ?? [];
 }
 
 const precedence: readonly LayerName[] = ['default', 'file', 'platform', 'namespace', 'agent-runtime'];

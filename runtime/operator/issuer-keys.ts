@@ -2,7 +2,7 @@
 
 import { known } from '../api/readable.ts';
 import { keySourceOf } from '../api/sidecar-stream.ts';
-import { jwksUrlSetting } from '../config/injection/authbridge-data.ts';
+import { jwksUrlSetting } from '../config/injection/sidecar-variables.ts';
 import type { Layers } from '../config/layers.ts';
 import { mergeLayers } from '../config/merge.ts';
 import { perLayers } from '../config/merge-cache.ts';

@@ -1,8 +1,8 @@
 /** Says what enrolment will change for a workload and its callers, and what deserves a look first. */
 
-import { issuerSetting } from '../../config/injection/authbridge-data.ts';
 import { closedGate, optsOut } from '../../config/injection/missing-proxy.ts';
 import { clientIdentity } from '../../config/injection/oauth-client.ts';
+import { issuerSetting } from '../../config/injection/sidecar-variables.ts';
 import { registrarFor } from '../../config/registrars.ts';
 import { member } from '../../encoding/json.ts';
 import type { Usable } from '../../features/agent-runtime/observed.ts';

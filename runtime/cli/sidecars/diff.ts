@@ -3,9 +3,9 @@
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { Pod } from '../../api/kubernetes.ts';
 import { annotations } from '../../api/names.ts';
-import { authBridgeSettings } from '../../config/injection/authbridge-data.ts';
 import { componentsOf } from '../../config/injection/components.ts';
 import { parseSettingsAnnotation, podSettings, settingOf } from '../../config/injection/pod-settings.ts';
+import { sidecarVariables } from '../../config/injection/sidecar-variables.ts';
 import { type NothingToSend, newPodsOnly, wantedSettingsIn } from '../../config/injection/wanted-settings.ts';
 import type { Layers } from '../../config/layers.ts';
 import { mergeLayers } from '../../config/merge.ts';
@@ -80,7 +80,7 @@ export function settingsDiff({ pod, level, runtime, layers, running }: Compared)
   };
   const live = Object.entries(wanted.body).map(([variable, value]) => {
     const paths = variablePaths(variable, effective.config);
-    const setting = authBridgeSettings.find(({ name }) => name === variable)?.path ?? paths[0] ?? variable;
+    const setting = sidecarVariables.find(({ name }) => name === variable)?.path ?? paths[0] ?? variable;
     return { ...row(paths, running.settings[variable] ?? '', value), setting, variable, needsRestart: false };
   });
   const had = parseSettingsAnnotation(pod.metadata.annotations?.[annotations.settings]) ?? {};
@@ -88,7 +88,7 @@ export function settingsDiff({ pod, level, runtime, layers, running }: Compared)
   const hasCsiDriver = settingOf(runtime.status?.podSettings ?? had, 'SPIFFE identity') === 'true';
   const now = podSettings(effective, componentsOf(pod, effective, hasCsiDriver));
   const fixed = newPodsOnly(had, now, wanted).map((path) => {
-    const variable = authBridgeSettings.find((each) => each.path === path);
+    const variable = sidecarVariables.find((each) => each.path === path);
     const inForce = variable && running.settings[variable.name];
     const values =
       variable === undefined || inForce === undefined

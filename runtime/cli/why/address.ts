@@ -3,7 +3,7 @@
 import { isIP } from 'node:net';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { AgentAnswer, FleetTrouble } from '../../api/fleet.ts';
-import { issuerSetting } from '../../config/injection/authbridge-data.ts';
+import { issuerSetting } from '../../config/injection/sidecar-variables.ts';
 import { loginScopesOf } from '../../config/login-scopes.ts';
 import type { AgentState } from '../../diagnosis/agent-state.ts';
 import { agentStates } from '../../diagnosis/agent-states.ts';

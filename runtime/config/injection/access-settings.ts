@@ -5,7 +5,7 @@ import { type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
 import { withoutUndefined } from '../../encoding/json.ts';
 import type { Layers } from '../layers.ts';
 import { memoized, runtimeConfig } from '../merge-cache.ts';
-import { authBridgeSettings } from './authbridge-data.ts';
+import { sidecarVariables } from './sidecar-variables.ts';
 import { type WantedSettings, wantedSettings, wantedSettingsIn } from './wanted-settings.ts';
 
 type Document = Pick<WantedSettings, 'body' | 'version'>;
@@ -44,7 +44,7 @@ export function settingsToSend(lastGood: Layers, runtime: AgentRuntime, to: Reci
   if ('message' in effective) return undefined;
   const wanted = wantedSettings({ effective, registrars: [] }, to.pod, to.level);
   if ('why' in wanted) return undefined;
-  const own = authBridgeSettings.filter(({ path }) => effective.origins.get(path)?.layer === 'agent-runtime');
+  const own = sidecarVariables.filter(({ path }) => effective.origins.get(path)?.layer === 'agent-runtime');
   return accessPart(
     wanted.body,
     (variable) => lastGood.problems.length === 0 || own.some(({ name }) => name === variable),

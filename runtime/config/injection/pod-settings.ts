@@ -9,8 +9,8 @@ import type { Effective } from '../layers.ts';
 import { quantity } from '../quantity.ts';
 import { type FeatureGates, gateDefaults } from '../schema/feature-gates.ts';
 import { compiledDefaults, type PlatformConfig } from '../schema/platform.ts';
-import { authBridgeSettings } from './authbridge-data.ts';
 import type { Components, ContainerName } from './components.ts';
+import { sidecarVariables } from './sidecar-variables.ts';
 
 /**
  * Setting values as text, omitting unused settings and compiled defaults. Within a release, two pods are injected alike exactly if
@@ -71,7 +71,7 @@ const rows: readonly Row[] = Object.freeze([
   resources('proxyInit', proxyInit),
   resources('spiffeHelper', spiffeHelper),
   resources('clientRegistration', clientRegistration),
-  ...authBridgeSettings.map(
+  ...sidecarVariables.map(
     ({ name, path, isUsed, value }): Row => [
       path,
       (facts) => isUsed(facts.config) && (!name.startsWith('SPIFFE_') || hasSpiffe(facts)),
@@ -171,7 +171,7 @@ export function differingVariables(
   config: PlatformConfig,
   names: readonly string[],
 ): readonly string[] {
-  return authBridgeSettings
+  return sidecarVariables
     .filter(({ name, path, value }) => names.includes(name) && settingOf(had, path) !== shortened(value(config)))
     .map(({ path }) => path);
 }

@@ -8,7 +8,6 @@ import type { Effective, Layers } from '../layers.ts';
 import { needsNewPod } from '../live.ts';
 import { memoized, runtimeConfig } from '../merge-cache.ts';
 import { isServed, type Registrar, registrarFor, registrarsOf } from '../registrars.ts';
-import { authBridgeSettings, platformCollector, registeredScopeSetting } from './authbridge-data.ts';
 import {
   differingPaths,
   differingVariables,
@@ -17,6 +16,7 @@ import {
   settingOf,
 } from './pod-settings.ts';
 import { clientVariables } from './settings-document.ts';
+import { platformCollector, registeredScopeSetting, sidecarVariables } from './sidecar-variables.ts';
 
 export interface WantedSettings {
   /** The same object for all pods that get the same from one effective configuration. A variable that is missing stays as it is. */
@@ -124,7 +124,7 @@ function bodyOf(
   const { config } = effective;
   // The scope belongs to the new client, which a pod that keeps its old one does not have.
   const scope = keepsClient ? [] : [registeredScopeSetting(effective)];
-  const taken = [...authBridgeSettings, platformCollector(effective), ...scope].filter(
+  const taken = [...sidecarVariables, platformCollector(effective), ...scope].filter(
     ({ name, path }) => !needsNewPod(path, level) && !(keepsClient && clientVariables.includes(name)),
   );
   const body = Object.fromEntries(taken.map(({ name, value }) => [name, value(config)]));

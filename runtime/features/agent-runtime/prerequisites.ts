@@ -3,7 +3,7 @@
 import { kinds } from '../../api/kinds.ts';
 import { configMaps, labels, managedBy } from '../../api/names.ts';
 import { operatorAccess } from '../../api/sidecar-stream.ts';
-import { authBridgeData } from '../../config/injection/authbridge-data.ts';
+import { authBridgeData } from '../../config/injection/sidecar-variables.ts';
 import { defaultsText } from '../../config/last-good.ts';
 import { isEqualJson } from '../../encoding/json.ts';
 import type { Fragment, KubeObject, ObjectRef } from '../../engine/types.ts';

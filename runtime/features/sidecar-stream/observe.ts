@@ -13,7 +13,7 @@ import {
   versionOf,
 } from '../../api/sidecar-stream.ts';
 import { settingsToSend } from '../../config/injection/access-settings.ts';
-import { jwksUrlSetting } from '../../config/injection/authbridge-data.ts';
+import { jwksUrlSetting } from '../../config/injection/sidecar-variables.ts';
 import { runtimeConfig } from '../../config/merge-cache.ts';
 import type { ConfigWatches, LayerReader } from '../../config/read.ts';
 import type { Live, Reader, StreamPod } from '../../engine/types.ts';

@@ -1,7 +1,7 @@
 /** Asks the platform's identity provider for its discovery document and its keys, and says which setting is wrong. */
 
 import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
-import { issuerSetting, jwksUrlSetting } from '../../config/injection/authbridge-data.ts';
+import { issuerSetting, jwksUrlSetting } from '../../config/injection/sidecar-variables.ts';
 import { defaultIssuer } from '../../config/schema/oauth-clients.ts';
 import type { PlatformConfig } from '../../config/schema/platform.ts';
 import { member } from '../../encoding/json.ts';

@@ -1,8 +1,8 @@
 /** What is in force when the container starts: what its predecessor saved, else the environment. */
 
 import { quarantineVariable, type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
-import { authBridgeSettings } from '../../config/injection/authbridge-data.ts';
 import { documentOfEnvironment } from '../../config/injection/settings-document.ts';
+import { sidecarVariables } from '../../config/injection/sidecar-variables.ts';
 import type { Log } from '../../process/types.ts';
 import type { Environment } from '../environment.ts';
 import { type ProxySettings, proxySettings } from '../settings.ts';
@@ -35,7 +35,7 @@ export function settingsAtStart(env: Environment, saved: Saved, log: Log): InFor
   }
   const settings = proxySettings(env);
   const document = documentOfEnvironment(env);
-  const referenced = Object.fromEntries(authBridgeSettings.map(({ name }) => [name, env[name] ?? '']));
+  const referenced = Object.fromEntries(sidecarVariables.map(({ name }) => [name, env[name] ?? '']));
   const state = { version: versionOf(document), variables: { ...referenced, ...document } };
   if (settings.operator !== undefined) saved.write('settings', state);
   return { ...state, settings };

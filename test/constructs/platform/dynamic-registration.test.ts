@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { registrationUse } from '../../../constructs/platform/oauth-clients.ts';
-import { issuerSetting } from '../../../runtime/config/injection/authbridge-data.ts';
 import { clientFor } from '../../../runtime/config/injection/oauth-client.ts';
+import { issuerSetting } from '../../../runtime/config/injection/sidecar-variables.ts';
 import { registrarFor, registrarsIn } from '../../../runtime/config/registrars.ts';
 import { type RegistrarText, registrarViolations } from '../../../runtime/config/schema/oauth-clients.ts';
 import { compiledDefaults, type PlatformConfig } from '../../../runtime/config/schema/platform.ts';

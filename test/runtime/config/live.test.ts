@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { AgentRuntimeSpec } from '../../../runtime/api/agent-runtime.ts';
 import { sidecarLevel } from '../../../runtime/api/sidecar-stream.ts';
 import { fieldOf } from '../../../runtime/config/agent-runtime-layer.ts';
-import { authBridgeSettings } from '../../../runtime/config/injection/authbridge-data.ts';
 import { followsAnnotation, parseFollows, shapeOf } from '../../../runtime/config/injection/follows.ts';
 import { clientVariables, liveVariables } from '../../../runtime/config/injection/settings-document.ts';
+import { sidecarVariables } from '../../../runtime/config/injection/sidecar-variables.ts';
 import { effectOf, needsNewPod } from '../../../runtime/config/live.ts';
 import { gateDefaults } from '../../../runtime/config/schema/feature-gates.ts';
 import { sectionsNotAffectingPods } from '../../../runtime/config/schema/platform.ts';
@@ -39,7 +39,7 @@ test('the settings that concern no pod are those that are in no hash', () => {
 });
 
 test('the sidecar’s lists of variables are those of the table', () => {
-  const live = authBridgeSettings.filter(({ path }) => !needsNewPod(path, sidecarLevel));
+  const live = sidecarVariables.filter(({ path }) => !needsNewPod(path, sidecarLevel));
   assert.deepEqual(
     liveVariables.toSorted(),
     ['MTLS_MODE', 'TRACE_PLATFORM_ENDPOINT', 'INBOUND_REGISTERED_SCOPE', ...live.map(({ name }) => name)].sort(),

@@ -1,9 +1,9 @@
 /** Decides whether running pods get a changed configuration without a restart. Doubt restarts them. */
 
 import { conditionOf } from '../../../api/conditions.ts';
-import { authBridgeSettings } from '../../../config/injection/authbridge-data.ts';
 import { shapeOf } from '../../../config/injection/follows.ts';
 import type { PodSettings } from '../../../config/injection/pod-settings.ts';
+import { sidecarVariables } from '../../../config/injection/sidecar-variables.ts';
 import { newPodsOnly } from '../../../config/injection/wanted-settings.ts';
 import type { Effective } from '../../../config/layers.ts';
 import type { Workload } from '../../../workload/workload.ts';
@@ -64,7 +64,7 @@ function canTake({ follows, wanted, settings: had }: PodFacts, now: NewPod, type
 }
 
 function isHeldForRuntime(path: string, held: readonly string[], { config, origins }: Effective): boolean {
-  const sources = authBridgeSettings.find((setting) => setting.path === path)?.paths(config) ?? [path];
+  const sources = sidecarVariables.find((setting) => setting.path === path)?.paths(config) ?? [path];
   return sources.some((source) => held.includes(source) && origins.get(source)?.layer === 'agent-runtime');
 }
 

@@ -1,6 +1,5 @@
 /** Finds the settings in which a running pod differs from a new pod of its workload. */
 
-import { settingsOfPod } from '../../../config/injection/authbridge-data.ts';
 import { componentsOf } from '../../../config/injection/components.ts';
 import {
   differingSettings,
@@ -9,6 +8,7 @@ import {
   podSettings,
   settingNames,
 } from '../../../config/injection/pod-settings.ts';
+import { settingsOfPod } from '../../../config/injection/sidecar-variables.ts';
 import type { Workload } from '../../../workload/workload.ts';
 import { inForce } from '../configuration.ts';
 import { injectionOff } from '../injection-off.ts';

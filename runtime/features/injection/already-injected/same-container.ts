@@ -66,7 +66,7 @@ const laterVariables =
   /^(CREDENTIALS_SECRET|APPLICATION_PROBES|OUTBOUND_TASK_MINUTES|INBOUND_(PREFLIGHTS|CARD_PATH|RESOURCE_METADATA|LOGIN_SCOPES|REGISTERED_SCOPE|OPEN_POST_PATHS)|(TRACE|AUDIT|WORKLOAD)_.*)$/;
 
 /** Variables that our containers read. OpenTelemetry's, proxy and cloud identity variables are not restricted. */
-const sidecarVariables = new RegExp(
+const reservedVariables = new RegExp(
   `^(${[
     '(AUTHBRIDGE|MTLS|SPIFFE|KEYCLOAK|TARGET|POD|PROXY|IDP|JWKS|JWT|CLIENT|IPTABLES|PLAIN|TRACE|AUDIT|WORKLOAD)_.*',
     '(IN|OUT)BOUND_.*',
@@ -86,7 +86,7 @@ const loaderVariables = new RegExp(
 );
 
 function isOurName(name: string): boolean {
-  return sidecarVariables.test(name) || loaderVariables.test(name);
+  return reservedVariables.test(name) || loaderVariables.test(name);
 }
 
 /** Deep equality, ignoring the `apiVersion` that the API server adds to a field reference. */

@@ -2,7 +2,7 @@
 
 import type { EnvVar } from '../../../api/kubernetes.ts';
 import { configMaps } from '../../../api/names.ts';
-import { type AuthBridgeSetting, platformCollector, settingsOfPod } from '../../../config/injection/authbridge-data.ts';
+import { platformCollector, type SidecarVariable, settingsOfPod } from '../../../config/injection/sidecar-variables.ts';
 import type { Effective } from '../../../config/layers.ts';
 import type { BuilderInput } from './builder-input.ts';
 
@@ -10,11 +10,7 @@ import type { BuilderInput } from './builder-input.ts';
  * A reference to the ConfigMap that the controller keeps in the namespace, which the kubelet resolves when the container starts. It is
  * optional, so that no pod waits for it. What the AgentRuntime overrides is in no ConfigMap and therefore a literal (decision 0007).
  */
-function variableOf(
-  { name, paths, value }: AuthBridgeSetting,
-  { config, gates, origins }: Effective,
-  isPinned: boolean,
-) {
+function variableOf({ name, paths, value }: SidecarVariable, { config, gates, origins }: Effective, isPinned: boolean) {
   const isOverridden = paths(config).some((path) => origins.get(path)?.layer === 'agent-runtime');
   if (gates.perWorkloadConfigResolution || isOverridden || isPinned) return literal(name, value(config));
   return { name, valueFrom: { configMapKeyRef: { name: configMaps.authBridge.name, key: name, optional: true } } };

@@ -2,8 +2,8 @@
 
 import type { Container, EnvVar } from '../../../api/kubernetes.ts';
 import { containers } from '../../../api/names.ts';
-import { authBridgeData } from '../../../config/injection/authbridge-data.ts';
 import { meshContainers } from '../../../config/injection/conflicts.ts';
+import { authBridgeData } from '../../../config/injection/sidecar-variables.ts';
 import { defaultCollector } from '../../../config/schema/telemetry.ts';
 import type { InjectionFacts } from '../snapshot.ts';
 import { literals } from './env.ts';

@@ -7,7 +7,7 @@ import { conditionOf } from '../../../../runtime/api/conditions.ts';
 import type { Pod } from '../../../../runtime/api/kubernetes.ts';
 import { annotations, labels } from '../../../../runtime/api/names.ts';
 import { fieldOf } from '../../../../runtime/config/agent-runtime-layer.ts';
-import { authBridgeSettings } from '../../../../runtime/config/injection/authbridge-data.ts';
+import { sidecarVariables } from '../../../../runtime/config/injection/sidecar-variables.ts';
 import type { PartialConfig } from '../../../../runtime/config/schema/platform.ts';
 import type { Observed } from '../../../../runtime/features/agent-runtime/observed.ts';
 import { podFacts } from '../../../../runtime/features/agent-runtime/pod-facts.ts';
@@ -163,7 +163,7 @@ for (const [release, change] of [
 }
 
 test('for a pod of an earlier release, only the values that an AgentRuntime can set are cached', () => {
-  const settable = authBridgeSettings.filter(({ path }) => fieldOf(path) !== path).map(({ name }) => name);
+  const settable = sidecarVariables.filter(({ path }) => fieldOf(path) !== path).map(({ name }) => name);
   assert.deepEqual([...runtimeVariables].sort(), ['AUTHBRIDGE_MODE', 'MTLS_MODE', ...settable].sort());
   const { variables } = injected({ identity: { allowedAudiences: ['a', '$(b)'] } }, unnoted);
   assert.equal(variables['ALLOWED_AUDIENCES'], '["a","$(b)"]');

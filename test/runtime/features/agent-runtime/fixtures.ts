@@ -5,7 +5,7 @@ import { kinds } from '../../../../runtime/api/kinds.ts';
 import type { ConfigMap } from '../../../../runtime/api/kubernetes.ts';
 import { annotations, apiVersion, configMaps, labels, managedBy } from '../../../../runtime/api/names.ts';
 import { configHash } from '../../../../runtime/config/config-hash.ts';
-import { authBridgeData } from '../../../../runtime/config/injection/authbridge-data.ts';
+import { authBridgeData } from '../../../../runtime/config/injection/sidecar-variables.ts';
 import { defaultsText, namespaceText } from '../../../../runtime/config/last-good.ts';
 import type { Layers } from '../../../../runtime/config/layers.ts';
 import { mergeLayers } from '../../../../runtime/config/merge.ts';

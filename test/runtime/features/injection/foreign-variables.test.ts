@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import type { Container, Pod } from '../../../../runtime/api/kubernetes.ts';
-import { authBridgeData } from '../../../../runtime/config/injection/authbridge-data.ts';
+import { authBridgeData } from '../../../../runtime/config/injection/sidecar-variables.ts';
 import { mergeLayers } from '../../../../runtime/config/merge.ts';
 import { captureSettings } from '../../../../runtime/sidecar/capture/capture-settings.ts';
 import type { Environment } from '../../../../runtime/sidecar/environment.ts';

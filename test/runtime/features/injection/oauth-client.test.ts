@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Pod } from '../../../../runtime/api/kubernetes.ts';
-import { authBridgeData } from '../../../../runtime/config/injection/authbridge-data.ts';
 import { clientFor } from '../../../../runtime/config/injection/oauth-client.ts';
+import { authBridgeData } from '../../../../runtime/config/injection/sidecar-variables.ts';
 import type { PlatformConfig } from '../../../../runtime/config/schema/platform.ts';
 import {
   agentPod,

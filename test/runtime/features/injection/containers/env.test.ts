@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { authBridgeData, authBridgeSettings } from '../../../../../runtime/config/injection/authbridge-data.ts';
+import { authBridgeData, sidecarVariables } from '../../../../../runtime/config/injection/sidecar-variables.ts';
 import { mergeLayers } from '../../../../../runtime/config/merge.ts';
 import { literal } from '../../../../../runtime/features/injection/containers/env.ts';
 import {
@@ -133,7 +133,7 @@ test('the ConfigMap holds each setting under the name the environment refers to'
   const data = authBridgeData(effective);
   assert.deepEqual(
     Object.keys(data),
-    authBridgeSettings.map(({ name }) => name),
+    sidecarVariables.map(({ name }) => name),
   );
   assert.equal(data['ISSUER'], 'https://sso.example/realms/r');
   assert.equal(data['OTEL_TRACES_SAMPLER'], 'always_off');

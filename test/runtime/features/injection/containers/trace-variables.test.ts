@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { authBridgeData } from '../../../../../runtime/config/injection/authbridge-data.ts';
+import { authBridgeData } from '../../../../../runtime/config/injection/sidecar-variables.ts';
 import type { Layer } from '../../../../../runtime/config/layers.ts';
 import { mergeLayers } from '../../../../../runtime/config/merge.ts';
 import type { PartialConfig } from '../../../../../runtime/config/schema/platform.ts';

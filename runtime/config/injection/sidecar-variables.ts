@@ -5,7 +5,7 @@ import { defaultIssuer, realmUrl } from '../schema/oauth-clients.ts';
 import type { PlatformConfig } from '../schema/platform.ts';
 
 /** One variable: which configuration it comes from, and how that is written as text. */
-export interface AuthBridgeSetting {
+export interface SidecarVariable {
   /** Name of the variable and key in the ConfigMap. */
   readonly name: string;
   /** The setting that users change. */
@@ -38,7 +38,7 @@ export const jwksUrlSetting = derived(
  * The settings, in the order of the environment. Lists: audiences as a JSON array (an audience may hold any character), scopes separated by
  * blanks (RFC 6749, section 3.3). What decides a pod's shape (mode, mTLS, the SPIFFE socket) is not here: it is always a literal.
  */
-export const authBridgeSettings: readonly AuthBridgeSetting[] = Object.freeze([
+export const sidecarVariables: readonly SidecarVariable[] = Object.freeze([
   setting('KEYCLOAK_URL', ['identity.url'], ({ identity }) => identity.url),
   setting('KEYCLOAK_REALM', ['identity.realm'], ({ identity }) => identity.realm),
   issuerSetting,
@@ -92,7 +92,7 @@ export const platformCollectorVariable = 'TRACE_PLATFORM_ENDPOINT';
  * The collector that an agent may always reach. It is not in the table because it depends on who has set the value: whoever may edit
  * a namespace's defaults or an AgentRuntime must not be able to open a host.
  */
-export function platformCollector({ config, origins }: Pick<Effective, 'config' | 'origins'>): AuthBridgeSetting {
+export function platformCollector({ config, origins }: Pick<Effective, 'config' | 'origins'>): SidecarVariable {
   const layer = origins.get('trace.endpoint')?.layer;
   const isOpen = hasTraces(config) && layer !== 'namespace' && layer !== 'agent-runtime';
   return setting(
@@ -108,15 +108,15 @@ export const registeredScopeVariable = 'INBOUND_REGISTERED_SCOPE';
  * What the sidecar names if `identity.loginScopes` is empty. It is not in the table because it comes from the AgentRuntime's status, and
  * a pod must not count as outdated for lacking it.
  */
-export function registeredScopeSetting({ registeredScope = '' }: Effective): AuthBridgeSetting {
+export function registeredScopeSetting({ registeredScope = '' }: Effective): SidecarVariable {
   return setting(registeredScopeVariable, ['identity.loginScopes'], () => registeredScope);
 }
 
-const withoutSpiffe = authBridgeSettings.filter(({ name }) => !name.startsWith('SPIFFE_'));
+const withoutSpiffe = sidecarVariables.filter(({ name }) => !name.startsWith('SPIFFE_'));
 
 /** The variables that a pod gets. Those for SPIFFE need an identity. */
-export function settingsOfPod(hasIdentity: boolean): readonly AuthBridgeSetting[] {
-  return hasIdentity ? authBridgeSettings : withoutSpiffe;
+export function settingsOfPod(hasIdentity: boolean): readonly SidecarVariable[] {
+  return hasIdentity ? sidecarVariables : withoutSpiffe;
 }
 
 /**
@@ -125,7 +125,7 @@ export function settingsOfPod(hasIdentity: boolean): readonly AuthBridgeSetting[
  */
 export function authBridgeData(effective: Pick<Effective, 'config' | 'origins'>): Readonly<Record<string, string>> {
   const { config } = effective;
-  const entries = [...authBridgeSettings, platformCollector(effective)].map(
+  const entries = [...sidecarVariables, platformCollector(effective)].map(
     ({ name, value }) => [name, value(config)] as const,
   );
   // Pods with a ServiceAccount token have that as a literal. A container that restarts in an older pod has no token, and keeps its secret.
@@ -136,9 +136,9 @@ export function authBridgeData(effective: Pick<Effective, 'config' | 'origins'>)
 function setting(
   name: string,
   paths: readonly [string, ...string[]],
-  value: AuthBridgeSetting['value'],
-  isUsed: AuthBridgeSetting['isUsed'] = () => true,
-): AuthBridgeSetting {
+  value: SidecarVariable['value'],
+  isUsed: SidecarVariable['isUsed'] = () => true,
+): SidecarVariable {
   return { name, path: paths[0], paths: () => paths, value, isUsed };
 }
 
@@ -152,7 +152,7 @@ function derived(
   path: string,
   own: (config: PlatformConfig) => string,
   otherwise: (config: PlatformConfig) => string,
-): AuthBridgeSetting {
+): SidecarVariable {
   return {
     name,
     path,
