@@ -6,6 +6,7 @@
 import { canonicalJson } from '../encoding/canonical-json.ts';
 import { sha256Hex } from '../encoding/digest.ts';
 import { isObject, member } from '../encoding/json.ts';
+import { keyText } from '../encoding/object-key.ts';
 import type { KubeObject } from '../engine/types.ts';
 import { kinds } from './kinds.ts';
 import type { ConfigMap } from './kubernetes.ts';
@@ -78,7 +79,7 @@ function isCarriedResource(value: unknown): value is CarriedResource {
 
 /** The key of a resource among the results: `AgentRuntime team1/weather`. */
 export function resultKeyOf({ object: { kind, metadata } }: CarriedResource): string {
-  return `${kind} ${metadata.namespace}/${metadata.name}`;
+  return `${kind} ${keyText(metadata)}`;
 }
 
 export function carriedHash(mode: CarryMode, { object }: CarriedResource): string {

@@ -6,6 +6,7 @@ import type { Pod } from '../api/kubernetes.ts';
 import { annotations, containers, labels } from '../api/names.ts';
 import { containerOf } from '../config/injection/components.ts';
 import { parseFollows } from '../config/injection/follows.ts';
+import { keyText } from '../encoding/object-key.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import { liveReader } from '../engine/client/client.ts';
 import type { Kind, LiveReader } from '../engine/types.ts';
@@ -44,7 +45,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   const layers = layersByNamespace(configMaps, flags)(key.namespace);
   const diff = settingsDiff({ pod, level: sidecar.level, runtime, layers, running });
   if ('why' in diff) {
-    terminal.err(`Pod ${key.namespace}/${key.name} keeps version ${running.version}: ${plainText(diff.why)}`);
+    terminal.err(`Pod ${keyText(key)} keeps version ${running.version}: ${plainText(diff.why)}`);
     return exitCodes.denied;
   }
   terminal.out(form === undefined ? `${diffLines(diff).join('\n')}\n` : textIn(form, diff));

@@ -3,6 +3,7 @@
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { kinds } from '../api/kinds.ts';
 import { isSameTarget } from '../api/target-ref.ts';
+import { keyText } from '../encoding/object-key.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import { yamlText } from '../encoding/yaml-text.ts';
 import { type Client, liveReader } from '../engine/client/client.ts';
@@ -63,7 +64,7 @@ async function enrol(client: Client, options: Options, terminal: Terminal): Prom
 /** An existing AgentRuntime is never changed, because it probably comes from somebody's manifests. */
 function reused(runtime: AgentRuntime, asked: AskedSpec, terminal: Terminal): AgentRuntime | undefined {
   const { metadata, spec } = runtime;
-  const has = `${spec.targetRef.kind} ${spec.targetRef.name} already has the AgentRuntime ${metadata.namespace}/${metadata.name}`;
+  const has = `${spec.targetRef.kind} ${spec.targetRef.name} already has the AgentRuntime ${keyText(metadata)}`;
   const differing = differingFlags(asked, runtime);
   if (metadata.deletionTimestamp !== undefined) {
     terminal.err(`problem: ${has}, which is being deleted. Run the command again when it is gone.`);
@@ -101,7 +102,7 @@ function report(situation: Situation, { isForced }: Options, terminal: Terminal)
 async function create(client: Client, runtime: AgentRuntime, terminal: Terminal): Promise<AgentRuntime | undefined> {
   try {
     const created = await client.create(kinds.agentRuntime, runtime, { fieldManager: 'rossoctl-enrol' });
-    terminal.err(`AgentRuntime ${runtime.metadata.namespace}/${runtime.metadata.name} was created.`);
+    terminal.err(`AgentRuntime ${keyText(runtime.metadata)} was created.`);
     return created;
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;

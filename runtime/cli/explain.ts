@@ -13,6 +13,7 @@ import { isProblem } from '../config/parse-layer.ts';
 import { pastedValues } from '../config/rules/pasted-values.ts';
 import { resourceWarnings } from '../config/sidecar-resources.ts';
 import { isObject } from '../encoding/json.ts';
+import { keyText } from '../encoding/object-key.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import { type Arguments, namespaceOf } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
@@ -45,7 +46,7 @@ async function configured(given: Arguments, setting: ClusterFlags, terminal: Ter
     : await fromCluster(given, operatorNamespace, terminal);
   for (const { metadata, spec } of isOffline ? [] : found.agentRuntimes) {
     const why = unusableTarget(metadata.namespace ?? '', spec.targetRef, operatorNamespace);
-    if (why !== undefined) terminal.err(`AgentRuntime ${metadata.namespace}/${metadata.name}: warning: ${why}`);
+    if (why !== undefined) terminal.err(`AgentRuntime ${keyText(metadata)}: warning: ${why}`);
   }
   const { name } = configMaps.platform;
   const isThere = found.configMaps.some(

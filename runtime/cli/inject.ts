@@ -2,6 +2,7 @@
 
 import type { Pod } from '../api/kubernetes.ts';
 import { pastedValues } from '../config/rules/pasted-values.ts';
+import { keyText } from '../encoding/object-key.ts';
 import { judge } from '../features/injection/judge.ts';
 import { malformation } from '../features/injection/shape.ts';
 import { type Arguments, namespaceOf, valueOf } from './arguments.ts';
@@ -30,8 +31,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   const explain = given.switches.has('explain');
   for (const line of [...linesOf(others, explain), ...subjects.leftOut]) terminal.err(line);
   for (const { metadata, spec } of state.agentRuntimes) {
-    for (const line of pastedValues(spec, 'spec'))
-      terminal.err(`AgentRuntime ${metadata.namespace}/${metadata.name}: warning: ${line}`);
+    for (const line of pastedValues(spec, 'spec')) terminal.err(`AgentRuntime ${keyText(metadata)}: warning: ${line}`);
   }
   const outcomes = await outcomesOf(cluster, subjects, namespace);
   for (const outcome of outcomes) report(outcome, explain, terminal);

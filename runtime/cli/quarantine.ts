@@ -4,6 +4,7 @@ import { isAboutQuarantine } from '../api/frozen-messages.ts';
 import { type QuarantineEntry, quarantineKey, quarantineText } from '../api/quarantine.ts';
 import type { TargetRef } from '../api/target-ref.ts';
 import { suggestion } from '../config/suggest.ts';
+import { keyText } from '../encoding/object-key.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import { type Arguments, required } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
@@ -27,7 +28,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
 }
 
 async function close(found: Found, said: string, terminal: Terminal): Promise<number> {
-  const agent = `${found.namespace}/${found.name}`;
+  const agent = keyText(found);
   const target = targetOf(found);
   const { reason } = await putOnList(found, target, said);
   terminal.err(`${agent} is on the list of closed agents`);

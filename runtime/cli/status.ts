@@ -4,6 +4,8 @@ import type { AgentState } from '../diagnosis/agent-state.ts';
 import { type AbsentOperator, agentStates, type ClusterView } from '../diagnosis/agent-states.ts';
 import type { HeldBack } from '../diagnosis/held-back.ts';
 import { unseenOf } from '../diagnosis/unseen.ts';
+import { keyText } from '../encoding/object-key.ts';
+import { andMore } from '../encoding/sentence.ts';
 import { liveReader } from '../engine/client/client.ts';
 import type { Arguments } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
@@ -149,13 +151,12 @@ async function waitFor(first: Snapshot, next: Next, options: StatusOptions, term
 function awaitedLine({ unhealthy, heldBack: [held], isOperatorAway, webhookFailures }: Snapshot): string {
   if (isOperatorAway) return 'waiting for an operator';
   if (webhookFailures.length > 0) return 'waiting for the API server to reach the operator';
-  if (unhealthy.length === 0 && held !== undefined)
-    return `waiting for the AgentRuntime of ${held.namespace}/${held.name}`;
+  if (unhealthy.length === 0 && held !== undefined) return `waiting for the AgentRuntime of ${keyText(held)}`;
   const [first = 'an AgentRuntime', ...more] = unhealthy.map(({ namespace, name, troubles: [trouble] }) => {
     const why = trouble?.reason ?? trouble?.message;
     return `${namespace}/${name}${why === undefined ? '' : ` (${why})`}`;
   });
-  return `waiting for ${first}${more.length === 0 ? '' : ` and ${more.length} more`}`;
+  return `waiting for ${first}${andMore(more.length)}`;
 }
 
 /** On a terminal each screen takes the place of the last. Ends with the process. */

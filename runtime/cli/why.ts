@@ -3,6 +3,7 @@
 import type { AgentKey } from '../api/fleet.ts';
 import { suggestion } from '../config/suggest.ts';
 import { parseDuration } from '../encoding/duration.ts';
+import { keyText } from '../encoding/object-key.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import { type Arguments, givenNamespace, valueOf } from './arguments.ts';
 import { CliError, exitCodes } from './cli-error.ts';
@@ -90,6 +91,6 @@ function noAgent({ namespace, name }: AgentName, all: readonly AgentKey[]): stri
     all.map((each) => each.name),
   );
   const near = all.find((each) => each.name === meant);
-  const next = near === undefined ? 'See all with: rossoctl status' : `Did you mean ${near.namespace}/${near.name}?`;
+  const next = near === undefined ? 'See all with: rossoctl status' : `Did you mean ${keyText(near)}?`;
   return `No agent or tool is named ${namespace === undefined ? '' : `${namespace}/`}${name}. ${next}`;
 }

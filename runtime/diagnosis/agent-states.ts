@@ -10,6 +10,7 @@ import type { TargetRef } from '../api/target-ref.ts';
 import { parseFollows } from '../config/injection/follows.ts';
 import { differingPaths, parseSettingsAnnotation } from '../config/injection/pod-settings.ts';
 import { needsNewPod } from '../config/live.ts';
+import { keyText } from '../encoding/object-key.ts';
 import type { KubeObject } from '../engine/types.ts';
 import { targetOf } from '../workload/cards/agent-cards.ts';
 import { rowOf } from '../workload/kinds.ts';
@@ -65,13 +66,13 @@ export interface ClusterView {
 /** Sorted by namespace and name. */
 export function agentStates(view: ClusterView, now: Date): readonly AgentState[] {
   const judge = agentJudge(view, podsByRuntime(view), now);
-  const calls = new Map(view.calls?.map((each) => [`${each.namespace}/${each.name}`, each]));
+  const calls = new Map(view.calls?.map((each) => [keyText(each), each]));
   return view.runtimes
     .map((runtime) => {
-      const own = calls.get(`${runtime.metadata.namespace}/${runtime.metadata.name}`);
+      const own = calls.get(keyText(runtime.metadata));
       return { ...judge(runtime, own?.troubles ?? []), ...(own && { calls: own.calls }) };
     })
-    .sort((a, b) => (`${a.namespace}/${a.name}` < `${b.namespace}/${b.name}` ? -1 : 1));
+    .sort((a, b) => (keyText(a) < keyText(b) ? -1 : 1));
 }
 
 /** Judges the AgentRuntimes of the view one by one, each with the troubles that follow from its calls. */

@@ -1,5 +1,7 @@
 /** Says which troubles a report may lack, so that `ok` is not taken for more than was seen. */
 
+import { keyText } from '../encoding/object-key.ts';
+import { andMore } from '../encoding/sentence.ts';
 import type { AgentState } from './agent-state.ts';
 import type { ClusterView } from './agent-states.ts';
 
@@ -21,6 +23,6 @@ export function unseenOf({ unseen = [], calls }: ClusterView, agents: readonly A
 
 function sentence([first, ...more]: readonly AgentState[], why: string): readonly string[] {
   if (first === undefined) return [];
-  const named = `${first.namespace}/${first.name}${more.length === 0 ? '' : ` and ${more.length} more`}`;
+  const named = `${keyText(first)}${andMore(more.length)}`;
   return [`Failing calls of ${named} may be missing: ${why}`];
 }

@@ -3,6 +3,8 @@
 import type { AgentRow, CallsAnswer, FleetError, RefusalGroup } from '../api/fleet.ts';
 import { fleet } from '../api/fleet-access.ts';
 import { podsByRuntime } from '../diagnosis/agent-states.ts';
+import { keyText } from '../encoding/object-key.ts';
+import { andMore } from '../encoding/sentence.ts';
 import { agentRuntimes } from '../workload/watches.ts';
 import { readNamespace } from './read.ts';
 import type { Route } from './route.ts';
@@ -49,9 +51,7 @@ async function routed(route: Route, scope: Scope, asked: Asked): Promise<Answer>
   if (route.kind === 'request') return request(route.id, asked);
   if (route.kind !== 'agent') return { view: namespaces(viewer, sources) };
   const view = agentView({ namespace: route.namespace, name: route.name }, asked);
-  return view
-    ? { view }
-    : { error: 'not-found', message: `There is no AgentRuntime ${route.namespace}/${route.name}.` };
+  return view ? { view } : { error: 'not-found', message: `There is no AgentRuntime ${keyText(route)}.` };
 }
 
 function namespaces({ account, sees }: Viewer, sources: Sources) {
@@ -85,7 +85,7 @@ async function agents(scope: Scope, asked: Asked) {
     }
   }
   const gaps = [...Map.groupBy(unread, ({ kind }) => kind)].map(([kind, [first, ...more]]) => {
-    const where = `namespace ${first?.namespace}${more.length === 0 ? '' : ` and ${more.length} more`}`;
+    const where = `namespace ${first?.namespace}${andMore(more.length)}`;
     return `The operator cannot read ${kind} in ${where}, so agents or troubles may be missing. See why: rossoctl doctor`;
   });
   return agentsView(rows, gaps);

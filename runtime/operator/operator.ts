@@ -5,6 +5,7 @@ import { release } from '../api/release.ts';
 import { sidecarsPath } from '../api/sidecars-page.ts';
 import { parseConfig, parseGates } from '../config/parse-layer.ts';
 import { authBridgeConfigMaps, configWatches, createLayerReader } from '../config/read.ts';
+import { keyText } from '../encoding/object-key.ts';
 import { createAdmission } from '../engine/admission/admission.ts';
 import { serveWebhooks } from '../engine/admission/server.ts';
 import { type Cache, createCache } from '../engine/cache/cache.ts';
@@ -208,7 +209,7 @@ function unsynced(cache: Cache, watches: readonly Watch[]): string | undefined {
 
 function quarantineProblem(cache: Cache, list: Watch): string | undefined {
   if (!cache.isRefused(list)) return undefined;
-  return `ConfigMap ${list.namespace}/${list.name} cannot be read, so no further agent is closed or opened. Apply the roles of this release. ${cache.state(list).reason}`;
+  return `ConfigMap ${keyText(list)} cannot be read, so no further agent is closed or opened. Apply the roles of this release. ${cache.state(list).reason}`;
 }
 
 /** Lease errors matter only while no holder is known, because then no replica may be running the controllers. */

@@ -4,6 +4,7 @@ import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts'
 import { kinds } from '../../api/kinds.ts';
 import { spiffeCsiDriver } from '../../config/injection/components.ts';
 import { spiffeDemand, spiffeNeed } from '../../config/injection/spiffe-demand.ts';
+import { andMore } from '../../encoding/sentence.ts';
 import { isAllowed } from '../../engine/client/access-review.ts';
 import { firstWithNativeSidecars, leastMinor, minorOf } from '../../operator/server-version.ts';
 import { readPlatformSettings } from '../cluster/configuration.ts';
@@ -26,7 +27,7 @@ export async function kubernetesVersion({ version, reader }: Pick<Cluster, 'vers
     .filter(({ kubelet }) => (minorOf(kubelet) ?? minor) < firstWithNativeSidecars);
   if (old === undefined) return ok(`Kubernetes ${version}.`);
   return warning(
-    `Node ${old.name} (${old.kubelet})${more.length === 0 ? '' : ` and ${more.length} more`} cannot run native sidecars, so agents' pods fail there. Upgrade such nodes to 1.${firstWithNativeSidecars} or newer, or keep agents off them.`,
+    `Node ${old.name} (${old.kubelet})${andMore(more.length)} cannot run native sidecars, so agents' pods fail there. Upgrade such nodes to 1.${firstWithNativeSidecars} or newer, or keep agents off them.`,
   );
 }
 

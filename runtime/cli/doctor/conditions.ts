@@ -2,6 +2,7 @@
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { Condition } from '../../api/conditions.ts';
+import { andMore } from '../../encoding/sentence.ts';
 import { severityOf } from '../../features/agent-runtime/conditions/healthy.ts';
 import type { Finding } from './check.ts';
 
@@ -28,7 +29,7 @@ export function worstCondition(all: readonly Owned[]): Finding | undefined {
   const result = resultOf(worst);
   return {
     result,
-    message: `AgentRuntime ${of}${more > 0 ? ` and ${more} more` : ''}: ${reason}: ${message}`,
+    message: `AgentRuntime ${of}${andMore(more)}: ${reason}: ${message}`,
     isPending: result === 'unknown',
   };
 }

@@ -3,6 +3,7 @@
 import { bundledKeycloak, keycloakPodLabels, realmStatus } from '../../api/bundled-keycloak.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { Deployment, Pod } from '../../api/kubernetes.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import type { LiveReader } from '../../engine/types.ts';
 import { sentence } from '../../features/agent-runtime/conditions/pods-ready.ts';
 import { isRunning } from '../../workload/pods.ts';
@@ -33,7 +34,7 @@ export async function readKeycloakState(reader: LiveReader, namespace: string): 
 }
 
 function obstacleOf({ spec, status, metadata }: Deployment, pods: readonly Pod[], problem: string): string | undefined {
-  if (spec.replicas === 0) return `Deployment ${metadata.namespace}/${metadata.name} is scaled to 0; scale it up.`;
+  if (spec.replicas === 0) return `Deployment ${keyText(metadata)} is scaled to 0; scale it up.`;
   const refusal = status?.conditions?.find(({ type, status: is }) => type === 'ReplicaFailure' && is === 'True');
   if (refusal !== undefined) return `Keycloak's pod is refused: ${refusal.message}`;
   // The problem may be left from an earlier pod, so it counts only beside a server that runs.

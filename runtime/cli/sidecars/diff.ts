@@ -12,6 +12,7 @@ import { mergeLayers } from '../../config/merge.ts';
 import { sourceOf, variablePaths } from '../../config/origins.ts';
 import { masked } from '../../config/problem.ts';
 import { isObject, member } from '../../encoding/json.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 
 /** The sidecar's page `/settings`. */
@@ -97,7 +98,7 @@ export function settingsDiff({ pod, level, runtime, layers, running }: Compared)
     return { ...values, isDifferent: true, needsRestart: true };
   });
   return {
-    pod: `${pod.metadata.namespace}/${pod.metadata.name}`,
+    pod: keyText(pod.metadata),
     version: running.version,
     wanted: wanted.version,
     quarantine: running.quarantine,

@@ -11,6 +11,7 @@ import {
   sidecarStates,
   type TopicVersions,
 } from '../../api/sidecars-page.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { columns } from '../cluster/status-view.ts';
 
@@ -39,7 +40,7 @@ export function proofOf(page: SidecarsPage, stored: Stored): Proof {
     ...unreadConfigMaps(page, stored),
     ...pairs
       .filter(({ runtime, seen }) => seen === undefined || seen.generation !== runtime.metadata.generation)
-      .map(({ runtime }) => `AgentRuntime ${nameOf(runtime.metadata)}`),
+      .map(({ runtime }) => `AgentRuntime ${keyText(runtime.metadata)}`),
   ];
   const runtimes = pairs.flatMap(({ seen }) => seen ?? []);
   return {
@@ -48,14 +49,10 @@ export function proofOf(page: SidecarsPage, stored: Stored): Proof {
     runtimes,
     notes: pairs.flatMap(({ runtime, seen }) =>
       [...quarantineNote(runtime), ...(seen === undefined ? [] : notesOn(runtime, seen))].map(
-        (note) => `${nameOf(runtime.metadata)}: ${plainText(note, 1_000)}`,
+        (note) => `${keyText(runtime.metadata)}: ${plainText(note, 1_000)}`,
       ),
     ),
   };
-}
-
-function nameOf({ namespace, name }: { readonly namespace?: string; readonly name?: string }): string {
-  return `${namespace}/${name}`;
 }
 
 function isCurrent({ obstacle, unenrolledPods, pods }: RuntimeSidecars): boolean {
@@ -66,7 +63,9 @@ function isCurrent({ obstacle, unenrolledPods, pods }: RuntimeSidecars): boolean
 function unreadConfigMaps(page: SidecarsPage, { operatorNamespace, runtimes, configMaps }: Stored): readonly string[] {
   const relevant = new Set([operatorNamespace, ...runtimes.map(({ metadata }) => metadata.namespace)]);
   const versions = (all: readonly Partial<SidecarsPage['configMaps'][number]>[]) =>
-    new Map(all.filter(({ namespace }) => relevant.has(namespace)).map((each) => [nameOf(each), each.resourceVersion]));
+    new Map(
+      all.filter(({ namespace }) => relevant.has(namespace)).map((each) => [keyText(each), each.resourceVersion]),
+    );
   const read = versions(page.configMaps);
   const now = versions(configMaps.map(({ metadata }) => metadata));
   const names = [...new Set([...read.keys(), ...now.keys()])].sort();
@@ -100,7 +99,7 @@ export function awaitedLine({ unread, runtimes }: Proof): string {
   const awaited = [
     ...runtimes
       .filter(({ obstacle, unenrolledPods }) => obstacle !== undefined || unenrolledPods > 0)
-      .map((runtime) => `${nameOf(runtime)} (${runtime.obstacle ?? 'pods without sidecars'})`),
+      .map((runtime) => `${keyText(runtime)} (${runtime.obstacle ?? 'pods without sidecars'})`),
     ...rows
       .filter(({ pod }) => !pod.isCurrent)
       .map(({ runtime, pod }) => `${runtime.namespace}/${pod.name} (${pod.state})`),

@@ -3,6 +3,7 @@
 import type { AuditLine } from '../../api/activity.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { AgentAnswer, AgentKey, RefusalGroup, RefusalsAnswer } from '../../api/fleet.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import type { Asking } from './asking.ts';
 import { bestRemedy, type Cluster, hostOf, keyOf } from './cluster.ts';
 import { reachOfLogs } from './log-reach.ts';
@@ -68,14 +69,14 @@ type SideOf = (refusal: LastRefusal) => Side | undefined;
 
 /** Says what a refusal is to this agent; undefined if it concerns others only. */
 function sideFinder(cluster: Cluster, runtime: AgentRuntime): SideOf {
-  const own = textOf(keyOf(runtime));
+  const own = keyText(keyOf(runtime));
   const { clientId, spiffeId } = runtime.status?.identity ?? {};
   return ({ by, direction, target, caller, answered }) => {
     if (by === own) return direction === 'inbound' ? 'refusals' : 'ownCalls';
     if (direction === 'inbound')
       return caller !== undefined && [clientId, spiffeId, own].includes(caller) ? 'ownCalls' : undefined;
     const callee = cluster.agentAt(target, keyIn(by).namespace);
-    return answered === undefined && callee !== undefined && textOf(callee) === own ? 'onTheWay' : undefined;
+    return answered === undefined && callee !== undefined && keyText(callee) === own ? 'onTheWay' : undefined;
   };
 }
 
@@ -94,7 +95,7 @@ async function reportedRefusals(asking: Asking, answer: AgentAnswer): Promise<re
 function fromGroup(group: RefusalGroup, caller: string | undefined): LastRefusal {
   const { agent, direction, reason, target, count, remedy, lastAt, newest } = group;
   const from = direction === 'inbound' && caller ? { caller } : {};
-  return { by: textOf(agent), direction, reason, target, count, ...from, remedy, time: lastAt, ...newest };
+  return { by: keyText(agent), direction, reason, target, count, ...from, remedy, time: lastAt, ...newest };
 }
 
 async function allRefusals(asking: Asking): Promise<readonly RefusalGroup[]> {
@@ -146,7 +147,7 @@ function refusalOf(step: Step, cluster: Cluster): LastRefusal | undefined {
   const isByTarget = direction === 'outbound' && details === 'via_upstream' && [401, 403].includes(status);
   const runtime = runtimeOfStep(step, cluster);
   if (runtime === undefined || (decision !== 'refuse' && !isByTarget)) return undefined;
-  const by = textOf(keyOf(runtime));
+  const by = keyText(keyOf(runtime));
   const call = direction === 'inbound' ? { target: by, caller } : { target: hostOf(target) };
   const answered = isByTarget ? status : undefined;
   return { by, direction, reason, ...call, answered, count: 1, method, time, requestId, description };
@@ -168,10 +169,6 @@ function kindOf({ by, direction, reason, target, answered }: LastRefusal): strin
 
 function newestFirst(a: LastRefusal, b: LastRefusal): number {
   return (b.time ?? '').localeCompare(a.time ?? '');
-}
-
-function textOf({ namespace, name }: AgentKey): string {
-  return `${namespace}/${name}`;
 }
 
 function keyIn(text: string): AgentKey {

@@ -4,6 +4,7 @@ import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { AgentKey } from '../../api/fleet.ts';
 import type { Effective } from '../../config/layers.ts';
 import type { RouteText } from '../../config/schema/routes.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import { hostMatcher } from '../../sidecar/outbound/routes.ts';
 import type { RemedyView } from './view.ts';
 
@@ -41,7 +42,7 @@ export function runtimeOf(key: AgentKey | undefined, { runtimes }: RemedyView): 
 }
 
 export function nameOf({ metadata }: AgentRuntime): string {
-  return `${metadata.namespace}/${metadata.name}`;
+  return keyText(metadata);
 }
 
 /** The ID of the client that the operator has registered. */

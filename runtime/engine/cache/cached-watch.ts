@@ -1,7 +1,7 @@
 /** One watch of the cache: its store, its listeners, its state, and one reflector per namespace. */
 
+import { keyText } from '../../encoding/object-key.ts';
 import { sentenceOf } from '../../process/errors.ts';
-import { keyText } from '../client/paths.ts';
 import type { Change, KubeObject, Log, Watch } from '../types.ts';
 import type { ReflectorDependencies } from './reflector.ts';
 import { type ReflectorState, reflect, type Sink } from './reflector.ts';

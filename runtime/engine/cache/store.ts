@@ -1,7 +1,7 @@
 /** Stores the objects of one watch, indexes them, and reports each change. */
 
 import { deepFreeze, member } from '../../encoding/json.ts';
-import { keyText } from '../client/paths.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import type { Change, KubeObject, ObjectKey, Watch, Where } from '../types.ts';
 
 export interface Store<T extends KubeObject> {

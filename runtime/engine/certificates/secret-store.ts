@@ -1,5 +1,6 @@
 /** Reads and writes the certificate Secret with optimistic locking, so that concurrent replicas converge. */
 
+import { keyText } from '../../encoding/object-key.ts';
 import { CodedError } from '../../process/errors.ts';
 import type { Client } from '../client/client.ts';
 import { isConflict, isNotFound } from '../errors.ts';
@@ -68,7 +69,7 @@ function foreign({ key, labels }: SecretStoreOptions): CodedError {
   const wanted = Object.entries(labels).map(([label, value]) => `${label}=${value}`);
   return new CodedError(
     'CERTIFICATE_SECRET_FOREIGN',
-    `Secret ${key.namespace}/${key.name} holds data but lacks the label ${wanted.join(', ')}: it is somebody else's; ` +
+    `Secret ${keyText(key)} holds data but lacks the label ${wanted.join(', ')}: it is somebody else's; ` +
       'delete it, label it, or set another name',
   );
 }

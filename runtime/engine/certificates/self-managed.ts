@@ -1,5 +1,6 @@
 /** Manages the webhooks' own CA and serving certificate: creates, shares, publishes and renews them in a safe order. */
 
+import { keyText } from '../../encoding/object-key.ts';
 import { type Clock, systemClock } from '../../process/clock.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Health } from '../../process/health.ts';
@@ -83,7 +84,7 @@ function partsOf(options: CertificateOptions) {
   const { clock = systemClock, settleMs = 10_000, lifetimes = defaultLifetimes, log, secret } = options;
   if (lifetimes.leafMs * 3 > lifetimes.authorityMs)
     throw new RangeError('a leaf may live a third of its authority at most');
-  const commonName = `${secret.key.namespace}/${secret.key.name}`.slice(0, longestName);
+  const commonName = keyText(secret.key).slice(0, longestName);
   const { client, fieldManager } = options;
   const published = publication({ ...options, clock, patch: { client, fieldManager, commonName } });
   const served = serving({ ...options, clock, settleMs, publication: published });

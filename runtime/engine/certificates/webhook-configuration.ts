@@ -1,6 +1,7 @@
 /** Checks a webhook configuration, reads its CA bundles and builds the patch that updates them. */
 
 import { Buffer } from 'node:buffer';
+import { keyText } from '../../encoding/object-key.ts';
 import type { Kind, KubeObject } from '../types.ts';
 
 /** A MutatingWebhookConfiguration or ValidatingWebhookConfiguration, as far as it is read here. */
@@ -48,9 +49,9 @@ type ClientConfig = NonNullable<WebhookConfigurationObject['webhooks']>[number][
 
 function wrongEndpoint({ service, url }: ClientConfig, endpoint: WebhookEndpoint): string | undefined {
   if ('url' in endpoint) return url?.startsWith(endpoint.url) === true ? undefined : `does not call ${endpoint.url}`;
-  const wanted = `Service ${endpoint.service.namespace}/${endpoint.service.name}`;
+  const wanted = `Service ${keyText(endpoint.service)}`;
   if (service === undefined) return `calls ${url ?? 'nothing'} instead of ${wanted}`;
-  const actual = `Service ${service.namespace}/${service.name}`;
+  const actual = `Service ${keyText(service)}`;
   return actual === wanted ? undefined : `calls ${actual} instead of ${wanted}`;
 }
 

@@ -15,11 +15,6 @@ export function objectPath(kind: Kind, { namespace, name }: ObjectKey): string {
   return `${collectionPath(kind, namespace)}/${encodeURIComponent(name)}`;
 }
 
-/** A key as text: `namespace/name`, or `name` alone in the cluster's scope. Neither part can hold a slash. */
-export function keyText({ namespace, name }: ObjectKey): string {
-  return namespace === undefined ? name : `${namespace}/${name}`;
-}
-
 export function keyOfText(text: string): ObjectKey {
   const slash = text.indexOf('/');
   return slash < 0 ? { name: text } : { namespace: text.slice(0, slash), name: text.slice(slash + 1) };

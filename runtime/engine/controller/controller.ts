@@ -2,12 +2,12 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { isEqualJson } from '../../encoding/json.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import { createDeadline } from '../../process/deadline.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import { keyOf } from '../cache/store.ts';
 import { liveReader } from '../client/client.ts';
-import { keyText } from '../client/paths.ts';
 import { writerOf } from '../client/writer.ts';
 import { isConflict, isOtherUid, LostLease } from '../errors.ts';
 import type { Change, Controller, KubeObject, Log, ObjectKey } from '../types.ts';

@@ -1,6 +1,7 @@
 /** Lets the reconciles of one controller share a write that several of them plan, such as that of a namespace's ConfigMap. */
 
 import { isEqualJson } from '../../encoding/json.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import { keyOf } from '../cache/store.ts';
 import type { Fragment, KubeObject } from '../types.ts';
 import type { Expectations } from './expectations.ts';
@@ -20,7 +21,7 @@ export function createSharedApplies(expectations: Expectations): ShareApply {
   return async ({ kind, body }, send) => {
     for (const [id, { isUnderWay }] of latest) if (!isUnderWay && !expectations.isBehind(id)) latest.delete(id);
     const key = keyOf(body);
-    const id = `${kind.apiVersion}/${kind.plural}/${key.namespace}/${key.name}`;
+    const id = `${kind.apiVersion}/${kind.plural}/${keyText(key)}`;
     const shared = latest.get(id);
     if (shared !== undefined && isEqualJson(shared.body, body)) return shared.answer;
     const apply = { body, answer: send(), isUnderWay: true };

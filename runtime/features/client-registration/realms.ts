@@ -3,6 +3,7 @@
 import type { Registrar } from '../../config/registrars.ts';
 import { realmKey } from '../../config/schema/oauth-clients.ts';
 import { isEqualJson } from '../../encoding/json.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import type { ObjectKey } from '../../engine/types.ts';
 import type { Connection, Realm } from './realm/realm.ts';
 import type { Registration, Report, Served } from './registration.ts';
@@ -25,7 +26,6 @@ export interface RealmsOptions {
 export function createRealms({ connect, open }: RealmsOptions): Realms {
   const realms = new Map<string, Realm>();
   const placed = new Map<string, { readonly realm: Realm; readonly registration: Registration }>();
-  const idOf = ({ namespace, name }: ObjectKey) => `${namespace}/${name}`;
   let configured: readonly Registrar[] | undefined;
 
   function realmOf(registrar: Registrar): Realm {
@@ -47,21 +47,21 @@ export function createRealms({ connect, open }: RealmsOptions): Realms {
     },
     register: ({ registrar, registration }) => {
       const realm = realmOf(registrar);
-      const before = placed.get(idOf(registration.key));
+      const before = placed.get(keyText(registration.key));
       if (before?.realm === realm && isEqualJson(before.registration, registration)) return;
       const isMoved = before?.realm !== realm || before.registration.identity !== registration.identity;
       const secret = isMoved ? before?.realm.remove(before.registration) : undefined;
-      placed.set(idOf(registration.key), { realm, registration });
+      placed.set(keyText(registration.key), { realm, registration });
       // The Secret has one name in every realm, and pods of the old realm still read it.
       realm.add(registration, before?.registration.identity === registration.identity ? secret : undefined);
     },
     forget: (key) => {
-      const before = placed.get(idOf(key));
-      placed.delete(idOf(key));
+      const before = placed.get(keyText(key));
+      placed.delete(keyText(key));
       before?.realm.remove(before.registration);
     },
     report: (key) => {
-      const found = placed.get(idOf(key));
+      const found = placed.get(keyText(key));
       return found?.realm.report(found.registration);
     },
     all: () => [...realms.values()],

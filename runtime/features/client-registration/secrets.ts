@@ -4,6 +4,7 @@ import { kinds } from '../../api/kinds.ts';
 import type { Secret } from '../../api/kubernetes.ts';
 import { credentialFiles, credentialsSecretName, fieldManagers, labels, managedBy } from '../../api/names.ts';
 import { member } from '../../encoding/json.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import type { OwnerReference, WriteAnswer, Writer } from '../../engine/types.ts';
 import { RegistrationFailure } from './failure.ts';
@@ -108,7 +109,7 @@ function secretOf({ namespace, owners, clientId, secret, nextSecret }: SecretCon
   };
 }
 
-const nameOf = ({ metadata }: Secret): string => `${metadata.namespace ?? ''}/${metadata.name ?? ''}`;
+const nameOf = ({ metadata }: Secret): string => keyText(metadata);
 
 function stored(answer: WriteAnswer<Secret>, secret: Secret): Secret {
   if ('stored' in answer) return answer.stored;

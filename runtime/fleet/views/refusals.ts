@@ -5,6 +5,7 @@ import type { AgentKey, Hop, RefusalGroup, RequestAnswer, Stamp } from '../../ap
 import { recentWindowMs } from '../../api/recent-calls.ts';
 import { hasId } from '../../api/request-id.ts';
 import { remedyFor } from '../../diagnosis/remedies/remedy.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import type { AgentSums } from '../reports/agent-sums.ts';
 import { covers } from '../viewer.ts';
 import type { Looking } from './neighbours.ts';
@@ -50,7 +51,7 @@ function refusalGroup(
   { sources, viewer, directory }: Looking,
 ): RefusalGroup {
   const [{ direction, reason, name }] = rows;
-  const own = `${agent.namespace}/${agent.name}`;
+  const own = keyText(agent);
   const isInbound = direction === 'inbound';
   const target = isInbound ? own : name;
   const heardAtMs = Math.max(...rows.map(({ refusedAtMs = 0 }) => refusedAtMs));

@@ -5,6 +5,7 @@ import type { CrdManifest } from '../../api/crds.ts';
 import type { WebhookConfiguration, WebhookEntry } from '../../api/kubernetes.ts';
 import { instanceOfRegistration, operatorPodLabels, webhookConfigurationsOf, webhooks } from '../../api/names.ts';
 import { release } from '../../api/release.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import { coversNamespace } from './webhook-namespaces.ts';
 
 export interface InstallObstacle {
@@ -104,7 +105,7 @@ function inUse(entry: WebhookEntry, instance: string | undefined, own: OwnInstal
 }
 
 function calledBy({ clientConfig: { service, url } }: WebhookEntry): string {
-  return service === undefined ? (url ?? 'nobody') : `Service ${service.namespace}/${service.name}`;
+  return service === undefined ? (url ?? 'nobody') : `Service ${keyText(service)}`;
 }
 
 /** Trims a webhook configuration for the cache: a cluster has many, and they consist mostly of CA bundles. */

@@ -3,6 +3,7 @@
 import type { FailedCheck } from '../../api/sidecar-health.ts';
 import { type Answer, type Hello, type Topic, topics } from '../../api/sidecar-stream.ts';
 import { isEqualJson } from '../../encoding/json.ts';
+import { keyText } from '../../encoding/object-key.ts';
 import type { Clock, ObjectKey } from '../../engine/types.ts';
 import type { FollowedRuntime, FollowingPod, LedgerReader, ListedPod, TopicEntry } from './ledger-types.ts';
 import { afterAnswer, afterSend, afterWant, isDue, type Progress, stateOf } from './topic-progress.ts';
@@ -168,7 +169,7 @@ function createRows(wake: (key: ObjectKey) => void) {
   };
 }
 
-const runtimeName = ({ runtime }: ListedPod): string => `${runtime.namespace}/${runtime.name}`;
+const runtimeName = ({ runtime }: ListedPod): string => keyText(runtime);
 
 const streamOf = (pod: ListedPod): string => `${runtimeName(pod)} ${pod.isConnected} ${pod.sinceMs}`;
 

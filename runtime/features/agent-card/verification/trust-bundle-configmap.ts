@@ -3,6 +3,7 @@
 import { kinds } from '../../../api/kinds.ts';
 import type { ConfigMap } from '../../../api/kubernetes.ts';
 import { readable } from '../../../api/readable.ts';
+import { keyText } from '../../../encoding/object-key.ts';
 import { sentence } from '../../../encoding/sentence.ts';
 import type { Reader, Watch } from '../../../engine/types.ts';
 import { bundleText, parseTrustBundle, type TrustBundle } from '../../../signature/x509/trust-bundle.ts';
@@ -33,7 +34,7 @@ export interface BundleReader {
 /** Parses each version of the ConfigMap once. */
 export function createBundleReader(place: BundlePlace, watch: Watch<ConfigMap>, now: () => Date): BundleReader {
   const parsed = new WeakMap<ConfigMap, TrustBundleState>();
-  const where = `ConfigMap ${place.namespace}/${place.name}`;
+  const where = `ConfigMap ${keyText(place)}`;
   let last: { readonly bundle: TrustBundle; readonly since: Date } | undefined;
   const find = (reader: Reader): TrustBundleState => {
     const looked = readable(() => reader.get(watch, { namespace: place.namespace, name: place.name }));

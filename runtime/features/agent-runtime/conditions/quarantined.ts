@@ -4,6 +4,7 @@ import { conditionOf, type DesiredCondition, runtimeCondition } from '../../../a
 import { quarantineCount } from '../../../api/frozen-messages.ts';
 import { annotations } from '../../../api/names.ts';
 import { streamPort } from '../../../api/sidecar-stream.ts';
+import { andMore } from '../../../encoding/sentence.ts';
 import { enrolled } from '../../../workload/enrolment.ts';
 import { stopCommand } from '../../../workload/stop-command.ts';
 import { injectionOff } from '../injection-off.ts';
@@ -92,7 +93,7 @@ function listed(pods: readonly PodProgress[]): string {
   const names = namesOf(pods);
   const more = pods.length - names.length;
   if (names.length === 0) return `${more} pods from before the enrolment`;
-  return `${names.join(', ')}${more === 0 ? '' : ` and ${more} more`}`;
+  return `${names.join(', ')}${andMore(more)}`;
 }
 
 function deletion({ runtime }: Observed, pods: readonly PodProgress[]): string {

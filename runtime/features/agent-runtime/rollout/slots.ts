@@ -1,6 +1,7 @@
 /** Limits how many workloads restart their pods at once. Slots are granted first come, first served. */
 
 import type { AgentRuntime } from '../../../api/agent-runtime.ts';
+import { keyText } from '../../../encoding/object-key.ts';
 import type { ObjectKey, Reader, Source } from '../../../engine/types.ts';
 import { enrolled } from '../../../workload/enrolment.ts';
 import { lookUpTarget } from '../../../workload/find.ts';
@@ -89,7 +90,7 @@ export function createRollouts(): Rollouts {
   return {
     request: (key, asked, atMs) => {
       limits = asked;
-      const id = idOf(key);
+      const id = keyText(key);
       dropOverdue(atMs);
       if (!slots.has(id) && !queue.has(id)) queue.set(id, { key, sinceMs: atMs });
       grant(atMs, id);
@@ -98,15 +99,15 @@ export function createRollouts(): Rollouts {
       const waitedMs = atMs - (queue.get(id)?.sinceMs ?? atMs);
       return { kind: 'waiting', waitedMs, retryMs: limits.deadlineMs, isPaused: limits.paused };
     },
-    held: (key, atMs) => held(idOf(key), atMs),
+    held: (key, atMs) => held(keyText(key), atMs),
     settle: (key, atMs) => {
-      const id = idOf(key);
+      const id = keyText(key);
       const waited = queue.delete(id);
       if (slots.delete(id) || waited) grant(atMs);
     },
     begin: (running, atMs, wakeKey) => {
       wake = wakeKey;
-      for (const key of running) slots.set(idOf(key), { key, sinceMs: atMs });
+      for (const key of running) slots.set(keyText(key), { key, sinceMs: atMs });
       for (const { key } of queue.values()) wakeKey(key);
     },
     end: () => {
@@ -121,10 +122,6 @@ export function createRollouts(): Rollouts {
       return queue.size;
     },
   };
-}
-
-function idOf({ namespace, name }: ObjectKey): string {
-  return `${namespace ?? ''}/${name}`;
 }
 
 /** Counts the rollouts under way when the controller starts, so that a new leader does not start as many again. */

@@ -1,6 +1,7 @@
 /** Has clients checked between resyncs: when a sidecar's token request was refused, and when a person asks. */
 
 import { isEqualJson } from '../../../encoding/json.ts';
+import { keyText } from '../../../encoding/object-key.ts';
 import type { Clock } from '../../../engine/types.ts';
 import { type BackOff, delayMs } from '../../../process/back-off.ts';
 import type { Registration } from '../registration.ts';
@@ -29,7 +30,7 @@ export function createChecks({ members, clock, random, check }: ChecksOptions): 
   const due = new Set<string>();
   const repeating = new Map<string, () => void>();
   let endRest: (() => void) | undefined;
-  const idOf = ({ key }: Registration) => `${key.namespace}/${key.name}`;
+  const idOf = ({ key }: Registration) => keyText(key);
 
   function flush(): void {
     const identities = [...due];

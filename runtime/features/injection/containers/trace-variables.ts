@@ -5,6 +5,7 @@ import { containers } from '../../../api/names.ts';
 import { meshContainers } from '../../../config/injection/conflicts.ts';
 import { authBridgeData } from '../../../config/injection/sidecar-variables.ts';
 import { defaultCollector } from '../../../config/schema/telemetry.ts';
+import { keyText } from '../../../encoding/object-key.ts';
 import type { InjectionFacts } from '../snapshot.ts';
 import { literals } from './env.ts';
 
@@ -50,7 +51,7 @@ function whyPodUntraced(facts: InjectionFacts): string | undefined {
   if (trace.sampling.type === 'never') return 'trace.sampling.type is never';
   const isNamed = (effective.origins.get('trace.endpoint')?.layer ?? 'default') !== 'default';
   if (!isNamed && snapshot.hasDefaultCollector !== true) {
-    return `trace.endpoint is not set, and no Service ${defaultCollector.namespace}/${defaultCollector.name} was found`;
+    return `trace.endpoint is not set, and no Service ${keyText(defaultCollector)} was found`;
   }
   return otherInjector(facts);
 }

@@ -1,0 +1,15 @@
+/** Writes the namespace and name of a Kubernetes object as one string, for messages and as the key of a map. */
+
+/** An object's metadata, a key or a reference. The name is optional only because it is optional in metadata. */
+interface Named {
+  readonly namespace?: string | undefined;
+  readonly name?: string | undefined;
+}
+
+/**
+ * Returns `NAMESPACE/NAME`, or the name alone for a cluster-scoped object. Neither part can contain a slash, so two
+ * objects of one kind never share a text.
+ */
+export function keyText({ namespace, name = '' }: Named): string {
+  return namespace === undefined ? name : `${namespace}/${name}`;
+}
