@@ -9,6 +9,18 @@ export const ambientLabels = { [labels.istioDataplaneMode]: 'ambient', [labels.i
 /** The source addresses that Istio gives the kubelet's probes by default. */
 export const ambientProbeRanges = ['169.254.7.127/32', 'fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128'] as const;
 
+/** The ports on which ztunnel, the node proxy of ambient mode, listens inside every pod of the mesh. */
+export const ztunnelPorts = {
+  /** Istio redirects the pod's outgoing connections here. */
+  outbound: 15_001,
+  /** Plain calls from outside the mesh meet Istio's policies here. */
+  plain: 15_006,
+  /** Tunnels from other pods of the mesh arrive here. */
+  tunnel: 15_008,
+} as const;
+
+export const allZtunnelPorts: readonly number[] = Object.values(ztunnelPorts);
+
 export interface MeshExclusion {
   readonly reason: 'OptedOut' | 'SidecarMode';
   /** For example `the label istio-injection=enabled`. */

@@ -1,6 +1,6 @@
 /** Finds the pods whose capture rules are of a release that could not share a pod with Istio's ambient mode, and replaces them. */
 
-import { ambientLabelsOf, meshExclusion } from '../../api/istio.ts';
+import { allZtunnelPorts, ambientLabelsOf, meshExclusion } from '../../api/istio.ts';
 import { fieldManagers, labels } from '../../api/names.ts';
 import { sha256Hex } from '../../encoding/digest.ts';
 import type { ManagedFields, ObjectMeta } from '../../engine/types.ts';
@@ -14,8 +14,6 @@ import type { EnrolmentStep } from './step.ts';
 
 type MeshFacts = Facts & Pick<ClusterState, 'meshNamespace'>;
 
-/** ztunnel listens on these inside every pod of the mesh. */
-const ztunnelPorts = [15_001, 15_006, 15_008];
 /** Allows for the API server's clock, and for a label that was set just before the stream's port opened. */
 const slackMs = 60_000;
 
@@ -32,7 +30,7 @@ function hasOlderRules({ hasProxy, sidecar }: PodFacts): boolean {
 }
 
 function hasZtunnel({ sidecar }: PodFacts): boolean {
-  return sidecar?.kind === 'reported' && ztunnelPorts.every((port) => sidecar.listening?.includes(port) === true);
+  return sidecar?.kind === 'reported' && allZtunnelPorts.every((port) => sidecar.listening?.includes(port) === true);
 }
 
 /** Who first set the label that puts the workload's pods into the mesh, and when. */

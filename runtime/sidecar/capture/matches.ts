@@ -1,5 +1,6 @@
 /** The marks, ports and matches that the redirects and their guards share, spelled as `iptables-save` prints them. */
 
+import { ztunnelPorts } from '../../api/istio.ts';
 import type { CaptureSettings } from './capture-settings.ts';
 
 /** The node proxy of Istio's ambient mode, ztunnel, works inside the pod's network namespace. */
@@ -8,9 +9,9 @@ export const ztunnel = {
   mark: '0x539/0xfff',
   /** Istio's rules put this on the connection of every arriving packet that has `mark`. */
   connectionMark: '0x111/0xfff',
-  tunnelPort: 15_008,
+  tunnelPort: ztunnelPorts.tunnel,
   /** Where plain calls from outside the mesh meet Istio's policies. */
-  plainPort: 15_006,
+  plainPort: ztunnelPorts.plain,
 } as const;
 
 /** ztunnel's mark and one more bit. It keeps Istio's redirects off a packet, and the bit tells that it is not ztunnel's. */

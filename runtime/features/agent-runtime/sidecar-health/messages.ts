@@ -1,6 +1,7 @@
 /** Turns the sidecars' health reports into conditions that name what is missing and the next step. */
 
 import type { agentRuntimeReasons, DesiredCondition } from '../../../api/conditions.ts';
+import { allZtunnelPorts } from '../../../api/istio.ts';
 import { containers } from '../../../api/names.ts';
 import type { PodTrouble } from '../../../workload/readiness/pod-trouble.ts';
 import type { PodFacts } from '../observed.ts';
@@ -87,15 +88,13 @@ function withPorts(trouble: PodTrouble, sidecar: PodFacts['sidecar']): PodTroubl
   const why = `${trouble.why}, and ${listensOn(listening)}`;
   if (listening.length === 0) return { ...trouble, why, step: `${listenEverywhere} ${trouble.step}` };
   const { application: { ports = [], startedMs = 0 } = {}, starting: _, ...rest } = trouble;
-  const own = listening.filter((port) => !ztunnelPorts.includes(port));
+  const own = listening.filter((port) => !allZtunnelPorts.includes(port));
   if (ports.length === 0 || own.length === 0 || ports.some((port) => own.includes(port))) return { ...trouble, why };
   // An application that listens elsewhere has probably started, so it gets no extra time for a slow start.
   const step = `The container declares port ${ports.join(', ')}. Correct that number ("port" of an Agent or a Tool). If the application opens that port later, declare its other ports too.`;
   return { ...rest, why, step, isWrongPort: true, fromMs: Math.min(rest.fromMs, startedMs + otherPortMs) };
 }
 
-/** Istio's node proxy listens on these inside every pod of an ambient mesh. */
-const ztunnelPorts: readonly number[] = [15001, 15006, 15008];
 /** An application has this long to open its declared port if it opens another one first. */
 const otherPortMs = 20_000;
 
