@@ -4,8 +4,9 @@ import { type Fault, type Topic, topics } from '../../../api/sidecar-stream.ts';
 import type { SidecarState } from '../../../api/sidecars-page.ts';
 import { noSidecars, settingNames } from '../../../config/injection/pod-settings.ts';
 import { newPodsOnly, type WantedSettings } from '../../../config/injection/wanted-settings.ts';
-import type { PodEntry, TopicEntry } from '../../../workload/sidecars/ledger-types.ts';
-import { failoverWaits } from '../failover.ts';
+import { type Connection, connectionOf } from '../../../workload/sidecars/connection.ts';
+import type { TopicEntry } from '../../../workload/sidecars/ledger-types.ts';
+import { sidecarWaits } from '../../../workload/sidecars/waits.ts';
 import type { Observed, PodFacts } from '../observed.ts';
 import { type Current, outdatedSettings } from '../rollout/outdated.ts';
 
@@ -32,9 +33,6 @@ export interface Compared extends Pick<Observed, 'pods' | 'portOpenedMs'> {
   readonly now: Date;
 }
 
-/** How long a pod may be without a stream: after it became ready, and after it lost one. */
-const graceMs = 30_000;
-
 export function podStates({ pods, current, portOpenedMs, now }: Compared): readonly PodState[] {
   if (current === undefined)
     return pods.map((pod) => ({ pod, state: 'held-back', isCurrent: false, outdated: undefined }));
@@ -42,7 +40,7 @@ export function podStates({ pods, current, portOpenedMs, now }: Compared): reado
     current,
     portOpenedMs,
     nowMs: now.getTime(),
-    isReached: pods.some(({ entry }) => entry?.isConnected),
+    isAnyConnected: pods.some(({ entry }) => entry?.isConnected),
   };
   return pods.map((pod) => {
     const found = { pod, ...stateOf(pod, context) };
@@ -86,64 +84,69 @@ interface Context extends Pick<Compared, 'portOpenedMs'> {
   readonly current: Current;
   readonly nowMs: number;
   /** Some pod of the workload has a stream. */
-  readonly isReached: boolean;
+  readonly isAnyConnected: boolean;
 }
 
 type State = Omit<PodState, 'pod'>;
 
 function stateOf(pod: PodFacts, context: Context): State {
-  const { current } = context;
+  const { current, portOpenedMs = -Infinity } = context;
   if (!pod.isInjected) return { state: 'no-proxy', isCurrent: current.settings === noSidecars, outdated: undefined };
   const { follows, settings, wanted, entry } = pod;
   if (follows === undefined || settings === undefined) {
     const outdated = outdatedSettings(pod, current);
     return { state: pod.hasProxy ? 'older' : 'no-proxy', isCurrent: outdated === undefined, outdated };
   }
-  const fixed = (by: WantedSettings) => {
-    const names = settingNames(newPodsOnly(settings, current.settings, by));
+  const restartFor = (target: WantedSettings): State['outdated'] => {
+    const names = settingNames(newPodsOnly(settings, current.settings, target));
     return names.length === 0 ? undefined : names;
   };
   if (wanted === undefined) {
-    const outdated = pod.fallback === undefined ? outdatedSettings(pod, current) : fixed(pod.fallback);
+    const outdated = pod.fallback === undefined ? outdatedSettings(pod, current) : restartFor(pod.fallback);
     return { state: 'held-back', isCurrent: false, outdated };
   }
-  return entry?.topics.settings === undefined
-    ? ofSilent(pod, fixed(wanted), context)
-    : ofHeard(pod, entry, fixed(wanted), context);
+  const needsRestart = restartFor(wanted);
+  const connection = connectionOf('settings', { entry, createdMs: Date.parse(pod.createdAt), portOpenedMs });
+  if (connection.kind === 'connected' || connection.kind === 'lost') {
+    return fromReports(pod, connection, needsRestart, context);
+  }
+  // An earlier leader can have sent changes only to a pod whose containers had started.
+  if (connection.kind === 'predates-leader' && connection.isCertain && pod.isStarted) {
+    const untilMs = connection.portOpenedMs + sidecarWaits.failoverMs;
+    if (context.nowMs < untilMs) return { state: 'unheard', isCurrent: false, outdated: needsRestart, untilMs };
+    return { state: 'disconnected', isCurrent: false, outdated: outdatedSettings(pod, current) };
+  }
+  return fromCreation(pod, needsRestart, context);
 }
 
-function ofHeard(pod: PodFacts, entry: PodEntry, outdated: State['outdated'], { nowMs }: Context): State {
+/** Judges a pod by what its sidecar has reported. `outdated` names the changed settings that only a new pod can get. */
+function fromReports(pod: PodFacts, connection: Connection, outdated: State['outdated'], { nowMs }: Context): State {
   const all = topicStates(pod);
+  const isLost = connection.kind === 'lost';
   const lacking = { isCurrent: false, outdated };
-  for (const state of entry.isConnected ? (['refused', 'waiting'] as const) : []) {
+  for (const state of isLost ? [] : (['refused', 'waiting'] as const)) {
     const found = all.find((each) => each.state === state);
     if (found?.fault !== undefined) return { ...lacking, state, blocked: { ...found, fault: found.fault } };
   }
   if (all.some(({ wanted }) => wanted === undefined)) return { ...lacking, state: 'held-back' };
   const hasAll = all.every(({ state }) => state === 'in-force');
-  if (!entry.isConnected && !hasAll) return { ...lacking, state: 'disconnected', outdated: outdated ?? [] };
-  const untilMs = entry.isConnected ? undefined : entry.sinceMs + graceMs;
+  if (isLost && !hasAll) return { ...lacking, state: 'disconnected', outdated: outdated ?? [] };
+  const untilMs = isLost ? connection.sinceMs + sidecarWaits.reportDisconnectedMs : undefined;
   const isCurrent = hasAll && outdated === undefined;
   if (nowMs >= (untilMs ?? Infinity)) return { state: 'disconnected', isCurrent, outdated };
   if (outdated !== undefined) return { ...lacking, state: 'needs-restart', untilMs };
   return { state: hasAll ? 'in-force' : 'behind', isCurrent, outdated, untilMs };
 }
 
-/** A pod that has not connected has what it was built with, unless it ran under an earlier holder of the Lease. */
-function ofSilent(pod: PodFacts, fixed: State['outdated'], context: Context): State {
-  const { current, portOpenedMs = -Infinity, nowMs, isReached } = context;
-  const built = outdatedSettings(pod, current);
-  const createdMs = Date.parse(pod.createdAt);
-  // The time of creation is rounded down to a second.
-  if (pod.isStarted && createdMs + 1_000 <= portOpenedMs) {
-    const untilMs = portOpenedMs + failoverWaits.longMs;
-    if (nowMs < untilMs) return { state: 'unheard', isCurrent: false, outdated: fixed, untilMs };
-    return { state: 'disconnected', isCurrent: false, outdated: built };
-  }
-  const untilMs = pod.readyMs === undefined ? undefined : Math.max(createdMs, pod.readyMs) + graceMs;
-  if (nowMs >= (untilMs ?? Infinity)) return { state: 'disconnected', isCurrent: built === undefined, outdated: built };
-  if (built === undefined) return { state: 'starting', isCurrent: true, outdated: undefined, untilMs };
-  // It will most likely connect if others do.
-  if (isReached && fixed === undefined) return { state: 'behind', isCurrent: false, outdated: undefined, untilMs };
-  return { state: fixed === undefined ? 'behind' : 'needs-restart', isCurrent: false, outdated: built, untilMs };
+/** Judges a pod that has never connected by the settings that it was created with. */
+function fromCreation(pod: PodFacts, needsRestart: State['outdated'], context: Context): State {
+  const { current, nowMs, isAnyConnected } = context;
+  const outdated = outdatedSettings(pod, current);
+  const readyMs = pod.readyMs === undefined ? undefined : Math.max(Date.parse(pod.createdAt), pod.readyMs);
+  const untilMs = readyMs === undefined ? undefined : readyMs + sidecarWaits.reportDisconnectedMs;
+  if (nowMs >= (untilMs ?? Infinity)) return { state: 'disconnected', isCurrent: outdated === undefined, outdated };
+  if (outdated === undefined) return { state: 'starting', isCurrent: true, outdated, untilMs };
+  if (needsRestart !== undefined) return { state: 'needs-restart', isCurrent: false, outdated, untilMs };
+  // If other pods of the workload are connected, this pod will most likely connect too and get the change without a restart.
+  return { state: 'behind', isCurrent: false, outdated: isAnyConnected ? undefined : outdated, untilMs };
 }

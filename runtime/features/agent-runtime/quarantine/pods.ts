@@ -6,7 +6,8 @@ import type { Pod } from '../../../api/kubernetes.ts';
 import { annotations, containers } from '../../../api/names.ts';
 import { quarantineVariable, type TopicBodies, versionOf } from '../../../api/sidecar-stream.ts';
 import { containerOf } from '../../../config/injection/components.ts';
-import type { LedgerReader } from '../../../workload/sidecars/ledger-types.ts';
+import { type Connection, connectionOf } from '../../../workload/sidecars/connection.ts';
+import type { LedgerReader, TopicEntry } from '../../../workload/sidecars/ledger-types.ts';
 
 /**
  * `uncaptured`: its traffic need not pass a proxy. `starting`: created closed, and not running yet. `created-closed`: it runs, and has
@@ -22,36 +23,42 @@ export interface Evidence {
 
 export function closingState(pod: Pod, reason: string, { ledger, previous }: Evidence): PodState {
   if (!containerOf(pod, containers.envoyProxy) || !containerOf(pod, containers.proxyInit)) return 'uncaptured';
-  const said = byOwnWord(pod, { reason }, ledger);
-  if (said !== undefined) return said;
+  const connection = quarantineConnection(pod, ledger);
+  if ('topic' in connection) return fromReport(pod, connection.topic, { reason });
   const isCreatedClosed = createdWith(pod) === reason;
   if (isCreatedClosed && isPending(pod)) return 'starting';
   // A sidecar saves that it is closed, and only an operator opens it.
   const wasClosed = previous?.reason === 'Closed' && isAboutQuarantine(previous, reason);
-  if (wasClosed && createdMs(pod) < knownSinceMs(ledger, previous)) return 'confirmed';
+  if (wasClosed && predatesRecords(pod, connection, previous)) return 'confirmed';
   return isCreatedClosed ? 'created-closed' : unconfirmed(pod);
 }
 
 export function openingState(pod: Pod, { ledger, previous }: Evidence): PodState {
-  const said = byOwnWord(pod, null, ledger);
-  if (said !== undefined) return said;
+  const connection = quarantineConnection(pod, ledger);
+  if ('topic' in connection) return fromReport(pod, connection.topic, null);
   if (createdWith(pod) !== undefined) return isPending(pod) ? 'starting' : unconfirmed(pod);
   const couldBeTold = pod.metadata.annotations?.[annotations.follows] !== undefined;
   const released = previous?.reason === 'Opening' ? previous : undefined;
-  return couldBeTold && createdMs(pod) < knownSinceMs(ledger, released) ? unconfirmed(pod) : 'confirmed';
+  return couldBeTold && predatesRecords(pod, connection, released) ? unconfirmed(pod) : 'confirmed';
 }
 
-/** Undefined if the pod has not spoken to this holder of the Lease. */
-function byOwnWord(pod: Pod, wanted: TopicBodies['quarantine'], ledger: Evidence['ledger']): PodState | undefined {
-  const entry = ledger.of(pod.metadata.uid ?? '')?.topics.quarantine;
-  if (entry === undefined) return undefined;
-  return entry.state === 'in-force' && entry.inForce === versionOf(wanted) ? 'confirmed' : unconfirmed(pod);
+/** While the port is closed, the ledger knows nothing, so every pod counts as older than the leader. */
+function quarantineConnection(pod: Pod, ledger: Evidence['ledger']): Connection {
+  const entry = ledger.of(pod.metadata.uid ?? '');
+  return connectionOf('quarantine', { entry, createdMs: createdMs(pod), portOpenedMs: ledger.openedMs() ?? Infinity });
 }
 
-/** A pod that is younger than this holder's port, or than the condition, has not been told anything that is not on record. */
-function knownSinceMs(ledger: Evidence['ledger'], condition: Condition | undefined): number {
+function fromReport(pod: Pod, topic: TopicEntry, wanted: TopicBodies['quarantine']): PodState {
+  return topic.state === 'in-force' && topic.inForce === versionOf(wanted) ? 'confirmed' : unconfirmed(pod);
+}
+
+/**
+ * Whether the pod is older than both this leader and the condition's last transition. Only such a pod can have been sent the
+ * earlier quarantine. For a younger pod, the ledger and the condition show every quarantine that was sent to it.
+ */
+function predatesRecords(pod: Pod, connection: Connection, condition: Condition | undefined): boolean {
   const changedMs = condition === undefined ? Infinity : Date.parse(condition.lastTransitionTime);
-  return Math.min(ledger.openedMs() ?? Infinity, changedMs);
+  return connection.kind === 'predates-leader' && createdMs(pod) < changedMs;
 }
 
 const unconfirmed = ({ metadata }: Pod): PodState =>

@@ -4,7 +4,7 @@ import type { AgentRuntime } from '../../../api/agent-runtime.ts';
 import { conditionOf } from '../../../api/conditions.ts';
 import type { Pod } from '../../../api/kubernetes.ts';
 import type { Quarantine } from '../../../workload/quarantine.ts';
-import { failoverWaits } from '../failover.ts';
+import { sidecarWaits } from '../../../workload/sidecars/waits.ts';
 import { closingState, type Evidence, openingState, type PodState } from './pods.ts';
 
 export interface PodProgress {
@@ -35,8 +35,6 @@ export interface QuarantineFacts {
 /** Undefined for an agent that is open and has been, and while the list cannot be read. */
 export type TrackProgress = (facts: QuarantineFacts) => Progress | undefined;
 
-const confirmMs = 5_000;
-
 /** Remembers since when each pod has been waited for. `nowMs` is the ledger's clock. */
 export function createProgressTracker(given: Evidence['ledger'] | undefined, nowMs: () => number): TrackProgress {
   const ledger = given ?? { of: () => undefined, openedMs: () => undefined };
@@ -62,8 +60,9 @@ export function createProgressTracker(given: Evidence['ledger'] | undefined, now
     const since = new Map(awaited.map(({ id }) => [id, before?.get(id) ?? atMs]));
     if (since.size > 0) waits.set(uid, since);
 
-    const earliestMs = (ledger.openedMs() ?? -Infinity) + failoverWaits.shortMs;
-    const leftMs = (id: string) => Math.max((since.get(id) ?? Infinity) + confirmMs, earliestMs) - atMs;
+    const earliestMs = (ledger.openedMs() ?? -Infinity) + sidecarWaits.shortFailoverMs;
+    const leftMs = (id: string) =>
+      Math.max((since.get(id) ?? Infinity) + sidecarWaits.confirmQuarantineMs, earliestMs) - atMs;
     const soon = [...since.keys()].map(leftMs).filter((ms) => ms > 0);
     return {
       reason,

@@ -6,8 +6,9 @@ import type { PodSettings } from '../../../config/injection/pod-settings.ts';
 import { sidecarVariables } from '../../../config/injection/sidecar-variables.ts';
 import { newPodsOnly } from '../../../config/injection/wanted-settings.ts';
 import type { Effective } from '../../../config/layers.ts';
+import { connectionOf } from '../../../workload/sidecars/connection.ts';
+import { sidecarWaits } from '../../../workload/sidecars/waits.ts';
 import type { Workload } from '../../../workload/workload.ts';
-import { failoverWaits } from '../failover.ts';
 import type { Facts, PodFacts, Usable } from '../observed.ts';
 
 /** What a new pod would be built from. */
@@ -16,24 +17,17 @@ interface NewPod {
   readonly settings: PodSettings;
 }
 
-/** For a lost stream to come back, and for a new pod to start. */
-const returnMs = 120_000;
-/** For a ready pod to connect. */
-const connectMs = 10_000;
-/** For the successors of pods that were evicted or deleted. They start with the settings of now. */
-const successorsMs = 60_000;
-
 /** For how many milliseconds the template can keep its hash: `Infinity` until something changes, 0 if the pods must be restarted. */
 export function keepsPodsForMs(facts: Facts, workload: Workload, now: NewPod): number {
   const { runtime, pods = [], portOpenedMs, podsGoneMs, nowMs } = facts;
   if (portOpenedMs === undefined || nowMs === undefined) return 0;
-  if (podsGoneMs !== undefined) return Math.max(0, podsGoneMs + successorsMs - nowMs);
+  if (podsGoneMs !== undefined) return Math.max(0, podsGoneMs + sidecarWaits.replacementPodsMs - nowMs);
   if (!pods.some(({ follows }) => follows !== undefined)) return 0;
   const reason = conditionOf(runtime.status, 'ConfigPropagated')?.reason;
-  const wereTold = reason !== undefined && !['Disconnected', 'OlderSidecars'].includes(reason);
+  const wereConnected = reason !== undefined && !['Disconnected', 'OlderSidecars'].includes(reason);
   const ends = staying(pods, workload).map((pod) => {
     if (isBuiltFrom(pod, now.configuration)) return Infinity;
-    return canTake(pod, now, runtime.spec.type) ? reachableUntilMs(pod, portOpenedMs, wereTold) : 0;
+    return canTake(pod, now, runtime.spec.type) ? reachableUntilMs(pod, portOpenedMs, wereConnected) : 0;
   });
   return Math.max(0, ends.reduce((a, b) => Math.min(a, b), Infinity) - nowMs);
 }
@@ -68,18 +62,25 @@ function isHeldForRuntime(path: string, held: readonly string[], { config, origi
   return sources.some((source) => held.includes(source) && origins.get(source)?.layer === 'agent-runtime');
 }
 
-function reachableUntilMs(pod: PodFacts, openedMs: number, wereTold: boolean): number {
+/**
+ * Returns the epoch time until which the change may still reach the pod over its stream. `wereConnected` says that the stored
+ * status shows the workload's pods as connected to an earlier leader.
+ */
+function reachableUntilMs(pod: PodFacts, portOpenedMs: number, wereConnected: boolean): number {
   const { entry, wanted, readyMs, troubles } = pod;
-  if (entry !== undefined) {
-    const { settings } = entry.topics;
-    if (settings === undefined) return 0;
-    const hasConfirmed = settings.state === 'in-force' && settings.inForce === wanted?.version;
-    return entry.isConnected || hasConfirmed ? Infinity : entry.sinceMs + returnMs;
-  }
-  // Nothing of it runs yet, and a successor would have no node either.
-  if (troubles.some(({ reason }) => reason === 'NotScheduled')) return Infinity;
   const createdMs = Date.parse(pod.createdAt) || 0;
-  const own = readyMs === undefined ? createdMs + returnMs : readyMs + connectMs;
-  const failoverMs = wereTold ? failoverWaits.longMs : failoverWaits.shortMs;
-  return createdMs < openedMs ? Math.max(own, openedMs + failoverMs) : own;
+  const connection = connectionOf('settings', { entry, createdMs, portOpenedMs });
+  if (connection.kind === 'connected') return Infinity;
+  if (connection.kind === 'lost') {
+    const hasConfirmed = connection.topic.state === 'in-force' && connection.topic.inForce === wanted?.version;
+    return hasConfirmed ? Infinity : connection.sinceMs + sidecarWaits.reconnectMs;
+  }
+  // The sidecar connected without announcing the topic, so waiting cannot help.
+  if (entry !== undefined) return 0;
+  // An unscheduled pod runs nothing yet, and its replacement would find no node either.
+  if (troubles.some(({ reason }) => reason === 'NotScheduled')) return Infinity;
+  const connectByMs =
+    readyMs === undefined ? createdMs + sidecarWaits.podStartMs : readyMs + sidecarWaits.firstConnectMs;
+  if (connection.kind === 'never-connected') return connectByMs;
+  return Math.max(connectByMs, portOpenedMs + (wereConnected ? sidecarWaits.failoverMs : sidecarWaits.shortFailoverMs));
 }
