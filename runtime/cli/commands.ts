@@ -56,7 +56,7 @@ Exit code: 0 allowed, injected or not, 1 at least one is denied, 2 wrong usage o
     { name: 'no-csi-driver', help: 'the cluster has no SPIFFE CSI driver' },
     { name: 'server-version', value: 'VERSION', help: 'Kubernetes version; before 1.29 there are no native sidecars' },
   ],
-  load: () => import('./inject.ts'),
+  load: () => import('./inject/run.ts'),
 };
 
 const explain: Command = {
@@ -73,7 +73,7 @@ The hash identifies the layers. The operator writes it on a pod template when a 
 Exit code: 0 explained, 1 a layer cannot be used (standard error says which and why), 2 wrong usage or unreadable input.`,
   argument: 'FILE',
   flags: [...inputFlags, ...clusterFlags],
-  load: () => import('./explain.ts'),
+  load: () => import('./explain/run.ts'),
 };
 
 const status: Command = {
@@ -111,7 +111,7 @@ a workload waits for its AgentRuntime, there is no agent, or no operator is runn
     { name: 'strict', help: 'like --exit-code, but warnings count too; also applies to --wait' },
     ...clusterFlags,
   ],
-  load: () => import('./status.ts'),
+  load: () => import('./status/run.ts'),
 };
 
 const doctor: Command = {
@@ -151,7 +151,7 @@ Exit code: 0 no check failed, 1 one did, 2 wrong usage or nothing of the platfor
     { name: 'json', help: 'machine-readable output' },
     ...clusterFlags,
   ],
-  load: () => import('./doctor.ts'),
+  load: () => import('./doctor/run.ts'),
 };
 
 const verify: Command = {
@@ -191,7 +191,7 @@ Exit code: 0 verified and bound, 1 not, 2 wrong usage or unreadable input.`,
     { name: 'profiles', value: 'all|jcs', help: 'accepted payload forms: all (default) or jcs' },
     { name: 'json', help: 'print the verdict as JSON' },
   ],
-  load: () => import('./verify.ts'),
+  load: () => import('./verify/run.ts'),
 };
 
 const sign: Command = {
@@ -211,7 +211,7 @@ Exit code: 0 signed, 1 refused, 2 wrong usage or unreadable input.`,
     { name: 'output', short: 'o', value: 'FILE', help: 'where the signed card goes (default: standard output)' },
     { name: 'add', help: 'keep existing signatures (default: the new one replaces them)' },
   ],
-  load: () => import('./sign.ts'),
+  load: () => import('./sign/run.ts'),
 };
 
 const uninstall: Command = {
@@ -243,7 +243,7 @@ Exit code: 0 nothing is left or --yes was not given, 1 something is left, 2 wron
     { name: 'within', value: 'SECONDS', help: 'how long to wait for deletions (default 300)' },
     ...clusterFlags,
   ],
-  load: () => import('./uninstall.ts'),
+  load: () => import('./uninstall/run.ts'),
 };
 
 const completion: Command = {
@@ -262,7 +262,7 @@ In every shell: put that line into ~/.bashrc, or into ~/.zshrc below compinit; f
 Exit code: 0 printed, 2 wrong usage.`,
   argument: 'bash|zsh|fish',
   flags: [],
-  load: () => import('./completion.ts'),
+  load: () => import('./completion/run.ts'),
 };
 
 /** In the order of the overview. */

@@ -5,7 +5,7 @@ import { before, describe, test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { annotations, labels } from '../../runtime/api/names.ts';
-import { screen as statusScreen } from '../../runtime/cli/cluster/status-view.ts';
+import { screen as statusScreen } from '../../runtime/cli/status/screen.ts';
 import { agentStates } from '../../runtime/diagnosis/agent-states.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { untilSays } from '../support/enrolments.ts';

@@ -8,7 +8,7 @@ import path from 'node:path';
 import test, { after } from 'node:test';
 import { ApiObject, App, Chart } from 'cdk8s';
 import * as fc from 'fast-check';
-import { printed } from '../../runtime/cli/offline/print-objects.ts';
+import { printed } from '../../runtime/cli/inject/print-objects.ts';
 import { manifestsOf, streamOf, treeOf } from '../../stacks/tree.ts';
 import { ensureBinaries, pathOf } from '../lab/build.ts';
 import { reportToStderr } from '../lab/progress.ts';

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import path from 'node:path';
-import { columns } from '../../runtime/cli/cluster/status-view.ts';
+import { columns } from '../../runtime/cli/status/screen.ts';
 
 interface Sample {
   readonly program: string;

@@ -52,5 +52,5 @@ Exit code: 0 the status is below 400, 1 it is not, or the agent cannot be called
     },
     ...clusterFlags,
   ],
-  load: () => import('../call.ts'),
+  load: () => import('./run.ts'),
 };

@@ -23,5 +23,5 @@ Exit code: 0 you ended it, 2 wrong usage, the port is taken, or the operator can
     { name: 'operator-namespace', value: 'NAME', help: `namespace of the operator (default: ${install.namespace})` },
     ...clusterFlags,
   ],
-  load: () => import('../dashboard.ts'),
+  load: () => import('./run.ts'),
 };

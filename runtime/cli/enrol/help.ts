@@ -58,5 +58,5 @@ cluster cannot be read.`,
     { name: 'operator-namespace', value: 'NAME', help: 'namespace of the operator (default: that of the install)' },
     ...clusterFlags,
   ],
-  load: () => import('../enrol.ts'),
+  load: () => import('./run.ts'),
 };

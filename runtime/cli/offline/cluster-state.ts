@@ -16,9 +16,9 @@ import type { Kind, KubeObject, ObjectMeta } from '../../engine/types.ts';
 import { metadataMalformation, textsMalformation, workloadMalformation } from '../../features/injection/shape.ts';
 import { workloadRows } from '../../workload/kinds.ts';
 import { CliError } from '../cli-error.ts';
+import { type OtherObject, otherObjectOf } from '../inject/other-objects.ts';
 import type { InputDocument } from '../input/documents.ts';
 import { textAt, withoutBigints } from '../input/parsed-value.ts';
-import { type OtherObject, otherObjectOf } from './other-objects.ts';
 import { subjectName } from './result.ts';
 
 /** An object of the input with the namespace it is in. */

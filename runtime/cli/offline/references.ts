@@ -11,9 +11,9 @@ import { isGenerated } from '../../workload/cards/agent-cards.ts';
 import { rowOf, unsupportedTarget } from '../../workload/kinds.ts';
 import { matches } from '../../workload/owner.ts';
 import { firstRuntime, winnerOf } from '../../workload/precedence.ts';
+import { type OtherObject, whyPassedOver } from '../inject/other-objects.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { OfflineCluster } from './offline-snapshot.ts';
-import { type OtherObject, whyPassedOver } from './other-objects.ts';
 import { subjectName } from './result.ts';
 
 type Referrer = KubeObject & { readonly spec: { readonly targetRef: TargetRef } };

@@ -72,5 +72,5 @@ Exit code: 0 prepared, or --apply would do it, 1 something differs or failed, 2 
     },
     ...clusterFlags,
   ],
-  load: () => import('../prepare-realm.ts'),
+  load: () => import('./run.ts'),
 };

@@ -32,7 +32,7 @@ ${rights}
 Exit code: 0 every pod has confirmed, 1 not every pod, but the agent stays on the list, 2 wrong usage or the list cannot be changed.`,
   argument: 'NAME',
   flags: [{ name: 'reason', value: 'TEXT', help: "why; the agent's owners can read it" }, ...flags],
-  load: () => import('../quarantine.ts'),
+  load: () => import('./run.ts'),
 };
 
 export const release: Command = {
@@ -47,5 +47,5 @@ ${rights}
 Exit code: 0 every pod has confirmed, 1 not every pod, but the agent is off the list, 2 wrong usage or the list cannot be changed.`,
   argument: 'NAME',
   flags,
-  load: () => import('../release.ts'),
+  load: () => import('../release/run.ts'),
 };

@@ -50,7 +50,7 @@ ConfigMaps and AgentRuntimes as they are now and every pod is current; otherwise
     ...commonFlags,
     ...clusterFlags,
   ],
-  load: () => import('../proxy-status.ts'),
+  load: () => import('../proxy-status/run.ts'),
 };
 
 export const config: Command = {

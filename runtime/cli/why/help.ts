@@ -43,5 +43,5 @@ Exit code: 0 told, 1 nothing is known, 2 wrong usage, or neither the operator no
     { name: 'operator-namespace', value: 'NAME', help: 'namespace of the operator (default: that of the install)' },
     ...clusterFlags,
   ],
-  load: () => import('../why.ts'),
+  load: () => import('./run.ts'),
 };

@@ -3,7 +3,7 @@
 import { remedyParts } from '../../api/manual.ts';
 import { withoutMarkdown } from '../../diagnosis/meanings/meanings.ts';
 import { plainText } from '../../encoding/plain-text.ts';
-import { columns } from '../cluster/status-view.ts';
+import { columns } from '../status/screen.ts';
 import type { Addressed } from './address.ts';
 import type { LastRefusal } from './refusals.ts';
 import type { Request } from './request.ts';

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { parse } from 'yaml';
+import { printed } from '../../../runtime/cli/inject/print-objects.ts';
 import { documentsOf } from '../../../runtime/cli/input/documents.ts';
-import { printed } from '../../../runtime/cli/offline/print-objects.ts';
 import { assertUsageError, inject, podYaml, runtimeYaml, stream } from './run-cli.ts';
 
 const read = (text: string) => documentsOf([{ file: 'f.yaml', text: `apiVersion: v1\nkind: X\nvalue: ${text}\n` }]);

@@ -5,7 +5,7 @@ import test from 'node:test';
 import type { AgentRuntime } from '../../../runtime/api/agent-runtime.ts';
 import type { Condition } from '../../../runtime/api/conditions.ts';
 import type { Pod } from '../../../runtime/api/kubernetes.ts';
-import { screen } from '../../../runtime/cli/cluster/status-view.ts';
+import { screen } from '../../../runtime/cli/status/screen.ts';
 import { agentStates } from '../../../runtime/diagnosis/agent-states.ts';
 import { mergePatched } from '../../../runtime/encoding/merge-patch.ts';
 import type { KubeObject } from '../../../runtime/engine/types.ts';

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import * as fc from 'fast-check';
 import { parse } from 'yaml';
+import { printed } from '../../../../runtime/cli/inject/print-objects.ts';
 import { documentsOf } from '../../../../runtime/cli/input/documents.ts';
-import { printed } from '../../../../runtime/cli/offline/print-objects.ts';
 
 const read = (text: string) => documentsOf([{ file: 'f.yaml', text }]);
 const named = (text: string) => read(text).map(({ object }) => (object['metadata'] as { name: string }).name);

@@ -12,7 +12,7 @@ import { ApiError, ApiUnreachable } from '../../engine/errors.ts';
 import type { LiveReader } from '../../engine/types.ts';
 import { isRunning } from '../../workload/pods.ts';
 import { selectorText } from '../../workload/selector.ts';
-import type { Api } from './connection.ts';
+import type { Api } from '../cluster/connection.ts';
 
 /** `unavailable` may pass, as in a failover. `forbidden` names the rights that the user lacks. */
 export type PageAnswer =

@@ -1,23 +1,23 @@
 /** `rossoctl inject`: shows offline what the controller and the webhook would make of manifests. */
 
-import type { Pod } from '../api/kubernetes.ts';
-import { pastedValues } from '../config/rules/pasted-values.ts';
-import { keyText } from '../encoding/object-key.ts';
-import { judge } from '../features/injection/judge.ts';
-import { malformation } from '../features/injection/shape.ts';
-import { type Arguments, namespaceOf, valueOf } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import type { Terminal } from './command.ts';
-import { inputDocuments } from './input/files.ts';
-import { clusterState, type NamespacedObject } from './offline/cluster-state.ts';
-import { enrolledAndInjected } from './offline/enrol.ts';
-import { clusterFlagsOf, type OfflineCluster, offlineCluster } from './offline/offline-snapshot.ts';
-import { summaryOf } from './offline/other-objects.ts';
-import { type Format, printed } from './offline/print-objects.ts';
-import { idleObjects, passedOver } from './offline/references.ts';
-import { type InjectionResult, injectionResultOf, subjectName } from './offline/result.ts';
-import { reviewed } from './offline/review.ts';
-import { type Subjects, subjectsOf } from './offline/subjects.ts';
+import type { Pod } from '../../api/kubernetes.ts';
+import { pastedValues } from '../../config/rules/pasted-values.ts';
+import { keyText } from '../../encoding/object-key.ts';
+import { judge } from '../../features/injection/judge.ts';
+import { malformation } from '../../features/injection/shape.ts';
+import { type Arguments, namespaceOf, valueOf } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import type { Terminal } from '../command.ts';
+import { inputDocuments } from '../input/files.ts';
+import { clusterState, type NamespacedObject } from '../offline/cluster-state.ts';
+import { clusterFlagsOf, type OfflineCluster, offlineCluster } from '../offline/offline-snapshot.ts';
+import { idleObjects, passedOver } from '../offline/references.ts';
+import { type InjectionResult, injectionResultOf, subjectName } from '../offline/result.ts';
+import { enrolledAndInjected } from './enrol.ts';
+import { summaryOf } from './other-objects.ts';
+import { type Format, printed } from './print-objects.ts';
+import { reviewed } from './review.ts';
+import { type Subjects, subjectsOf } from './subjects.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const format = formatOf(given);

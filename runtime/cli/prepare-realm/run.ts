@@ -1,21 +1,21 @@
 /** `rossoctl prepare-realm`: creates what the operator needs at Keycloak and never creates itself, and proves it by a login. */
 
-import { plainText } from '../encoding/plain-text.ts';
-import { ApiError, ApiUnreachable } from '../engine/errors.ts';
-import { isRoleMissing, maxAnswerBytes, ProviderError } from '../oauth/admin-session.ts';
-import { createIdpClient } from '../oauth/fetch.ts';
-import type { Arguments } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import { withApi } from './cluster/connection.ts';
-import type { Terminal } from './command.ts';
-import { type Keycloak, reachKeycloak, textAt } from './prepare-realm/keycloak.ts';
-import { type Cluster, loginSteps } from './prepare-realm/login.ts';
-import { mcpClientAdvice } from './prepare-realm/mcp-client.ts';
-import { type RealmOptions, readOptions } from './prepare-realm/options.ts';
-import { plainHttpWarning, stackConfig } from './prepare-realm/stack-config.ts';
-import { isObstacle, type Step } from './prepare-realm/step.ts';
-import { survey } from './prepare-realm/survey.ts';
-import { withProgress } from './progress.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { ApiError, ApiUnreachable } from '../../engine/errors.ts';
+import { isRoleMissing, maxAnswerBytes, ProviderError } from '../../oauth/admin-session.ts';
+import { createIdpClient } from '../../oauth/fetch.ts';
+import type { Arguments } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import { withApi } from '../cluster/connection.ts';
+import type { Terminal } from '../command.ts';
+import { withProgress } from '../progress.ts';
+import { type Keycloak, reachKeycloak, textAt } from './keycloak.ts';
+import { type Cluster, loginSteps } from './login.ts';
+import { mcpClientAdvice } from './mcp-client.ts';
+import { type RealmOptions, readOptions } from './options.ts';
+import { plainHttpWarning, stackConfig } from './stack-config.ts';
+import { isObstacle, type Step } from './step.ts';
+import { survey } from './survey.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const options = await readOptions(given, terminal);

@@ -1,17 +1,17 @@
 /** `rossoctl uninstall`: leaves workloads running and nothing of the platform on them, also when the operator is gone. */
 
-import type { ClientRemoval } from '../api/client-removal.ts';
-import type { Log, ObjectRef } from '../engine/types.ts';
-import { type InstalledObjects, textOf } from '../operator/install/installed-objects.ts';
-import { ChoiceError, type Chosen, textOf as installText } from '../operator/install/installs.ts';
-import { meshLabelsText } from '../operator/install/mesh-labels.ts';
-import { createUninstaller, type Uninstaller } from '../operator/install/uninstall.ts';
-import { instanceText, nameList } from '../operator/option-values.ts';
-import { type Arguments, checked, valueOf } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import { connectionOf } from './cluster/connection.ts';
-import type { Terminal } from './command.ts';
-import { withProgress } from './progress.ts';
+import type { ClientRemoval } from '../../api/client-removal.ts';
+import type { Log, ObjectRef } from '../../engine/types.ts';
+import { type InstalledObjects, textOf } from '../../operator/install/installed-objects.ts';
+import { ChoiceError, type Chosen, textOf as installText } from '../../operator/install/installs.ts';
+import { meshLabelsText } from '../../operator/install/mesh-labels.ts';
+import { createUninstaller, type Uninstaller } from '../../operator/install/uninstall.ts';
+import { instanceText, nameList } from '../../operator/option-values.ts';
+import { type Arguments, checked, valueOf } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import { connectionOf } from '../cluster/connection.ts';
+import type { Terminal } from '../command.ts';
+import { withProgress } from '../progress.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const [unexpected] = given.positionals;

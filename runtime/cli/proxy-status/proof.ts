@@ -13,7 +13,7 @@ import {
 } from '../../api/sidecars-page.ts';
 import { keyText } from '../../encoding/object-key.ts';
 import { plainText } from '../../encoding/plain-text.ts';
-import { columns } from '../cluster/status-view.ts';
+import { columns } from '../status/screen.ts';
 
 /** What the API server has. */
 export interface Stored {

@@ -1,18 +1,18 @@
 /** `rossoctl dashboard`: serves the operator's fleet page on loopback, until the user ends it. */
 
-import type { NamespacesAnswer } from '../api/fleet.ts';
-import { liveReader } from '../engine/client/client.ts';
-import { errorCode, sentenceOf } from '../process/errors.ts';
-import { type Arguments, givenNamespace, valueOf } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import { type Api, unreadable, withApi } from './cluster/connection.ts';
-import { refuseUnknownNamespace } from './cluster/status-read.ts';
-import type { Terminal } from './command.ts';
-import { openBrowser } from './dashboard/browser.ts';
-import { usualPort } from './dashboard/port.ts';
-import { type Ask, type Dashboard, serveDashboard } from './dashboard/server.ts';
-import { type FleetChoice, type FleetClient, openFleet } from './fleet/client.ts';
-import { withProgress } from './progress.ts';
+import type { NamespacesAnswer } from '../../api/fleet.ts';
+import { liveReader } from '../../engine/client/client.ts';
+import { errorCode, sentenceOf } from '../../process/errors.ts';
+import { type Arguments, givenNamespace, valueOf } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import { type Api, unreadable, withApi } from '../cluster/connection.ts';
+import { refuseUnknownNamespace } from '../cluster/status-read.ts';
+import type { Terminal } from '../command.ts';
+import { type FleetChoice, type FleetClient, openFleet } from '../fleet/client.ts';
+import { withProgress } from '../progress.ts';
+import { openBrowser } from './browser.ts';
+import { usualPort } from './port.ts';
+import { type Ask, type Dashboard, serveDashboard } from './server.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const [extra] = given.positionals;

@@ -1,23 +1,23 @@
 /** `rossoctl status`: shows a cluster's agents once, when they are healthy (`--wait`), or after each change (`--watch`). */
 
-import type { AgentState } from '../diagnosis/agent-state.ts';
-import { type AbsentOperator, agentStates, type ClusterView } from '../diagnosis/agent-states.ts';
-import type { HeldBack } from '../diagnosis/held-back.ts';
-import { unseenOf } from '../diagnosis/unseen.ts';
-import { keyText } from '../encoding/object-key.ts';
-import { andMore } from '../encoding/sentence.ts';
-import { liveReader } from '../engine/client/client.ts';
-import type { Arguments } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import { named } from './cluster/configuration.ts';
-import { unreadable, withApi } from './cluster/connection.ts';
-import { type ViewWithHeldBack, withHeldBack } from './cluster/held-back-read.ts';
-import { type Form, formOf, selectedNamespace, textIn, waitMsOf } from './cluster/report-flags.ts';
-import { listView, watchView } from './cluster/status-read.ts';
-import { screen } from './cluster/status-view.ts';
-import type { Terminal } from './command.ts';
-import { callsReader } from './fleet/calls.ts';
-import { withProgress } from './progress.ts';
+import type { AgentState } from '../../diagnosis/agent-state.ts';
+import { type AbsentOperator, agentStates, type ClusterView } from '../../diagnosis/agent-states.ts';
+import type { HeldBack } from '../../diagnosis/held-back.ts';
+import { unseenOf } from '../../diagnosis/unseen.ts';
+import { keyText } from '../../encoding/object-key.ts';
+import { andMore } from '../../encoding/sentence.ts';
+import { liveReader } from '../../engine/client/client.ts';
+import type { Arguments } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import { named } from '../cluster/configuration.ts';
+import { unreadable, withApi } from '../cluster/connection.ts';
+import { type ViewWithHeldBack, withHeldBack } from '../cluster/held-back-read.ts';
+import { type Form, formOf, selectedNamespace, textIn, waitMsOf } from '../cluster/report-flags.ts';
+import { listView, watchView } from '../cluster/status-read.ts';
+import type { Terminal } from '../command.ts';
+import { callsReader } from '../fleet/calls.ts';
+import { withProgress } from '../progress.ts';
+import { screen } from './screen.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const options = optionsOf(given);

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { AgentRuntime } from '../../../../runtime/api/agent-runtime.ts';
-import { screen } from '../../../../runtime/cli/cluster/status-view.ts';
+import { screen } from '../../../../runtime/cli/status/screen.ts';
 import { agentStates, type ClusterView } from '../../../../runtime/diagnosis/agent-states.ts';
 import { condition, injected, pod, runtime, view } from '../../diagnosis/objects.ts';
 

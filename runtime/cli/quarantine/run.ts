@@ -1,17 +1,17 @@
 /** `rossoctl quarantine`: puts an agent on the list of closed agents, and waits until its pods have confirmed it. */
 
-import { isAboutQuarantine } from '../api/frozen-messages.ts';
-import { type QuarantineEntry, quarantineKey, quarantineText } from '../api/quarantine.ts';
-import type { TargetRef } from '../api/target-ref.ts';
-import { suggestion } from '../config/suggest.ts';
-import { keyText } from '../encoding/object-key.ts';
-import { plainText } from '../encoding/plain-text.ts';
-import { type Arguments, required } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import type { Terminal } from './command.ts';
-import { type Found, patchList, withList } from './quarantine/list.ts';
-import { otherWay } from './quarantine/other-way.ts';
-import { awaitPods } from './quarantine/wait.ts';
+import { isAboutQuarantine } from '../../api/frozen-messages.ts';
+import { type QuarantineEntry, quarantineKey, quarantineText } from '../../api/quarantine.ts';
+import type { TargetRef } from '../../api/target-ref.ts';
+import { suggestion } from '../../config/suggest.ts';
+import { keyText } from '../../encoding/object-key.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { type Arguments, required } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import type { Terminal } from '../command.ts';
+import { type Found, patchList, withList } from './list.ts';
+import { otherWay } from './other-way.ts';
+import { awaitPods } from './wait.ts';
 
 /** Leaves room for the time in what the operator reads of a reason. */
 const longestReason = 250;

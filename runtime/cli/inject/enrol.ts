@@ -17,9 +17,9 @@ import { rowOf, type WorkloadRow } from '../../workload/kinds.ts';
 import { type Owner, ownerOf } from '../../workload/owner.ts';
 import { workloadOf } from '../../workload/workload.ts';
 import { CliError } from '../cli-error.ts';
-import type { NamespacedObject } from './cluster-state.ts';
-import type { OfflineCluster } from './offline-snapshot.ts';
-import { type InjectionResult, injectionResultOf, subjectName } from './result.ts';
+import type { NamespacedObject } from '../offline/cluster-state.ts';
+import type { OfflineCluster } from '../offline/offline-snapshot.ts';
+import { type InjectionResult, injectionResultOf, subjectName } from '../offline/result.ts';
 
 /** Enrols (when an AgentRuntime targets it) and injects a workload. Throws `CliError` for a template that no API server would take. */
 export function enrolledAndInjected(placed: NamespacedObject, cluster: OfflineCluster): InjectionResult {

@@ -1,8 +1,8 @@
 /** `rossoctl completion`: the table of commands as a script that completes them in a shell. */
 
-import type { Arguments, Flag } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import type { Command, Terminal } from './command.ts';
+import type { Arguments, Flag } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import type { Command, Terminal } from '../command.ts';
 
 type Commands = readonly Command[];
 

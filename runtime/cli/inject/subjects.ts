@@ -2,10 +2,10 @@
 
 import { labels } from '../../api/names.ts';
 import { declaredController, matches } from '../../workload/owner.ts';
-import type { NamespacedObject } from './cluster-state.ts';
+import type { NamespacedObject } from '../offline/cluster-state.ts';
+import type { OfflineCluster } from '../offline/offline-snapshot.ts';
+import { subjectName } from '../offline/result.ts';
 import { ownerOfPods } from './enrol.ts';
-import type { OfflineCluster } from './offline-snapshot.ts';
-import { subjectName } from './result.ts';
 
 export interface Subjects {
   readonly pods: readonly NamespacedObject[];

@@ -1,27 +1,27 @@
 /** `rossoctl enrol`: checks that an existing workload can be enrolled safely, then prints or applies its AgentRuntime. */
 
-import type { AgentRuntime } from '../api/agent-runtime.ts';
-import { kinds } from '../api/kinds.ts';
-import { isSameTarget } from '../api/target-ref.ts';
-import { keyText } from '../encoding/object-key.ts';
-import { plainText } from '../encoding/plain-text.ts';
-import { yamlText } from '../encoding/yaml-text.ts';
-import { type Client, liveReader } from '../engine/client/client.ts';
-import { ApiError } from '../engine/errors.ts';
-import { firstRuntime } from '../workload/precedence.ts';
-import { type Arguments, givenNamespace, valueOf } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import { unreadable, withApi } from './cluster/connection.ts';
-import { clusterFlags } from './cluster/flags.ts';
-import { waitMsOf } from './cluster/report-flags.ts';
-import type { Terminal } from './command.ts';
-import { effectsOf, warningsOf } from './enrol/effects.ts';
-import { type AskedSpec, askedSpec, differingFlags, manifestOf, newRuntime } from './enrol/manifest.ts';
-import { obstacleOf, problemsOf } from './enrol/problems.ts';
-import { readSituation, type Situation } from './enrol/read.ts';
-import { findWorkload, workloadNameOf } from './enrol/target.ts';
-import { withProgress } from './progress.ts';
-import { run as status } from './status.ts';
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { kinds } from '../../api/kinds.ts';
+import { isSameTarget } from '../../api/target-ref.ts';
+import { keyText } from '../../encoding/object-key.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { yamlText } from '../../encoding/yaml-text.ts';
+import { type Client, liveReader } from '../../engine/client/client.ts';
+import { ApiError } from '../../engine/errors.ts';
+import { firstRuntime } from '../../workload/precedence.ts';
+import { type Arguments, givenNamespace, valueOf } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import { unreadable, withApi } from '../cluster/connection.ts';
+import { clusterFlags } from '../cluster/flags.ts';
+import { waitMsOf } from '../cluster/report-flags.ts';
+import type { Terminal } from '../command.ts';
+import { withProgress } from '../progress.ts';
+import { run as status } from '../status/run.ts';
+import { effectsOf, warningsOf } from './effects.ts';
+import { type AskedSpec, askedSpec, differingFlags, manifestOf, newRuntime } from './manifest.ts';
+import { obstacleOf, problemsOf } from './problems.ts';
+import { readSituation, type Situation } from './read.ts';
+import { findWorkload, workloadNameOf } from './target.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const options = optionsOf(given);

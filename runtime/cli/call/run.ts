@@ -1,17 +1,17 @@
 /** `rossoctl call`: gets a token through the user's Kubernetes rights, calls an agent from inside the cluster, and prints the answer. */
 
-import { plainText } from '../encoding/plain-text.ts';
-import { ApiError, ApiUnreachable } from '../engine/errors.ts';
-import type { Arguments } from './arguments.ts';
-import { CallFailure } from './call/failure.ts';
-import { readOptions } from './call/options.ts';
-import { callFromPod, type PodCall } from './call/pod.ts';
-import { createPrinter } from './call/printer.ts';
-import { awaitTarget } from './call/target.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import { withApi } from './cluster/connection.ts';
-import type { Terminal } from './command.ts';
-import { withProgress } from './progress.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { ApiError, ApiUnreachable } from '../../engine/errors.ts';
+import type { Arguments } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import { withApi } from '../cluster/connection.ts';
+import type { Terminal } from '../command.ts';
+import { withProgress } from '../progress.ts';
+import { CallFailure } from './failure.ts';
+import { readOptions } from './options.ts';
+import { callFromPod, type PodCall } from './pod.ts';
+import { createPrinter } from './printer.ts';
+import { awaitTarget } from './target.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const options = await readOptions(given, terminal);

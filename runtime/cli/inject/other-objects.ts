@@ -5,7 +5,7 @@ import { isObject, member } from '../../encoding/json.ts';
 import { unsupportedTarget, workloadRows } from '../../workload/kinds.ts';
 import type { InputDocument } from '../input/documents.ts';
 import { textAt } from '../input/parsed-value.ts';
-import { subjectName } from './result.ts';
+import { subjectName } from '../offline/result.ts';
 
 export interface OtherObject extends TargetRef {
   readonly origin: string;

@@ -1,21 +1,21 @@
 /** `rossoctl why`: what became of a request, or which calls to and from an agent were refused. */
 
-import type { AgentKey } from '../api/fleet.ts';
-import { suggestion } from '../config/suggest.ts';
-import { parseDuration } from '../encoding/duration.ts';
-import { keyText } from '../encoding/object-key.ts';
-import { plainText } from '../encoding/plain-text.ts';
-import { type Arguments, givenNamespace, valueOf } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import { ifForbidden, unreadable, withApi } from './cluster/connection.ts';
-import { textIn } from './cluster/report-flags.ts';
-import type { Terminal } from './command.ts';
-import { findAddress, findNamed } from './why/address.ts';
-import type { Asking } from './why/asking.ts';
-import { reachOfLogs } from './why/log-reach.ts';
-import { findRequest } from './why/request.ts';
-import { addressStory, requestStory } from './why/story.ts';
-import { type AgentName, subjectOf, type Word } from './why/subject.ts';
+import type { AgentKey } from '../../api/fleet.ts';
+import { suggestion } from '../../config/suggest.ts';
+import { parseDuration } from '../../encoding/duration.ts';
+import { keyText } from '../../encoding/object-key.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { type Arguments, givenNamespace, valueOf } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import { ifForbidden, unreadable, withApi } from '../cluster/connection.ts';
+import { textIn } from '../cluster/report-flags.ts';
+import type { Terminal } from '../command.ts';
+import { findAddress, findNamed } from './address.ts';
+import type { Asking } from './asking.ts';
+import { reachOfLogs } from './log-reach.ts';
+import { findRequest } from './request.ts';
+import { addressStory, requestStory } from './story.ts';
+import { type AgentName, subjectOf, type Word } from './subject.ts';
 
 export function run(given: Arguments, terminal: Terminal): Promise<number> {
   const subject = subjectOf(given.positionals);

@@ -1,13 +1,13 @@
 /** `rossoctl sign`: a card signed with an X.509-SVID from files; offline. */
 
 import { stat } from 'node:fs/promises';
-import type { JsonObject } from '../encoding/strict-json.ts';
-import { cardLimits } from '../signature/document.ts';
-import { certificatesOf, SignError, type Signed, signCard } from '../signature/sign.ts';
-import { type Arguments, cardFile, required, valueOf } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import type { Terminal } from './command.ts';
-import { readCardFile, readInput, refuseRepeatedStdin, writeOutput } from './input/files.ts';
+import type { JsonObject } from '../../encoding/strict-json.ts';
+import { cardLimits } from '../../signature/document.ts';
+import { certificatesOf, SignError, type Signed, signCard } from '../../signature/sign.ts';
+import { type Arguments, cardFile, required, valueOf } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import type { Terminal } from '../command.ts';
+import { readCardFile, readInput, refuseRepeatedStdin, writeOutput } from '../input/files.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const card = cardFile(given);

@@ -1,16 +1,16 @@
 /** `rossoctl verify`: the verdict on a signed card as the operator would reach it; offline. */
 
-import { bindingScopes } from '../api/agent-card.ts';
-import { trustDomainPattern } from '../api/agent-runtime.ts';
-import { isObject } from '../encoding/json.ts';
-import type { VerifyOptions } from '../signature/verify.ts';
-import { bundleText, parseTrustBundle, type TrustBundle } from '../signature/x509/trust-bundle.ts';
-import { type Arguments, cardFile, givenNamespace, required, valueOf } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import type { Terminal } from './command.ts';
-import { documentsOf, type SourceText } from './input/documents.ts';
-import { readCardFile, readInput, refuseRepeatedStdin } from './input/files.ts';
-import { judged, tableOf } from './verify-report.ts';
+import { bindingScopes } from '../../api/agent-card.ts';
+import { trustDomainPattern } from '../../api/agent-runtime.ts';
+import { isObject } from '../../encoding/json.ts';
+import type { VerifyOptions } from '../../signature/verify.ts';
+import { bundleText, parseTrustBundle, type TrustBundle } from '../../signature/x509/trust-bundle.ts';
+import { type Arguments, cardFile, givenNamespace, required, valueOf } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import type { Terminal } from '../command.ts';
+import { documentsOf, type SourceText } from '../input/documents.ts';
+import { readCardFile, readInput, refuseRepeatedStdin } from '../input/files.ts';
+import { judged, tableOf } from './report.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const card = cardFile(given);

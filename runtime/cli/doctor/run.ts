@@ -1,22 +1,22 @@
 /** `rossoctl doctor`: makes the checks of its table, once or until none fails (`--wait`), and reports them. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { unknown } from '../api/checks.ts';
-import { kinds } from '../api/kinds.ts';
-import { install } from '../api/names.ts';
-import { liveReader } from '../engine/client/client.ts';
-import { isNotFound } from '../engine/errors.ts';
-import { type Arguments, givenNamespace, valueOf } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import { type Api, unreadable, withApi } from './cluster/connection.ts';
-import { waitMsOf } from './cluster/report-flags.ts';
-import type { Terminal } from './command.ts';
-import { askOperator } from './doctor/by-operator.ts';
-import { type Cluster, notLooked } from './doctor/check.ts';
-import { networkEnforced } from './doctor/probe.ts';
-import { type Checked, isOperatorAway, reportLines } from './doctor/report.ts';
-import { probeRow, rows } from './doctor/table.ts';
-import { withProgress } from './progress.ts';
+import { unknown } from '../../api/checks.ts';
+import { kinds } from '../../api/kinds.ts';
+import { install } from '../../api/names.ts';
+import { liveReader } from '../../engine/client/client.ts';
+import { isNotFound } from '../../engine/errors.ts';
+import { type Arguments, givenNamespace, valueOf } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import { type Api, unreadable, withApi } from '../cluster/connection.ts';
+import { waitMsOf } from '../cluster/report-flags.ts';
+import type { Terminal } from '../command.ts';
+import { withProgress } from '../progress.ts';
+import { askOperator } from './by-operator.ts';
+import { type Cluster, notLooked } from './check.ts';
+import { networkEnforced } from './probe.ts';
+import { type Checked, isOperatorAway, reportLines } from './report.ts';
+import { probeRow, rows } from './table.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const options = optionsOf(given);

@@ -11,8 +11,8 @@ import { notAPod } from '../../features/injection/webhook.ts';
 import { CliError } from '../cli-error.ts';
 import type { InputDocument } from '../input/documents.ts';
 import { textAt } from '../input/parsed-value.ts';
-import type { OfflineCluster } from './offline-snapshot.ts';
-import { type InjectionResult, injectionResultOf, subjectName } from './result.ts';
+import type { OfflineCluster } from '../offline/offline-snapshot.ts';
+import { type InjectionResult, injectionResultOf, subjectName } from '../offline/result.ts';
 
 /** The response review with what led to it. Throws `CliError` when the document is no review that can be answered. */
 export async function reviewed(

@@ -1,22 +1,22 @@
 /** `rossoctl proxy-status`: shows the version that each sidecar has, once or when all have what is wanted (`--wait`). */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { kinds } from '../api/kinds.ts';
-import { install, labels } from '../api/names.ts';
-import type { SidecarsPage } from '../api/sidecars-page.ts';
-import { plainText } from '../encoding/plain-text.ts';
-import { liveReader } from '../engine/client/client.ts';
-import type { LiveReader } from '../engine/types.ts';
-import { type Arguments, givenNamespace } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import { named } from './cluster/configuration.ts';
-import { type Api, unreadable, withApi } from './cluster/connection.ts';
-import { formOf, selectedNamespace, textIn, waitMsOf } from './cluster/report-flags.ts';
-import { readSidecarsPage } from './cluster/sidecars-read.ts';
-import { refuseUnknownNamespace } from './cluster/status-read.ts';
-import type { Terminal } from './command.ts';
-import { withProgress } from './progress.ts';
-import { awaitedLine, type Proof, proofLines, proofOf, type Stored } from './sidecars/proof.ts';
+import { kinds } from '../../api/kinds.ts';
+import { install, labels } from '../../api/names.ts';
+import type { SidecarsPage } from '../../api/sidecars-page.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { liveReader } from '../../engine/client/client.ts';
+import type { LiveReader } from '../../engine/types.ts';
+import { type Arguments, givenNamespace } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import { named } from '../cluster/configuration.ts';
+import { type Api, unreadable, withApi } from '../cluster/connection.ts';
+import { formOf, selectedNamespace, textIn, waitMsOf } from '../cluster/report-flags.ts';
+import { refuseUnknownNamespace } from '../cluster/status-read.ts';
+import type { Terminal } from '../command.ts';
+import { withProgress } from '../progress.ts';
+import { awaitedLine, type Proof, proofLines, proofOf, type Stored } from './proof.ts';
+import { readSidecarsPage } from './read.ts';
 
 interface Query {
   readonly names: readonly string[];

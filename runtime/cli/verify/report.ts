@@ -1,10 +1,10 @@
 /** Formats the result of verifying a card, as a table of steps or as one JSON object. */
 
 import type { KeyObject } from 'node:crypto';
-import { plainText } from '../encoding/plain-text.ts';
-import { kubeTime } from '../encoding/time.ts';
-import { readCard } from '../signature/document.ts';
-import { isRefusal } from '../signature/refusal.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { kubeTime } from '../../encoding/time.ts';
+import { readCard } from '../../signature/document.ts';
+import { isRefusal } from '../../signature/refusal.ts';
 import {
   type Attempt,
   attemptsOf,
@@ -13,7 +13,7 @@ import {
   type VerificationStep,
   type VerifyOptions,
   verifyCard,
-} from '../signature/verify.ts';
+} from '../../signature/verify.ts';
 
 /** For programs. `verified` says that the signature is good and that the signer may sign. */
 export interface VerifyReport {

@@ -1,28 +1,28 @@
 /** `rossoctl explain`: the effective configuration of AgentRuntimes or of a namespace, each value with the layer it comes from. */
 
-import type { AgentRuntime } from '../api/agent-runtime.ts';
-import { unconfirmedReasons } from '../api/conditions.ts';
-import { configMaps } from '../api/names.ts';
-import { configHash } from '../config/config-hash.ts';
-import { agentRuntimeOver } from '../config/cross-checks.ts';
-import { explainConfig } from '../config/explain.ts';
-import type { Layers } from '../config/layers.ts';
-import { mergeLayers } from '../config/merge.ts';
-import { namespaceConfig, workloadHash } from '../config/merge-cache.ts';
-import { isProblem } from '../config/parse-layer.ts';
-import { pastedValues } from '../config/rules/pasted-values.ts';
-import { resourceWarnings } from '../config/sidecar-resources.ts';
-import { isObject } from '../encoding/json.ts';
-import { keyText } from '../encoding/object-key.ts';
-import { plainText } from '../encoding/plain-text.ts';
-import { type Arguments, namespaceOf } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import type { Configured } from './cluster/configuration.ts';
-import type { Terminal } from './command.ts';
-import { inputDocuments } from './input/files.ts';
-import { clusterState } from './offline/cluster-state.ts';
-import { type ClusterFlags, clusterFlagsOf, layersByNamespace, offlineCluster } from './offline/offline-snapshot.ts';
-import { idleObjects, passedOver, unusableTarget } from './offline/references.ts';
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { unconfirmedReasons } from '../../api/conditions.ts';
+import { configMaps } from '../../api/names.ts';
+import { configHash } from '../../config/config-hash.ts';
+import { agentRuntimeOver } from '../../config/cross-checks.ts';
+import { explainConfig } from '../../config/explain.ts';
+import type { Layers } from '../../config/layers.ts';
+import { mergeLayers } from '../../config/merge.ts';
+import { namespaceConfig, workloadHash } from '../../config/merge-cache.ts';
+import { isProblem } from '../../config/parse-layer.ts';
+import { pastedValues } from '../../config/rules/pasted-values.ts';
+import { resourceWarnings } from '../../config/sidecar-resources.ts';
+import { isObject } from '../../encoding/json.ts';
+import { keyText } from '../../encoding/object-key.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { type Arguments, namespaceOf } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import type { Configured } from '../cluster/configuration.ts';
+import type { Terminal } from '../command.ts';
+import { inputDocuments } from '../input/files.ts';
+import { clusterState } from '../offline/cluster-state.ts';
+import { type ClusterFlags, clusterFlagsOf, layersByNamespace, offlineCluster } from '../offline/offline-snapshot.ts';
+import { idleObjects, passedOver, unusableTarget } from '../offline/references.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const namespace = namespaceOf(given);
@@ -77,7 +77,7 @@ async function fromCluster(given: Arguments, operatorNamespace: string, terminal
       'name the input with -f FILE, or -f - for standard input; or an AgentRuntime of the cluster: NAME -n NAMESPACE',
     );
   }
-  const { readConfigured } = await import('./cluster/configuration.ts');
+  const { readConfigured } = await import('../cluster/configuration.ts');
   return readConfigured(given, operatorNamespace, terminal);
 }
 

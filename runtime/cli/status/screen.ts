@@ -4,7 +4,7 @@ import { remedyParts } from '../../api/manual.ts';
 import { type AgentState, type PodNumbers, states, type Trouble } from '../../diagnosis/agent-state.ts';
 import { withoutMarkdown } from '../../diagnosis/meanings/meanings.ts';
 import { plainText } from '../../encoding/plain-text.ts';
-import { callRows } from './calls-view.ts';
+import { callRows } from '../cluster/calls-view.ts';
 
 /** Append new columns, because scripts rely on their positions. */
 const header = [

@@ -1,12 +1,12 @@
 /** `rossoctl release`: takes an agent off the list of closed agents, and waits until its pods have confirmed it. */
 
-import type { AgentRuntime } from '../api/agent-runtime.ts';
-import { entriesClosing } from '../api/quarantine.ts';
-import type { Arguments } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import type { Terminal } from './command.ts';
-import { type Found, patchList, withList } from './quarantine/list.ts';
-import { awaitPods } from './quarantine/wait.ts';
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { entriesClosing } from '../../api/quarantine.ts';
+import type { Arguments } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import type { Terminal } from '../command.ts';
+import { type Found, patchList, withList } from '../quarantine/list.ts';
+import { awaitPods } from '../quarantine/wait.ts';
 
 export function run(given: Arguments, terminal: Terminal): Promise<number> {
   return withList(given, terminal, async (found) => {
