@@ -1,6 +1,5 @@
 /** `rossoctl doctor`: makes the checks of its table, once or until none fails (`--wait`), and reports them. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { unknown } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import { install } from '../../api/names.ts';
@@ -12,6 +11,7 @@ import { type Api, unreadable, withApi } from '../cluster/connection.ts';
 import { waitMsOf } from '../cluster/report-flags.ts';
 import type { Terminal } from '../command.ts';
 import { withProgress } from '../progress.ts';
+import { type PollInterval, polling, waitUntil } from '../wait.ts';
 import { askOperator } from './by-operator.ts';
 import { type Cluster, notLooked } from './check.ts';
 import { networkEnforced } from './probe.ts';
@@ -82,26 +82,28 @@ function once<T>(read: () => Promise<T>): () => Promise<T> {
 }
 
 /** Each round lists objects, so rounds become rarer. */
-const pauseMs = { first: 1_000, longest: 10_000 } as const;
+const pollInterval: PollInterval = { firstMs: 1_000, maxMs: 10_000 };
 
 async function untilSound(look: () => Cluster, options: Options, terminal: Terminal): Promise<readonly Checked[]> {
-  const endMs = performance.now() + options.waitMs;
   const running = new Set<string>();
   let awaited: readonly string[] = [];
-  const rounds = async () => {
-    for (let ms: number = pauseMs.first; ; ms = Math.min(1.5 * ms, pauseMs.longest)) {
-      const checks = await round(look(), options, running);
-      awaited = checks.filter(({ result, isPending }) => result === 'failed' || isPending).map(({ id }) => id);
-      const leftMs = endMs - performance.now();
-      if (awaited.length === 0 || leftMs <= 0) return checks;
-      await sleep(Math.min(ms, leftMs));
-    }
-  };
+  const runChecks = () => round(look(), options, running);
+  const rounds = waitUntil({
+    first: runChecks(),
+    next: polling(runChecks, pollInterval),
+    isDone: (checks) => failedOrPending(checks).length === 0,
+    timeoutMs: options.waitMs,
+    onWaiting: (checks) => (awaited = failedOrPending(checks)),
+  });
   const howFar = () =>
     awaited.length > 0
       ? `waiting for ${awaited.join(', ')}`
       : `checking, ${running.size} left: ${[...running].join(', ')}`;
-  return withProgress(terminal, howFar, rounds());
+  return withProgress(terminal, howFar, rounds);
+}
+
+function failedOrPending(checks: readonly Checked[]): readonly string[] {
+  return checks.filter(({ result, isPending }) => result === 'failed' || isPending).map(({ id }) => id);
 }
 
 /** All at once, so that it takes as long as the slowest. `running` holds the ids of those that are not done. */

@@ -1,6 +1,5 @@
 /** `rossoctl proxy-status`: shows the version that each sidecar has, once or when all have what is wanted (`--wait`). */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds } from '../../api/kinds.ts';
 import { install, labels } from '../../api/names.ts';
 import type { SidecarsPage } from '../../api/sidecars-page.ts';
@@ -15,6 +14,7 @@ import { formOf, selectedNamespace, textIn, waitMsOf } from '../cluster/report-f
 import { refuseUnknownNamespace } from '../cluster/status-read.ts';
 import type { Terminal } from '../command.ts';
 import { withProgress } from '../progress.ts';
+import { changePrinter, type PollInterval, polling, waitUntil } from '../wait.ts';
 import { awaitedLine, type Proof, proofLines, proofOf, type Stored } from './proof.ts';
 import { readSidecarsPage } from './read.ts';
 
@@ -33,7 +33,14 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   const answer = await withApi(given, async (api) => {
     const next = () => readProof(api, { names: given.positionals, namespace, operatorNamespace });
     let last = await withProgress(terminal, 'asking the operator', next());
-    const waiting = waitFor(last, async () => (last = await next()), waitMs ?? 0, terminal);
+    const report = changePrinter(terminal);
+    const waiting = waitUntil<Answer>({
+      first: last,
+      next: polling(async () => (last = await next()), pollInterval),
+      isDone: (each) => 'isCurrent' in each && each.isCurrent,
+      timeoutMs: waitMs ?? 0,
+      onWaiting: (each) => report(plainText(awaitedOf(each))),
+    });
     return withProgress(terminal, () => awaitedOf(last), waiting);
   }).catch((error: unknown) => {
     throw unreadable(error, namespace);
@@ -54,22 +61,7 @@ function instead(namespace = 'NAMESPACE'): string {
 }
 
 /** A change usually takes less than two seconds. What takes longer is asked about less often, since each round lists objects. */
-const pauseMs = { first: 100, longest: 2_000 } as const;
-
-/** Prints what it is waiting for on standard error whenever that changes. */
-async function waitFor(first: Answer, next: () => Promise<Answer>, waitMs: number, terminal: Terminal) {
-  const endMs = performance.now() + waitMs;
-  let [answer, awaited] = [first, ''];
-  for (let ms: number = pauseMs.first; ; ms = Math.min(1.5 * ms, pauseMs.longest)) {
-    const leftMs = endMs - performance.now();
-    if (leftMs <= 0 || ('isCurrent' in answer && answer.isCurrent)) return answer;
-    const now = awaitedOf(answer);
-    if (now !== awaited) terminal.err(plainText(now));
-    awaited = now;
-    await sleep(Math.min(ms, leftMs));
-    answer = await next();
-  }
-}
+const pollInterval: PollInterval = { firstMs: 100, maxMs: 2_000 };
 
 function awaitedOf(answer: Answer): string {
   return 'unavailable' in answer ? `waiting for the operator: ${answer.unavailable}` : awaitedLine(answer);

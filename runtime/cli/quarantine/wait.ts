@@ -1,12 +1,12 @@
 /** Waits for what the operator reports of an agent's pods in the condition `Quarantined`, and says so if no operator is at work. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Condition, conditionOf } from '../../api/conditions.ts';
 import { kinds } from '../../api/kinds.ts';
 import { install } from '../../api/names.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Terminal } from '../command.ts';
+import { changePrinter, type PollInterval, polling, waitUntil } from '../wait.ts';
 import type { Found } from './list.ts';
 
 /** `isConfirmed` is undefined while more may come. */
@@ -26,28 +26,33 @@ export interface Waiting {
   readonly advice?: readonly string[];
 }
 
-const pollMs = 200;
+const pollInterval: PollInterval = { firstMs: 200, maxMs: 200 };
 /** An operator at work answers sooner, and so do its pods. */
 const patienceMs = 5_000;
 
 /** Prints each new line but the confirming one. A failed read is tried again: the list has been changed already. */
 export async function awaitPods(found: Found, terminal: Terminal, waiting: Waiting): Promise<Reading> {
   const startMs = performance.now();
-  let { advice = [] } = waiting;
-  for (let shown = ''; ; await sleep(pollMs)) {
-    const reading = await readOnce(found, waiting, performance.now() - startMs >= patienceMs);
-    const line = plainText(reading.line);
-    if (reading.isConfirmed === true) return { ...reading, line };
-    if (line !== shown) terminal.err(line);
-    shown = line;
-    const waitedMs = performance.now() - startMs;
-    const isOver = reading.isConfirmed === false || waitedMs >= found.waitMs;
-    if (isOver || reading.isHindered === true || waitedMs >= patienceMs) {
-      for (const each of advice) terminal.err(each);
-      advice = [];
-    }
-    if (isOver) return { ...reading, line };
-  }
+  const isLate = () => performance.now() - startMs >= patienceMs;
+  const read = async (): Promise<Reading> => {
+    const reading = await readOnce(found, waiting, isLate());
+    return { ...reading, line: plainText(reading.line) };
+  };
+  const printLine = changePrinter(terminal);
+  const unprintedAdvice = [...(waiting.advice ?? [])];
+  const report = ({ line }: Reading, withAdvice: boolean): void => {
+    printLine(line);
+    if (withAdvice) for (const each of unprintedAdvice.splice(0)) terminal.err(each);
+  };
+  const last = await waitUntil({
+    first: read(),
+    next: polling(read, pollInterval),
+    isDone: ({ isConfirmed }) => isConfirmed !== undefined,
+    timeoutMs: found.waitMs,
+    onWaiting: (reading) => report(reading, reading.isHindered === true || isLate()),
+  });
+  if (last.isConfirmed !== true) report(last, true);
+  return last;
 }
 
 async function readOnce(found: Found, { read, meanwhile }: Waiting, isLate: boolean): Promise<Reading> {

@@ -17,6 +17,7 @@ import { listView, watchView } from '../cluster/status-read.ts';
 import type { Terminal } from '../command.ts';
 import { callsReader } from '../fleet/calls.ts';
 import { withProgress } from '../progress.ts';
+import { changePrinter, waitUntil } from '../wait.ts';
 import { screen } from './screen.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
@@ -137,14 +138,14 @@ const refreshMs = 5_000;
 
 /** Prints what it is waiting for on standard error whenever that changes. */
 async function waitFor(first: Snapshot, next: Next, options: StatusOptions, terminal: Terminal): Promise<number> {
-  const endMs = performance.now() + (options.waitMs ?? 0);
-  let [snapshot, awaited] = [first, ''];
-  for (let leftMs = endMs - performance.now(); !isHealthy(snapshot) && leftMs > 0; leftMs = endMs - performance.now()) {
-    const now = awaitedLine(snapshot);
-    if (now !== awaited) terminal.err(now);
-    awaited = now;
-    snapshot = await next(Math.min(refreshMs, leftMs));
-  }
+  const report = changePrinter(terminal);
+  const snapshot = await waitUntil({
+    first,
+    next: (remainingMs) => next(Math.min(refreshMs, remainingMs)),
+    isDone: isHealthy,
+    timeoutMs: options.waitMs ?? 0,
+    onWaiting: (each) => report(awaitedLine(each)),
+  });
   return print(snapshot, options, terminal);
 }
 
