@@ -2,12 +2,12 @@
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import type { NetworkPolicy } from '../api/kubernetes.ts';
-import { known, readable } from '../api/readable.ts';
+import { known } from '../api/readable.ts';
 import type { ClusterView } from '../diagnosis/agent-states.ts';
-import type { KubeObject, Reader, Watch } from '../engine/types.ts';
+import { buildClusterView, type ListObjects } from '../diagnosis/cluster-view.ts';
+import type { Reader, Watch } from '../engine/types.ts';
 import { agentCards, targetOf } from '../workload/cards/agent-cards.ts';
-import { rowOf, workloadRows } from '../workload/kinds.ts';
-import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../workload/watches.ts';
+import { agentRuntimes } from '../workload/watches.ts';
 
 export interface Reading {
   readonly reader: Reader;
@@ -17,26 +17,16 @@ export interface Reading {
 /** `unread` names every kind that cannot be read. */
 export function readNamespace({ reader, policies }: Reading, namespace: string): ClusterView {
   const unread = new Set<string>();
-  const list = <T extends KubeObject>(watch: Watch<T>): readonly T[] => {
-    const read = readable(() => reader.list(watch, { namespace }));
-    if ('value' in read) return read.value;
-    unread.add(watch.kind.plural);
-    return [];
+  const list: ListObjects = (watch) => {
+    const objects = known(() => reader.list(watch, { namespace }));
+    // The view reports unreadable cards by leaving `cards` undefined.
+    if (objects === undefined && watch.id !== agentCards.id) unread.add(watch.kind.plural);
+    return objects;
   };
-  const runtimes = list(agentRuntimes).filter(hasTarget);
+  const runtimes = (list(agentRuntimes) ?? []).filter(hasTarget);
   if (runtimes.length === 0) return { runtimes, pods: [], between: [], workloads: [], unread: [...unread] };
-  const targeted = new Set(runtimes.map(({ spec }) => rowOf(spec.targetRef)));
-  const rows = workloadRows.filter((row) => targeted.has(row));
-  const jobs = workloadRows.filter(({ kind }) => kind === 'Job' && rows.some((row) => row.kind === 'CronJob'));
-  return {
-    runtimes,
-    pods: list(enrolledPods),
-    between: [...list(enrolledReplicaSets), ...jobs.flatMap(({ watch }) => list(watch))],
-    workloads: rows.flatMap(({ watch }) => list(watch)),
-    policies: list(policies),
-    cards: known(() => reader.list(agentCards, { namespace })),
-    unread: [...unread],
-  };
+  const view = buildClusterView(runtimes, list, policies);
+  return { ...view, unread: [...unread] };
 }
 
 /** One that is older than the schema may have none. */

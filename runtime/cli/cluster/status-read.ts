@@ -4,13 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds } from '../../api/kinds.ts';
 import type { NetworkPolicy } from '../../api/kubernetes.ts';
 import type { ClusterView } from '../../diagnosis/agent-states.ts';
+import { buildClusterView, intermediateKinds, targetedKinds } from '../../diagnosis/cluster-view.ts';
 import { type Cache, createCache } from '../../engine/cache/cache.ts';
 import { type Client, liveReader } from '../../engine/client/client.ts';
 import type { KubeObject, LiveReader, Log, Watch } from '../../engine/types.ts';
 import { systemClock } from '../../process/clock.ts';
 import { createMetrics } from '../../process/metrics.ts';
 import { agentCards } from '../../workload/cards/agent-cards.ts';
-import { rowOf, workloadRows } from '../../workload/kinds.ts';
 import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../../workload/watches.ts';
 import { CliError } from '../cli-error.ts';
 import { ifForbidden } from './connection.ts';
@@ -80,30 +80,30 @@ interface Where {
 const networkPolicies: Watch<NetworkPolicy> = { id: 'networkpolicies', kind: kinds.networkPolicy };
 
 async function readView(list: Lists, { reader, namespace }: Where): Promise<ClusterView> {
-  const [runtimes, pods, replicaSets, policies, cards] = await Promise.all([
+  // `buildClusterView` is synchronous, so everything that it lists is loaded first.
+  const loaded = new Map<string, readonly KubeObject[]>();
+  const load = async <T extends KubeObject>(watch: Watch<T>): Promise<void> => {
+    loaded.set(watch.id, await list(watch));
+  };
+  const loadIfAllowed = <T extends KubeObject>(watch: Watch<T>) => load(watch).catch(ifForbidden(undefined));
+  const [runtimes] = await Promise.all([
     list(agentRuntimes),
-    list(enrolledPods),
-    list(enrolledReplicaSets),
-    list(networkPolicies).catch(ifForbidden([])),
-    list(agentCards).catch(ifForbidden(undefined)),
+    load(enrolledPods),
+    load(enrolledReplicaSets),
+    loadIfAllowed(networkPolicies),
+    loadIfAllowed(agentCards),
   ]);
   if (namespace !== undefined && runtimes.length === 0) await refuseUnknownNamespace(reader, namespace);
-  const targeted = new Set(runtimes.map(({ spec }) => rowOf(spec.targetRef)));
-  const rows = workloadRows.filter((row) => targeted.has(row));
+  const targeted = targetedKinds(runtimes);
   // A user who may not read one kind of workload still sees the others.
-  const read = await Promise.all(rows.map(({ watch }) => list(watch).catch(ifForbidden(undefined))));
-  const jobRow = rowOf(kinds.job);
-  const jobs = jobRow && rows.some(({ kind }) => kind === 'CronJob') ? await list(jobRow.watch) : [];
+  await Promise.all(targeted.map(({ watch }) => loadIfAllowed(watch)));
+  await Promise.all(intermediateKinds(targeted).map(({ watch }) => load(watch)));
+  const listLoaded = <T extends KubeObject>({ id }: Watch<T>) => loaded.get(id) as readonly T[] | undefined;
   const view: ClusterView = {
-    runtimes,
-    pods,
+    ...buildClusterView(runtimes, listLoaded, networkPolicies),
     ...(await readOperators(reader, new Date())),
-    policies,
-    cards,
-    unseen: cards === undefined ? ['Unreachable card URLs cannot be seen: you may not list agentcards'] : [],
-    between: [...replicaSets, ...jobs],
-    workloads: read.flatMap((objects) => objects ?? []),
-    unread: rows.filter((_, at) => read[at] === undefined).map(({ kind }) => `${kind}s`),
+    unseen: loaded.has(agentCards.id) ? [] : ['Unreachable card URLs cannot be seen: you may not list agentcards'],
+    unread: targeted.filter(({ watch }) => !loaded.has(watch.id)).map(({ kind }) => `${kind}s`),
   };
   return withUnlabelledPods(view, reader);
 }
