@@ -51,7 +51,7 @@ test('a source that changes counts at once; one bundle serves until then', () =>
   writeFileSync(path.join(checkout, first), "console.log('from the bundle');");
   assert.equal(run('--help').stdout, 'from the bundle\n');
 
-  change('runtime/cli/commands.ts', 'sign an agent card', 'sign an agent CARD');
+  change('runtime/cli/sign/help.ts', 'sign an agent card', 'sign an agent CARD');
   assert.match(run('--help').stdout, /sign an agent CARD/);
 });
 

@@ -1,11 +1,12 @@
-/** The flags and help text of `rossoctl quarantine` and `rossoctl release`. */
+/** The flags and help text of `rossoctl quarantine`. */
 
 import { configMaps, install } from '../../api/names.ts';
 import type { Flag } from '../arguments.ts';
 import { clusterFlags } from '../cluster/flags.ts';
 import type { Command } from '../command.ts';
 
-const flags: readonly Flag[] = [
+/** `rossoctl release` has these flags too. */
+export const quarantineListFlags: readonly Flag[] = [
   { name: 'namespace', short: 'n', value: 'NAME', help: 'namespace of the AgentRuntime' },
   { name: 'wait', value: 'DURATION', help: 'how long to wait for the pods (default 2m)' },
   {
@@ -16,7 +17,7 @@ const flags: readonly Flag[] = [
   ...clusterFlags,
 ];
 
-const rights = `You need the Role ${configMaps.quarantine.name} in the operator's namespace, and get and list on AgentRuntimes in the agent's.`;
+export const quarantinePermissions = `You need the Role ${configMaps.quarantine.name} in the operator's namespace, and get and list on AgentRuntimes in the agent's.`;
 
 export const quarantine: Command = {
   name: 'quarantine',
@@ -27,25 +28,10 @@ The pods keep running, and new ones start closed. If a pod has not confirmed aft
 If no operator is at work, or pods do not confirm, standard error says so and names a command that stops the agent at once.
 Not closed: probes, excluded ports, UDP, calls inside the pod, and tokens that others hold. See docs/live-configuration.md.
 
-${rights}
+${quarantinePermissions}
 
 Exit code: 0 every pod has confirmed, 1 not every pod, but the agent stays on the list, 2 wrong usage or the list cannot be changed.`,
   argument: 'NAME',
-  flags: [{ name: 'reason', value: 'TEXT', help: "why; the agent's owners can read it" }, ...flags],
+  flags: [{ name: 'reason', value: 'TEXT', help: "why; the agent's owners can read it" }, ...quarantineListFlags],
   load: () => import('./run.ts'),
-};
-
-export const release: Command = {
-  name: 'release',
-  summary: 'open an agent that is in quarantine, and wait until every pod has confirmed it',
-  usage: 'rossoctl release NAME -n NAMESPACE [flags]',
-  help: `Takes an AgentRuntime and its workload off the list of closed agents. Pods that are connected to the operator open without a restart.
-If a pod has not confirmed after 5 seconds, the workload's pods are replaced. NAME may be an AgentRuntime that was deleted meanwhile.
-
-${rights}
-
-Exit code: 0 every pod has confirmed, 1 not every pod, but the agent is off the list, 2 wrong usage or the list cannot be changed.`,
-  argument: 'NAME',
-  flags,
-  load: () => import('../release/run.ts'),
 };

@@ -1,14 +1,8 @@
-/** The flags and help text of the commands that ask about running sidecars. */
+/** The flags and help text of `rossoctl proxy-status`. */
 
 import { install } from '../../api/names.ts';
-import type { Flag } from '../arguments.ts';
 import { clusterFlags } from '../cluster/flags.ts';
 import type { Command } from '../command.ts';
-
-const commonFlags: readonly Flag[] = [
-  { name: 'output', short: 'o', value: 'json|yaml', help: 'machine-readable output' },
-  { name: 'operator-namespace', value: 'NAME', help: `namespace of the operator (default: ${install.namespace})` },
-];
 
 export const proxyStatus: Command = {
   name: 'proxy-status',
@@ -47,31 +41,9 @@ ConfigMaps and AgentRuntimes as they are now and every pod is current; otherwise
       help: 'wait at most this long until every pod is current; without a duration, 1m',
     },
     { name: 'exit-code', help: 'exit with 1 unless every pod is current' },
-    ...commonFlags,
+    { name: 'output', short: 'o', value: 'json|yaml', help: 'machine-readable output' },
+    { name: 'operator-namespace', value: 'NAME', help: `namespace of the operator (default: ${install.namespace})` },
     ...clusterFlags,
   ],
-  load: () => import('../proxy-status/run.ts'),
-};
-
-export const config: Command = {
-  name: 'config',
-  summary: 'config diff POD: compare the settings that a sidecar runs with those it should have',
-  usage: 'rossoctl config diff POD [-n NAMESPACE] [flags]',
-  help: `Asks the pod's sidecar for the settings in force, through a kubectl port-forward that it starts and ends. So it needs kubectl on
-the PATH, and create on pods/portforward. The wanted values come from the ConfigMaps and the AgentRuntime, as for rossoctl explain.
-A line with - is what runs, the line with + below it is what is wanted, with the layer that sets it. Other lines are equal.
-
-For scripts, -o json prints {pod, version, wanted, quarantine, settings: [{setting, variable, running, wanted, isDifferent, origin,
-needsRestart}]}.
-
-Exit code: 0 they are equal, 1 they differ or a layer cannot be used, 2 wrong usage or the pod cannot be asked.`,
-  argument: 'POD',
-  flags: [
-    { name: 'namespace', short: 'n', value: 'NAME', help: 'namespace of the pod (default: default)' },
-    ...commonFlags,
-    { name: 'config', value: 'FILE', help: "the operator's mounted config.yaml" },
-    { name: 'gates', value: 'FILE', help: "the operator's mounted feature-gates.yaml" },
-    ...clusterFlags,
-  ],
-  load: () => import('../config.ts'),
+  load: () => import('./run.ts'),
 };
