@@ -1,4 +1,7 @@
-/** What enrolment writes on a workload, what release takes away again, and how far a workload is enrolled. */
+/**
+ * Defines the labels and the hash that enrol a workload, and builds the patches that add and remove them. In this file,
+ * to release a workload means to remove its enrolment.
+ */
 
 import { annotations, labels, managedBy } from '../api/names.ts';
 import { withoutUndefined } from '../encoding/json.ts';
@@ -11,23 +14,24 @@ import type { Workload } from './workload.ts';
 
 export interface Enrolment {
   readonly type: 'agent' | 'tool';
-  /** 64 hex characters, see `configHash`. */
+  /** The hash of the configuration, as 64 hex characters. */
   readonly configHash: string;
-  /** Whether to set our managed-by label; see `takesManagedBy`. */
+  /** Whether to set the operator's managed-by label. See `takesManagedBy`. */
   readonly managedBy: boolean;
 }
 
+/** The enrolment fields that a workload has now. */
 export interface Enrolled {
-  /** The type label new pods get, from the template. */
+  /** The type label on the template, which new pods get. */
   readonly type?: string;
   readonly configHash?: string;
-  /** Metadata and template agree on a type, and the template has a hash. */
+  /** The workload and its template have the same type label, and the template has a hash. */
   readonly complete: boolean;
 }
 
 /**
- * The server-side-apply body with our labels and the hash. It includes the uid, so it can neither create a workload nor change a
- * recreated one.
+ * Returns the server-side apply body with the labels and the hash. It includes the uid, so it can neither create a
+ * workload nor change a recreated one.
  */
 export function enrolment(workload: Workload, facts: Enrolment): Fragment {
   const { kind } = workload.row.watch;
@@ -42,7 +46,7 @@ export function enrolment(workload: Workload, facts: Enrolment): Fragment {
   return { kind, body: body as Fragment['body'] };
 }
 
-/** The enrolment fields as a merge patch. */
+/** Returns the enrolment fields as a merge patch. */
 export function statement(row: WorkloadRow, { type, configHash, managedBy: isManaged }: Enrolment) {
   const template = {
     metadata: { labels: { [labels.type]: type }, annotations: { [annotations.configHash]: configHash } },
@@ -54,9 +58,12 @@ export function statement(row: WorkloadRow, { type, configHash, managedBy: isMan
 }
 
 /**
- * Removes the enrolment fields that are present, and managed-by only if it is ours; undefined if there are none. It skips the
- * template of a started Job and a type label that the selector needs, so the API server never refuses the patch.
- * With `removesGate` it also removes the scheduling gate, so that the pods run without sidecars. That is for a deliberate release only.
+ * Returns the patch that removes the enrolment fields, or undefined if the workload has none. The managed-by label is
+ * removed only if it is the operator's. The patch leaves alone the template of a started Job and a type label that the
+ * selector needs, so the API server never rejects it.
+ *
+ * With `removesGate` it also removes the scheduling gate, so that pods run without sidecars. Only `deliberateRelease`
+ * should do that.
  */
 export function releaseEnrolment(workload: Workload, { removesGate = false } = {}): MergePatch | undefined {
   const removal = (from: Workload['labels'], key: string) => (from[key] === undefined ? {} : { [key]: null });
@@ -83,14 +90,19 @@ export function releaseEnrolment(workload: Workload, { removesGate = false } = {
   return { target: { kind: workload.row.watch.kind, namespace, name, uid }, body };
 }
 
-/** The patches for a workload whose AgentRuntime is deleted, or whose platform is uninstalled. Its pods then run without sidecars. */
+/**
+ * Returns the patches for a workload whose AgentRuntime is deleted or whose platform is uninstalled. Its pods then run
+ * without sidecars.
+ */
 export function deliberateRelease(workload: Workload): readonly MergePatch[] {
   const release = releaseEnrolment(workload, { removesGate: true });
   const [target, body] = [{ kind: workload.row.watch.kind, ...workload.key, uid: workload.uid }, resumption(workload)];
   return [...(release === undefined ? [] : [release]), ...(Object.keys(body).length === 0 ? [] : [{ target, body }])];
 }
 
-/** A merge patch that resumes a Job which the operator has suspended. Empty for any other workload. */
+/**
+ * Returns a merge patch that resumes a Job that the operator has suspended. The patch is empty for any other workload.
+ */
 export function resumption({ row, object }: Workload): MergePatch['body'] {
   if (row.kind !== 'Job' || object.metadata.annotations?.[annotations.suspended] === undefined) return {};
   return { metadata: { annotations: { [annotations.suspended]: null } }, spec: { suspend: false } };
@@ -105,20 +117,25 @@ function templateGateRemoval(workload: Workload): MergePatch['body'] {
   return hasGatedTemplate(workload) ? gateRemoval(workload.row.template(workload.object)?.spec) : {};
 }
 
-/** The workload's own selector, which is immutable, asks for the type label: the API server refuses a template without it. */
+/**
+ * Whether the workload's selector uses the type label. A selector is immutable, so the API server would reject a
+ * template without that label.
+ */
 export function selectsByType(workload: Workload): boolean {
   const selector = selectorOf(workload);
   const isInExpressions = selector.matchExpressions?.some(({ key }) => key === labels.type) === true;
   return isInExpressions || selector.matchLabels?.[labels.type] !== undefined;
 }
 
-/** We set managed-by only if it is absent or already ours, and never take it from a tool such as Helm or Pulumi. */
+/**
+ * The operator sets managed-by only if the label is absent or already its own. It never takes the label from a tool
+ * such as Helm or Pulumi.
+ */
 export function takesManagedBy(workload: Workload): boolean {
   const current = workload.labels[labels.managedBy];
   return current === undefined || current === managedBy;
 }
 
-/** How far a workload is enrolled already. */
 export function enrolled(workload: Workload): Enrolled {
   const type = workload.templateLabels[labels.type];
   const configHash = workload.templateAnnotations[annotations.configHash];
@@ -126,7 +143,7 @@ export function enrolled(workload: Workload): Enrolled {
   return { ...withoutUndefined({ type, configHash }), complete };
 }
 
-/** `value` at the end of `path`; nothing at all when it is empty. */
+/** Wraps `value` in nested objects along `path`. Returns an empty object if `value` is empty. */
 function nested(path: readonly string[], value: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   if (Object.keys(value).length === 0) return {};
   return path.reduceRight<Readonly<Record<string, unknown>>>((inner, step) => ({ [step]: inner }), value);

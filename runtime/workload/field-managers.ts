@@ -1,8 +1,11 @@
-/** Reads an object's `managedFields`. */
+/** Reads an object's `managedFields` to find out which tool last changed it. */
 
 import type { ManagedFields } from '../engine/types.ts';
 
-/** The manager that last wrote the object itself, not a subresource. */
+/**
+ * Returns the field manager that last wrote the object itself. Writes to a subresource, such as the status, are
+ * ignored.
+ */
 export function lastManager(entries: readonly ManagedFields[]): string | undefined {
   return entries
     .filter(({ subresource }) => (subresource ?? '') === '')

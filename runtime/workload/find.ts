@@ -1,4 +1,4 @@
-/** Finds the workload that a `targetRef` or a pod names. */
+/** Finds the workload that an AgentRuntime's `targetRef` or a pod's owner reference names. */
 
 import type { Pod } from '../api/kubernetes.ts';
 import { annotations } from '../api/names.ts';
@@ -15,7 +15,10 @@ export type Target =
   | { readonly unsupported: string }
   | { readonly unreadable: string };
 
-/** Throws `NotSynced` as the cache does: a workload that is not known yet is not a missing one. */
+/**
+ * Throws `NotSynced` if the cache is not ready, so that a workload that is not cached yet is not mistaken for a missing
+ * one.
+ */
 export function findTarget(reader: Reader, namespace: string, ref: TargetRef): Target {
   const row = rowOf(ref);
   if (row === undefined) return { unsupported: unsupportedTarget(ref) };
@@ -23,13 +26,16 @@ export function findTarget(reader: Reader, namespace: string, ref: TargetRef): T
   return object === undefined ? { missing: true } : { found: workloadOf(row, object) };
 }
 
-/** As `findTarget`, but returns `unreadable` for a kind that the operator may not read. */
+/** Works like `findTarget`, but returns `unreadable` for a kind that the operator has no permission to read. */
 export function lookUpTarget(reader: Reader, namespace: string, ref: TargetRef): Target {
   const result = readable(() => findTarget(reader, namespace, ref));
   return 'value' in result ? result.value : result;
 }
 
-/** Whether a new pod comes from an enrolled template, and its workload is still enrolled. Only the leader caches workloads. */
+/**
+ * Whether a new pod comes from an enrolled template and its workload is still enrolled. It asks the API server, because
+ * only the leader caches workloads.
+ */
 export async function readIsEnrolled(
   pod: Pod,
   owner: Pick<TargetRef, 'kind' | 'name'> | undefined,

@@ -1,4 +1,7 @@
-/** Reduces a cached pod to its metadata, our annotations, container names and ports, addresses and readiness. */
+/**
+ * Strips a pod down before it is cached, to save memory. It keeps the metadata, the operator's annotations, container
+ * names and ports, addresses and readiness. Code that reads another field from a cached pod must add that field here.
+ */
 
 import type { Container, ContainerPort, Pod } from '../api/kubernetes.ts';
 import { annotations, healthPort, containers as injected } from '../api/names.ts';
@@ -66,7 +69,10 @@ export function keepPod(pod: Pod): Pod {
   };
 }
 
-/** For an injected container, keeps only the health port, a quarantine's reason and, without a settings annotation, `runtimeVariables`. */
+/**
+ * Keeps a container's name and TCP ports. An injected container keeps only its health port, the reason of a quarantine
+ * and, if the pod has no settings annotation, `runtimeVariables`.
+ */
 function keepContainer({ name, ports = [], env }: Container, hasSettings: boolean): Container {
   const isOurs = ourContainers.has(name);
   const read = isOurs ? ports.filter((port) => port.name === healthPort) : ports.filter(isTcp);

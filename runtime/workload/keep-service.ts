@@ -1,10 +1,13 @@
-/** Reduces cached Services and EndpointSlices to selectors, addresses and ports. */
+/**
+ * Strips Services and EndpointSlices down to their selectors, addresses and ports before they are cached, to save
+ * memory.
+ */
 
 import type { EndpointSlice, Service } from '../api/kubernetes.ts';
 import { annotations } from '../api/names.ts';
 import type { ObjectMeta } from '../engine/types.ts';
 
-/** On an EndpointSlice: the Service it belongs to. */
+/** The label of an EndpointSlice that names its Service. */
 export const serviceLabel = 'kubernetes.io/service-name';
 
 const serviceAnnotations: readonly string[] = [annotations.port, annotations.cardPath];
@@ -46,7 +49,7 @@ function identity({ name, namespace, uid, resourceVersion, deletionTimestamp }: 
   return present({ name, namespace, uid, resourceVersion, deletionTimestamp });
 }
 
-/** Without the members that are undefined, null or empty text. */
+/** Drops the members that are undefined, null or an empty string. */
 function present<T extends object>(members: T): T {
   return Object.fromEntries(
     Object.entries(members).filter(([, value]) => value !== undefined && value !== null && value !== ''),

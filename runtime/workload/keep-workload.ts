@@ -1,9 +1,13 @@
-/** Reduces a cached workload to its metadata, its rollout state and the template fields that enrolment and injection read. */
+/**
+ * Strips a workload down before it is cached, to save memory. It keeps the metadata, the rollout state and the template
+ * fields that enrolment and injection read. Code that reads another field from a cached workload must add that field
+ * here.
+ */
 
 import { isObject, type JsonRecord } from '../encoding/json.ts';
 import type { KubeObject, ObjectMeta } from '../engine/types.ts';
 
-/** A copy of kubectl's whole manifest, as large as the object; nothing here reads it. */
+/** This annotation holds a copy of the whole manifest, so it is as large as the object. The operator never reads it. */
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
 const specFields = [
@@ -36,12 +40,18 @@ const statusFields = [
   'failed',
 ];
 
-/** The conditions that we read, cached only while True. A healthy running workload has none. */
+/**
+ * The conditions that the operator reads. They are cached only while they are True, so a healthy running workload has
+ * none.
+ */
 const conditionTypes: readonly unknown[] = ['ReplicaFailure', 'Complete', 'Failed'];
-/** Messages are truncated, since they may come from another webhook. */
+/** Messages are truncated, because they may quote any admission webhook. */
 const longestMessage = 1024;
 
-/** Reduces a workload of any supported kind; its template stands at `templatePath`. CronJob's `status.active` is a list and is dropped. */
+/**
+ * Strips a workload of any supported kind, whose pod template is at `templatePath`. Only scalar status fields are kept,
+ * which drops the list in a CronJob's `status.active`.
+ */
 export function keepTemplateObject(object: KubeObject, templatePath: readonly string[]): KubeObject {
   const { spec, status } = object as KubeObject & { readonly spec?: unknown; readonly status?: unknown };
   return {
@@ -53,7 +63,7 @@ export function keepTemplateObject(object: KubeObject, templatePath: readonly st
   } as KubeObject;
 }
 
-/** Metadata without the field managers' book-keeping and without kubectl's copy of the manifest. */
+/** Drops `managedFields` and kubectl's copy of the manifest. */
 export function keepMetadata(metadata: ObjectMeta): ObjectMeta {
   const { managedFields: _, annotations, ...rest } = metadata;
   if (annotations === undefined) return rest;
@@ -74,7 +84,7 @@ function keptConditions(conditions: unknown): JsonRecord {
   return kept.length === 0 ? {} : { conditions: kept };
 }
 
-/** The branch of `value` along `path`, ending in the reduced template. */
+/** Keeps only the branch of `value` along `path`, which ends in the stripped template. */
 function keptAlong(value: unknown, path: readonly string[]): JsonRecord {
   const [step, ...rest] = path;
   if (step === undefined) return keptTemplate(value);
@@ -105,13 +115,13 @@ function keptContainers(containers: unknown): readonly JsonRecord[] {
     .map((container) => ({ ...picked(container, ['name', 'ports', 'restartPolicy']), ...keptUser(container) }));
 }
 
-/** Only the requirements on nodes, which can name an operating system. */
+/** Keeps only the required node affinity, because it can restrict the pod to an operating system. */
 function keptAffinity({ affinity }: JsonRecord): JsonRecord {
   const kept = picked(fieldsOf(fieldsOf(affinity)['nodeAffinity']), ['requiredDuringSchedulingIgnoredDuringExecution']);
   return Object.keys(kept).length === 0 ? {} : { affinity: { nodeAffinity: kept } };
 }
 
-/** Takes a pod spec or a container. */
+/** Keeps `runAsUser` of a pod spec or a container. */
 function keptUser({ securityContext }: JsonRecord): JsonRecord {
   const kept = picked(fieldsOf(securityContext), ['runAsUser']);
   return Object.keys(kept).length === 0 ? {} : { securityContext: kept };

@@ -1,4 +1,7 @@
-/** Changed ReplicaSets, Jobs and pods → the workloads they belong to, as values of the index `target`. */
+/**
+ * Maps a changed pod, ReplicaSet or Job to the workloads that it belongs to. Triggers look up the results in the index
+ * `target` to find the AgentRuntimes or AgentCards to reconcile.
+ */
 
 import type { Change, KubeObject, Reader } from '../engine/types.ts';
 import { workloadRows } from './kinds.ts';
@@ -6,13 +9,16 @@ import { controllerUid, declaredController, ownerOf } from './owner.ts';
 import { isSame, versionsOf } from './trigger.ts';
 import { enrolledReplicaSets, targetIndex, workloadIndex } from './watches.ts';
 
-/** What controls this object: a ReplicaSet's Deployment, a Job's CronJob. */
+/** Returns the object's controller, such as a ReplicaSet's Deployment or a Job's CronJob. */
 export function ownerTargets(object: KubeObject): readonly string[] {
   const owner = declaredController(object);
   return owner === undefined ? [] : [targetIndex(owner)];
 }
 
-/** Only creation, deletion and a change of owner matter: a pod may be cached before its ReplicaSet, and an orphan may be adopted. */
+/**
+ * Only the creation or deletion of a ReplicaSet or a change of its owner matters. A pod may be cached before its
+ * ReplicaSet, and an orphaned ReplicaSet may be adopted.
+ */
 export function replicaSetTargets(change: Change): readonly string[] {
   return isSame(change, controllerUid) ? [] : [...new Set(versionsOf(change).flatMap(ownerTargets))];
 }
@@ -24,7 +30,7 @@ export function podTargets({ old, now }: Change, reader: Reader): readonly strin
   return [...new Set([old, now].flatMap((pod) => (pod === undefined ? [] : targetsOf(pod, reader))))];
 }
 
-/** For a CronJob's pod, includes the Job. */
+/** For a pod of a CronJob, the result includes both the Job and the CronJob. */
 function targetsOf(pod: KubeObject, reader: Reader): readonly string[] {
   const { namespace, ownerReferences } = pod.metadata;
   const owner = ownerOf(pod, (kind, name) => {

@@ -1,4 +1,7 @@
-/** Pod counts from a workload's own status, which also covers pods outside our watch. */
+/**
+ * Reads pod counts from the status of each kind of workload. Unlike the operator's watch, that status also covers pods
+ * from before the enrolment.
+ */
 
 import type { DaemonSet, Deployment, Job, StatefulSet, WorkloadCondition } from '../api/kubernetes.ts';
 import { plainText, truncated } from '../encoding/plain-text.ts';
@@ -6,13 +9,13 @@ import type { KubeObject } from '../engine/types.ts';
 import { daemonSetRollout, deploymentRollout, isObserved, isRolling, statefulSetRollout } from './rollout.ts';
 
 export interface PodCounts {
-  /** Desired pods. For a Job, 1 while it should be running. */
+  /** The desired number of pods. For a Job, it is 1 while the Job should be running. */
   readonly wanted: number;
   /** Pods of any template revision that have not ended. */
   readonly existing: number;
-  /** Of those, how many are ready. */
+  /** How many of the existing pods are ready. */
   readonly ready: number;
-  /** The object that should have made a pod by now and has not; its events say why. */
+  /** The object that should have created a pod by now and has not. Its events say why. */
   readonly lacking: { readonly kind: string; readonly name: string } | undefined;
   /** The API server's reason for refusing the next pod. Only a Deployment reports it. */
   readonly refusal: string | undefined;
@@ -49,7 +52,7 @@ export function statefulSetPods(set: StatefulSet): PodCounts {
   return { wanted, existing: replicas, ready, lacking: lacks ? itself(set) : undefined, refusal: undefined };
 }
 
-/** The rollout should create pods from the new template and has created none. */
+/** Whether the rollout should have created pods from the new template and has created none. */
 function lacksRenewed(set: StatefulSet, wanted: number): boolean {
   const { type, rollingUpdate } = set.spec?.updateStrategy ?? {};
   if (!isRolling({ type }) || wanted <= (rollingUpdate?.partition ?? 0)) return false;
@@ -104,7 +107,10 @@ function holds(conditions: readonly WorkloadCondition[] | undefined, type: strin
 
 const longestRefusal = 600;
 
-/** One line without the generated suffix of the pod name, so that the message stays the same across retries. */
+/**
+ * Reduces the message to one line and removes the random suffix of the pod's name, so that the message stays the same
+ * across retries.
+ */
 function plainRefusal(message: string, { metadata }: KubeObject): string {
   const name = (metadata.name ?? '').replaceAll(/[^a-z0-9-]/g, '.');
   const generated = new RegExp(`\\b${name}-[a-z0-9]{1,10}(-[a-z0-9]{1,5}|-)?(?![a-z0-9-])`, 'g');

@@ -1,4 +1,4 @@
-/** The Pod Security level a namespace enforces, as far as it can refuse what is injected. */
+/** Reads whether the Pod Security level of a namespace would reject the injected containers. */
 
 import { annotations } from '../api/names.ts';
 import type { KubeObject } from '../engine/types.ts';
@@ -6,8 +6,11 @@ import type { KubeObject } from '../engine/types.ts';
 export const podSecurityLabel = 'pod-security.kubernetes.io/enforce';
 
 /**
- * The enforced level if it forbids NET_ADMIN, as every level except `privileged` does. Kubernetes treats unknown levels as restricted.
- * No API shows the API server's exemptions, so the AgentRuntime declares one. A false claim gains nothing: the API server still enforces.
+ * Returns the enforced level if it forbids NET_ADMIN, as every level except `privileged` does. Kubernetes treats an
+ * unknown level as restricted.
+ *
+ * No API shows the API server's exemptions, so an AgentRuntime declares an exemption with an annotation. A false claim
+ * gains nothing, because the API server still enforces the level.
  */
 export function restrictingLevel(
   namespaceLabels: Readonly<Record<string, string>>,

@@ -1,4 +1,7 @@
-/** The pods of a workload: those our watch sees, found by owner, and how many there are by the workload's own status. */
+/**
+ * Finds the pods of a workload in the cache through their owners. The cache holds only pods with the type label, so
+ * pods from before the enrolment are counted from the workload's status.
+ */
 
 import { kinds } from '../api/kinds.ts';
 import type { Pod } from '../api/kubernetes.ts';
@@ -9,12 +12,12 @@ import { type PodCounts, sumOf } from './pod-counts.ts';
 import { enrolledPods, enrolledReplicaSets } from './watches.ts';
 import { type Workload, workloadOf } from './workload.ts';
 
-/** Sorted by name. Pods that are being deleted or have ended do not run. */
+/** Returns the running pods, sorted by name. Pods that are being deleted or have ended are left out. */
 export function podsOf(reader: Reader, workload: Workload): readonly Pod[] {
   return existingPodsOf(reader, workload).filter(isRunning);
 }
 
-/** As `podsOf`, with those that are being deleted. */
+/** Works like `podsOf`, but includes pods that are being deleted. */
 export function existingPodsOf(reader: Reader, workload: Workload): readonly Pod[] {
   return labelledPods(reader, workload)
     .filter(({ status }) => !hasEnded(status?.phase))
@@ -22,8 +25,8 @@ export function existingPodsOf(reader: Reader, workload: Workload): readonly Pod
 }
 
 /**
- * Counts pods outside our watch, created before the template was labelled. Terminating pods count as seen, since the workload's
- * status may lag.
+ * Counts the pods that were created before the template was labelled, which the watch does not see. Terminating pods
+ * count as seen, because the workload's status may lag.
  */
 export function unseenPods(reader: Reader, workload: Workload, { existing }: PodCounts): number {
   const seen = labelledPods(reader, workload).filter(({ status }) => !hasEnded(status?.phase)).length;
@@ -50,8 +53,8 @@ function labelledPods(reader: Reader, workload: Workload): readonly Pod[] {
 }
 
 /**
- * The controller uids of a workload's pods: those of its ReplicaSets or Jobs, else its own. Kubernetes never creates a pod owned
- * directly by a Deployment or CronJob.
+ * Returns the uids of the objects that directly own a workload's pods. Those are the ReplicaSets of a Deployment, the
+ * Jobs of a CronJob, and otherwise the workload itself.
  */
 export function podOwnersOf(reader: Reader, { row, namespace, uid }: Workload): readonly string[] {
   const intermediate = intermediateOwners[row.kind];
@@ -66,14 +69,17 @@ const intermediateOwners: Readonly<Record<string, Watch | undefined>> = Object.f
   CronJob: jobRow?.watch,
 });
 
-/** By the status of the workload, or of a CronJob's Jobs. */
+/** Reads the counts from the status of the workload, or from the statuses of a CronJob's Jobs. */
 export function podCountsOf(reader: Reader, workload: Workload): PodCounts {
   const { row, object, namespace, uid } = workload;
   if (row.kind !== 'CronJob' || jobRow === undefined) return row.pods(object);
   return cronJobPods(reader.list(jobRow.watch, { namespace, index: { name: 'owner', value: uid } }));
 }
 
-/** Sums a CronJob's Jobs. A Job from before the enrolment contributes its existing pods, but none is expected from it. */
+/**
+ * Adds up the counts of a CronJob's Jobs. A Job from before the enrolment contributes its existing pods, but no new pod
+ * is expected from it.
+ */
 export function cronJobPods(jobs: readonly KubeObject[]): PodCounts {
   if (jobRow === undefined) return sumOf([]);
   return sumOf(
@@ -87,7 +93,10 @@ export function cronJobPods(jobs: readonly KubeObject[]): PodCounts {
 
 const ourContainers: readonly string[] = Object.values(containers);
 
-/** The pod has not opted out and has exactly the injected containers that its marker names. The webhook verified their content at admission. */
+/**
+ * Whether the pod has not opted out and has exactly the injected containers that its marker annotation names. The
+ * injection webhook verified their content at admission.
+ */
 export function isInjected({ metadata, spec }: Pod): boolean {
   const marker = metadata.annotations?.[annotations.injected];
   if (marker === undefined || metadata.labels?.[labels.inject] === 'disabled') return false;

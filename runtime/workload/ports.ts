@@ -1,4 +1,7 @@
-/** Which of several ports a card is served on: the one named a2a, else http, else the first that looks like an agent's. */
+/**
+ * Guesses which port of a pod or Service serves the agent and its card. It prefers the port named `a2a`, then `http`,
+ * and then the first port that does not seem to have another purpose.
+ */
 
 import type { Container, Pod } from '../api/kubernetes.ts';
 
@@ -24,10 +27,13 @@ const otherWords: ReadonlySet<string> = new Set(
   ).split(' '),
 );
 
-/** Prometheus and the metrics and health of Istio's sidecar: taken only under one of `cardNames`. */
+/**
+ * The ports of Prometheus and of the metrics and health checks of Istio's sidecar. Such a port is chosen only if it has
+ * one of `cardNames`.
+ */
 const otherNumbers: ReadonlySet<number> = new Set([9090, 15020, 15021, 15090]);
 
-/** Considers only TCP ports; undefined if none is likely to serve a card. */
+/** Considers only TCP ports. Returns undefined if none is likely to serve a card. */
 export function cardPort<P extends Port>(ports: readonly P[]): P | undefined {
   const tcp = ports.filter(isTcp);
   const named = cardNames.map((name) => tcp.find((port) => port.name === name)).find((port) => port !== undefined);
@@ -38,7 +44,7 @@ export function isTcp({ protocol }: Pick<Port, 'protocol'>): boolean {
   return protocol === undefined || protocol === 'TCP';
 }
 
-/** `a2a 8080`, or `8080`. */
+/** Formats a port as `a2a 8080`, or as `8080` if it has no name. */
 export function portText({ name, number }: Port): string {
   return name === undefined || name === '' ? `${number}` : `${name} ${number}`;
 }
@@ -48,8 +54,8 @@ function isForSomethingElse({ name = '', number }: Port): boolean {
 }
 
 /**
- * Where a Service's port leads on this pod, as Kubernetes finds it (`FindPort`): a number is itself; a name is looked for among the TCP ports
- * of the containers, then of the native sidecars. `undefined`: none has that name.
+ * Resolves a Service's `targetPort` on this pod in the same way as Kubernetes (`FindPort`). A name is looked up among
+ * the TCP ports of the containers and then of the native sidecars. Returns undefined if no port has that name.
  */
 export function targetPortOf({ spec }: Pod, { number, targetPort = 0 }: ServedPort): number | undefined {
   if (typeof targetPort === 'number') return targetPort === 0 ? number : targetPort;

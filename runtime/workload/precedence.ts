@@ -1,15 +1,24 @@
-/** Which of several resources with the same target wins. Controllers and webhooks must all agree on it. */
+/**
+ * Decides which of several AgentRuntimes or AgentCards with the same target takes precedence. All controllers and
+ * webhooks use these functions, because they must agree.
+ */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import type { KubeObject } from '../engine/types.ts';
 
-/** Sorts the oldest first, then by uid, then by name: objects read from files have only a name. */
+/**
+ * Sorts the oldest first, then by uid, and then by name. The name is needed for objects that were read from files,
+ * which have neither a timestamp nor a uid.
+ */
 export function byPrecedence(a: KubeObject, b: KubeObject): number {
   const [left, right] = [sortKey(a), sortKey(b)];
   return Number(left > right) - Number(left < right);
 }
 
-/** The object that takes precedence. One for which `isFallback` holds wins only if it holds for all. */
+/**
+ * Returns the object that takes precedence. An object for which `isFallback` is true wins only if all objects are
+ * fallbacks.
+ */
 export function winnerOf<T extends KubeObject>(
   objects: readonly T[],
   isFallback: (object: T) => boolean = () => false,

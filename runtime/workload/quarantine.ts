@@ -1,4 +1,8 @@
-/** Whether an agent is closed, read from the cached list (`ConfigWatches.quarantine`) and its workload, and whom a change of the list concerns. */
+/**
+ * Reads from the cache whether an agent is quarantined (closed). The sources are the quarantine list, a ConfigMap in
+ * the operator's namespace, and the record on the agent's workload. It also finds the agents that a change to the list
+ * affects.
+ */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { conditionOf } from '../api/conditions.ts';
@@ -14,10 +18,10 @@ import { keyOf } from './trigger.ts';
 import { agentRuntimes } from './watches.ts';
 
 export type Quarantine =
-  /** `wasLost`: the list had lost the entry. */
+  /** `wasLost` means that the list had lost the entry, and the record on the workload kept the agent closed. */
   | { readonly kind: 'closed'; readonly reason: string; readonly wasLost?: true }
   | { readonly kind: 'open' }
-  /** This process has never seen the list, or the workloads. Nothing may be opened because of that. */
+  /** This process has never been able to read the list or the workloads. Callers must not treat that as a release. */
   | { readonly kind: 'unreadable'; readonly why: string };
 
 type ByNamespace = ReadonlyMap<string, readonly QuarantineEntry[]>;
@@ -38,8 +42,9 @@ export function quarantineOf(reader: Reader, list: Watch<ConfigMap>, runtime: Ag
 }
 
 /**
- * Why a workload is closed, with or without an AgentRuntime. While the list cannot be read, as with the roles of an earlier release,
- * only an agent whose status or workload says so is closed. A replica that does not hold the Lease has no workloads in its cache.
+ * Returns the reason of a workload's quarantine, whether or not it has an AgentRuntime. The list may be unreadable, for
+ * example with the roles of an earlier release. An agent then counts as quarantined only if its status or its workload
+ * says so. Only the leader caches workloads, so other replicas do not see the record.
  */
 export function closedBecause(
   reader: Reader,
@@ -63,14 +68,14 @@ export function closesAnyIn(reader: Reader, list: Watch<ConfigMap>, namespace: s
   return 'value' in found && byNamespace(found.value).has(namespace);
 }
 
-/** The namespaces in which the change alters an entry. */
+/** Returns the namespaces whose entries differ between the old and the new list. */
 export function namespacesConcerned({ old, now }: Change<ConfigMap>): readonly string[] {
   const [before, after] = [byNamespace(old), byNamespace(now)];
   const all = new Set([...before.keys(), ...after.keys()]);
   return [...all].filter((namespace) => !isEqualJson(before.get(namespace), after.get(namespace)));
 }
 
-/** The AgentRuntimes that the change closes, opens or gives another reason. */
+/** Returns the AgentRuntimes that the change quarantines, releases or gives another reason. */
 export function runtimesConcerned({ old, now }: Change<ConfigMap>, reader: Reader): readonly ObjectKey[] {
   return namespacesConcerned({ old, now })
     .flatMap((value) => reader.list(agentRuntimes, { index: { name: 'namespace', value } }))
@@ -95,7 +100,10 @@ export function entryIn(list: ConfigMap | undefined, subject: QuarantineSubject)
   return entries && entriesClosing(entries, subject)[0];
 }
 
-/** The workload's record, unless it is released. Throws `NotSynced`. */
+/**
+ * Returns the workload's record, unless that quarantine was released. Throws `NotSynced` if the workloads are not
+ * cached.
+ */
 function recordIn(
   reader: Reader,
   list: ConfigMap | undefined,

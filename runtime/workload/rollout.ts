@@ -1,4 +1,4 @@
-/** Whether a workload's pods have caught up with its template, as `kubectl rollout status` judges it. */
+/** Decides whether a workload's pods have caught up with its template, in the same way as `kubectl rollout status`. */
 
 import type { DaemonSet, Deployment, StatefulSet } from '../api/kubernetes.ts';
 import type { KubeObject } from '../engine/types.ts';
@@ -6,7 +6,7 @@ import type { KubeObject } from '../engine/types.ts';
 /** A stuck rollout is also `running`. The caller decides how long to wait. */
 export type Rollout = 'finished' | 'running';
 
-/** A paused Deployment is `finished`: nothing of it restarts until a person resumes it. */
+/** A paused Deployment counts as `finished`, because none of its pods restarts until a person resumes it. */
 export function deploymentRollout(deployment: Deployment): Rollout {
   if (!isObserved(deployment, deployment.status?.observedGeneration)) return 'running';
   if (deployment.spec?.paused === true) return 'finished';
@@ -16,7 +16,10 @@ export function deploymentRollout(deployment: Deployment): Rollout {
   return done ? 'finished' : 'running';
 }
 
-/** With a partition only the pods above it are expected to be new; with `OnDelete` none is, a person replaces them. */
+/**
+ * With a partition, only the pods at or above it are expected to be updated. With `OnDelete` none is, because a person
+ * has to replace them.
+ */
 export function statefulSetRollout(set: StatefulSet): Rollout {
   if (!isObserved(set, set.status?.observedGeneration)) return 'running';
   if (!isRolling(set.spec?.updateStrategy)) return 'finished';
@@ -32,7 +35,7 @@ function isUpdated(set: StatefulSet, wanted: number): boolean {
   return wanted === 0 || updateRevision === currentRevision;
 }
 
-/** With `OnDelete` nothing restarts by itself. */
+/** With `OnDelete` the rollout counts as `finished`, because no pod restarts by itself. */
 export function daemonSetRollout(set: DaemonSet): Rollout {
   if (!isObserved(set, set.status?.observedGeneration)) return 'running';
   if (!isRolling(set.spec?.updateStrategy)) return 'finished';
@@ -42,12 +45,12 @@ export function daemonSetRollout(set: DaemonSet): Rollout {
     : 'running';
 }
 
-/** `RollingUpdate`, which is also what an absent type means. */
+/** Whether the strategy is `RollingUpdate`, which is the default. */
 export function isRolling(strategy: { readonly type?: string | undefined } | undefined): boolean {
   return (strategy?.type ?? 'RollingUpdate') === 'RollingUpdate';
 }
 
-/** The status describes an older spec until the workload's controller has seen the change. */
+/** Whether the workload's controller has seen the current spec. Until then, the status describes an older spec. */
 export function isObserved(object: KubeObject, observed: number | undefined): boolean {
   return (object.metadata.generation ?? 0) <= (observed ?? 0);
 }

@@ -1,4 +1,7 @@
-/** The scheduling gate that keeps the pods of a workload from starting until the platform has decided on their sidecars. */
+/**
+ * Helpers for the scheduling gate that the constructs put in a pod template. The injection webhook removes the gate
+ * from each pod, so a pod that missed injection never starts.
+ */
 
 import type { Job, PodSpec } from '../api/kubernetes.ts';
 import { annotations, protectionGate } from '../api/names.ts';
@@ -21,13 +24,16 @@ export function awaitsEnrolment(workload: Workload): boolean {
   return workload.row.kind === 'Job' ? isWaitingJob(workload) : hasGatedTemplate(workload);
 }
 
-/** A merge patch of a pod spec that removes our gate and keeps those of others. */
+/** Returns a merge patch for a pod spec that removes our gate and keeps any other gates. */
 export function gateRemoval(spec: Gates | undefined): Readonly<Record<string, unknown>> {
   const others = (spec?.schedulingGates ?? []).filter(({ name }) => name !== protectionGate);
   return { schedulingGates: others.length === 0 ? null : others };
 }
 
-/** Whether this is a Job with the gate that is still to run and none of whose pods has ended. The operator can enrol such a Job late. */
+/**
+ * Whether this is a gated Job that has not finished and has no pod that is ready or has ended. The operator can still
+ * enrol such a Job.
+ */
 export function isWaitingJob(workload: Workload): boolean {
   if (workload.row.kind !== 'Job' || !hasGatedTemplate(workload)) return false;
   const { succeeded = 0, failed = 0, ready = 0, conditions = [] } = (workload.object as Job).status ?? {};

@@ -1,4 +1,4 @@
-/** Label selectors: a workload's own, which pods one selects, and when two are the same. */
+/** Reads, evaluates, compares and formats Kubernetes label selectors. */
 
 import type { LabelSelector } from '../api/kubernetes.ts';
 import { canonicalJson } from '../encoding/canonical-json.ts';
@@ -7,7 +7,7 @@ import type { Workload } from './workload.ts';
 type Labels = Readonly<Record<string, string>>;
 type Expression = NonNullable<LabelSelector['matchExpressions']>[number];
 
-/** Empty for a kind without a selector. */
+/** Returns an empty selector for a kind that has none. */
 export function selectorOf({ object }: Workload): LabelSelector {
   return (object as { readonly spec?: { readonly selector?: LabelSelector } }).spec?.selector ?? {};
 }
@@ -16,7 +16,7 @@ export function isSameSelector(a: LabelSelector | undefined, b: LabelSelector): 
   return a !== undefined && canonicalJson(a) === canonicalJson(b);
 }
 
-/** As the API server defines it. An operator that is not known selects nothing. */
+/** Matches labels in the same way as the API server. An unknown operator matches nothing. */
 export function selects({ matchLabels = {}, matchExpressions = [] }: LabelSelector, labels: Labels): boolean {
   return (
     Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
@@ -40,12 +40,15 @@ function holds({ key, operator, values = [] }: Expression, labels: Labels): bool
   }
 }
 
-/** Selects every pod of its namespace. */
+/** Whether the selector is empty and so selects every pod of its namespace. */
 export function isEverything({ matchLabels = {}, matchExpressions = [] }: LabelSelector): boolean {
   return Object.keys(matchLabels).length === 0 && matchExpressions.length === 0;
 }
 
-/** Omits unknown operators, so a list may return too much and the caller must filter it. */
+/**
+ * Formats the selector for a list request. Unknown operators are omitted, so the list may return too much and the
+ * caller must filter it.
+ */
 export function selectorText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
   const pairs = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
   return [...pairs, ...matchExpressions.flatMap(requirement)].join(',');

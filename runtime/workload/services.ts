@@ -1,4 +1,7 @@
-/** The Services that reach a workload's pods, found by selector, and where the pods of a headless one listen. */
+/**
+ * Finds the Services that select a workload's pods, the ports that they route to, and the EndpointSlices of headless
+ * Services.
+ */
 
 import type { EndpointSlice, Pod, Service } from '../api/kubernetes.ts';
 import type { Reader } from '../engine/types.ts';
@@ -42,8 +45,8 @@ export function slicesOf(reader: Reader, { metadata }: Service): readonly Endpoi
 }
 
 /**
- * The workloads that these Services of one namespace select, as `targetIndex` values. It goes through pods, which may have labels
- * that no template has.
+ * Returns the workloads that these Services of one namespace select, as `targetIndex` values. It matches pods rather
+ * than templates, because a pod may have labels that its template lacks.
  */
 export function selectedTargets(selecting: readonly Service[], reader: Reader): readonly string[] {
   const selected = reader
@@ -52,14 +55,17 @@ export function selectedTargets(selecting: readonly Service[], reader: Reader): 
   return [...new Set(selected.flatMap((pod) => podTargets({ now: pod }, reader)))];
 }
 
-/** Where one Service sends its callers on one pod. */
+/** The port of one pod that a Service routes to. */
 export interface ServiceTarget {
   readonly service: string;
-  /** A name if the pod declares no port with that name. */
+  /** The port number, or the Service's `targetPort` name if the pod declares no port with that name. */
   readonly port: number | string;
 }
 
-/** For each Service that selects the pod, the likely agent port, else all TCP ports. */
+/**
+ * For each Service that selects the pod, returns the port that most likely serves the agent, or else all of its TCP
+ * ports.
+ */
 export function serviceTargets(pod: Pod, all: readonly Service[]): readonly ServiceTarget[] {
   return all
     .filter((service) => selects(service, pod.metadata.labels ?? {}))

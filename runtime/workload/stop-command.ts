@@ -1,4 +1,7 @@
-/** The command that ends the pods of a workload without the operator, and without deleting the workload. */
+/**
+ * Builds the `kubectl` command that stops all pods of a workload without deleting it. Messages suggest it when a
+ * quarantine cannot close the pods, because it works without the operator.
+ */
 
 import type { TargetRef } from '../api/target-ref.ts';
 
@@ -6,7 +9,10 @@ const suspend = `-p '{"spec":{"suspend":true}}'`;
 /** No node has this label, so a DaemonSet removes its pods from all of them. */
 const noNode = `-p '{"spec":{"template":{"spec":{"nodeSelector":{"rossoctl.io/stopped":"true"}}}}}'`;
 
-/** Undefined for a kind that cannot be enrolled. The schema of `targetRef` allows no character that a shell would interpret. */
+/**
+ * Returns undefined for a kind that cannot be enrolled. Nothing is quoted, because the schema of `targetRef` allows no
+ * character that a shell would interpret.
+ */
 export function stopCommand(namespace: string, { kind, name }: Pick<TargetRef, 'kind' | 'name'>): string | undefined {
   const kubectl = `kubectl -n ${namespace}`;
   const runs = `$(${kubectl} get cronjob ${name} -o jsonpath='{.status.active[*].name}')`;

@@ -1,4 +1,4 @@
-/** Helpers for the triggers and sources of all controllers. */
+/** Helpers that all controllers use to write triggers, which map a changed object to the keys to reconcile. */
 
 import type { ConfigMap } from '../api/kubernetes.ts';
 import type { TargetRef } from '../api/target-ref.ts';
@@ -21,7 +21,7 @@ export function namespaceOf({ old, now }: Change): string {
   return (now ?? old)?.metadata.namespace ?? '';
 }
 
-/** The old and the new version of a changed object, as far as they exist. */
+/** Returns the old and the new version of a changed object. A creation or a deletion has only one. */
 export function versionsOf<T extends KubeObject>({ old, now }: Change<T>): readonly T[] {
   return [old, now].filter((version) => version !== undefined);
 }
@@ -44,13 +44,16 @@ export function targetsOf(change: Change<Targeting>): readonly string[] {
   return [...new Set(refs.map(targetIndex))];
 }
 
-/** Queries on the `target` index of a watch, within the namespace of a changed object. */
+/** Returns queries on the `target` index of a watch. They search the namespace of the changed object. */
 export function targetQueries<T extends Targeting>(watch: Watch<T>) {
   const targeting = (reader: Reader, change: Change, targets: readonly string[]): readonly ObjectKey[] =>
     targets.flatMap((value) =>
       reader.list(watch, { namespace: namespaceOf(change), index: { name: 'target', value } }).map(keyOf),
     );
-  /** The other objects on the old and the new target. The change may alter which of them takes precedence. */
+  /**
+   * Returns the other objects with the same old or new target, because the change may alter which of them takes
+   * precedence.
+   */
   const siblings = (reader: Reader, change: Change<T>): readonly ObjectKey[] =>
     targeting(reader, change, targetsOf(change)).filter(
       ({ name }) => name !== (change.now ?? change.old)?.metadata.name,

@@ -4,7 +4,7 @@ import type { Pod, Service } from '../api/kubernetes.ts';
 import { annotations, proxyPortName } from '../api/names.ts';
 import { cardPort, isTcp, type ServedPort, targetPortOf } from './ports.ts';
 
-/** A pod, or the template that it is made from. */
+/** A pod or a pod template. */
 export type PodShape = Pick<Pod, 'spec'> & { readonly metadata?: Pod['metadata'] | undefined };
 
 export interface ProxySetup {
@@ -18,13 +18,13 @@ export interface UncheckedPort {
   readonly service: Service;
   /** The port that callers use. */
   readonly port: number;
-  /** The port of the pod that they reach. */
+  /** The port of the pod that the calls reach. */
   readonly reached: number | string;
-  /** The pod excludes this port, or it serves something like metrics and not the application's API. */
+  /** The bypass seems deliberate, because the pod excludes this port or the port serves something like metrics. */
   readonly isIntended: boolean;
 }
 
-/** Expects a Service that selects the pod. */
+/** `service` must select the pod. */
 export function uncheckedPorts(
   pod: PodShape,
   service: Service,
@@ -40,12 +40,15 @@ export function uncheckedPorts(
   });
 }
 
-/** Says which Service lets callers in without a token, and what to do. Undefined if none does so by mistake. */
+/**
+ * Says which Service lets callers in without a token, and what to do about it. Returns undefined if no Service does so
+ * by mistake.
+ */
 export function bypassMessage(pod: PodShape, services: readonly Service[], setup: ProxySetup): string | undefined {
   return bypassParts(pod, services, setup)?.join(' ');
 }
 
-/** The same in two parts, each short enough for an admission warning. */
+/** Returns the text of `bypassMessage` in two parts, each short enough for an admission warning. */
 export function bypassParts(
   pod: PodShape,
   services: readonly Service[],
@@ -79,13 +82,19 @@ function isHeadless({ spec }: Service): boolean {
   return spec?.clusterIP === 'None';
 }
 
-/** Nothing translates the port of a headless Service, so its callers reach the application if that has the same port. */
+/**
+ * A headless Service does not translate ports, so its callers reach the application directly if the application
+ * declares the Service's port.
+ */
 function reachedPort(pod: PodShape, service: Service, served: ServedPort): number | string {
   if (isHeadless(service) && applicationPorts(pod).includes(served.number)) return served.number;
   return targetPortOf(pod as Pod, served) ?? String(served.targetPort);
 }
 
-/** If the application declares the proxy's port, the proxy takes another one, and only its name still leads to it. */
+/**
+ * Whether the port is the proxy's. If the application declares the proxy's usual port, the proxy moves to another one,
+ * and only the port's name still leads to the proxy.
+ */
 function isOfProxy(pod: PodShape, reached: number | string, explicitPort: number): boolean {
   const actual = targetPortOf(pod as Pod, { number: 0, targetPort: proxyPortName });
   return (
@@ -93,7 +102,10 @@ function isOfProxy(pod: PodShape, reached: number | string, explicitPort: number
   );
 }
 
-/** The declared TCP ports, beginning with the one to which the proxy passes calls: that named a2a, else http, else the first. */
+/**
+ * Returns the application's declared TCP ports. The first is the port to which the proxy forwards calls: the one named
+ * `a2a`, else `http`, else the first declared.
+ */
 function applicationPorts({ spec }: PodShape): readonly number[] {
   const declared = spec.containers
     .flatMap(({ ports = [] }) => ports)

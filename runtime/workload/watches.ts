@@ -1,4 +1,7 @@
-/** The watches that several features share: passing the same constant shares one informer. */
+/**
+ * Defines the watches that several features use. Features that pass the same constant to the engine share one informer
+ * and one cache.
+ */
 
 import { type AgentRuntime, agentTypes } from '../api/agent-runtime.ts';
 import { ambientLabelsOf } from '../api/istio.ts';
@@ -13,7 +16,9 @@ import { controllerUid, declaredController } from './owner.ts';
 
 const enrolled = `${labels.type} in (${agentTypes.join(',')})`;
 
-/** Pods of enrolled workloads: labels, owners, our annotations, container names and ports (`keepPod`), phase, conditions and addresses. Index `owner`: the controller's uid. */
+/**
+ * The pods of enrolled workloads, stripped down by `keepPod`. The index `owner` finds them by their controller's uid.
+ */
 export const enrolledPods: Watch<Pod> = Object.freeze({
   id: 'enrolled-pods',
   kind: kinds.pod,
@@ -23,8 +28,8 @@ export const enrolledPods: Watch<Pod> = Object.freeze({
 });
 
 /**
- * ReplicaSets of enrolled Deployments (they inherit the template's labels). Indexes: `owner`, the controller's uid; `foreign`, `true`
- * if the controller is no Deployment.
+ * The ReplicaSets of enrolled Deployments, which inherit the template's labels. The index `owner` finds them by their
+ * controller's uid. The index `foreign` has the value `true` for those that no Deployment controls.
  */
 export const enrolledReplicaSets: Watch = Object.freeze({
   id: 'enrolled-replicasets',
@@ -34,12 +39,15 @@ export const enrolledReplicaSets: Watch = Object.freeze({
   indexes: { owner: controllerUid, foreign: (replicaSet: KubeObject) => (isForeign(replicaSet) ? ['true'] : []) },
 });
 
-/** Whether something else than a Deployment controls the ReplicaSet. */
+/** Whether something other than a Deployment controls the ReplicaSet. */
 export function isForeign(replicaSet: KubeObject): boolean {
   return (declaredController(replicaSet)?.kind ?? 'Deployment') !== 'Deployment';
 }
 
-/** Index `selector` has one pair of each selector (`selectorIndex`). Querying every label of a pod thus finds each candidate Service once. */
+/**
+ * The index `selector` holds one label of each Service's selector (`selectorIndex`). Querying it for every label of a
+ * pod therefore finds each candidate Service exactly once.
+ */
 export const services: Watch<Service> = Object.freeze({
   id: 'services',
   kind: kinds.service,
@@ -47,7 +55,7 @@ export const services: Watch<Service> = Object.freeze({
   indexes: { selector: selectorPair },
 });
 
-/** Only the slices of headless Services. Index `service`: the Service's name. */
+/** Only the slices of headless Services are watched. The index `service` finds them by the Service's name. */
 export const endpointSlices: Watch<EndpointSlice> = Object.freeze({
   id: 'endpointslices',
   kind: kinds.endpointSlice,
@@ -56,7 +64,7 @@ export const endpointSlices: Watch<EndpointSlice> = Object.freeze({
   indexes: { service: serviceName },
 });
 
-/** Of `managedFields` it keeps the owners of Istio's ambient labels. */
+/** From `managedFields`, only the entries that own Istio's ambient labels are cached. */
 export const namespaces: Watch = Object.freeze({
   id: 'namespaces',
   kind: kinds.namespace,
@@ -82,8 +90,8 @@ export const csiDrivers: Watch = Object.freeze({
 });
 
 /**
- * Indexes: `target` by `targetIndex(ref)`; `targetName` for a pod whose owner's kind is unknown; `namespace` for queries that may
- * name an unwatched namespace.
+ * The index `target` finds AgentRuntimes by `targetIndex(ref)`. `targetName` finds them by the target's name alone, for
+ * a pod whose owner's kind is unknown. `namespace` is for queries that may name a namespace that is not watched.
  */
 export const agentRuntimes: Watch<AgentRuntime> = Object.freeze({
   id: 'agentruntimes',
@@ -95,12 +103,15 @@ export const agentRuntimes: Watch<AgentRuntime> = Object.freeze({
   },
 });
 
-/** The value under which index `target` finds the AgentRuntimes of a workload: `apps/Deployment/weather`. Combine with the namespace. */
+/**
+ * Returns a workload's value in the index `target`, such as `apps/Deployment/weather`. Query it together with the
+ * namespace.
+ */
 export function targetIndex(ref: TargetRef): string {
   return workloadIndex({ group: groupOf(ref.apiVersion), kind: ref.kind }, ref.name);
 }
 
-/** The same value for a workload that is known by its group and kind, such as a row of the table of kinds. */
+/** Works like `targetIndex` for a workload that is known by its group and kind. */
 export function workloadIndex(
   { group, kind }: { readonly group: string; readonly kind: string },
   name: string,
@@ -113,12 +124,12 @@ export function runtimesTargeting(reader: Reader, namespace: string | undefined,
   return reader.list(agentRuntimes, { namespace, index: { name: 'target', value: targetIndex(ref) } });
 }
 
-/** The value of index `selector` for one pair of labels. */
+/** Returns a label's value in the index `selector`. */
 export function selectorIndex(key: string, value: string): string {
   return `${key}=${value}`;
 }
 
-/** The first pair by key: any one would do. */
+/** Picks the selector's first label in key order. Any one label would do. */
 function selectorPair({ spec }: Service): readonly string[] {
   const [first] = Object.entries(spec?.selector ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
   return first === undefined ? [] : [selectorIndex(...first)];

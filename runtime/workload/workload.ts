@@ -1,4 +1,7 @@
-/** The one view of a workload, whatever its kind. */
+/**
+ * Defines `Workload`, a uniform view of a Deployment, StatefulSet, DaemonSet, Job or CronJob. Whatever differs between
+ * the kinds is in its `row`, from `kinds.ts`.
+ */
 
 import type { PodTemplate } from '../api/kubernetes.ts';
 import type { TargetRef } from '../api/target-ref.ts';
@@ -10,23 +13,23 @@ type StringMap = Readonly<Record<string, string>>;
 
 export interface Workload {
   readonly row: WorkloadRow;
-  /** As cached or read: the source of everything below. */
+  /** The Kubernetes object from which all other fields are derived. */
   readonly object: KubeObject;
   readonly key: ObjectKey;
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** In the version this operator reads, for example `apps/v1`. */
+  /** A reference with the API version that the operator reads, for example `apps/v1`. */
   readonly ref: TargetRef;
   readonly labels: StringMap;
   readonly templateLabels: StringMap;
   readonly templateAnnotations: StringMap;
-  /** As the template names it; `undefined` means Kubernetes' own default account. */
+  /** The ServiceAccount that the template names. Undefined means the namespace's default ServiceAccount. */
   readonly serviceAccount: string | undefined;
   readonly rollout: Rollout;
 }
 
-/** Never throws, also for an object without a template. */
+/** Never throws, even for an object without a template. */
 export function workloadOf(row: WorkloadRow, object: KubeObject): Workload {
   const { namespace = '', name = '', uid = '', labels = {} } = object.metadata;
   return {

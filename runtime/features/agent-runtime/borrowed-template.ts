@@ -1,4 +1,7 @@
-/** Finds pods that another controller makes from an enrolled Deployment's template, as an Argo Rollout does with `workloadRef`. */
+/**
+ * Finds pods that another controller creates from an enrolled Deployment's template, as an Argo Rollout does with
+ * `workloadRef`. Such pods get no sidecars, so the condition `PodsInjected` reports them.
+ */
 
 import type { Pod } from '../../api/kubernetes.ts';
 import type { OwnerReference, Reader } from '../../engine/types.ts';
@@ -8,7 +11,10 @@ import { selects } from '../../workload/selector.ts';
 import { enrolledPods, enrolledReplicaSets, isForeign } from '../../workload/watches.ts';
 import type { Workload } from '../../workload/workload.ts';
 
-/** The controller of a ReplicaSet that has all labels of the template, and a running pod. */
+/**
+ * Returns the controller of a ReplicaSet that no Deployment owns, but that has all of the template's labels and a
+ * running pod.
+ */
 export function borrowerOf(reader: Reader, { row, namespace, templateLabels }: Workload): OwnerReference | undefined {
   if (row.kind !== 'Deployment') return undefined;
   const found = reader
@@ -20,6 +26,7 @@ export function borrowerOf(reader: Reader, { row, namespace, templateLabels }: W
   return found && declaredController(found);
 }
 
+/** Whether the pod belongs to a ReplicaSet that something other than a Deployment controls. */
 export function hasForeignReplicaSet(reader: Reader, pod: Pod): boolean {
   const owner = declaredController(pod);
   if (owner?.kind !== 'ReplicaSet') return false;

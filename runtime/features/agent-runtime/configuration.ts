@@ -1,4 +1,7 @@
-/** Resolves the configuration of an AgentRuntime from the layers of its namespace. */
+/**
+ * Merges an AgentRuntime with the configuration layers of its namespace. If a layer is invalid, the last good values
+ * take its place.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { namespaceText } from '../../config/last-good.ts';
@@ -11,12 +14,15 @@ import type { Configuration, Usable } from './observed.ts';
 
 const cachedNamespaceText = perLayers(namespaceText);
 
-/** The configuration that new pods are built from; undefined if they are refused. */
+/** Returns the configuration that new pods are built from. If there is none, the injection webhook refuses new pods. */
 export function inForce(configuration: Configuration): Usable | undefined {
   return configuration.kind === 'broken' ? configuration.fallback : configuration;
 }
 
-/** Pods are built from `lastGood` while `layers` have problems. An invalid AgentRuntime counts as one more broken layer. */
+/**
+ * `lastGood` is the fallback that pods are built from while `layers` have problems. An invalid AgentRuntime counts as
+ * one more broken layer.
+ */
 export function configurationOf(layers: Layers, runtime: AgentRuntime, lastGood?: Layers): Configuration {
   const effective = runtimeConfig(layers, runtime);
   if ('message' in effective || layers.problems.length > 0) {

@@ -1,4 +1,8 @@
-/** The enrolment controller: AgentRuntimes in, labelled workloads and status out. Wiring only. */
+/**
+ * Wires up the enrolment controller, which labels the workload of each AgentRuntime and reports on its pods. A
+ * reconcile has three stages: `observe.ts` reads the cache, `track.ts` chooses the next step and adds what is
+ * remembered between reconciles, and `decide.ts` plans the writes.
+ */
 
 import type { AgentRuntime, AgentRuntimeStatus } from '../../api/agent-runtime.ts';
 import { agentRuntimeReasons, clientConditionTypes } from '../../api/conditions.ts';
@@ -29,9 +33,9 @@ export interface AgentRuntimeOptions extends Observing {
   /** The mounted files by name. A change to one reconciles every AgentRuntime. */
   readonly files: Readonly<Record<string, Live<unknown>>>;
   readonly metrics: Pick<Metrics, 'gauge' | 'histogram'>;
-  /** The health reports of running sidecars. By default none is polled. */
+  /** Supplies the health reports of running sidecars. By default no sidecar is polled. */
   readonly sidecars?: Sidecars;
-  /** What running sidecars have confirmed. Without it none takes settings while it runs. */
+  /** Records what running sidecars have confirmed. Without a ledger, every change of settings restarts pods. */
   readonly ledger?: LedgerReader | undefined;
   readonly clock: { monotonicMs(): number; now(): Date };
 }
@@ -39,7 +43,10 @@ export interface AgentRuntimeOptions extends Observing {
 /** A reconcile spends nearly all its time waiting for the API server. */
 const concurrency = 8;
 
-/** Create one per process: rollout slots, refused dry runs, field conflicts and pod obstacles live in its memory. */
+/**
+ * Call this once per process, because the controller keeps rollout slots, refused dry runs, field conflicts and pod
+ * obstacles in memory.
+ */
 export function createAgentRuntimeController(
   options: AgentRuntimeOptions,
 ): Controller<AgentRuntime, Tracked, AgentRuntimeStatus> {

@@ -1,4 +1,7 @@
-/** Plans the writes to the workload and its prerequisites, the status and the events. */
+/**
+ * The last stage of a reconcile. It turns the observed state and the chosen step into a plan: the writes to the
+ * workload and its prerequisites, the status of the AgentRuntime, and events.
+ */
 
 import type { AgentRuntimeStatus } from '../../api/agent-runtime.ts';
 import { conditionOf, quietClientWaitMs, stampConditions } from '../../api/conditions.ts';
@@ -21,7 +24,7 @@ import { withdrawalOf } from './rollout/first-pods.ts';
 import type { EnrolmentStep, Settled } from './step.ts';
 import { emptyStatus, spiffePart, type WorkloadStatus, workloadStatusOf } from './workload-status.ts';
 
-/** Pure. Applying the plan and observing again gives a plan that changes nothing. */
+/** This function is pure. Applying its plan and observing again gives a plan that changes nothing. */
 export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan<AgentRuntimeStatus> {
   const patch = previousTargetRelease(observed) ?? systemNamespaceRelease(observed, step);
   if (patch !== undefined) return { patch: [patch], afterMs: 1 };
@@ -49,12 +52,18 @@ export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan
   };
 }
 
-/** A new quarantine is recorded at once, because only the condition tells a later release that pods may be closed. */
+/**
+ * Whether to postpone the status write. A new quarantine is never postponed: when the agent is released later, only the
+ * stored condition shows that its pods may still be closed.
+ */
 function isQuiet(quietMs: number, { quarantineProgress, runtime }: Observed): boolean {
   return quietMs > 0 && (quarantineProgress === undefined || conditionOf(runtime.status, 'Quarantined') !== undefined);
 }
 
-/** How long the status stays as it is, because a wait is still short: for a rollout slot, for sidecars, or for a first client. */
+/**
+ * Returns how long the status may stay unchanged. A short wait for a rollout slot, for the answers of sidecars or for a
+ * first OAuth client is not worth a write.
+ */
 function quietForMs(
   { runtime: { status, metadata }, answersAwaitedMs = quietWaitMs }: Observed,
   { apply, obstacle }: EnrolmentStep,
@@ -65,17 +74,22 @@ function quietForMs(
   // A step that writes to the workload or is blocked has to be recorded at once.
   if (apply === undefined && obstacle === undefined && status !== undefined) return quietWaitMs - answersAwaitedMs;
   if (obstacle?.reason !== 'ClientAwaited' || status !== undefined) return 0;
-  // Long enough for `clientregistration` to report first. The API server's clock may be ahead of ours.
+  // Give the controller `clientregistration` time to report first. The age can be negative if the API server's clock is
+  // ahead.
   const ageMs = now.getTime() - Date.parse(metadata.creationTimestamp ?? '');
   return ageMs > -quietWaitMs ? quietClientWaitMs + quietWaitMs - ageMs : 0;
 }
 
-/** The retry interval for an unreadable kind. If the target does not exist, no watch event signals that access is restored. */
+/**
+ * How often an unreadable kind of workload is retried. If the target does not exist, no watch event signals that access
+ * is restored.
+ */
 const unreadableMs = 30_000;
 
-/** Prerequisites are written before the label that causes new pods. */
+/** Prerequisites come first, because labelling the template creates pods that need them. */
 function writes(observed: Observed, { apply, owns, obstacle }: EnrolmentStep, { isApplied }: ApplyGate) {
-  // A workload created later is enrolled at admission, and its first pod needs the ConfigMap at once.
+  // If the workload is created later, the webhook enrols it at admission, and its first pod needs the ConfigMap at
+  // once.
   if (obstacle?.reason === 'TargetNotFound') return settingsFor(observed);
   const isClosed = obstacle?.reason === 'TargetImmutable';
   const isIdle = apply === undefined && owns !== undefined && enrolled(owns).configHash === undefined;
@@ -84,12 +98,18 @@ function writes(observed: Observed, { apply, owns, obstacle }: EnrolmentStep, { 
   return isApplied && apply !== undefined ? [...around, enrolment(owns, apply)] : around;
 }
 
-/** The previous target is released first, in a separate reconcile. */
+/**
+ * After `spec.targetRef` has changed, the enrolment is first removed from the previous target, in a reconcile of its
+ * own.
+ */
 function previousTargetRelease({ previousTarget }: Observed): MergePatch | undefined {
   return previousTarget === undefined ? undefined : releaseEnrolment(previousTarget);
 }
 
-/** Releases a workload enrolled in a namespace that is never injected. The template hash or `status.target` shows that we enrolled it. */
+/**
+ * Removes the enrolment from a workload in a namespace that is never injected. The template's hash or `status.target`
+ * shows that the operator enrolled it.
+ */
 function systemNamespaceRelease({ target, runtime }: Observed, { obstacle }: EnrolmentStep): MergePatch | undefined {
   if (obstacle?.reason !== 'SystemNamespace' || !('found' in target)) return undefined;
   const isOurs = enrolled(target.found).configHash !== undefined || runtime.status?.target?.uid === target.found.uid;
@@ -134,7 +154,10 @@ function isScaledToZero({ target, counts, pods }: Observed): boolean {
   return 'found' in target && target.found.row.restartsPods && counts.wanted === 0 && pods.length === 0;
 }
 
-/** A configuration that still waits for a rollout slot has not reached the pods and is not recorded. */
+/**
+ * Records the step's configuration only once it is applied. While it waits for a rollout slot, the status keeps the old
+ * one.
+ */
 function settledStatus(
   { status = {} }: Observed['runtime'],
   step: EnrolmentStep,
@@ -146,13 +169,16 @@ function settledStatus(
   return isReached ? step.settled : ({ layersHash, podSettings } as Partial<Settled>);
 }
 
-/** The first obstacle in phase `Error`, else the first. */
+/** Returns the first obstacle in phase `Error`, or else the first obstacle. */
 function mostSevere(...obstacles: readonly (EnrolmentObstacle | undefined)[]): EnrolmentObstacle | undefined {
   const known = obstacles.filter((obstacle) => obstacle !== undefined);
   return known.find(({ phase }) => phase === 'Error') ?? known[0];
 }
 
-/** The last known status of an unreadable target. `target` matters most: it is needed for the release if the spec changes. */
+/**
+ * Keeps the last known status while the target is unreadable. `target` matters most, because it names the workload to
+ * unenrol if the spec changes.
+ */
 function lastKnownStatus({ status = {} }: Observed['runtime']): AgentRuntimeStatus {
   const { configuredPods, configHash, layersHash, podSettings, target, linkedSkills } = status;
   const identity = spiffePart(status);
@@ -164,7 +190,10 @@ function earliest(...times: readonly (number | undefined)[]): { readonly afterMs
   return ms === undefined ? {} : { afterMs: Math.max(1, Math.ceil(ms)) };
 }
 
-/** A missing target, an unsupported kind or a spec that is no longer valid leaves nothing to do, and never blocks the finalizer. */
+/**
+ * Plans the cleanup for a deleted AgentRuntime. A missing target, an unsupported kind or an invalid spec leaves nothing
+ * to do and never blocks the finalizer.
+ */
 export function release(observed: Observed): Plan<AgentRuntimeStatus> {
   const { target, siblings } = observed;
   const current =
@@ -177,11 +206,15 @@ export function release(observed: Observed): Plan<AgentRuntimeStatus> {
   return { patch, remove: leftovers(observed) };
 }
 
-/** A closed workload is not released, not even by an uninstall: its pods would come back without sidecars. */
+/**
+ * A quarantined workload stays enrolled, even during an uninstall, because its pods would otherwise come back without
+ * sidecars.
+ */
 function isClosed({ quarantine }: Observed, { object }: Workload): boolean {
   return quarantine?.kind === 'closed' || (quarantine?.kind === 'unreadable' && recordOf(object) !== undefined);
 }
 
+/** Whether the step may be written in this reconcile, and if not, why. */
 interface ApplyGate {
   /** Whether the step's `apply` is written now. */
   readonly isApplied: boolean;
@@ -192,7 +225,7 @@ interface ApplyGate {
   readonly isQuiet?: boolean;
 }
 
-/** Waiting shorter than this is not worth a status write. */
+/** A wait that is shorter than this is not worth a status write. */
 const quietWaitMs = 5_000;
 
 /** Holds back a valid step while its pods would be refused, it has no rollout slot, or another actor keeps reverting it. */

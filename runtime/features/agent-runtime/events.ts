@@ -1,4 +1,4 @@
-/** The events of an AgentRuntime. Most follow a change of a condition; an unchanged condition emits none. */
+/** Derives the Kubernetes events of an AgentRuntime. Most events report that a condition has changed. */
 
 import { type Condition, conflictReasons, targetReasons } from '../../api/conditions.ts';
 import { plainText } from '../../encoding/plain-text.ts';
@@ -11,16 +11,19 @@ import type { Observed } from './observed.ts';
 interface Row {
   readonly type: string;
   readonly reasons: readonly string[];
-  /** The event's reason; default: the condition's. */
+  /** The event's reason. It defaults to the condition's reason. */
   readonly reason?: string;
-  /** Default: Warning. */
+  /** Defaults to `Warning`. */
   readonly eventType?: KubeEvent['type'];
   readonly action: string;
-  /** Also emit when only the message changes, for example for another invalid line. */
+  /** Also emit the event when only the message changes, for example when another line of a layer is invalid. */
   readonly onMessage?: boolean;
-  /** Do not emit when the condition is first set, or every enrolment would. */
+  /** Do not emit the event when the condition is first set, because every enrolment would then cause one. */
   readonly onlyLater?: boolean;
-  /** Do not emit on a transition from this reason, or a platform change would cause one event per workload. */
+  /**
+   * Do not emit the event on a transition from this reason, because a platform change would then cause one for each
+   * workload.
+   */
   readonly notAfter?: string;
 }
 
@@ -74,7 +77,7 @@ function shouldEmit(row: Row, old: Condition | undefined, now: Condition): boole
   return isNewReason || (row.onMessage === true && old.message !== now.message);
 }
 
-/** Warnings for a step that is applied although no dry run has shown that new pods are admitted. */
+/** Returns the warnings for a step that is applied although no dry run has shown that new pods would be admitted. */
 export function uncheckedEvents(observed: Observed, workload: Workload): readonly KubeEvent[] {
   const { dryRun, webhookProblem } = observed;
   const isFirst = enrolled(workload).configHash === undefined;

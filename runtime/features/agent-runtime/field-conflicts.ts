@@ -1,4 +1,7 @@
-/** Tracks how often another actor reverts our fields on a workload, and how long to back off. */
+/**
+ * Detects that another tool, such as a GitOps controller, keeps reverting the operator's labels and hash on a workload.
+ * The operator then backs off, because each revert and each new write restarts the pods.
+ */
 
 import { createLru } from '../../encoding/lru.ts';
 import type { ManagedFields } from '../../engine/types.ts';
@@ -14,25 +17,32 @@ const limits = {
   longestMs: 300_000,
 } as const;
 
-/** `wanted` identifies the desired fields and `carries` says whether the workload has them. `resourceVersion` exposes a stale read. */
 export interface WorkloadObservation {
   readonly uid: string;
+  /** Identifies the fields that the operator wants on the workload. */
   readonly wanted: string;
+  /** Tells a revert from a stale read of the object as it was before the operator's write. */
   readonly resourceVersion: string;
+  /** Whether the workload has the wanted fields. */
   readonly carries: boolean;
 }
 
 /** `forMs` is how long the state lasts if nothing else happens. */
 export type ConflictState =
   | { readonly kind: 'none' }
-  /** Do not apply for `forMs`. `isNew`: the revert was just detected, so its field manager should be looked up now. */
+  /**
+   * The operator must not write for `forMs`. `isNew` means that the revert was just detected, so the caller should look
+   * up its field manager.
+   */
   | { readonly kind: 'paused'; readonly forMs: number; readonly isNew: boolean; readonly manager: string }
-  /** We apply again and watch whether the fields stay. */
+  /** The operator writes the fields again and watches whether they stay. */
   | { readonly kind: 'probation'; readonly forMs: number; readonly manager: string };
 
-/** A bounded in-memory history per workload, lost on restart. Times come from one monotonic clock. */
+/**
+ * Keeps a bounded history for each workload in memory, so a restart clears it. All times come from one monotonic clock.
+ */
 export interface FieldConflicts {
-  /** Call only if the workload has the desired fields or we are about to apply them. */
+  /** Call this only if the workload has the wanted fields or the operator is about to apply them. */
   record(observation: WorkloadObservation, atMs: number): ConflictState;
   /** Records the field manager that reverted the fields. */
   setManager(uid: string, manager: string): void;
@@ -41,7 +51,7 @@ export interface FieldConflicts {
 
 interface History {
   readonly wanted: string;
-  /** The version after which we last applied. */
+  /** The `resourceVersion` that the workload had when the operator last applied its fields. */
   readonly version: string;
   readonly appliedAtMs: number;
   /** Times of the reverts within the window, ascending; at most `count`. */
@@ -118,7 +128,10 @@ function withRevert(history: History, atMs: number): History {
 
 const kubernetes: readonly string[] = ['kube-controller-manager', 'kube-scheduler', 'kubelet'];
 
-/** Undefined if no other manager is listed. A manager that only removes fields owns none, so the API server does not record it. */
+/**
+ * Returns the last field manager that is neither the operator nor Kubernetes. There may be none, because the API server
+ * does not record a manager that only removes fields.
+ */
 export function lastOtherManager(entries: readonly ManagedFields[], ours: string): string | undefined {
   return lastManager(entries.filter(({ manager = '' }) => !['', ours, ...kubernetes].includes(manager)));
 }

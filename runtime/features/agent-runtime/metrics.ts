@@ -1,4 +1,7 @@
-/** The metrics of the fleet: AgentRuntimes, their pods, and the workloads that could have one. A replica that does not lead reports zeros. */
+/**
+ * Exports the metrics that count AgentRuntimes, their sidecars and agent workloads, and that time enrolments. Only the
+ * leader has the data, so other replicas report zeros.
+ */
 
 import { type AgentRuntime, phases } from '../../api/agent-runtime.ts';
 import { labels } from '../../api/names.ts';
@@ -21,16 +24,19 @@ export interface FleetMeterOptions extends Observing {
 }
 
 export interface FleetMeter {
-  /** Gives the meter the cache while the controller runs. */
+  /** Gives the meter access to the cache while the controller runs. */
   readonly source: Source;
-  /** Call at each reconcile. */
+  /** Call this in each reconcile. */
   reconciled(observed: Pick<Observed, 'runtime' | 'pods'>): void;
 }
 
 export function createFleetMeter(options: FleetMeterOptions): FleetMeter {
   const { metrics, ledger, clock } = options;
   let reader: Reader | undefined;
-  /** By the cached AgentRuntime. Whatever changes a pod's state causes a reconcile, so a scrape looks only at those since the last. */
+  /**
+   * Caches the states of each AgentRuntime's pods. Every change of a state causes a reconcile, which clears the entry,
+   * so a scrape recomputes only the AgentRuntimes that were reconciled since the last scrape.
+   */
   let states = new WeakMap<AgentRuntime, readonly SidecarState[]>();
   const timeEnrolment = enrolmentTimer(metrics);
 

@@ -1,4 +1,7 @@
-/** Reads the state of one AgentRuntime from the cache, by index. It changes nothing. */
+/**
+ * The first stage of a reconcile. It reads everything that concerns one AgentRuntime from the cache and changes
+ * nothing.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
@@ -36,7 +39,7 @@ export interface Observing extends Pick<Facts, 'needsEnabledNamespace' | 'operat
   readonly layers: LayerReader;
   readonly watches: Pick<ConfigWatches, 'quarantine'>;
   readonly enrolsIstioAmbient?: boolean;
-  /** See `injectorWatch`. Without it no pod gets the operator's CA. */
+  /** The watch from `injectorWatch`. Without it, no pod gets the operator's CA. */
   readonly injector?: Watch | undefined;
   /** Why the API server cannot call the webhooks, if that is known. */
   readonly webhookProblem?: () => string | undefined;
@@ -84,7 +87,8 @@ function factsOf(runtime: AgentRuntime, reader: Reader, by: Observing): Facts {
   const object = reader.get(namespaces, { name: namespace });
   const [driver] = reader.list(csiDrivers);
   const csiRefusal = csiRefusalOf(driver, object);
-  // An unreadable target cannot be released, so a deletion throws, logs the reason and is retried.
+  // A deletion must not finish while the target is unreadable, because its enrolment would stay. `findTarget` throws
+  // then, so the reconcile is logged and retried.
   const find = runtime.metadata.deletionTimestamp === undefined ? lookUpTarget : findTarget;
   return {
     runtime,
@@ -114,7 +118,10 @@ function othersAmong(all: readonly AgentRuntime[], { metadata: { uid } }: AgentR
   return all.filter(({ metadata }) => metadata.uid !== uid && metadata.deletionTimestamp === undefined);
 }
 
-/** The workload in `status.target` if the spec now names another, its uid is unchanged, no other AgentRuntime targets it, and it is open. */
+/**
+ * Returns the workload in `status.target` if it must be unenrolled because the spec now names another one. A workload
+ * is left alone if it was recreated, is quarantined, or is the target of another AgentRuntime.
+ */
 function previousTargetOf(runtime: AgentRuntime, reader: Reader, { watches }: Observing): Workload | undefined {
   const recorded = runtime.status?.target;
   const ref = targetOf(runtime);

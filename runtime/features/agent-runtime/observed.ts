@@ -1,4 +1,4 @@
-/** The values that pass from `observe` through `track` to `decide`. */
+/** The types of the values that a reconcile passes from `observe` through `track` to `decide`. */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
@@ -24,51 +24,60 @@ import type { RolloutSlot } from './rollout/slots.ts';
 import type { PodObstacle } from './rollout/stuck-pods.ts';
 import type { SidecarHealth } from './sidecar-health/poller.ts';
 
-/** A running pod of the target, reduced to what status reports. */
+/** A running pod of the target, reduced to the facts that the controller needs. */
 export interface PodFacts {
   readonly name: string;
-  /** It carries our marker and our containers: it was injected. */
+  /** The pod has the injection marker and the injected containers. */
   readonly isInjected: boolean;
-  /** It waits at our scheduling gate, so it is not open even without sidecars. */
+  /** The pod waits at the scheduling gate, so it serves no calls even though it has no sidecars. */
   readonly isGated?: boolean;
-  /** The hash it was built from. */
+  /** The hash of the configuration that the pod was built from. */
   readonly hash: string | undefined;
-  /** It was built with the compiled defaults of this release. */
+  /** The pod was built with the compiled defaults of this release. */
   readonly hasOurDefaults: boolean;
-  /** What it was built from; undefined for a pod that an earlier release injected. */
+  /** The settings that the pod was built from. Pods that an earlier release injected do not record them. */
   readonly settings: PodSettings | undefined;
-  /** For a pod without `settings`, the variables that an AgentRuntime can set: a literal, or null for a reference. Empty if unknown. */
+  /**
+   * For a pod without `settings`, the environment variables that an AgentRuntime can set. A value is null if the
+   * variable refers to a ConfigMap or Secret. The record is empty if the variables are unknown.
+   */
   readonly variables: Readonly<Record<string, string | null>>;
   readonly createdAt: string;
   /** Why the pod is not ready, or may soon fail again. */
   readonly troubles: readonly PodTrouble[];
   readonly hasProxy?: boolean;
-  /** Absent if its sidecar takes no settings while it runs. */
+  /** Present if the pod's sidecar "follows" the operator, which means that it accepts new settings while it runs. */
   readonly follows?: Follows | undefined;
-  /** The revision of the template that it was made from, as its controller labels it. */
+  /** The revision of the template that the pod was created from, as its controller labels it. */
   readonly revision?: string | undefined;
-  /** Its containers have been started. */
+  /** The pod's containers have been started. */
   readonly isStarted?: boolean;
-  /** The epoch time since which it is ready; absent while it is not. */
+  /** When the pod became ready, in epoch milliseconds. Absent while it is not ready. */
   readonly readyMs?: number | undefined;
-  /** Absent if it has not connected to this holder of the Lease. */
+  /** The pod's entry in the ledger. Absent if the pod has not connected to this leader. */
   readonly entry?: PodEntry | undefined;
-  /** What it is to have in force; absent if it does not follow, or nothing can be sent. */
+  /**
+   * The settings that the sidecar should have in effect. Absent if it does not follow the operator, or if nothing can
+   * be sent.
+   */
   readonly wanted?: WantedSettings | undefined;
-  /** What it would be sent from the last good layers, while one is broken. */
+  /** Replaces `wanted` while a layer is broken. It is computed from the last good layers. */
   readonly fallback?: WantedSettings | undefined;
-  /** It was created open and is to be closed, or the reverse. */
+  /** The pod was created with a different quarantine state or reason than its agent has now. */
   readonly hasOtherQuarantine?: boolean;
-  /** The health report of its sidecar. */
+  /** The health report of the pod's sidecar. */
   readonly sidecar?: SidecarHealth | undefined;
-  /** Where Services send its callers. Absent while it is not ready, or Services cannot be read. */
+  /** The ports of this pod that Services route to. Absent while the pod is not ready or Services cannot be read. */
   readonly targets?: readonly ServiceTarget[] | undefined;
 }
 
-/** The configuration of the namespace with the AgentRuntime on top. */
+/** A valid configuration, merged from the layers of the namespace and the AgentRuntime. */
 export interface Usable {
   readonly kind: 'usable';
-  /** The hash of all layers except the AgentRuntime, of which only the sidecar's resources count (`workloadHash`). */
+  /**
+   * The hash for the pod template (`workloadHash`). It covers all layers, but of the AgentRuntime only the sidecar's
+   * resources.
+   */
   readonly hash: string;
   readonly layers: Layers;
   /** The configuration without the AgentRuntime, as written to the namespace's ConfigMap. */
@@ -80,12 +89,13 @@ export interface Usable {
   readonly warnings: readonly string[];
 }
 
+/** A configuration with an invalid or unreadable layer. */
 export interface Broken {
   readonly kind: 'broken';
   readonly problems: readonly LayerProblem[];
-  /** The fallback that new pods are built from; absent if they are refused. */
+  /** The last good configuration, which new pods are built from. If it is absent, new pods are refused. */
   readonly fallback?: Usable | undefined;
-  /** See `Layers.fallbacks`. */
+  /** Sentences that say which values stand in for each broken layer (`Layers.fallbacks`). */
   readonly fallbacks?: readonly string[] | undefined;
 }
 
@@ -94,16 +104,16 @@ export type Configuration = Usable | Broken;
 export interface NamespaceFacts {
   readonly labels: Readonly<Record<string, string>>;
   readonly idRanges?: IdRanges | undefined;
-  /** Nothing can be created in it any more. */
+  /** The namespace is being deleted, so nothing can be created in it. */
   readonly isTerminating: boolean;
 }
 
-/** What `track` knows of the running pods. Times are epoch milliseconds. */
+/** The facts about running pods that `track` adds. Times are epoch milliseconds. */
 export interface RunningPods {
   readonly pods: readonly PodFacts[];
-  /** See `LedgerReader.openedMs`. Without it every change restarts pods. */
+  /** When the leader opened its port for sidecars. While the port is closed, every change restarts pods. */
   readonly portOpenedMs?: number | undefined;
-  /** When pods that follow were first missed; absent if there are some, or were none. */
+  /** When the workload lost its last pod, if its pods followed the operator. Absent while it has pods. */
   readonly podsGoneMs?: number | undefined;
   readonly nowMs: number;
 }
@@ -122,7 +132,7 @@ export interface Facts extends Partial<RunningPods> {
   readonly operatorNamespace: string;
   /** The SPIFFE CSI driver is installed, and pods of the namespace may mount it. */
   readonly hasCsiDriver: boolean;
-  /** Why they may not mount the installed driver. */
+  /** Why pods of the namespace may not mount the driver, although it is installed. */
   readonly csiRefusal?: string | undefined;
 }
 
@@ -131,20 +141,22 @@ export interface ClusterState extends Facts {
   /** The Namespace, if the install enrols it in Istio's ambient mesh unless it opts out. */
   readonly meshNamespace?: ObjectMeta | undefined;
   readonly quarantine?: Quarantine;
-  /** With terminating ones. Listed only for a quarantine. */
+  /** The workload's pods, including terminating ones. They are listed only during a quarantine and its release. */
   readonly existingPods?: readonly Pod[];
-  /** The previous target, if it has to be released. */
+  /** The previous target, if its enrolment has to be removed. */
   readonly previousTarget: Workload | undefined;
-  /** From the workload's own status, so they include pods outside our watch. */
+  /** These counts come from the workload's own status, so they include pods that the operator does not watch. */
   readonly counts: PodCounts;
-  /** Pods from before the enrolment: they exist, and the watch does not see them. */
+  /**
+   * The number of pods from before the enrolment. They lack the type label, so the operator's watch does not see them.
+   */
   readonly unseen: number;
   /** Another controller that runs pods from the target's template. */
   readonly borrower?: OwnerReference | undefined;
   /** False when the template names a ServiceAccount that does not exist. */
   readonly hasServiceAccount: boolean;
   readonly authBridge: ConfigMap | undefined;
-  /** PEM; absent while it is not known. */
+  /** The operator's CA certificate as PEM, if it is known. */
   readonly operatorCa?: string | undefined;
   /** The target's AgentCard with the highest precedence, if cards can be read. */
   readonly card: AgentCard | undefined;
@@ -163,11 +175,11 @@ export interface PodObjects {
   readonly runningPods: readonly Pod[];
 }
 
-/** What the dry run of a new pod means for the step. There is none if the step simply goes ahead. */
+/** How the dry run of a new pod affects the step. There is no outcome if the step simply goes ahead. */
 export type DryRunOutcome =
-  /** The step goes ahead unchecked. */
+  /** No dry run is possible, so the step goes ahead unchecked. */
   | { readonly kind: 'unavailable'; readonly why: string }
-  /** `retryMs` is absent while the next dry run waits for a rollout slot. */
+  /** The step is held back. `retryMs` is absent while the next dry run waits for a rollout slot. */
   | { readonly kind: 'held'; readonly obstacle: EnrolmentObstacle; readonly retryMs: number | undefined };
 
 /** The cluster state plus what the tracker adds. This is the input of `decide`. */
@@ -176,7 +188,7 @@ export interface Observed extends ClusterState {
   /** ReplicaSets from before the enrolment that can be scaled down at once. */
   readonly firstPods: readonly ReplicaSet[];
   readonly podObstacle: PodObstacle | undefined;
-  /** For how long answers of sidecars have been awaited; absent if none is. */
+  /** How long the controller has been waiting for sidecars to confirm a change. Absent if it is not waiting. */
   readonly answersAwaitedMs?: number | undefined;
   readonly slot: RolloutSlot;
   readonly dryRun?: DryRunOutcome | undefined;

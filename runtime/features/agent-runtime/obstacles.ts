@@ -1,4 +1,4 @@
-/** The obstacles to an enrolment, each with a reason and a message that says what to do. */
+/** Builds the obstacles that can block an enrolment. Each becomes the reason and message of the condition `Ready`. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { agentRuntimeReasons, DesiredCondition } from '../../api/conditions.ts';
@@ -8,7 +8,10 @@ import { enrolled } from '../../workload/enrolment.ts';
 import { isWaitingJob } from '../../workload/scheduling-gate.ts';
 import type { Workload } from '../../workload/workload.ts';
 
-/** Why `Ready` is False. `phase` says whether a person must act (`Error`) or an event is awaited (`Pending`). */
+/**
+ * Why `Ready` is False. The phase is `Error` if a person must act, and `Pending` if the operator is waiting for
+ * something.
+ */
 export interface EnrolmentObstacle {
   readonly reason: (typeof agentRuntimeReasons.Ready)[number];
   readonly phase: 'Pending' | 'Error';
@@ -25,7 +28,7 @@ export function blockedBy(type: string, { reason, message }: EnrolmentObstacle):
   return { type, status: 'False', reason, message };
 }
 
-/** For an AgentRuntime in a namespace that is never injected; `never` describes the namespace. */
+/** The obstacle for an AgentRuntime in a namespace that is never injected. `never` is a clause that says why. */
 export function systemNamespace(never: string): EnrolmentObstacle {
   return error(
     'SystemNamespace',
@@ -72,7 +75,7 @@ export function selectorConflict(workload: Workload, type: string): EnrolmentObs
   );
 }
 
-/** `why` ends in the next step, without a full stop. */
+/** `why` gives the cause and ends with the next step, without a full stop. */
 export function wouldBeRefused(
   workload: Workload,
   reason: EnrolmentObstacle['reason'],
@@ -86,7 +89,7 @@ export function wouldBeRefused(
   return error(reason, `New pods of ${kind} ${name} would be refused: ${why}. ${stays}.`);
 }
 
-/** Each problem, with what new pods are built from meanwhile. */
+/** Lists each problem of the layers, and says which values new pods are built from until it is fixed. */
 export function configurationObstacle({
   problems,
   fallbacks = [],
@@ -96,7 +99,7 @@ export function configurationObstacle({
   return error(isUnavailable ? 'ConfigUnavailable' : 'ConfigInvalid', sentences(messages));
 }
 
-/** Whether the obstacle keeps a change from running pods too, not only from the template. */
+/** Whether the obstacle also keeps a change from reaching running pods, and not only from reaching the template. */
 export function holdsBackSettings(obstacle: EnrolmentObstacle | undefined): boolean {
   return ['ConfigInvalid', 'ConfigUnavailable', 'ClientAwaited'].includes(obstacle?.reason ?? '');
 }

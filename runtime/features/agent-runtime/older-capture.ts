@@ -1,4 +1,7 @@
-/** Finds the pods whose capture rules are of a release that could not share a pod with Istio's ambient mode, and replaces them. */
+/**
+ * Finds and replaces pods whose traffic capture rules come from a release that does not work with Istio's ambient mode.
+ * Once such a pod joins the mesh, its traffic can bypass the proxy or Istio's policies.
+ */
 
 import { allZtunnelPorts, ambientLabelsOf, meshExclusion } from '../../api/istio.ts';
 import { fieldManagers, labels } from '../../api/names.ts';
@@ -17,13 +20,19 @@ type MeshFacts = Facts & Pick<ClusterState, 'meshNamespace'>;
 /** Allows for the API server's clock, and for a label that was set just before the stream's port opened. */
 const slackMs = 60_000;
 
-/** Those in which ztunnel listens, and those that were running when the namespace got its label. */
+/**
+ * Returns the pods with older rules that are in the mesh: ztunnel listens in them, or they were running when the
+ * namespace got its label.
+ */
 export function olderCaptures({ pods = [], meshNamespace }: MeshFacts, workload: Workload): readonly PodFacts[] {
   const joinedMs = Date.parse(labelOwner(meshNamespace, workload)?.time ?? '');
   return pods.filter((pod) => hasOlderRules(pod) && (hasZtunnel(pod) || Date.parse(pod.createdAt) < joinedMs));
 }
 
-/** A sidecar that cannot be asked counts too, because a strict mesh refuses the operator's polls. Newer ones report on their stream. */
+/**
+ * An unreachable sidecar also counts as older. A strict mesh rejects the operator's polls, and a newer sidecar would
+ * have reported over its stream.
+ */
 function hasOlderRules({ hasProxy, sidecar }: PodFacts): boolean {
   if (hasProxy !== true || sidecar === undefined || sidecar.kind === 'new') return false;
   return sidecar.kind === 'silent' || (sidecar.unpolled === undefined && !('watchesCapture' in sidecar));
@@ -33,7 +42,10 @@ function hasZtunnel({ sidecar }: PodFacts): boolean {
   return sidecar?.kind === 'reported' && allZtunnelPorts.every((port) => sidecar.listening?.includes(port) === true);
 }
 
-/** Who first set the label that puts the workload's pods into the mesh, and when. */
+/**
+ * Returns the `managedFields` entry that says who first set the label that puts the workload's pods into the mesh, and
+ * when.
+ */
 function labelOwner(namespace: ObjectMeta | undefined, { templateLabels }: Workload): ManagedFields | undefined {
   const mode = labels.istioDataplaneMode;
   if (namespace === undefined || meshExclusion(namespace) !== undefined || templateLabels[mode] === 'none') {
@@ -44,8 +56,9 @@ function labelOwner(namespace: ObjectMeta | undefined, { templateLabels }: Workl
 }
 
 /**
- * The step with a hash that replaces such pods once, in its turn like any other rollout. This happens only for a label that this
- * operator has set since it took the Lease, so that an upgrade restarts nothing.
+ * Gives the step a new hash that replaces pods with older rules once. The restart waits for a slot like any other
+ * rollout. It happens only if this operator set the mesh label after it became the leader, so that an upgrade restarts
+ * nothing.
  */
 export function withMeshReplacement(step: EnrolmentStep, facts: MeshFacts): EnrolmentStep {
   const { owns: workload, obstacle, apply, pace } = step;
@@ -54,7 +67,8 @@ export function withMeshReplacement(step: EnrolmentStep, facts: MeshFacts): Enro
   if (joinedMs === undefined) return step;
   const configHash = sha256Hex(`mesh ${joinedMs}`);
   if (enrolled(workload).configHash === configHash) {
-    // Until the status has recorded the hash, the step takes it for somebody else's and would undo it.
+    // Until the status has recorded this hash, `enrolmentStepOf` does not recognise it and would write the usual hash
+    // back.
     const isUndone = pace === 'rollout' && facts.runtime.status?.configHash !== configHash;
     return isUndone ? { ...step, apply: undefined, pace: 'now', settled: undefined } : step;
   }
@@ -63,13 +77,14 @@ export function withMeshReplacement(step: EnrolmentStep, facts: MeshFacts): Enro
   return { ...step, apply: replacing, pace: 'rollout' };
 }
 
+/** Returns when the namespace joined the mesh, but only if this leader set the label. */
 function ownLabelMs({ meshNamespace, portOpenedMs = Infinity }: MeshFacts, workload: Workload): number | undefined {
   const { manager, time = '' } = labelOwner(meshNamespace, workload) ?? {};
   const joinedMs = Date.parse(time);
   return manager === fieldManagers.istioMesh && joinedMs >= portOpenedMs - slackMs ? joinedMs : undefined;
 }
 
-/** Like any other restart, this one waits for the client that new pods need. */
+/** Like any other restart, this one waits for the OAuth client that new pods need. */
 function isToReplace(facts: MeshFacts, workload: Workload, joinedMs: number): boolean {
   const used = inForce(facts.configuration);
   if (used?.effective.config.authBridge.mode !== 'envoy-sidecar') return false;

@@ -1,4 +1,7 @@
-/** The CA by which sidecars know the operator: the `caBundle` of its injection webhook, whoever makes the certificates. */
+/**
+ * Reads the CA certificate that sidecars use to verify the operator. It is the `caBundle` of the injection webhook, so
+ * it is correct no matter who issues the operator's certificates.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import { webhookConfigurationsOf, webhooks } from '../../api/names.ts';
@@ -6,19 +9,19 @@ import { readable } from '../../api/readable.ts';
 import { member } from '../../encoding/json.ts';
 import type { KubeObject, Reader, Watch } from '../../engine/types.ts';
 
-/** Call once per install, since the cache identifies a watch by its object. */
+/** Call this once per install, because the cache identifies a watch by its object. */
 export function injectorWatch(instance: string | undefined): Watch {
   const { injector: name } = webhookConfigurationsOf(instance);
   return Object.freeze({ id: 'own-injector', kind: kinds.mutatingWebhookConfiguration as Watch['kind'], name });
 }
 
-/** Undefined if it is empty or cannot be read. */
+/** Returns undefined if the bundle is empty or cannot be read. */
 export function operatorCaOf(reader: Reader, injector: Watch | undefined): string | undefined {
   const found = readable(() => injector && reader.list(injector)[0]);
   return 'value' in found && found.value !== undefined ? caBundleOf(found.value) : undefined;
 }
 
-/** As PEM. */
+/** Returns the bundle as PEM. */
 export function caBundleOf(configuration: KubeObject): string | undefined {
   const { webhooks: all = [] } = configuration as { readonly webhooks?: readonly { readonly name: string }[] };
   const bundle = member(

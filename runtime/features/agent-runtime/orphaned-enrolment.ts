@@ -1,4 +1,7 @@
-/** Decides whether a workload that no AgentRuntime targets keeps its enrolment. */
+/**
+ * The controllers for strays, which are enrolled workloads that no AgentRuntime targets. They decide whether a stray
+ * keeps its enrolment or loses it.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -37,8 +40,9 @@ interface Stray {
 }
 
 /**
- * A stray keeps its enrolment, because its AgentRuntime may not be restored yet (docs/decisions, "Protection outlives the operator").
- * Each kind has its own controller, so an unreadable kind does not block the others. A closed workload stays enrolled in any case.
+ * A stray normally keeps its enrolment, because its AgentRuntime may not be restored yet (docs/decisions, "Protection
+ * outlives the operator"). A quarantined workload always keeps it. Each kind of workload has its own controller, so an
+ * unreadable kind does not block the others.
  */
 export function createStrayControllers(quarantine: Watch<ConfigMap>): readonly Controller[] {
   const abandoned: Abandoned = createLru(4_096);
@@ -63,7 +67,10 @@ export function createStrayControllers(quarantine: Watch<ConfigMap>): readonly C
   }));
 }
 
-/** Notes and rechecks the workload that an AgentRuntime has left, in case its finalizer did not run or the workload is closed. */
+/**
+ * When an AgentRuntime is deleted or retargeted, marks its old workload as abandoned and reconciles it. The workload
+ * may still be enrolled if the finalizer did not run or the workload was quarantined.
+ */
 function leftTarget(
   row: WorkloadRow,
   { old, now }: Change<AgentRuntime>,
@@ -79,13 +86,17 @@ function leftTarget(
   return [key];
 }
 
+/** Returns the workloads of one kind that the quarantine list names. */
 function closedWorkloads({ kind }: WorkloadRow, list: ConfigMap | undefined): readonly ObjectKey[] {
   return quarantineEntries(list).flatMap(({ namespace, workload }) =>
     workload?.startsWith(`${kind}/`) ? [{ namespace, name: workload.slice(kind.length + 1) }] : [],
   );
 }
 
-/** Confirms with live reads: the cache may miss a new AgentRuntime, or a release that has just happened. */
+/**
+ * Returns the workload if it is a stray. Live reads confirm this, because the cache may lack a new AgentRuntime or may
+ * still show an enrolment that was just removed.
+ */
 async function orphanOf(
   workload: Workload,
   { reader, live }: ObserveContext,
@@ -104,14 +115,18 @@ async function orphanOf(
   return all.some(({ spec }) => targets.includes(targetIndex(spec.targetRef))) ? undefined : workloadOf(row, now);
 }
 
-/** The workload has our hash and something can still be removed. A running Job's template is immutable. */
+/**
+ * Whether the workload has the operator's hash and fields that can still be removed. A running Job's template is
+ * immutable.
+ */
 function isEnrolled(workload: Workload): boolean {
   return enrolled(workload).configHash !== undefined && releaseEnrolment(workload) !== undefined;
 }
 
 /**
- * Whether there is protection to keep. There is none once a person has removed the workload's own type label. Nor is there any if all
- * of its pods started without sidecars while the webhook was absent: those are replaced only if it is enrolled anew.
+ * Whether the enrolment still protects anything. It does not if a person has removed the workload's own type label. Nor
+ * does it if all pods started without sidecars while the webhook was absent, because only a new enrolment replaces
+ * those pods.
  */
 function isProtected(workload: Workload, reader: Reader): boolean {
   const pods = known(() => podsOf(reader, workload)) ?? [];
@@ -119,7 +134,7 @@ function isProtected(workload: Workload, reader: Reader): boolean {
   return enrolled(enrolledThrough(workload, reader)).complete && !areAllBare;
 }
 
-/** The run of a CronJob has the type label only in its template. */
+/** Returns the CronJob for one of its Jobs, because such a Job has the type label only in its template. */
 function enrolledThrough(workload: Workload, reader: Reader): Workload {
   const owner = declaredController(workload.object);
   const target = owner && lookUpTarget(reader, workload.namespace, owner);

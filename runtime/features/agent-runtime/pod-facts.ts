@@ -1,4 +1,7 @@
-/** What is read from a pod of an enrolled workload. */
+/**
+ * Extracts from a cached pod the facts that the enrolment controller needs. `propagation/stream-facts.ts` adds what the
+ * sidecar has reported.
+ */
 
 import type { Pod } from '../../api/kubernetes.ts';
 import { annotations, containers } from '../../api/names.ts';
@@ -41,7 +44,10 @@ export function readyMsOf({ metadata, status }: Pod): number | undefined {
   return ready && (Date.parse(ready.lastTransitionTime ?? metadata.creationTimestamp ?? '') || 0);
 }
 
-/** Read from the first injected container that has them. Injection omits empty variables, so a missing one is empty. */
+/**
+ * Reads the variables from the first injected container that has them. Injection omits empty variables, so a missing
+ * variable counts as empty.
+ */
 function variablesOf({ spec }: Pod): PodFacts['variables'] {
   const env = allContainers(spec).find((container) => container.env?.some(({ name }) => name === 'MTLS_MODE'))?.env;
   if (env === undefined) return {};

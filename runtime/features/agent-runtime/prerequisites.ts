@@ -1,4 +1,7 @@
-/** What a pod will need before its template is labelled: the namespace's ConfigMap and the ServiceAccount that the template names. */
+/**
+ * Plans the objects that must exist before an injected pod can start: the namespace's ConfigMap with the sidecars'
+ * settings, and the ServiceAccount that the template names.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import { configMaps, labels, managedBy } from '../../api/names.ts';
@@ -18,19 +21,25 @@ export function isMadeByUs(object: KubeObject): boolean {
   return object.metadata.labels?.[labels.managedBy] === managedBy;
 }
 
-/** The objects to create or correct. Skips a user's own ConfigMap and terminating namespaces. */
+/**
+ * Returns the objects to create or update. A ConfigMap that a user created is left alone, and so is a terminating
+ * namespace.
+ */
 export function prerequisites(observed: Observed, workload: Workload): readonly Fragment[] {
   if (observed.namespace.isTerminating) return [];
   return [...settingsFor(observed), ...serviceAccount(observed, workload)];
 }
 
-/** The namespace's ConfigMap, with the settings that pods reference, the operator's CA and the last good configuration. */
+/**
+ * Returns the namespace's ConfigMap if it needs a write. It holds the settings that pods refer to, the operator's CA
+ * and the last good configuration.
+ */
 export function settingsFor(observed: Observed): readonly Fragment[] {
   const { runtime, configuration, authBridge, namespace: where } = observed;
   const used = where.isTerminating ? undefined : inForce(configuration);
   if (used === undefined || (authBridge !== undefined && !isMadeByUs(authBridge))) return [];
   const { namespace = '' } = runtime.metadata;
-  // A `caBundle` that an installer has wiped comes back, and pods need the CA meanwhile.
+  // An installer can wipe the `caBundle` for a while. Keep the stored CA until it is back, because pods need it.
   const ca = observed.operatorCa ?? authBridge?.data?.[operatorAccess.caKey];
   const data = {
     ...authBridgeData(used.shared),
@@ -56,7 +65,10 @@ function managedObject(
   return { kind, body: { apiVersion, kind: name, metadata: { ...key, labels: ours }, ...content } };
 }
 
-/** The namespace's ConfigMap, when it is ours and no other AgentRuntime of the namespace remains. ServiceAccounts stay: pods may run under them. */
+/**
+ * Returns the namespace's ConfigMap for deletion if the operator created it and no other AgentRuntime remains in the
+ * namespace. ServiceAccounts are never deleted, because pods may still use them.
+ */
 export function leftovers({ authBridge, hasNeighbours }: Observed): readonly ObjectRef[] {
   if (authBridge === undefined || !isMadeByUs(authBridge) || hasNeighbours) return [];
   const { namespace, name = '', uid } = authBridge.metadata;

@@ -1,4 +1,8 @@
-/** The next step of an enrolment: what to write to the workload, whether that restarts pods, and what blocks it. */
+/**
+ * Chooses the next step of an enrolment: what to write to the workload, whether that restarts pods, and what blocks it.
+ * The central decision is whether the hash on the pod template changes, because a new hash makes Kubernetes restart the
+ * pods.
+ */
 
 import { type AgentRuntimeStatus, agentTypes } from '../../api/agent-runtime.ts';
 import { labels, managedBy } from '../../api/names.ts';
@@ -27,18 +31,18 @@ import { newPodSettings } from './rollout/outdated.ts';
 import { templateRefusal } from './rollout/template-refusal.ts';
 
 export interface EnrolmentStep {
-  /** Undefined if the workload is up to date or must not be changed. */
+  /** The labels and hash to write. Undefined if the workload is up to date or must not be changed. */
   readonly apply: Enrolment | undefined;
-  /** `rollout`: `apply` changes only the hash and restarts pods, which needs a slot. */
+  /** `rollout` means that `apply` only changes the hash to restart pods, so it must wait for a rollout slot. */
   readonly pace: 'now' | 'rollout';
   /** `apply` goes ahead even if new pods would be refused. */
   readonly skipsDryRun?: boolean;
   /** The workload, if this AgentRuntime may write to it. */
   readonly owns: Workload | undefined;
   readonly obstacle: EnrolmentObstacle | undefined;
-  /** What the status records once the step is applied; undefined leaves it unchanged. */
+  /** The configuration that the status records once the step is applied. Undefined leaves the status unchanged. */
   readonly settled?: Settled | undefined;
-  /** When the wait ends for a pod that may yet take a change while it runs. */
+  /** How much longer the step waits for a running pod to accept a change before it restarts the pods. */
   readonly afterMs?: number | undefined;
 }
 
@@ -84,13 +88,16 @@ function stepOn(workload: Workload, facts: Facts): EnrolmentStep {
   return { ...difference(workload, type, configHash), owns: workload, obstacle, settled, afterMs };
 }
 
-/** An edit of the AgentRuntime restarts nothing, but its owner must not be told to restart pods into a misspelt realm. */
+/**
+ * Detects an edit of the AgentRuntime that names a realm without a registrar. The edit restarts nothing, but the status
+ * must not advise the owner to restart pods into a misspelt realm.
+ */
 function mistakenEdit(facts: Facts, workload: Workload, restarts: boolean): EnrolmentObstacle | undefined {
   const built = restarts || workload.rollout === 'running' ? [] : (facts.pods ?? []).map(({ settings }) => settings);
   return unservedRealm(facts, workload, built);
 }
 
-/** What the workload lacks, and whether adding it needs a rollout slot. */
+/** Returns the enrolment if the workload lacks any part of it, and says whether writing it needs a rollout slot. */
 function difference(workload: Workload, type: AgentType, configHash: string): Pick<EnrolmentStep, 'apply' | 'pace'> {
   const now = enrolled(workload);
   const takes = takesManagedBy(workload);
@@ -123,8 +130,9 @@ interface TemplateHash {
 }
 
 /**
- * A new hash restarts pods, so it changes only if the pods would, and cannot take the change while they run. Undefined if the workload has no hash yet and there is no usable
- * configuration.
+ * Chooses the hash for the pod template. A new hash restarts pods, so the hash changes only if new pods would differ
+ * and the running pods cannot get the change over their streams. Returns undefined if the workload has no hash yet and
+ * there is no usable configuration.
  */
 function templateHash(facts: Facts, workload: Workload): TemplateHash | undefined {
   const { configHash } = enrolled(workload);
@@ -140,7 +148,8 @@ function templateHash(facts: Facts, workload: Workload): TemplateHash | undefine
   if (present === undefined || isFixed || isCurrent(workload, present, status)) return { configHash, settled: present };
   const newPod = { configuration: facts.configuration, settings: present.podSettings };
   const forMs = mayKeepPods(facts, workload, present) ? keepsPodsForMs(facts, workload, newPod) : 0;
-  // Nothing is settled: a pod that misses a change is still restarted, and so are all by an older operator.
+  // Do not record the new layers. A pod that misses the change must still be restarted, also after a rollback to an
+  // older operator.
   if (forMs > 0) return { configHash, settled: undefined, afterMs: Number.isFinite(forMs) ? forMs : undefined };
   return { configHash: present.layersHash, settled: present };
 }
@@ -153,8 +162,9 @@ function mayKeepPods({ runtime: { spec, status } }: Facts, workload: Workload, {
 }
 
 /**
- * True if the layers are unchanged since the hash was written or last compared, or if new pods would be the same. Pods thus never
- * restart for an AgentRuntime edit other than of `sidecarResources`, or for a setting that is overridden, unused or unchanged in effect.
+ * Whether the template can keep its hash because the layers have not changed since the last comparison, or because new
+ * pods would be the same. So pods never restart for a setting that is overridden or unused, and `sidecarResources` is
+ * the only setting of an AgentRuntime that restarts them.
  */
 function isCurrent(workload: Workload, { layersHash, podSettings }: Settled, status: AgentRuntimeStatus): boolean {
   const { configHash } = enrolled(workload);

@@ -1,4 +1,7 @@
-/** The stage between `observe` and `decide`: computes the next step and updates the state that outlives a reconcile. */
+/**
+ * The middle stage of a reconcile, between `observe` and `decide`. It chooses the next step and updates the state that
+ * outlives a reconcile, such as rollout slots and timers.
+ */
 
 import { fieldManagers } from '../../api/names.ts';
 import type { LiveReader, ObjectKey } from '../../engine/types.ts';
@@ -36,7 +39,7 @@ export interface Tracker {
   readonly gonePods: GonePods;
   readonly quarantines: TrackProgress;
   readonly monotonicMs: () => number;
-  /** On the ledger's clock. */
+  /** Epoch milliseconds, from the same clock as the ledger's times. */
   readonly nowMs: () => number;
   readonly setPodsWithoutSidecars: (key: ObjectKey, count: number) => void;
 }
@@ -46,7 +49,10 @@ export interface Tracked {
   readonly step: EnrolmentStep;
 }
 
-/** `asking` serves the requests that depend on the step: the dry run, who reverted our fields, and a new Deployment's first pods. */
+/**
+ * `asking` makes the API requests that depend on the step: the dry run, the lookup of who reverted the operator's
+ * fields, and the search for a new Deployment's first pods.
+ */
 export async function track(cached: ClusterState & PodObjects, asking: Asking, tracker: Tracker): Promise<Tracked> {
   const { live } = asking;
   const state = withPods(cached, tracker);
@@ -89,14 +95,17 @@ function withPods({ runningPods, ...state }: ClusterState & PodObjects, tracker:
   return { ...state, pods, portOpenedMs: tracker.ledger?.openedMs(), podsGoneMs, nowMs };
 }
 
-/** The timers of pod obstacles serve here too, under the uid of the AgentRuntime. */
+/**
+ * Returns how long sidecars have been owing an answer. It reuses the timers of pod obstacles, keyed by the uid of the
+ * AgentRuntime.
+ */
 function trackAnswers({ runtime, pods }: Pick<Observed, 'runtime' | 'pods'>, tracker: Tracker): number | undefined {
   const what = pods.some(isAnswerAwaited) ? 'answers' : undefined;
   const lastedMs = tracker.podObstacles.record(runtime.metadata.uid ?? '', what, tracker.monotonicMs());
   return what === undefined ? undefined : lastedMs;
 }
 
-/** Pod problems of a workload that is not enrolled are not the operator's doing, and are ignored. */
+/** Pod problems are ignored until the workload is enrolled, because the operator cannot have caused them. */
 function trackPodObstacle(
   workload: Workload,
   { counts, unseen }: ClusterState,

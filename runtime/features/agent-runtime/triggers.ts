@@ -1,4 +1,7 @@
-/** Maps a changed object to the AgentRuntimes to reconcile. Changes to fields that the controller does not read are ignored. */
+/**
+ * Maps each changed object to the AgentRuntimes that must be reconciled. Changes to fields that the controller does not
+ * read are ignored.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
@@ -73,7 +76,7 @@ export function triggers(config: ConfigWatches): readonly Trigger[] {
   ];
 }
 
-/** A new CA goes into the ConfigMap of every namespace. */
+/** Reconciles every AgentRuntime when the operator's CA changes, because each namespace's ConfigMap holds a copy. */
 export function newOperatorCa(injector: Watch): Trigger {
   return trigger(injector, (change, reader) => (isSame(change, caBundleOf) ? [] : everyRuntime(reader)));
 }
@@ -92,7 +95,7 @@ function ofSibling(change: Change<AgentRuntime>, reader: Reader): readonly Objec
     : siblings(reader, change);
 }
 
-/** The part of the status that `clientregistration` writes. */
+/** Reconciles an AgentRuntime when the controller `clientregistration` changes its part of the status. */
 function ofClient(change: Change<AgentRuntime>): readonly ObjectKey[] {
   const read = ({ status }: AgentRuntime) => [
     status?.identity?.clientFor,
@@ -113,7 +116,7 @@ function ofWorkload(row: WorkloadRow, change: Change, reader: Reader): readonly 
   return targeting(reader, change, [workloadIndex(row, object.metadata.name ?? ''), ...ownerTargets(object)]);
 }
 
-/** Everything this controller reads of a workload. */
+/** Returns every field of a workload that this controller reads. */
 function workloadFields(row: WorkloadRow, object: KubeObject): unknown {
   const workload = workloadOf(row, object);
   const { spec } = object as { readonly spec?: { readonly replicas?: number } };
@@ -134,7 +137,10 @@ function workloadFields(row: WorkloadRow, object: KubeObject): unknown {
   ];
 }
 
-/** A foreign ReplicaSet does not say whose template it has, so it concerns the whole namespace. So do its pods. */
+/**
+ * A ReplicaSet that no Deployment owns does not say whose template it uses. A change to it or to its pods therefore
+ * reconciles the whole namespace.
+ */
 function ofReplicaSet(change: Change, reader: Reader): readonly ObjectKey[] {
   if (versionsOf(change).some(isForeign) && !isSame(change, controllerUid)) return runtimesOf(reader, change);
   return targeting(reader, change, replicaSetTargets(change));
@@ -160,7 +166,10 @@ function ofCard(change: Change<AgentCard>, reader: Reader): readonly ObjectKey[]
   return targeting(reader, change, targetsOf(change));
 }
 
-/** The AgentRuntimes whose pods the Service selects or selected, and those whose target has its name. */
+/**
+ * Returns the AgentRuntimes whose pods the Service selects or used to select, and those whose target has the Service's
+ * name.
+ */
 function ofService(change: Change<Service>, reader: Reader): readonly ObjectKey[] {
   if (isSame(change, ({ spec }) => spec)) return [];
   const versions = versionsOf(change);

@@ -1,4 +1,7 @@
-/** What status says about the workload an AgentRuntime has enrolled: its pods, its identity, its skills. */
+/**
+ * Builds the part of an AgentRuntime's status that describes the enrolled workload: its pods, identity and skills. Each
+ * condition is computed in `conditions/`.
+ */
 
 import type { AgentRuntime, AgentRuntimeStatus } from '../../api/agent-runtime.ts';
 import { conditionOf, type DesiredCondition } from '../../api/conditions.ts';
@@ -32,7 +35,7 @@ export interface WorkloadStatus {
   readonly afterMs: number | undefined;
 }
 
-/** For a workload that this AgentRuntime has not enrolled. */
+/** The status for a workload that this AgentRuntime has not enrolled. */
 export const emptyStatus: WorkloadStatus = Object.freeze({
   conditions: [],
   status: {},
@@ -95,7 +98,7 @@ export function workloadStatusOf(observed: RestartChecked, reported: Reported): 
   };
 }
 
-/** Empty if the status describes another workload. */
+/** Returns the stored status, or an empty one if the stored status describes another workload. */
 function statusBefore({ runtime: { status } }: Observed, { uid }: Workload): AgentRuntimeStatus {
   return status?.target?.uid === uid ? status : {};
 }
@@ -109,11 +112,12 @@ type Part = Pick<WorkloadStatus, 'conditions' | 'status'>;
 interface ConfiguredInput {
   readonly workload: Workload;
   readonly effective: Effective;
-  /** Why pods are not injected, if so. */
+  /** Why injection is off, if it is. */
   readonly off: string | undefined;
   readonly before: AgentRuntimeStatus;
 }
 
+/** Returns the conditions and fields that depend on the configuration. */
 function configuredPart(observed: Observed, { workload, effective, off, before }: ConfiguredInput): Part {
   const { hasCsiDriver, csiRefusal, runtime, pods, sameNameService, services = [] } = observed;
   const injected = pods.filter(({ isInjected }) => isInjected).map(asNewUntilStarted);
@@ -139,12 +143,15 @@ function configuredPart(observed: Observed, { workload, effective, off, before }
   };
 }
 
-/** A pod that never starts never reports, so what its predecessor reported must not wait for it. */
+/**
+ * A pod that never starts never reports its health. Marking it as new keeps the previous pod's report from staying in
+ * the status forever.
+ */
 function asNewUntilStarted(pod: PodFacts): PodFacts {
   return pod.isStarted === false && pod.sidecar === undefined ? { ...pod, sidecar: { kind: 'new' } } : pod;
 }
 
-/** These keep their previous values while the configuration is unreadable. */
+/** These conditions keep their previous values while the configuration is unreadable. */
 const configurationConditions: readonly string[] = [
   'SpiffeReady',
   'StrictMutualTLS',
@@ -155,7 +162,6 @@ const configurationConditions: readonly string[] = [
   'ServiceReady',
 ];
 
-/** Retains the previous values while the configuration is unreadable. */
 function previousPart({ runtime }: Observed): Part {
   const { conditions = [], linkedSkills } = runtime.status ?? {};
   return {
@@ -164,7 +170,10 @@ function previousPart({ runtime }: Observed): Part {
   };
 }
 
-/** This controller's fields of `status.identity`. The others belong to `clientregistration`. */
+/**
+ * Returns this controller's fields of `status.identity`. The other fields belong to the controller
+ * `clientregistration`.
+ */
 export function spiffePart({ identity }: AgentRuntimeStatus): AgentRuntimeStatus['identity'] {
   const { spiffeEnabled, spiffeId } = identity ?? {};
   return spiffeEnabled === undefined ? undefined : withoutUndefined({ spiffeEnabled, spiffeId });

@@ -1,4 +1,7 @@
-/** The AgentCards of a workload: the watch that features share, which of them was generated, and which of several counts. */
+/**
+ * Finds the AgentCards of a workload, and chooses the one that counts if there are several. All features that read
+ * cards share this watch.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -9,7 +12,7 @@ import { winnerOf } from '../precedence.ts';
 import { keyOf } from '../trigger.ts';
 import { targetIndex } from '../watches.ts';
 
-/** Index `target` by `targetIndex(ref)`: all the cards of a workload. Combine with the namespace. */
+/** The index `target` finds the cards of a workload by `targetIndex(ref)`. Query it together with the namespace. */
 export const agentCards: Watch<AgentCard> = Object.freeze({
   id: 'agentcards',
   kind: kinds.agentCard,
@@ -21,7 +24,7 @@ export const agentCards: Watch<AgentCard> = Object.freeze({
   },
 });
 
-/** The cards of one namespace, or of all. */
+/** Returns the keys of the cards in one namespace, or in all namespaces. */
 export function everyCard(reader: Reader, namespace?: string): readonly ObjectKey[] {
   return reader.list(agentCards, { namespace }).map(keyOf);
 }
@@ -31,7 +34,10 @@ export function cardsOf(reader: Reader, namespace: string | undefined, ref: Targ
   return reader.list(agentCards, { namespace, index: { name: 'target', value: targetIndex(ref) } });
 }
 
-/** Made by the operator for its target: it has our managed-by label and the generated name. Any other card is hand-made. */
+/**
+ * Whether the operator generated the card, which then has the operator's managed-by label and the generated name. Any
+ * other card counts as hand-made.
+ */
 export function isGenerated(card: AgentCard): boolean {
   const ref = targetOf(card);
   const { name, labels: own } = card.metadata;
@@ -39,15 +45,15 @@ export function isGenerated(card: AgentCard): boolean {
 }
 
 /**
- * The one card that counts among all those of one target: hand-made before generated, then the oldest, then the lesser uid. Cards that are
- * being deleted do not count; `undefined` when none does.
+ * Chooses among the cards of one target. A hand-made card wins over a generated one, then the oldest wins, and then the
+ * lowest uid. Cards that are being deleted are ignored.
  */
 export function firstCard(cards: readonly AgentCard[]): AgentCard | undefined {
   const live = cards.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   return winnerOf(live, isGenerated);
 }
 
-/** An AgentCard or AgentRuntime that is older than the schema may lack a target altogether. */
+/** An AgentCard or AgentRuntime that was stored before the schema required a target may have none. */
 export function targetOf({ spec }: { readonly spec?: { readonly targetRef?: TargetRef } }): TargetRef | undefined {
   return spec?.targetRef;
 }

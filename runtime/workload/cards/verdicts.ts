@@ -1,4 +1,7 @@
-/** The operator's own verdict on each card. Network policies follow it, and never the card's status. */
+/**
+ * Keeps in memory whether each AgentCard is verified. Network policies follow these verdicts and never the card's
+ * status, because a status may predate the admission policy that protects it.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { canonicalJson } from '../../encoding/canonical-json.ts';
@@ -7,12 +10,12 @@ import { isEqualJson } from '../../encoding/json.ts';
 import type { Source } from '../../engine/types.ts';
 import { keyOf } from '../trigger.ts';
 
-/** Reached in this process, under its present settings. */
+/** A verdict that this process reached with its current settings. */
 export interface CardVerdict {
   readonly isVerified: boolean;
   /** The reason of condition Verified, or `NotRequired` when verification is off. */
   readonly reason: string;
-  /** `judgedPart` of the spec that it is about. */
+  /** The `judgedPart` of the spec that the verdict applies to. */
   readonly about: string;
   /** When the signing certificate expires, RFC 3339. */
   readonly expires?: string | undefined;
@@ -20,8 +23,9 @@ export interface CardVerdict {
 
 /** Written by the card controller, read by the network policy controller. */
 export interface CardVerdicts {
-  /** Undefined: none was reached yet. */
+  /** Returns undefined if no verdict has been reached yet. */
   of(card: AgentCard): CardVerdict | undefined;
+  /** Stores a verdict. */
   reach(card: AgentCard, verdict: CardVerdict): void;
   forget(card: AgentCard): void;
   /** Enqueues a card when its verdict changes. Stopping it clears all verdicts. */

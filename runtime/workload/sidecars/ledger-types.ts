@@ -1,32 +1,45 @@
-/** What the holder of the Lease knows of the sidecars that follow it. */
+/**
+ * The read side of the ledger, which is the leader's in-memory record of every sidecar that has connected to it. The
+ * feature `sidecar-stream` writes the ledger, and the enrolment controller and the fleet routes read it.
+ */
 
 import type { FailedCheck } from '../../api/sidecar-health.ts';
 import type { Fault, Topic } from '../../api/sidecar-stream.ts';
 import type { ObjectKey, Source } from '../../engine/types.ts';
 
+/** The state of one sidecar for one topic of the stream, such as its settings or its quarantine. */
 export interface TopicEntry {
-  /** By the pod's own word. */
+  /** The version that the sidecar has reported to be in effect. */
   readonly inForce: string;
-  /** Undefined: nothing can be sent, for example because a layer cannot be read. It follows a change within 200 ms, stream or not. */
+  /**
+   * The version that the sidecar should have. It is updated within 200 ms of a change, even if the pod is not
+   * connected. Undefined if nothing can be sent, for example because a layer cannot be read.
+   */
   readonly wanted: string | undefined;
-  /** `in-force` only if the pod has `wanted` and no other version can still come into force. Without `wanted` it is `behind`. */
+  /**
+   * The state is `in-force` only if the sidecar has `wanted` and no other version can still take effect. Without
+   * `wanted` it is `behind`.
+   */
   readonly state: 'in-force' | 'behind' | 'waiting' | 'refused';
-  /** Since when `state` holds for `wanted`, by `Clock.now`. */
+  /** When `state` or `wanted` last changed, in epoch milliseconds. */
   readonly sinceMs: number;
-  /** With `waiting` and `refused`; cleaned and cut. */
+  /** The sidecar's error in the states `waiting` and `refused`, sanitised and truncated. */
   readonly fault?: Fault | undefined;
 }
 
-/** Kept after the stream is lost, until the pod is deleted or the Lease is given back. */
+/** The entry stays after the stream is lost, until the pod is deleted or this process stops being the leader. */
 export interface PodEntry {
   readonly release: string;
   readonly level: number;
   readonly isConnected: boolean;
-  /** When the stream began or was lost, by `Clock.now`. */
+  /** When the stream was opened or lost, in epoch milliseconds. */
   readonly sinceMs: number;
-  /** Those that the pod named. */
+  /** Has an entry for each topic that the sidecar announced when it connected. */
   readonly topics: Readonly<Partial<Record<Topic, TopicEntry>>>;
-  /** From its last health report. Undefined while it starts, and for releases that send none. */
+  /**
+   * The failed checks of the last health report. Undefined while the sidecar starts, and for releases that send no
+   * report.
+   */
   readonly failedChecks?: readonly FailedCheck[] | undefined;
 }
 
@@ -36,7 +49,7 @@ export interface FollowingPod {
   readonly uid: string;
 }
 
-/** The AgentRuntime that a pod's documents were last made from. */
+/** The AgentRuntime from which the documents for a pod were last computed. */
 export interface FollowedRuntime extends ObjectKey {
   readonly generation?: number | undefined;
 }
@@ -46,19 +59,20 @@ export interface ListedPod extends FollowingPod, PodEntry {
 }
 
 export interface LedgerReader {
-  /** Undefined: the pod has not connected to this holder. */
+  /** Returns undefined if the pod has not connected to this leader. */
   of(podUid: string): PodEntry | undefined;
   list(): readonly ListedPod[];
-  /** By `NAMESPACE/NAME`: the `resourceVersion` of each ConfigMap that every `wanted` has taken into account. */
+  /** Returns the `resourceVersion` of each ConfigMap that all `wanted` versions reflect, keyed by `NAMESPACE/NAME`. */
   madeFrom(): Readonly<Record<string, string>>;
   /**
-   * When the port was opened, by `Clock.now`; undefined while it is closed. A controller may start a moment before the port opens, and
-   * must not conclude that no pod can be told: until the first attempt this is when `source` was started.
+   * Returns when the port for sidecars was opened, in epoch milliseconds, or undefined while it is closed. A controller
+   * may start a moment before the port opens, and must not conclude that no pod is reachable. So until the first
+   * attempt to open the port, this returns the time at which `source` was started.
    */
   openedMs(): number | undefined;
   /**
-   * A source for one controller. It enqueues an AgentRuntime when all of its connected pods have answered, when one is waiting or has
-   * refused, when the health of one has changed, and when one has connected or lost its stream.
+   * Returns a source of reconciles for one controller. It enqueues an AgentRuntime when all of its connected pods have
+   * answered. It does so at once when one pod connects, loses its stream, reports a fault or changes its health.
    */
   source(): Source;
 }

@@ -1,4 +1,7 @@
-/** Records in memory what each sidecar should have and what it has confirmed, and wakes its AgentRuntime. */
+/**
+ * Implements the ledger, which records in memory what each sidecar should have and what it has confirmed. When an entry
+ * changes, the ledger has the pod's AgentRuntime reconciled.
+ */
 
 import type { FailedCheck } from '../../api/sidecar-health.ts';
 import { type Answer, type Hello, type Topic, topics } from '../../api/sidecar-stream.ts';
@@ -8,15 +11,21 @@ import type { Clock, ObjectKey } from '../../engine/types.ts';
 import type { FollowedRuntime, FollowingPod, LedgerReader, ListedPod, TopicEntry } from './ledger-types.ts';
 import { afterAnswer, afterSend, afterWant, isDue, type Progress, stateOf } from './topic-progress.ts';
 
-/** The version of each topic. Undefined: nothing can be sent. */
+/** The wanted version of each topic, or undefined if nothing can be sent for it. */
 export type Versions = Readonly<Record<Topic, string | undefined>>;
 
-/** Written by the stream alone. Calls about an unknown pod or topic do nothing. */
+/**
+ * The write side of the ledger, which only the feature `sidecar-stream` uses. Calls about an unknown pod or topic do
+ * nothing.
+ */
 export interface Ledger extends LedgerReader {
   readonly open: () => void;
-  /** The port cannot be opened, or was closed. Forgets every pod. */
+  /** Records that the port was closed or cannot be opened, and forgets every pod. */
   readonly close: () => void;
-  /** Call it when the Lease is lost and the port is closed. The next term then begins as the first did, with a port that was not tried yet. */
+  /**
+   * Call this after leadership is lost and the port is closed. If this process becomes the leader again, the ledger
+   * then starts as it did the first time.
+   */
   reset(): void;
   connect(pod: FollowingPod, hello: Hello, runtime: FollowedRuntime, wanted: Versions): void;
   disconnect(podUid: string): void;
@@ -24,13 +33,15 @@ export interface Ledger extends LedgerReader {
   want(podUid: string, runtime: FollowedRuntime, wanted: Versions): void;
   /** Whether the wanted version is to be sent now. */
   isDue(podUid: string, topic: Topic): boolean;
-  /** The wanted version has left. */
+  /** Records that the wanted version was sent. */
   sent(podUid: string, topic: Topic): void;
-  /** The wanted version cannot be sent. */
+  /** Records that the operator cannot send the wanted version. */
   refuse(podUid: string, topic: Topic, sentence: string): void;
   answer(podUid: string, answer: Answer): void;
   noteHealth(podUid: string, failedChecks: readonly FailedCheck[]): void;
-  /** By `NAMESPACE/NAME`; undefined: that ConfigMap is gone. */
+  /**
+   * Records the `resourceVersion` of ConfigMaps by `NAMESPACE/NAME`. Undefined means that the ConfigMap was deleted.
+   */
   noteSources(versions: ReadonlyMap<string, string | undefined>): void;
 }
 
@@ -139,7 +150,10 @@ function mapTopics<A, B>(values: ByTopic<A>, map: (value: A, topic: Topic) => B)
   return mapped;
 }
 
-/** The rows by pod. It knows the pods that each AgentRuntime waits for, so that the last answer is found without a search. */
+/**
+ * Stores the rows by pod uid, and wakes an AgentRuntime when its rows change. It counts the pods that still owe each
+ * AgentRuntime an answer, so that it recognises the last answer without a search.
+ */
 function createRows(wake: (key: ObjectKey) => void) {
   const rows = new Map<string, Row>();
   const awaited = new Map<string, number>();
@@ -177,7 +191,10 @@ function isAwaited({ isConnected, topics: entries }: ListedPod): boolean {
   return isConnected && Object.values(entries).some(({ state, wanted }) => state === 'behind' && wanted !== undefined);
 }
 
-/** A change of health or a new fault does not wait for the answers of other pods. */
+/**
+ * Whether the pod's health changed or it has a new fault. Such a change is reported at once, without waiting for the
+ * answers of other pods.
+ */
 function hasNews(before: ListedPod, now: ListedPod): boolean {
   if (!isEqualJson(before.failedChecks, now.failedChecks)) return true;
   return topics.some((topic) => {

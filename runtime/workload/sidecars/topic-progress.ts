@@ -1,4 +1,7 @@
-/** How far one pod is with one topic, and whether a document is due. */
+/**
+ * The state machine for delivering one topic to one sidecar. The ledger uses it to derive the topic's state and to
+ * decide when to send the next document.
+ */
 
 import type { Answer } from '../../api/sidecar-stream.ts';
 import type { TopicEntry } from './ledger-types.ts';
@@ -6,9 +9,12 @@ import type { TopicEntry } from './ledger-types.ts';
 export interface Progress {
   readonly inForce: string;
   readonly wanted?: string | undefined;
-  /** The version that was sent on this stream and is not answered. */
+  /** The version that was sent on this stream and has not been answered yet. */
   readonly underWay?: string | undefined;
-  /** The pod may still put a version in force that it was sent before. Another document ends that, and so does another stream. */
+  /**
+   * The sidecar may still apply a version that it was sent earlier. That ends when it gets another document or opens a
+   * new stream.
+   */
   readonly isPending: boolean;
   /** The answer to the last document. */
   readonly last?: Answer | undefined;
@@ -25,7 +31,10 @@ export function isDue(progress: Progress): boolean {
   return progress.wanted !== undefined && progress.underWay === undefined && stateOf(progress).state === 'behind';
 }
 
-/** A refusal is forgotten once another version is wanted, so that a change which is made again is tried again. */
+/**
+ * A refusal is forgotten once another version is wanted, so that the refused change is retried if somebody makes it
+ * again.
+ */
 export function afterWant(progress: Progress, wanted: string | undefined): Progress {
   const { last } = progress;
   const isOver = last?.outcome === 'refused' && wanted !== undefined && wanted !== last.version;
@@ -36,7 +45,7 @@ export function afterSend(progress: Progress): Progress {
   return { ...progress, underWay: progress.wanted, isPending: true, last: undefined };
 }
 
-/** A late answer that crosses the next document tells only what is in force. */
+/** If the answer is about an earlier document than the one in flight, it only updates the version in effect. */
 export function afterAnswer(progress: Progress, answer: Answer): Progress {
   const inForce = answer.outcome === 'in-force' ? answer.version : answer.has;
   if (progress.underWay !== undefined && progress.underWay !== answer.version) return { ...progress, inForce };

@@ -4,7 +4,7 @@ import { finalizer } from '../../../api/names.ts';
 import type { AdmissionDecision, KubeObject } from '../../../engine/types.ts';
 import { type Reason, unchanged } from './judge.ts';
 
-/** Where the operator cannot read AgentRuntimes, nothing would remove the finalizer again. */
+/** The finalizer is left out in a namespace that the operator does not watch, because nothing would ever remove it. */
 export function withFinalizer(runtime: KubeObject, isWatched: boolean): AdmissionDecision {
   if (!isWatched) return unchanged('NotWatched', 'the operator does not see the AgentRuntimes of the namespace');
   const { finalizers = [] } = runtime.metadata;

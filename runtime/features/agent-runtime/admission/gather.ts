@@ -1,4 +1,7 @@
-/** Reads the inputs of the workload webhook from the cache, with one live list if the cache has no AgentRuntime. */
+/**
+ * Reads the inputs of the workload webhook from the cache. If the cache has no AgentRuntime for the workload, it also
+ * asks the API server.
+ */
 
 import type { AgentRuntime } from '../../../api/agent-runtime.ts';
 import { kinds } from '../../../api/kinds.ts';
@@ -22,11 +25,14 @@ export interface Sources {
   readonly live: LiveReader;
   readonly layers: LayerReader;
   readonly quarantine: Watch<ConfigMap>;
-  /** See `Facts.needsEnabledNamespace`. */
+  /** The install injects only in namespaces labelled `rossoctl-enabled: "true"`. */
   readonly needsEnabledNamespace: boolean;
 }
 
-/** Undefined for a kind that cannot be enrolled. Throws if a read fails; the workload is then stored unchanged. */
+/**
+ * Returns undefined for a kind that cannot be enrolled. Throws if a read fails, and the API server then stores the
+ * workload unchanged.
+ */
 export async function gather(
   { object, oldObject, namespace }: AdmissionRequest,
   sources: Sources,
@@ -43,7 +49,10 @@ export async function gather(
   };
 }
 
-/** A cache miss is confirmed by a live list, since the AgentRuntime may be brand new. One that is being deleted is ignored. */
+/**
+ * A cache miss is confirmed by a live list, because the AgentRuntime may be brand new. An AgentRuntime that is being
+ * deleted is ignored.
+ */
 async function readRuntime(
   ref: TargetRef,
   namespace: string,

@@ -1,4 +1,7 @@
-/** Enrols a workload as it is created or updated, so that none of its pods starts without sidecars. */
+/**
+ * Decides how the workload webhook answers. It enrols a workload as it is created and keeps it enrolled through
+ * updates, so that none of its pods starts without sidecars.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { type AgentRuntime, agentTypes } from '../../../api/agent-runtime.ts';
@@ -18,7 +21,7 @@ import { strayNote } from '../../../workload/stray.ts';
 import { type Workload, workloadOf } from '../../../workload/workload.ts';
 import { wayAround } from './quarantine.ts';
 
-/** The reasons of a decision, a bounded set because they are metric labels. */
+/** The reasons of a decision. They are metric labels, so the set must stay small. */
 export type Reason =
   | 'Enrolled'
   | 'NotEnrolled'
@@ -33,10 +36,10 @@ export type Reason =
 export interface WorkloadRequest {
   /** The object in the request. */
   readonly workload: Workload;
-  /** The stored object; undefined on CREATE. */
+  /** The stored object. It is undefined on CREATE. */
   readonly before: Workload | undefined;
   readonly enrolledBy: EnrolledBy | undefined;
-  /** Why the workload is closed, if it is. */
+  /** The reason of the workload's quarantine, if it is quarantined. */
   readonly quarantine?: string | undefined;
 }
 
@@ -49,7 +52,10 @@ export interface EnrolledBy {
   readonly refusal: string | undefined;
 }
 
-/** Denies only for a quarantine. The `agent-label-protection` policy runs afterwards and refuses any false label that is left here. */
+/**
+ * Only a quarantine can cause a denial here. The admission policy `agent-label-protection` runs afterwards and rejects
+ * any false label that this webhook leaves in place.
+ */
 export function judge(request: WorkloadRequest): AdmissionDecision {
   const { workload, before, enrolledBy, quarantine } = request;
   if (quarantine === undefined) return judgeEnrolment(request);
@@ -77,6 +83,7 @@ function judgeEnrolment({ workload: given, before: stored, enrolledBy }: Workloa
     : retained(workload, before, enrolledBy);
 }
 
+/** Handles a workload that an AgentRuntime names, by writing the labels and the hash into the object. */
 function retained(workload: Workload, before: Workload | undefined, by: EnrolledBy): AdmissionDecision {
   const wanted = wantedOf(workload, before, by);
   const note = `AgentRuntime ${by.runtime.metadata.name ?? ''} says ${wanted.type}`;
@@ -96,18 +103,21 @@ function retained(workload: Workload, before: Workload | undefined, by: Enrolled
   };
 }
 
-/** A Job's template becomes immutable only after the Job is created. */
+/** Treats the template as writable. A Job's template becomes immutable only after the Job is created. */
 function asNew(workload: Workload): Workload {
   return { ...workload, row: { ...workload.row, canLabelTemplate: () => true } };
 }
 
-/** A Job that was started from a template without the scheduling gate cannot take one, and the update would be refused. */
+/**
+ * Drops the scheduling gate from an update of a Job that started without one. Its template is immutable, so the API
+ * server would reject the update.
+ */
 function withStoredGate(workload: Workload, stored: Workload): Workload {
   const isFixed = !stored.row.canLabelTemplate(stored.object) && !hasGatedTemplate(stored);
   return isFixed ? workloadOf(workload.row, withoutTemplateGate(workload)) : workload;
 }
 
-/** Only the operator removes the record of a quarantine. `kubectl replace` would drop it. */
+/** Restores the record of a quarantine, which `kubectl replace` would drop. Only the operator may remove it. */
 function withStoredRecord(workload: Workload, stored: Workload): Workload {
   const record = stored.object.metadata.annotations?.[annotations.quarantine];
   if (record === undefined) return workload;
@@ -126,6 +136,7 @@ function hasHash(workload: Workload): boolean {
   return enrolled(workload).configHash !== undefined;
 }
 
+/** Whether the template is the output of `rossoctl inject`, which already contains the sidecars. */
 function isPrinted(workload: Workload): boolean {
   return hasHash(workload) && annotations.injected in workload.templateAnnotations;
 }
@@ -152,14 +163,20 @@ function wantedOf(workload: Workload, before: Workload | undefined, { runtime, c
   return isRestart && storedType === type ? { ...retained, configHash } : retained;
 }
 
-/** A type label that disagrees and does not come from an export was written by hand. */
+/**
+ * Whether a person wrote a type label that disagrees with the AgentRuntime. A label that comes from an export does not
+ * count.
+ */
 function isByHand(workload: Workload, before: Workload | undefined, type: string): boolean {
   if (before === undefined) return !hasHash(workload) && typesOn(workload).some((each) => each !== type);
   const own = workload.labels[labels.type];
   return own !== undefined && own !== type && own !== before.labels[labels.type];
 }
 
-/** An export also contains the verified label. Only the operator may set it, so the stored value is restored. */
+/**
+ * An exported manifest also contains the label that marks a verified signature. Only the operator may set that label,
+ * so the stored value is restored.
+ */
 function withStoredVerifiedLabel(workload: Workload, before: Workload | undefined): KubeObject {
   const label = labels.signatureVerified;
   if (!hasHash(workload) || workload.labels[label] === undefined) return workload.object;
@@ -167,8 +184,9 @@ function withStoredVerifiedLabel(workload: Workload, before: Workload | undefine
 }
 
 /**
- * Without an AgentRuntime, an export keeps its enrolment, and so does a workload that is replaced by its plain manifest. Undefined if
- * there is no whole enrolment to keep, which is how a person ends one: by removing the workload's own type label.
+ * Keeps the enrolment of a workload that no AgentRuntime names, both when an export is restored and when a plain
+ * manifest replaces the stored object. Returns undefined if there is no complete enrolment to keep. This is how a
+ * person ends an enrolment: by removing the workload's own type label.
  */
 function awaiting(workload: Workload, before: Workload | undefined): AdmissionDecision | undefined {
   const source = hasHash(workload) ? workload : before;
@@ -186,6 +204,7 @@ function awaiting(workload: Workload, before: Workload | undefined): AdmissionDe
   };
 }
 
+/** Removes what is left of an incomplete enrolment from a workload that no AgentRuntime names. */
 function released(workload: Workload, before: Workload | undefined): AdmissionDecision {
   const patch = hasHash(workload) ? releaseEnrolment(workload) : undefined;
   if (patch === undefined) return unchanged('NoAgentRuntime', noRuntimeNote);

@@ -1,11 +1,17 @@
-/** Which changes of a closed workload are refused: those that would lead its pods past the injection webhook or the proxy. */
+/**
+ * Detects changes to a quarantined workload that would let its pods bypass the injection webhook or the proxy. The
+ * workload webhook denies those changes.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { annotations, labels } from '../../../api/names.ts';
 import { enrolled } from '../../../workload/enrolment.ts';
 import type { Workload } from '../../../workload/workload.ts';
 
-/** Anything else may change, so that the agent can be mended before it is released. `before` is undefined on CREATE. */
+/**
+ * Returns a clause that says how the change would bypass the quarantine, or undefined if it would not. All other
+ * changes are allowed, so that the agent can be fixed before it is released. `before` is undefined on CREATE.
+ */
 export function wayAround(workload: Workload, before: Workload | undefined, hasRuntime: boolean): string | undefined {
   const templateOf = ({ row, object }: Workload) => row.template(object);
   // An export is restored with its enrolment, so the injection webhook refuses its pods until the AgentRuntime is back.

@@ -1,4 +1,7 @@
-/** The mutating webhook on workloads: one that an AgentRuntime names is enrolled as it is created, and stays so when it is changed. */
+/**
+ * The mutating webhook on workloads. If an AgentRuntime names a workload, the webhook enrols it as it is created and
+ * keeps it enrolled when it is updated.
+ */
 
 import { kinds } from '../../../api/kinds.ts';
 import { webhooks } from '../../../api/names.ts';
@@ -15,8 +18,9 @@ const notAWorkload = Object.freeze(
 );
 
 /**
- * Also sets the finalizer of a new AgentRuntime. Never writes. It is registered with `failurePolicy: Ignore`: on failure the object is
- * stored unchanged and the controller does the same.
+ * The webhook also sets the finalizer on a new AgentRuntime. It never writes to the cluster. It is registered with
+ * `failurePolicy: Ignore`, so after a failure the object is stored unchanged and the controller makes the same changes
+ * later.
  */
 export function createEnrolmentWebhook(sources: Sources): Webhook {
   return {

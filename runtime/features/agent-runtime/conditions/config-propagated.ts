@@ -1,4 +1,8 @@
-/** The `ConfigPropagated` condition: whether every running sidecar has what is wanted. Messages have no counts, which would cost a write each. */
+/**
+ * Computes the `ConfigPropagated` condition, which says whether every running sidecar has the current settings. It
+ * summarises the states from `propagation/pod-states.ts`. Its messages contain no counts, because each change of a
+ * count would cost a status write.
+ */
 
 import { type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
 import { namesVersions, versionsInForce } from '../../../api/frozen-messages.ts';
@@ -15,27 +19,27 @@ import { newPodsMessage } from './pod-messages.ts';
 
 export interface PropagationInput {
   readonly workload: Workload;
-  /** Of the injected pods, sorted by name. */
+  /** The states of the injected pods, sorted by name. */
   readonly states: readonly PodState[];
   readonly current: Current | undefined;
-  /** What keeps the configuration from the pods, if anything. */
+  /** The obstacle that keeps a change from reaching the pods, if there is one. */
   readonly heldBy: EnrolmentObstacle | undefined;
-  /** As the status reports it. It stands still during a rollout. */
+  /** The value of `status.configuredPods`, which is frozen during a rollout. */
   readonly configuredPods: number;
   readonly isRolling: boolean;
-  /** Why pods must not be restarted now. It takes the place of the advice to restart them. */
+  /** Why pods must not be restarted now. This text replaces the advice to restart them. */
   readonly hold?: string | undefined;
   /** The operator's port for sidecars is open. */
   readonly isListening: boolean;
   /** What the status last reported for this same workload. */
   readonly previous: DesiredCondition | undefined;
-  /** The AgentRuntime was edited since. */
+  /** The AgentRuntime was edited after the status was last written. */
   readonly isEdited: boolean;
 }
 
 const condition = runtimeCondition('ConfigPropagated');
 
-/** Undefined if no pod has the proxy, and new ones get none. */
+/** Returns undefined if no pod has the proxy and new pods would not get one. */
 export function configPropagated(input: PropagationInput): DesiredCondition | undefined {
   const { previous, states, current } = input;
   const getsProxy = current === undefined ? previous !== undefined : hasProxy(current.settings);
@@ -46,7 +50,10 @@ export function configPropagated(input: PropagationInput): DesiredCondition | un
   return standing(input, lack) ?? lack ?? propagating(unheard);
 }
 
-/** After a failover the condition stands until the pods have connected. If True, it has to be about the versions wanted now. */
+/**
+ * Keeps the previous condition after a failover, until the pods have reconnected. A condition that is True is kept only
+ * if it names the versions that are wanted now.
+ */
 function standing({ previous, states, isEdited }: PropagationInput, lack: DesiredCondition | undefined) {
   if (previous === undefined || isEdited) return undefined;
   // Advice to restart is never carried over, because it may no longer be safe.
@@ -59,12 +66,15 @@ function hasProxy(settings: PodSettings): boolean {
   return settings !== noSidecars && settingOf(settings, containers.envoyProxy) === 'true';
 }
 
-/** Pods of one workload differ only if they were built differently. */
+/** There can be several versions, because pods of one workload may have been built differently. */
 function versionsOf(states: readonly PodState[]): readonly string[] {
   return [...new Set(states.flatMap(({ pod }) => pod.wanted?.version ?? []))].sort();
 }
 
-/** The first that applies is reported. Those that say that a live change is missing come before those that may last harmlessly. */
+/**
+ * The first rule that applies is reported. Rules about a missing live change come before rules about states that can
+ * last without harm.
+ */
 const rules: readonly ((input: PropagationInput) => DesiredCondition | undefined)[] = [
   (input) => blocked(input, 'refused'),
   (input) => blocked(input, 'waiting'),
@@ -110,7 +120,10 @@ function heldBack(input: PropagationInput): DesiredCondition | undefined {
   return condition('False', 'HeldBack', message);
 }
 
-/** The pods are sent all that does not depend on the obstacle, on top of the last good values of a broken layer. */
+/**
+ * Says what happens to other changes while one is held back. Pods still get every setting that does not depend on the
+ * obstacle, on top of the last good values of a broken layer.
+ */
 function otherChanges({ states, current }: PropagationInput): string {
   if (current === undefined)
     return "Of later changes, running pods are sent only those of the AgentRuntime's audiences, open paths and task time.";
@@ -131,7 +144,7 @@ function propagating(pods: readonly PodState[]): DesiredCondition {
   return condition('False', 'Propagating', message);
 }
 
-/** It lasts while pods are replaced by others that have not connected either. */
+/** The reason `Disconnected` stays while pods are replaced by new ones that have not connected either. */
 function disconnected(input: PropagationInput): DesiredCondition | undefined {
   const pods = having(input, 'disconnected');
   const isReached = input.states.some(({ pod }) => pod.entry?.isConnected);
@@ -147,7 +160,10 @@ function disconnected(input: PropagationInput): DesiredCondition | undefined {
   return steady(condition('False', 'Disconnected', message), input);
 }
 
-/** Those that lack nothing are reported only once pods are counted, so that an enrolment costs no write for them. */
+/**
+ * An older sidecar that lacks no change is reported only once `configuredPods` is set, so that it adds no status write
+ * to an enrolment.
+ */
 function older(input: PropagationInput): DesiredCondition | undefined {
   if (!having(input, 'older').some(({ isCurrent }) => !isCurrent || input.configuredPods > 0)) return undefined;
   const { kind, name } = input.workload.ref;
@@ -162,12 +178,15 @@ function needsNewPods({ states, workload, isRolling, hold }: PropagationInput): 
     : condition('False', 'NewPodsOnly', newPodsMessage(workload, pods, isRolling, hold));
 }
 
-/** Keeps the message during a rollout, which would change the names in it with every pod. */
+/** Keeps the previous message during a rollout, because the pod names in it would change with every replaced pod. */
 function steady(now: DesiredCondition, { previous, isRolling }: PropagationInput): DesiredCondition {
   return isRolling && previous?.reason === now.reason ? previous : now;
 }
 
-/** It goes from `NoPods` to `InForce` together with `configuredPods`, so that it costs no write of its own. */
+/**
+ * The reason changes from `NoPods` to `InForce` together with `configuredPods`, so that both need only one status
+ * write.
+ */
 function inForce({ states, configuredPods, previous, isEdited }: PropagationInput): DesiredCondition {
   const versions = versionsOf(states);
   if (versions.length === 0 && configuredPods > 0 && !isEdited && previous?.status === 'True') return previous;

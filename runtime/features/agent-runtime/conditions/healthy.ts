@@ -1,10 +1,15 @@
-/** The severity of each AgentRuntime condition, and the `Healthy` condition that summarizes them. */
+/**
+ * Assigns a severity to each condition of an AgentRuntime, and computes the `Healthy` condition that summarises them.
+ */
 
 import type { DesiredCondition } from '../../../api/conditions.ts';
 
 /**
- * Most severe first. `error`: calls fail or are not checked as configured. `waiting`: the agent has not been seen working yet.
- * `warning`: it serves but lacks something. `note`: possibly intended, but worth knowing.
+ * The severities, most severe first.
+ * - `error`: calls fail or are not checked as configured.
+ * - `waiting`: the agent has not been seen working yet.
+ * - `warning`: the agent serves calls but lacks something.
+ * - `note`: the state may be intended, but is worth knowing.
  */
 export const severities = ['error', 'waiting', 'warning', 'note'] as const;
 export type Severity = (typeof severities)[number];
@@ -43,7 +48,8 @@ const byReason: Readonly<Record<string, Severity | 'none'>> = {
   SpiffeNotUsed: 'none',
   RealmNotServed: 'none',
   NotManaged: 'none',
-  // Routes are shared by a namespace, so this agent may never use the one at fault. If it does, its refused calls are the trouble.
+  // A namespace shares its routes, so this agent may never use the faulty one. If it does, its refused calls are
+  // reported instead.
   NotGranted: 'none',
   TokenRefused: 'none',
   OptedOut: 'none',
@@ -56,13 +62,13 @@ const byReason: Readonly<Record<string, Severity | 'none'>> = {
 
 const byStatus = { True: 'none', False: 'error', Unknown: 'waiting' } as const;
 
-/** Undefined if the condition reports no problem. */
+/** Returns undefined if the condition reports no problem. */
 export function severityOf({ type, status, reason }: DesiredCondition): Severity | undefined {
-  // As a reason of `Ready` it means that strict mutual TLS refuses every pod.
+  // On `Ready`, this reason means that every pod is refused because of strict mutual TLS.
   if (type === 'Ready' && reason === 'SpiffeUnavailable') return 'error';
-  // Every pod is ready, but one has crashed lately.
+  // Every pod is ready, but one has crashed recently.
   if (status === 'True' && reason === 'CrashLooping') return 'note';
-  // A client that was registered and cannot be checked now.
+  // A client that was registered but cannot be checked now is only a warning.
   const otherwise = type === 'ClientRegistered' && status === 'Unknown' ? 'warning' : byStatus[status];
   const severity = byReason[reason] ?? otherwise;
   return severity === 'none' ? undefined : severity;
@@ -85,7 +91,7 @@ const tieBreakOrder: readonly string[] = [
 
 const statusBySeverity = { error: 'False', waiting: 'Unknown', warning: 'True', note: 'True' } as const;
 
-/** Takes the reason and message of the most severe condition. */
+/** `Healthy` copies the reason and message of the most severe condition. */
 export function healthy(conditions: readonly DesiredCondition[], isScaledToZero: boolean): DesiredCondition {
   const type = 'Healthy';
   const ordered = [

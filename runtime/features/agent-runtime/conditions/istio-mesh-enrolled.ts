@@ -1,4 +1,7 @@
-/** The `IstioMeshEnrolled` condition: what the labels say. Whether Istio runs cannot be seen from them. */
+/**
+ * Computes the `IstioMeshEnrolled` condition from the labels of the namespace and the pod template. The labels do not
+ * show whether Istio is actually running.
+ */
 
 import { type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
 import { meshExclusion, missingAmbientLabels } from '../../../api/istio.ts';

@@ -1,11 +1,14 @@
-/** The `NetworkOpen` condition. It mirrors the card's NetworkPolicy on the AgentRuntime, where users look when calls time out. */
+/**
+ * Computes the `NetworkOpen` condition. It repeats the state of the AgentCard's NetworkPolicy on the AgentRuntime,
+ * where users look when calls time out.
+ */
 
 import type { AgentCard } from '../../../api/agent-card.ts';
 import { conditionOf, type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
 
 const condition = runtimeCondition('NetworkOpen');
 
-/** Undefined if the card has no policy, and until the card is first fetched. */
+/** Returns undefined if the card has no policy or has not been fetched yet. */
 export function networkOpen(card: AgentCard | undefined): DesiredCondition | undefined {
   const policy = conditionOf(card?.status, 'NetworkPolicyReady');
   if (card === undefined || policy === undefined) return undefined;
@@ -27,7 +30,7 @@ const unverified = 'signatures are not verified.';
 /** Reasons that mean the first fetch is still pending. */
 const awaited: readonly string[] = ['Fetching', 'WorkloadNotReady'];
 
-/** Undefined while the first fetch is pending. */
+/** Returns undefined while the first fetch is pending. */
 function whyClosed(card: AgentCard): string | undefined {
   const verified = conditionOf(card.status, 'Verified');
   if (verified !== undefined && verified.reason !== 'NotFetched') return `${verified.message} (${verified.reason})`;

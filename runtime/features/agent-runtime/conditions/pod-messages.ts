@@ -1,4 +1,7 @@
-/** Messages about refused, missing and outdated pods. They avoid counts and pod names, so that the status does not keep changing. */
+/**
+ * Builds the messages about refused, missing and outdated pods. They avoid counts and pod names, so that the status
+ * does not keep changing.
+ */
 
 import type { Deployment, StatefulSet } from '../../../api/kubernetes.ts';
 import { annotations, proxyInitScc, webhooks } from '../../../api/names.ts';
@@ -35,7 +38,10 @@ type NextStep = readonly [refusal: RegExp, step: string, when?: (config: Platfor
 
 const hasProxyInit = ({ authBridge }: PlatformConfig) => authBridge.mode === 'envoy-sidecar';
 
-/** The first matching row counts. Policies have their own words, so a row that may mistake them says "if". */
+/**
+ * The first matching row wins. Each policy engine words its refusals differently, so advice that rests on a loose match
+ * says "if".
+ */
 const nextSteps: readonly NextStep[] = [
   [/failed calling webhook/, 'Make that webhook answer the API server'],
   [/exceeded quota|^ResourceQuota /, 'Raise the quota, or lower the resources of the pods or their sidecars'],
@@ -47,7 +53,8 @@ const nextSteps: readonly NextStep[] = [
     /(usage|ratio) per (Container|Pod) is/,
     "Widen the namespace's LimitRange, or fit the pod and the sidecars' resources in the configuration to it",
   ],
-  // OpenShift lists what every SCC objects to, so it names NET_ADMIN even where ours is bound and refuses something else.
+  // OpenShift lists the objections of every SCC. It therefore names NET_ADMIN even if our SCC is bound and rejects
+  // something else.
   [
     /(security context constraint|required-scc).*NET_ADMIN/s,
     `Container proxy-init needs the SCC ${proxyInitScc}: list the namespace in the platform's proxyInitScc.namespaces, or ${setProxySidecar}. If it is listed, correct what else the refusal names`,
@@ -69,7 +76,10 @@ const nextSteps: readonly NextStep[] = [
   ],
 ];
 
-/** What to do about a refusal, without a full stop. Our own webhook's refusals say that themselves. */
+/**
+ * Returns the advice for a refusal, without a full stop. A refusal from the injection webhook already contains its own
+ * advice.
+ */
 export function nextStep(refusal: string, config: PlatformConfig | undefined): string {
   if (refusal.includes(`"${webhooks.inject.name}" denied`)) return correctIt;
   const [, step = correctIt] =
@@ -77,7 +87,7 @@ export function nextStep(refusal: string, config: PlatformConfig | undefined): s
   return webhookFailureOf(refusal)?.remedy ?? step;
 }
 
-/** For workload kinds whose status gives no reason. */
+/** The obstacle for a workload that creates no pods and whose status does not say why. */
 export function stalled(workload: Workload, { lacking }: PodCounts, unseen: number): EnrolmentObstacle {
   const { namespace, ref } = workload;
   const { kind, name } = lacking ?? ref;
@@ -89,7 +99,7 @@ function olderRun(unseen: number): string {
   return unseen > 0 ? ' Pods from before its enrolment run on without sidecars.' : '';
 }
 
-/** For pods that predate the enrolment and are not being replaced. */
+/** The message for pods that predate the enrolment and are not being replaced. */
 export function ofOlderPods({ row, ref: { kind, name } }: Workload): string {
   const why = row.restartsPods
     ? 'They stay while spec.paused is true, while updateStrategy waits for a person, and while a new pod does not become ready'
@@ -97,7 +107,7 @@ export function ofOlderPods({ row, ref: { kind, name } }: Workload): string {
   return `Pods of ${kind} ${name} from before its enrolment run without sidecars. ${why}.`;
 }
 
-/** For pods that another controller makes from the workload's template. */
+/** The message for pods that another controller creates from the workload's template. */
 export function ofBorrowedTemplate({ ref: { kind, name } }: Workload, borrower: OwnerReference): string {
   return `${borrower.kind} ${borrower.name} runs pods from the template of ${kind} ${name}. They get no sidecars, because a ${borrower.kind} cannot be enrolled: run the agent as the ${kind} alone.`;
 }
@@ -110,12 +120,17 @@ export interface OutdatedPod {
 
 const settingsShown = 8;
 
-/** Says why pods must stay for now. `cause` is whole sentences; `see` is a clause that says where to learn more. */
+/**
+ * Advises against a restart. `cause` consists of whole sentences, and `see` is a clause that says where to learn more.
+ */
 export function notYet(cause: string, see?: string): string {
   return `${cause} Do not restart them yet${see === undefined ? '' : `: ${see}`}.`;
 }
 
-/** For pods that were created while the webhook was not called. `hold` is the result of `restartHold`. */
+/**
+ * The advice for pods that were created while the injection webhook was not being called. `hold` is the result of
+ * `restartHold`.
+ */
 export function deletionAdvice(workload: Workload, count: number, hold: string | undefined): string {
   if (hold !== undefined) return hold;
   const { wanted } = workload.row.pods(workload.object);
@@ -130,7 +145,7 @@ export function outdatedPods(workload: Workload, pods: readonly OutdatedPod[], h
   return `Pods of ${kind} ${name} are from before a change of ${changed(pods)}. ${replacement(workload, pods, hold)}`;
 }
 
-/** For pods that take other changes while they run. */
+/** The message for a change that needs new pods, although the running pods accept other changes. */
 export function newPodsMessage(
   workload: Workload,
   pods: readonly OutdatedPod[],
@@ -147,7 +162,7 @@ function changed(pods: readonly OutdatedPod[]): string {
   return settings.length === 0 ? 'the configuration' : shown;
 }
 
-/** How to replace the pods, ending in the command if there is one. */
+/** Says how to replace the pods. If there is a command, it comes last so that it is easy to copy. */
 function replacement(workload: Workload, pods: readonly OutdatedPod[], hold: string | undefined): string {
   const { row, ref, namespace, templateAnnotations } = workload;
   const kind = ref.kind.toLowerCase();
@@ -170,7 +185,7 @@ function outage(why: string): string {
   return `Replacing them takes the agent down until a new pod is ready, because ${why}. `;
 }
 
-/** Empty if some pod serves throughout a rollout. */
+/** Warns that a rollout would take the agent down. Returns an empty string if some pod keeps serving throughout. */
 function rolloutOutage(workload: Workload, isOnly: boolean): string {
   if (member(workload.object, 'spec', 'strategy', 'type') === 'Recreate') return outage('its strategy is Recreate');
   return isOnly && !addsPodFirst(workload) ? outage('its only pod ends before the next one starts') : '';

@@ -1,4 +1,7 @@
-/** The `PodsInjected` condition: which pods have sidecars, whether new pods are created, and which configuration they run. */
+/**
+ * Computes the `PodsInjected` condition, which says whether all pods have sidecars, whether new pods are being created,
+ * and whether any pod has an outdated configuration.
+ */
 
 import { type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
 import type { Workload } from '../../../workload/workload.ts';
@@ -12,16 +15,16 @@ import { deletionAdvice, ofBorrowedTemplate, ofOlderPods, outdatedPods, refused,
 export interface InjectionSummary {
   readonly configuredPods: number;
   readonly condition: DesiredCondition;
-  /** Why `Ready` is False: new pods are refused, or do not come. */
+  /** Makes `Ready` False because new pods are refused or are not being created. */
   readonly obstacle: EnrolmentObstacle | undefined;
-  /** When to reconcile again: a running rollout is assessed once its newest pod has had time to start. */
+  /** When to reconcile again. A running rollout is assessed once its newest pod has had time to start. */
   readonly afterMs: number | undefined;
 }
 
 export interface InjectionSummaryInput
   extends Pick<Observed, 'pods' | 'counts' | 'unseen' | 'borrower' | 'podObstacle'> {
   readonly workload: Workload;
-  /** Why pods are not expected to be injected, if so. */
+  /** Why injection is off, if it is. */
   readonly off: string | undefined;
   /** The hash on the template. */
   readonly hash: string | undefined;
@@ -43,7 +46,7 @@ export interface Previous {
   readonly count: number | undefined;
   /** The `PodsInjected` condition. */
   readonly condition: DesiredCondition | undefined;
-  /** The AgentRuntime was edited since. */
+  /** The AgentRuntime was edited after the status was last written. */
   readonly isEdited: boolean;
 }
 
@@ -99,9 +102,12 @@ export function soonest(...times: readonly (number | undefined)[]): number | und
   return known.length === 0 ? undefined : Math.min(...known);
 }
 
-/** Milliseconds until a rollout counts as settled; 0: the first pod of the new template is awaited; undefined: settled. */
+/**
+ * Returns the milliseconds until a rollout counts as settled, or undefined if it has settled. Returns 0 while no pod
+ * from the new template exists.
+ */
 function unsettledFor({ pods, hash, current, now }: InjectionSummaryInput): number | undefined {
-  // After a live change the template keeps its hash, and its new pods have a later one.
+  // After a live change the template keeps its old hash, but its new pods carry the hash of the new configuration.
   const isKept = current !== undefined && current.configuration.hash !== hash;
   const fresh = pods.filter((pod) => pod.hash === hash || (isKept && pod.follows !== undefined));
   if (fresh.length === 0) return 0;
@@ -126,7 +132,10 @@ function injectionState(input: InjectionSummaryInput, isSettled: boolean): Desir
   return ofUnseen(input, isSettled) ?? ofInjected(input, isSettled);
 }
 
-/** Covers pods that should exist but are not in the watch; undefined if there are none. `PodsAwaited` lasts until the rollout settles. */
+/**
+ * Returns the condition for pods that should exist but that the operator does not see, or undefined if there are none.
+ * `PodsAwaited` stays until the rollout settles.
+ */
 function ofUnseen(input: InjectionSummaryInput, isSettled: boolean): DesiredCondition | undefined {
   const { workload, pods, counts, unseen, podObstacle, previous } = input;
   const reported = previous.condition;
@@ -159,7 +168,7 @@ function awaited({ workload: { ref } }: InjectionSummaryInput): DesiredCondition
   return condition('Unknown', 'PodsAwaited', message);
 }
 
-/** There is at least one pod, or none is wanted, and all are injected. */
+/** Called when all pods are injected, and either a pod exists or the workload needs none. */
 function ofInjected(input: InjectionSummaryInput, isSettled: boolean): DesiredCondition {
   const outdated = ofOutdated(input, isSettled);
   if (outdated !== undefined) return outdated;
@@ -172,7 +181,10 @@ function ofInjected(input: InjectionSummaryInput, isSettled: boolean): DesiredCo
   return condition('True', 'AllInjected', 'Every pod of the target carries the sidecars.');
 }
 
-/** Outdated pods are expected during a rollout. They are reported then only if they already were, or the AgentRuntime was edited. */
+/**
+ * Outdated pods are normal during a rollout. They are reported then only if the status already reported them or the
+ * AgentRuntime was edited.
+ */
 function ofOutdated(input: InjectionSummaryInput, isSettled: boolean) {
   const { workload, states, current, isPending, previous } = input;
   const wasReported = previous.condition?.reason === 'PodsOutdated' ? previous.condition : undefined;

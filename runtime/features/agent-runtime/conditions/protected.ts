@@ -1,4 +1,7 @@
-/** The conditions of a workload that asks for protection and does not get it: `Protected`, and `ServiceReady` as `ProxyBypassed`. */
+/**
+ * Computes the conditions for a workload that asks for protection and does not get it. `Protected` reports a missing
+ * proxy, and `ServiceReady` reports a Service that bypasses the proxy.
+ */
 
 import { type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
 import type { Service } from '../../../api/kubernetes.ts';
@@ -9,7 +12,7 @@ import { bypassMessage } from '../../../workload/unchecked-ports.ts';
 import type { Workload } from '../../../workload/workload.ts';
 import type { Facts } from '../observed.ts';
 
-/** Undefined if the workload gets its proxy, or does not ask for one. */
+/** Returns undefined if the workload gets its proxy or does not ask for one. */
 export function proxyMissing(
   facts: Facts,
   { templateLabels }: Workload,
@@ -20,7 +23,7 @@ export function proxyMissing(
   return message === undefined ? undefined : runtimeCondition('Protected')('False', 'ProxyMissing', message);
 }
 
-/** For mode `proxy-sidecar`. It looks at the template, so the fault shows before any pod is ready. */
+/** Applies to the mode `proxy-sidecar`. It checks the template, so the mistake is reported before any pod is ready. */
 export function proxyBypassed(
   workload: Workload,
   services: readonly Service[],

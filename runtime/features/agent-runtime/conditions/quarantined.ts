@@ -1,4 +1,7 @@
-/** The `Quarantined` condition: which pods have confirmed that they are closed or open again. A command ends the message, to be copied. */
+/**
+ * Computes the `Quarantined` condition, which says which pods have confirmed a quarantine or its release. If a message
+ * suggests a command, the command comes last so that it is easy to copy.
+ */
 
 import { conditionOf, type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
 import { quarantineCount } from '../../../api/frozen-messages.ts';
@@ -14,7 +17,10 @@ import type { PodProgress } from '../quarantine/progress.ts';
 
 const condition = runtimeCondition('Quarantined');
 
-/** Empty for an agent that is open. While the list cannot be read, the stored condition stands. */
+/**
+ * Returns no condition for an agent that is not quarantined. While the quarantine list cannot be read, the stored
+ * condition is kept.
+ */
 export function quarantined(observed: Observed): readonly DesiredCondition[] {
   const { quarantine, quarantineProgress: progress, runtime } = observed;
   if (quarantine?.kind === 'unreadable') return [conditionOf(runtime.status, 'Quarantined') ?? []].flat();
@@ -30,7 +36,8 @@ function closing(observed: Observed, all: readonly PodProgress[], reason: string
   const gap = gapOf(observed);
   if (gap !== undefined) return condition('False', 'NotCaptured', `${count} ${gap}${scaleDown(observed)}`);
   if (left.length === 0) return condition('True', 'Closed', `${count}${excludedPorts(observed)}`);
-  // Pods that only the workload's status counts may be gone already.
+  // A pod without a name is known only from the workload's status, which can lag. It may be gone already, so it is
+  // reported only once it is late.
   const uncaptured = left.filter(({ state, name, isLate }) => state === 'uncaptured' && (name !== '' || isLate));
   if (uncaptured.length > 0) {
     const which = `The traffic of ${listed(uncaptured)} need not pass a proxy.`;
@@ -56,7 +63,7 @@ function opening(observed: Observed, pods: readonly PodProgress[]): readonly Des
 
 const reach = `Let them reach port ${streamPort} of the operator, and check that images.envoyProxy is of its release.`;
 
-/** Why pods, also future ones, are out of sight. */
+/** Says why the operator cannot close the agent's pods at all, including future ones. */
 function gapOf(observed: Observed): string | undefined {
   const { target } = observed;
   if ('missing' in target) return undefined;

@@ -1,4 +1,4 @@
-/** The `TargetResolved`, `ConfigResolved` and `Ready` conditions of an AgentRuntime. */
+/** Computes the `TargetResolved`, `ConfigResolved` and `Ready` conditions of an AgentRuntime. */
 
 import { type DesiredCondition, targetReasons } from '../../../api/conditions.ts';
 import { configMaps, labels, managedBy } from '../../../api/names.ts';
@@ -27,7 +27,7 @@ export function configCondition(observed: Observed): DesiredCondition {
     : { type, status: 'True', reason: 'ConfigWarning', message: sentences(warnings) };
 }
 
-/** Warns about a user's ConfigMap that has our name. The operator never overwrites it. */
+/** Warns if a user has created a ConfigMap with the name that the operator needs. The operator never overwrites it. */
 function foreignConfigMap({ authBridge, runtime }: Observed): readonly string[] {
   if (authBridge === undefined || isMadeByUs(authBridge)) return [];
   const { name } = configMaps.authBridge;

@@ -1,4 +1,7 @@
-/** Decides whether new pods could work now. No message advises a restart or the deletion of a pod while they could not. */
+/**
+ * Decides whether new pods would work if the running ones were restarted now. If they would not, the status explains
+ * why instead of advising a restart or the deletion of a pod.
+ */
 
 import { conditionOf } from '../../../api/conditions.ts';
 import { componentsOf } from '../../../config/injection/components.ts';
@@ -19,7 +22,7 @@ export interface RestartFacts extends RestartChecked {
   readonly workload: Workload;
   /** What a new pod would get; undefined while the configuration is unreadable. */
   readonly current: Current | undefined;
-  /** Of the injected pods. */
+  /** The states of the injected pods. */
   readonly states: readonly PodState[];
   /** What blocks the operator's own next step, if anything. */
   readonly blockedBy: EnrolmentObstacle | undefined;
@@ -28,7 +31,7 @@ export interface RestartFacts extends RestartChecked {
 
 type Rule = (facts: RestartFacts) => string | undefined;
 
-/** The first that applies is reported. */
+/** The first rule that applies is reported. */
 const rules: readonly Rule[] = [
   quarantined,
   withoutWebhook,
@@ -41,7 +44,10 @@ const rules: readonly Rule[] = [
   failing,
 ];
 
-/** The sentences that take the place of the advice; undefined if a restart is safe as far as the operator can tell. */
+/**
+ * Returns the sentences that replace the advice to restart, or undefined if a restart is safe as far as the operator
+ * can tell.
+ */
 export function restartHold(facts: RestartFacts): string | undefined {
   return rules.map((rule) => rule(facts)).find((hold) => hold !== undefined);
 }
@@ -59,7 +65,10 @@ function withoutWebhook({ webhookProblem }: RestartFacts): string | undefined {
   return notYet('The API server cannot call the injection webhook.', 'rossoctl doctor says why');
 }
 
-/** With these, new pods are still built: from the last good configuration, or from the template as it is. */
+/**
+ * These obstacles do not stop new pods, which are built from the last good configuration or from the unchanged
+ * template.
+ */
 const harmless: readonly string[] = ['ConfigInvalid', 'ConfigUnavailable', 'TargetImmutable'];
 
 function blockedStep({ blockedBy, dryRun, current }: RestartFacts): string | undefined {
@@ -85,7 +94,7 @@ function withoutIdentity(facts: RestartFacts): string | undefined {
   return notYet(`New pods would have no SPIFFE identity, which ${need} needs.`, 'see condition SpiffeReady');
 }
 
-/** By the workload's status, or else by a dry run. */
+/** Detects refused pods from the workload's status, or else from a dry run. */
 function refused({ counts, podObstacle, restartCheck }: RestartFacts): string | undefined {
   if (counts.refusal !== undefined) return notYet('New pods are refused.', 'condition PodsReady says why');
   if (restartCheck?.objection !== undefined) return notYet(restartCheck.objection);
@@ -99,7 +108,7 @@ function withoutClient(facts: RestartFacts): string | undefined {
     return notYet('The identity provider does not answer.', 'see condition ClientRegistered');
   }
   if (client?.status !== 'False' || severityOf(client) === 'warning') return undefined;
-  // New pods accept calls by these audiences, so they are better than running ones that have no client either.
+  // New pods would accept calls for these audiences, which is better than running pods that have no client either.
   const hasAudiences = (facts.current?.configuration.effective.config.identity.allowedAudiences.length ?? 0) > 0;
   const tokens = conditionOf(facts.runtime.status, 'TokensReady')?.reason;
   if (hasAudiences && (tokens === 'OAuthClientMissing' || tokens === 'NoAudience')) return undefined;
@@ -111,7 +120,10 @@ function withoutIssuer(facts: RestartFacts): string | undefined {
   return notYet("The sidecars cannot fetch the issuer's keys.", 'rossoctl doctor checks the issuer');
 }
 
-/** Whether a pod that has started reports this check as failed. If it lacks a change of a setting in `cures`, a restart may be the remedy. */
+/**
+ * Whether a ready or outdated pod reports this check as failed. A pod is ignored if it lacks a change to a setting that
+ * matches `cures`, because a restart may then fix the failure.
+ */
 function isFailing({ states }: RestartFacts, name: string, cures: RegExp): boolean {
   return states.some(({ pod: { sidecar, readyMs }, outdated }) => {
     if (sidecar?.kind !== 'reported' || (readyMs === undefined && outdated === undefined)) return false;
@@ -119,13 +131,16 @@ function isFailing({ states }: RestartFacts, name: string, cures: RegExp): boole
   });
 }
 
-/** A running sidecar keeps its last good settings. A new one has none to fall back on. */
+/**
+ * If the settings do not work, a running sidecar keeps its last good ones. A new sidecar would have nothing to fall
+ * back on.
+ */
 function notInForce({ states }: RestartFacts): string | undefined {
   if (!states.some(({ blocked }) => blocked?.topic === 'settings')) return undefined;
   return notYet('The current settings do not work in the running sidecars.', 'see condition ConfigPropagated');
 }
 
-/** A pod that has the current settings shows what would become of the others' successors. */
+/** If a pod with the current settings is failing, the replacements of the other pods would fail too. */
 function failing({ states, now }: RestartFacts): string | undefined {
   const current = states.filter(({ outdated }) => outdated === undefined).map(({ pod }) => pod);
   if (worstOfFacts(current, now) === undefined) return undefined;

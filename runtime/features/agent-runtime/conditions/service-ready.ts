@@ -1,4 +1,7 @@
-/** The `ServiceReady` condition: whether a Service targets a port that the application listens on. Pod readiness does not imply it. */
+/**
+ * Computes the `ServiceReady` condition, which says whether a Service targets a port that the application listens on. A
+ * pod can be ready although its Service targets the wrong port.
+ */
 
 import { type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
 import type { Service } from '../../../api/kubernetes.ts';
@@ -17,7 +20,10 @@ export interface ServiceInput {
 
 const condition = runtimeCondition('ServiceReady');
 
-/** Undefined until the sidecar of a ready pod has reported its ports. The previous condition remains while a new leader polls again. */
+/**
+ * Returns undefined until the sidecar of a ready pod has reported its ports. The previous condition is kept while a new
+ * leader polls the pods again.
+ */
 export function serviceReady(input: ServiceInput): DesiredCondition | undefined {
   const { pods, previous } = input;
   const reported = pods.flatMap(({ name, targets, sidecar }) =>
@@ -50,7 +56,7 @@ export function serviceReady(input: ServiceInput): DesiredCondition | undefined 
   return condition('True', 'PortOpen', 'A Service leads to a port on which the application listens.');
 }
 
-/** A new leader has not polled this pod yet. Its stream tells no ports. */
+/** Whether a new leader has yet to poll this pod. Only a poll reports ports; the stream does not. */
 function awaitsPoll({ sidecar }: ServiceInput['pods'][number]): boolean {
   return sidecar === undefined || (sidecar.kind === 'reported' && sidecar.unpolled === 'old');
 }
@@ -61,7 +67,7 @@ interface Ports {
   readonly loopback?: readonly number[] | undefined;
 }
 
-/** The cause and the next step. Older sidecars do not report loopback ports. */
+/** Returns the cause and the next step. Older sidecars do not report loopback ports. */
 function whyClosed({ closed, listening, loopback }: Ports): string {
   const local = closed.find(({ port }) => loopback?.includes(Number(port)) === true);
   if (local !== undefined) {

@@ -1,11 +1,14 @@
-/** The skills a workload declares, read from its annotation (feature gate `skillDiscovery`). */
+/**
+ * Reads the skills that a workload declares in its annotation, and computes the `SkillsResolved` condition. This runs
+ * only with the feature gate `skillDiscovery`.
+ */
 
 import type { DesiredCondition } from '../../../api/conditions.ts';
 import { annotations } from '../../../api/names.ts';
 import type { Workload } from '../../../workload/workload.ts';
 
 export interface Skills {
-  /** Absent: none. At most 256, each at most 256 characters, in the order declared, each once. */
+  /** The skills in the order declared, without duplicates. Absent if there are none. */
   readonly linkedSkills?: readonly string[];
   readonly condition: DesiredCondition;
 }
@@ -13,7 +16,10 @@ export interface Skills {
 const maxSkills = 256;
 const maxLength = 256;
 
-/** `declared` is the AgentRuntime's own list, which is merged in. An invalid annotation clears the list but blocks nothing. */
+/**
+ * `declared` is the AgentRuntime's own list, which is merged in. An invalid annotation clears the list but does not
+ * block the enrolment.
+ */
 export function skillsResolved(workload: Workload, declared: readonly string[] = []): Skills {
   const text = workload.object.metadata.annotations?.[annotations.skills];
   const annotated = parse(text ?? '');

@@ -1,4 +1,7 @@
-/** The identity of the target's pods: which SPIFFE ID new ones get, and whether those that run have it. */
+/**
+ * Computes the `SpiffeReady` and `StrictMutualTLS` conditions. They say whether new pods get a SPIFFE identity and
+ * whether the running pods have theirs.
+ */
 
 import type { AgentRuntimeStatus } from '../../../api/agent-runtime.ts';
 import { type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
@@ -14,7 +17,7 @@ import { type SidecarEvidence, sidecarCondition } from '../sidecar-health/messag
 export interface SpiffeInput extends SidecarEvidence {
   readonly workload: Workload;
   readonly effective: Effective;
-  /** Why pods are not injected at all, if so. */
+  /** Why injection is off, if it is. */
   readonly off: string | undefined;
   readonly hasCsiDriver: boolean;
   /** Why pods may not mount the driver, if it is installed. */
@@ -22,7 +25,7 @@ export interface SpiffeInput extends SidecarEvidence {
 }
 
 export interface Spiffe {
-  /** Our part of `status.identity`; others own theirs. */
+  /** This controller's fields of `status.identity`. */
   readonly identity: NonNullable<AgentRuntimeStatus['identity']>;
   readonly condition: DesiredCondition;
   /** Present if strict mutual TLS needs the identity that pods do not get. */

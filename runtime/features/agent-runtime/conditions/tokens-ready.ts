@@ -1,4 +1,7 @@
-/** Whether running pods can check callers' tokens and get their own: the issuer's keys, and the pod's OAuth client. */
+/**
+ * Computes the `TokensReady` condition. A pod needs the issuer's keys to verify its callers' tokens, and an OAuth
+ * client to get tokens of its own.
+ */
 
 import { type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
 import { containers } from '../../../api/names.ts';
@@ -10,14 +13,14 @@ import { type SidecarEvidence, sidecarCondition } from '../sidecar-health/messag
 export interface TokensInput extends SidecarEvidence {
   readonly workload: Workload;
   readonly effective: Effective;
-  /** Why pods are not injected at all, if so. */
+  /** Why injection is off, if it is. */
   readonly off: string | undefined;
 }
 
 const condition = runtimeCondition('TokensReady');
 const healthy = condition('True', 'TokensChecked', "Running pods have the issuer's keys and their OAuth client.");
 
-/** Undefined if pods get no proxy, since only the proxy handles tokens. */
+/** Returns undefined if pods get no proxy, because only the proxy handles tokens. */
 export function tokensReady({ workload, effective, off, ...health }: TokensInput): DesiredCondition | undefined {
   const pod = { metadata: { labels: workload.templateLabels } };
   if (off !== undefined || !componentsOf(pod, effective, true).containers[containers.envoyProxy].inject) {
@@ -28,7 +31,7 @@ export function tokensReady({ workload, effective, off, ...health }: TokensInput
   if (state.reason !== 'OAuthClientMissing') return state;
   if (allowedAudiences.length > 0) {
     const scope = "Only the agent's own calls that need a token depend on it.";
-    // A condition that is carried over has the sentence already.
+    // A condition that was carried over from the stored status already ends with this sentence.
     const message = state.message.endsWith(scope) ? state.message : `${state.message} ${scope}`;
     return { ...state, message };
   }

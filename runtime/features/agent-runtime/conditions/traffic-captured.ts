@@ -1,4 +1,7 @@
-/** The `TrafficCaptured` condition: what is not enforced when pod traffic is not redirected to the proxy. */
+/**
+ * Computes the `TrafficCaptured` condition. It appears only when a pod's traffic is not redirected to the proxy, and
+ * says what is not enforced as a result.
+ */
 
 import { captureChecks } from '../../../api/capture-checks.ts';
 import { type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
@@ -9,7 +12,7 @@ import type { Workload } from '../../../workload/workload.ts';
 import type { Observed } from '../observed.ts';
 import { olderCaptures } from '../older-capture.ts';
 
-/** Undefined if traffic is redirected, or if injection is `off`. */
+/** Returns undefined if the configuration redirects traffic, or if injection is off. */
 export function trafficCaptured(
   workload: Workload,
   effective: Effective,
@@ -37,7 +40,7 @@ const explicitProxy = (port: number) =>
 const condition = runtimeCondition('TrafficCaptured');
 const podsShown = 5;
 
-/** For a workload whose traffic is meant to be redirected. Undefined unless running pods show otherwise. */
+/** Reports running pods whose traffic should be redirected but may not be. Returns undefined if there are none. */
 export function captureTrouble(observed: Observed, workload: Workload): DesiredCondition | undefined {
   const reported = Object.values(captureChecks).flatMap((name) =>
     observed.pods.flatMap(({ name: pod, sidecar }) => {

@@ -1,4 +1,7 @@
-/** Holds back a step that would replace running pods until their successors would be admitted (decision 0025). */
+/**
+ * Holds back a step that would replace running pods until a dry run shows that the new pods would be admitted (decision
+ * 0025). Otherwise an admission policy or a quota could leave the workload without pods.
+ */
 
 import { annotations } from '../../../api/names.ts';
 import { member } from '../../../encoding/json.ts';
@@ -14,24 +17,33 @@ import { type Growth, quotaRoom } from './quota.ts';
 import { type Answer, type Asking, type Question, readAnswer } from './read.ts';
 
 export interface DryRuns {
-  /** `isTurn` is false while the step waits for a rollout slot. An answer from before that would be stale. */
+  /**
+   * `isTurn` is false while the step waits for a rollout slot. No dry run is made then, because its result would be
+   * stale by the time that the slot is granted.
+   */
   check(state: ClusterState, step: EnrolmentStep, isTurn: boolean, asking: Asking): Promise<DryRunOutcome | undefined>;
 }
 
 interface Hold {
-  /** What the answer was given for; a change repeats the dry run at once. */
+  /** The inputs of the dry run. If they change, the dry run is repeated at once. */
   readonly inputs: string;
   readonly obstacle: EnrolmentObstacle;
   readonly sinceMs: number;
   readonly dueMs: number;
 }
 
-/** No watch reports a change of admission, so a dry run is repeated after half the time that the hold has lasted. */
+/**
+ * No watch reports a change in admission rules, so a dry run is repeated after half the time that the hold has lasted,
+ * within these bounds.
+ */
 const retry = { leastMs: 2_000, mostMs: 60_000 };
 
-/** The memory is keyed by `namespace/name` of the AgentRuntime, and cleared by the reconcile that releases it. */
+/**
+ * The state is keyed by the AgentRuntime's `NAMESPACE/NAME`, and is cleared by the reconcile that handles its deletion.
+ */
 export function createDryRuns(monotonicMs: () => number): DryRuns {
   const holds = new Map<string, Hold>();
+  /** The quota that admitted rollouts will still use, so that two rollouts do not count on the same room. */
   const growths = new Map<string, Growth>();
 
   function obstacleOf(answer: Answer, { state, workload }: Question, id: string): EnrolmentObstacle | undefined {
@@ -74,7 +86,7 @@ export function createDryRuns(monotonicMs: () => number): DryRuns {
   };
 }
 
-/** Undefined unless the step changes the template of a workload that has pods to lose. */
+/** Returns undefined unless the step changes the template of a workload that has pods to lose. */
 function questionOf(state: ClusterState, step: EnrolmentStep): Question | undefined {
   const { owns: workload, apply: enrolment, skipsDryRun = false } = step;
   if (workload === undefined || enrolment === undefined || !workload.row.restartsPods) return undefined;
@@ -95,7 +107,7 @@ function inputsOf({ state: { runtime, namespace, hasServiceAccount }, workload, 
 
 function refused({ configuration }: ClusterState, workload: Workload, refusal: string): EnrolmentObstacle {
   const step = nextStep(refusal, inForce(configuration)?.effective.config);
-  // The name of the dry run's pod would only mislead.
+  // Drop the name of the dry run's pod, which does not exist and would only mislead.
   const quoted = plainText(refusal.replace(/^pods "[^"]*" is forbidden: /, ''), longestRefusal).replace(/\.$/, '');
   return wouldBeRefused(workload, 'PodsRefused', `${quoted}. ${step}; the operator tries again by itself`);
 }

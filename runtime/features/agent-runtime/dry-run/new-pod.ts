@@ -1,4 +1,6 @@
-/** The pod that Kubernetes would create from a workload once it is enrolled. */
+/**
+ * Builds the pod that Kubernetes would create from a workload once it is enrolled. `read.ts` submits it as a dry run.
+ */
 
 import type { Pod, PodTemplate } from '../../../api/kubernetes.ts';
 import { mergePatched } from '../../../encoding/merge-patch.ts';
@@ -6,12 +8,15 @@ import type { KubeObject } from '../../../engine/types.ts';
 import { type Enrolment, statement } from '../../../workload/enrolment.ts';
 import type { Workload } from '../../../workload/workload.ts';
 
-/** `workload` must be whole, not cached. Names are fixed, so that a refusal reads the same each time. */
+/**
+ * `workload` must be the complete object from the API server, because the cache drops most of the template. The pod's
+ * name is fixed, so that a refusal reads the same each time.
+ */
 export function newPod(workload: Workload, enrolment: Enrolment): Pod {
   const { row, object, namespace, name, uid } = workload;
   const template = row.template(mergePatched(object, statement(row, enrolment))) as PodTemplate;
   const revision = enrolment.configHash.slice(0, 10);
-  // The ReplicaSet does not exist yet. The injector then finds the Deployment by name and template hash.
+  // The ReplicaSet does not exist yet, so the injection webhook finds the Deployment by the name and the template hash.
   const owner =
     row.kind === 'Deployment'
       ? { kind: 'ReplicaSet', name: `${name}-${revision}`, label: 'pod-template-hash' }
@@ -26,7 +31,7 @@ export function newPod(workload: Workload, enrolment: Enrolment): Pod {
       generateName,
       labels: { ...template.metadata?.labels, [owner.label]: revision },
       annotations: { ...template.metadata?.annotations },
-      // `blockOwnerDeletion` would need a right on the owner's finalizers.
+      // Setting `blockOwnerDeletion` would need a permission on the owner's finalizers.
       ownerReferences: [{ apiVersion: 'apps/v1', kind: owner.kind, name: owner.name, uid, controller: true }],
     },
     spec: template.spec,
@@ -43,7 +48,10 @@ interface StatefulSet extends KubeObject {
   };
 }
 
-/** What a StatefulSet adds to its next pod: a name, and a volume for each claim, which replaces one of the same name. */
+/**
+ * Returns the fields that a StatefulSet adds to its next pod: a name, and a volume for each claim template. Such a
+ * volume replaces a volume of the same name.
+ */
 function identityIn({ metadata, spec }: StatefulSet, pod: Pod) {
   const index = (spec.ordinals?.start ?? 0) + (spec.replicas ?? 1);
   const name = `${metadata.name}-${index}`;

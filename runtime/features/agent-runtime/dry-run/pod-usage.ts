@@ -1,4 +1,4 @@
-/** What a pod counts for in a ResourceQuota, as the API server computes it. */
+/** Computes how much of a ResourceQuota a pod uses, in the same way as the API server. */
 
 import type { Container, PodSpec, QuotaScope, ResourceQuota, ResourceRequirements } from '../../../api/kubernetes.ts';
 import { containers } from '../../../api/names.ts';
@@ -17,7 +17,7 @@ export const numberOf = (text: unknown): number => (typeof text === 'string' ? (
 
 export const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
 
-/** The most that the pod uses at one time: an init container runs beside the native sidecars that precede it. */
+/** A pod is charged for its peak usage. An init container runs together with the native sidecars that precede it. */
 export function usageOf(spec: PodSpec): PodUsage {
   const amount = (side: Side, resource: string) => {
     const of = ({ resources }: Pick<Container, 'resources'>) => numberOf(resources?.[side]?.[resource]);
@@ -32,7 +32,7 @@ export function usageOf(spec: PodSpec): PodUsage {
   return { spec, amount };
 }
 
-/** The usage of a running pod if it had `sidecars` in place of ours. */
+/** Estimates the usage of a running pod if its injected containers had the resources in `sidecars`. */
 export function usageWith(spec: PodSpec, sidecars: readonly ResourceRequirements[]): PodUsage {
   const had = allContainers(spec)
     .filter(({ name }) => isOurContainer(name) && name !== containers.proxyInit)
@@ -44,7 +44,7 @@ export function usageWith(spec: PodSpec, sidecars: readonly ResourceRequirements
   return { spec, amount };
 }
 
-/** An estimate with the amounts that are known, by a quota's keys, in place of its own. */
+/** Overrides an estimate with the exact amounts in `known`, whose keys are those of a quota, such as `limits.cpu`. */
 export function corrected({ spec, amount }: PodUsage, known: Readonly<Record<string, string>>): PodUsage {
   return {
     spec,
@@ -55,7 +55,10 @@ export function corrected({ spec, amount }: PodUsage, known: Readonly<Record<str
   };
 }
 
-/** `key` is one of the quota's `hard`: `pods`, `cpu`, `limits.memory`. Zero if the pod is outside the quota's scopes. */
+/**
+ * Returns what the pod adds to one limit of the quota, such as `pods`, `cpu` or `limits.memory`. A pod outside the
+ * quota's scopes adds nothing.
+ */
 export function chargeOf(pod: PodUsage, { spec = {} }: ResourceQuota, key: string): number {
   const scopes = [
     ...(spec.scopes ?? []).map((scopeName) => ({ scopeName, operator: 'Exists' })),

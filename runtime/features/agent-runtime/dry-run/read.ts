@@ -1,4 +1,7 @@
-/** Asks the API server whether a workload's pods could be replaced: a dry run of one new pod, and the quotas for all of them. */
+/**
+ * Asks the API server whether a workload's pods could be replaced. It creates one new pod as a dry run, and reads the
+ * quotas that all new pods must fit.
+ */
 
 import { kinds } from '../../../api/kinds.ts';
 import type { Pod, ResourceQuota, ResourceRequirements } from '../../../api/kubernetes.ts';
@@ -18,12 +21,15 @@ import { corrected, type PodUsage, usageOf, usageWith } from './pod-usage.ts';
 import { addsPodFirst, exceededQuota, type Replacement } from './quota.ts';
 
 export type Answer =
-  /** Everything but the quotas admits the pod. */
+  /** The pod passed admission. The caller must still check that the whole rollout fits the quotas. */
   | { readonly kind: 'admitted'; readonly quotas: readonly ResourceQuota[]; readonly replacement?: Replacement }
   | { readonly kind: 'refused'; readonly refusal: string }
-  /** There is no answer yet that would hold for the real pods. */
+  /**
+   * It is too early for a result that would hold for the real pods. `awaited` is a clause that says what has to happen
+   * first.
+   */
   | { readonly kind: 'early'; readonly awaited: string }
-  /** No dry run is possible here. */
+  /** This cluster does not allow the dry run. */
   | { readonly kind: 'unavailable'; readonly why: string };
 
 export interface Question {
@@ -34,7 +40,10 @@ export interface Question {
 
 export type Asking = Pick<ObserveContext, 'live' | 'dryRun'>;
 
-/** The roles are older than this operator, or a webhook has side effects. Neither concerns the real pods. */
+/**
+ * Matches refusals that concern only the dry run and not real pods: the operator's roles are from an older release, or
+ * a webhook has side effects.
+ */
 const noDryRun = /^pods is forbidden: User "[^"]*" cannot create resource "pods"|" does not support dry run$/;
 
 export async function readAnswer(question: Question, { live, dryRun }: Asking): Promise<Answer> {
@@ -60,8 +69,9 @@ export async function readAnswer(question: Question, { live, dryRun }: Asking): 
 }
 
 /**
- * Quotas are checked last, so a pod that exceeds one has passed all other admission. It may still fit in place of a running pod,
- * which only a ResourceQuota shows: OpenShift's ClusterResourceQuota refuses in the same words.
+ * Quotas are checked last, so a pod that exceeds one has passed all other admission. It may still fit once a running
+ * pod is gone. That can be computed only for a ResourceQuota, and OpenShift's ClusterResourceQuota refuses with the
+ * same words, so the quota's name is checked.
  */
 async function readAfterRefusal(
   refusal: string,
@@ -81,14 +91,14 @@ async function readAfterRefusal(
   return { kind: 'admitted', quotas, replacement: { running, next, addsFirst: false } };
 }
 
-/** Another replica may have injected the pod before it saw the change. */
+/** Whether another replica of the operator injected the pod before that replica had seen the configuration change. */
 function isOfOtherConfiguration(created: Pod | undefined, { state, enrolment }: Question): boolean {
   const hash = created?.metadata.annotations?.[annotations.configHash];
   const { configuration } = state;
   return configuration.kind === 'usable' && ![undefined, enrolment.configHash, configuration.hash].includes(hash);
 }
 
-/** Without the right to list them, the dry run alone decides. */
+/** If the operator has no permission to list quotas, the dry run alone decides. */
 function readQuotas(namespace: string, live: LiveReader): Promise<readonly ResourceQuota[]> {
   return live.list(kinds.resourceQuota, { namespace }).catch((error: unknown) => {
     if (error instanceof Error && 'status' in error && error.status === 403) return [];
@@ -96,7 +106,7 @@ function readQuotas(namespace: string, live: LiveReader): Promise<readonly Resou
   });
 }
 
-/** Pods from before the enrolment are not cached. */
+/** Lists the pods from the API server, because pods from before the enrolment are not cached. */
 async function readRunning(workload: Workload, live: LiveReader): Promise<readonly PodUsage[]> {
   const pods = await live.list(kinds.pod, {
     namespace: workload.namespace,
@@ -105,7 +115,7 @@ async function readRunning(workload: Workload, live: LiveReader): Promise<readon
   return pods.filter(isRunning).map(({ spec }) => usageOf(spec));
 }
 
-/** The resources of the injected containers that keep running. */
+/** Returns the resources of the injected containers that keep running. */
 function sidecarsOf(workload: Workload, state: ClusterState): readonly ResourceRequirements[] {
   const effective = inForce(state.configuration)?.effective;
   if (effective === undefined || injectionOff(state, workload) !== undefined) return [];

@@ -1,4 +1,7 @@
-/** Creates a new pod as a dry run while the status asks a person to replace pods, because any admission policy or quota may refuse it. */
+/**
+ * Checks with a dry run that a new pod would be admitted before the status advises a person to replace pods. Any
+ * admission policy or quota may refuse the new pod.
+ */
 
 import { conditionOf } from '../../../api/conditions.ts';
 import { annotations } from '../../../api/names.ts';
@@ -16,16 +19,19 @@ import { quotaRoom } from './quota.ts';
 import { type Answer, type Asking, type Question, readAnswer } from './read.ts';
 
 export interface RestartChecked extends Observed {
-  /** Present while a person has to replace pods. `objection` says in sentences why a new one would not be admitted. */
+  /**
+   * Present while a person has to replace pods. `objection` says, in whole sentences, why a new pod would not be
+   * admitted.
+   */
   readonly restartCheck?: { readonly objection: string | undefined; readonly retryMs: number } | undefined;
 }
 
-/** No watch reports a change of admission, so an answer is renewed after this time. */
+/** No watch reports a change in admission rules, so the dry run is repeated after this time. */
 const validMs = { answered: 60_000, early: 5_000 };
 const capacity = 10_000;
 
 interface Known {
-  /** What the answer was given for; a change repeats the dry run at once. */
+  /** The inputs of the dry run. If they change, the dry run is repeated at once. */
   readonly inputs: string;
   readonly objection: string | undefined;
   readonly dueMs: number;
@@ -56,6 +62,7 @@ export function createRestartChecks(clock: { monotonicMs(): number; now(): Date 
   };
 }
 
+/** Returns undefined unless the status is about to advise a person to replace pods. */
 function questionOf(tracked: Tracked, now: Date): Question | undefined {
   const { observed: state, step } = tracked;
   const { owns: workload } = step;
@@ -71,14 +78,17 @@ function questionOf(tracked: Tracked, now: Date): Question | undefined {
   return isAdvised ? { state, workload, enrolment } : undefined;
 }
 
-/** A restart is known to be unsafe already, or the user has turned dry runs off. */
+/** No dry run is needed if a restart is already known to be unsafe, or if the user has turned dry runs off. */
 function isPointless({ runtime: { metadata }, quarantine, webhookProblem, dryRun }: Observed): boolean {
   const isSkipped =
     metadata.deletionTimestamp !== undefined || metadata.annotations?.[annotations.skipDryRun] === 'true';
   return isSkipped || quarantine?.kind === 'closed' || webhookProblem !== undefined || dryRun?.kind === 'held';
 }
 
-/** False for outdated pods that the operator replaces, or Kubernetes is replacing, without anybody having been asked to. */
+/**
+ * Whether a person has to replace the outdated pods. That is not so while the operator or Kubernetes is replacing them,
+ * unless the status has already asked for it or the AgentRuntime was edited.
+ */
 function isLeftToPerson({ observed: { runtime }, step }: Tracked): boolean {
   if (step.apply === undefined && step.owns?.rollout !== 'running') return true;
   const isEdited = runtime.status?.observedGeneration !== runtime.metadata.generation;
@@ -99,7 +109,7 @@ function objectionOf(answer: Answer, { configuration }: Observed): string | unde
       ? answer.refusal
       : answer.replacement && quotaRoom(answer.quotas, answer.replacement, []).shortage;
   if (refusal === undefined) return undefined;
-  // The name of the dry run's pod would only mislead.
+  // Drop the name of the dry run's pod, which does not exist and would only mislead.
   const quoted = plainText(refusal.replace(/^pods "[^"]*" is forbidden: /, ''), 400).replace(/\.$/, '');
   return `New pods would be refused: ${quoted}. ${nextStep(refusal, inForce(configuration)?.effective.config)}.`;
 }

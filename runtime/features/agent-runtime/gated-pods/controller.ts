@@ -1,4 +1,7 @@
-/** The controller of pods that were created before their workload was enrolled and so wait at the scheduling gate. Wiring only. */
+/**
+ * Wires up the controller for gated pods. A pod that was created before its workload was enrolled waits at the
+ * scheduling gate and never starts, so this controller replaces it.
+ */
 
 import type { AgentRuntime } from '../../../api/agent-runtime.ts';
 import { fieldManagers } from '../../../api/names.ts';
@@ -32,7 +35,7 @@ export function createGatedPodsController(options: GatedPodsOptions): Controller
     name: 'gated-pods',
     fieldManager: fieldManagers.agentRuntime,
     primary: agentRuntimes,
-    // It decides by the same facts as enrolment.
+    // This controller reads the same objects as the enrolment controller.
     reads: triggers(options.watches).map(({ watch }) => watch),
     optional: [...workloadRows.map((row) => row.watch), options.watches.quarantine as Watch],
     hints: [agentCards as Watch, services as Watch, ...injector],

@@ -1,4 +1,7 @@
-/** Plans what becomes of gated pods: they are replaced by injected ones, or let go where injection is off. */
+/**
+ * Plans what happens to pods that wait at the scheduling gate. They are deleted so that injected pods replace them, or
+ * they lose the gate if injection is off.
+ */
 
 import { agentTypes } from '../../../api/agent-runtime.ts';
 import { kinds } from '../../../api/kinds.ts';
@@ -10,10 +13,10 @@ import { gateRemoval } from '../../../workload/scheduling-gate.ts';
 import type { Workload } from '../../../workload/workload.ts';
 import type { Gated } from './observe.ts';
 
-/** The least time between two replacements in one workload, in case its new pods are gated again. */
+/** The minimum time between two replacements in one workload, in case its new pods are gated again. */
 export const replacementIntervalMs = 10_000;
 
-/** The pods that would be deleted now. Pods of the enrolled template need no replacement where injection is off. */
+/** Returns the pods to delete. If injection is off, pods from the enrolled template only need to lose their gate. */
 export function podsToReplace({ pods, isInjectionOff, hasInjector }: Gated): readonly Pod[] {
   if (isInjectionOff) return pods.filter((pod) => !isOfEnrolledTemplate(pod));
   return hasInjector ? pods : [];
@@ -30,7 +33,7 @@ export function decide(gated: Gated, mayReplace: boolean): Plan {
       ...gated.jobs.flatMap((job) => jobStep(job, gated.workload)),
     ],
     remove: replaced.map(refOf),
-    // No watch reports on pods without the type label.
+    // The operator does not watch pods without the type label, so it has to check again on a timer.
     ...(gated.pods.length === 0 ? {} : { afterMs: replacementIntervalMs }),
   };
 }
@@ -41,7 +44,10 @@ function isOfEnrolledTemplate({ metadata }: Pod): boolean {
 
 const jobTracking = 'batch.kubernetes.io/job-tracking';
 
-/** A Job counts a deleted pod against its `backoffLimit` only if the pod has this finalizer. */
+/**
+ * Removes the Job's tracking finalizer from a pod, so that deleting the pod does not count against the Job's
+ * `backoffLimit`.
+ */
 function uncounted(pod: Pod): readonly MergePatch[] {
   const { finalizers = [] } = pod.metadata;
   if (!finalizers.includes(jobTracking)) return [];
@@ -50,8 +56,12 @@ function uncounted(pod: Pod): readonly MergePatch[] {
 }
 
 /**
- * A Job's template can be changed only while the Job is suspended and has no start time. So the Job is suspended, which deletes its
- * pods without counting them as failed, loses its start time, is enrolled, and is resumed. A Job that its owner suspended stays so.
+ * Returns the next patch for enrolling a Job that has already started. A Job's template can be changed only while the
+ * Job is suspended and has no start time, so this takes several reconciles:
+ * 1. Suspend the Job, which deletes its pods without counting them as failed.
+ * 2. Clear its start time.
+ * 3. Enrol it.
+ * 4. Resume it, unless its owner had suspended it.
  */
 function jobStep(job: Workload, workload: Workload): readonly MergePatch[] {
   const target = { kind: kinds.job, ...job.key, uid: job.uid };
@@ -69,7 +79,10 @@ function jobStep(job: Workload, workload: Workload): readonly MergePatch[] {
   return [{ target, subresource: 'status', body: { status: { startTime: null } }, mayBeGone: true }];
 }
 
-/** What a run would have inherited, had its CronJob been enrolled. Undefined while it is not. Enrolment itself labels only targets. */
+/**
+ * Returns the template fields that a Job would have inherited from an enrolled CronJob, or undefined while the CronJob
+ * is not enrolled. They are written here because the enrolment controller labels only the target itself.
+ */
 function enrolledTemplateOf(cronJob: Workload, run: Workload): MergePatch['body'] | undefined {
   const { type: label, configHash } = enrolled(cronJob);
   const type = agentTypes.find((each) => each === label);

@@ -30,7 +30,10 @@ export interface Gated {
   readonly hasInjector: boolean;
 }
 
-/** Undefined if nothing waits. The API server is queried only while pods from before the enrolment may exist. */
+/**
+ * Returns undefined if nothing waits at the gate. The API server is queried only while pods from before the enrolment
+ * may exist.
+ */
 export async function observe(
   runtime: AgentRuntime,
   { reader, live }: ObserveContext,
@@ -50,7 +53,7 @@ export async function observe(
   return {
     workload,
     ...found,
-    // A closed agent must not start open. The webhook refuses such a pod too.
+    // A quarantined agent must not start without sidecars. The injection webhook also refuses such a pod.
     isInjectionOff: injectionOff(facts, workload) !== undefined && facts.quarantine?.kind !== 'closed',
     hasInjector: by.injector === undefined || facts.operatorCa !== undefined,
   };
@@ -58,7 +61,7 @@ export async function observe(
 
 const jobRow = rowOf(kinds.job);
 
-/** The workload itself, or the Jobs of a CronJob. */
+/** Returns the Jobs of a CronJob, or else the workload itself. */
 function podMakersOf(reader: Reader, workload: Workload): readonly Workload[] {
   if (workload.row.kind !== 'CronJob' || jobRow === undefined) return [workload];
   const { namespace, uid } = workload;
@@ -66,7 +69,10 @@ function podMakersOf(reader: Reader, workload: Workload): readonly Workload[] {
   return jobs.map((job) => workloadOf(jobRow, job));
 }
 
-/** A Deployment's pods from before the enrolment are left out: their ReplicaSet would create them again, and the rollout removes them. */
+/**
+ * A Deployment's pods from before the enrolment are left out. Their ReplicaSet would only create them again, and the
+ * rollout removes them anyway.
+ */
 async function gatedPodsOf(maker: Workload, reader: Reader, live: LiveReader): Promise<readonly Pod[]> {
   if (enrolled(maker).configHash === undefined) return [];
   const hasOlder =
@@ -85,7 +91,10 @@ function isHeldByPartition({ object }: Workload, { metadata }: Pod): boolean {
   return index < (spec?.updateStrategy?.rollingUpdate?.partition ?? 0);
 }
 
-/** A Job is left alone if somebody has removed the gate from one of its pods, because suspending it would end that pod. */
+/**
+ * Whether the Job started before it was enrolled and can still be enrolled. A Job is left alone if somebody has removed
+ * the gate from one of its pods, because suspending the Job would end that pod.
+ */
 async function isLateJob(job: Workload, live: LiveReader): Promise<boolean> {
   if (job.object.metadata.annotations?.[annotations.suspended] !== undefined) return true;
   if (job.row.kind !== 'Job' || !awaitsEnrolment(job)) return false;

@@ -1,11 +1,14 @@
-/** Translates the variable that a sidecar blames into the field and the layer that a person has to change. */
+/**
+ * A sidecar that rejects its settings names the environment variable at fault. This file translates that variable into
+ * the field and the layer that a person has to change.
+ */
 
 import type { Fault } from '../../../api/sidecar-stream.ts';
 import { fieldOf } from '../../../config/agent-runtime-layer.ts';
 import type { Effective } from '../../../config/layers.ts';
 import { sourceOf, variablePaths } from '../../../config/origins.ts';
 
-/** Undefined if the pod blames no variable of ours. */
+/** Returns undefined if the sidecar named no variable that corresponds to a setting. */
 export function faultySetting(
   { setting = '' }: Fault,
   effective: Effective,

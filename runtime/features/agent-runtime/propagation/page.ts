@@ -1,4 +1,7 @@
-/** The rows of one AgentRuntime on the page of sidecars, straight from the cache and the ledger. */
+/**
+ * Builds one AgentRuntime's part of the operator's `/sidecars` page, which `rossoctl proxy-status` prints. It reads the
+ * cache and the ledger directly, so it can be newer than the status.
+ */
 
 import type { RuntimeSidecars, SidecarRow } from '../../../api/sidecars-page.ts';
 import type { Effective } from '../../../config/layers.ts';
@@ -31,7 +34,7 @@ export function runtimeSidecars(observed: ClusterState & PodObjects, ledger: Led
   };
 }
 
-/** A sidecar's own words may quote a value, so they are left out. */
+/** The sidecar's error message is left out, because it may quote the value of a setting. */
 function rowOf({ pod, state, isCurrent, outdated, blocked }: PodState, effective: Effective | undefined): SidecarRow {
   const all = topicStates(pod);
   const faulty = blocked && effective && faultySetting(blocked.fault, effective);

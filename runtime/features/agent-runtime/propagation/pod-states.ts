@@ -1,4 +1,8 @@
-/** Compares each pod with what is wanted of it: by its sidecar's word if it has connected, else by how it was built. */
+/**
+ * Works out whether each pod has the current configuration. A pod whose sidecar has connected is judged by what the
+ * sidecar reported, and any other pod by the settings that it was created with. The results feed the conditions and
+ * `rossoctl proxy-status`.
+ */
 
 import { type Fault, type Topic, topics } from '../../../api/sidecar-stream.ts';
 import type { SidecarState } from '../../../api/sidecars-page.ts';
@@ -19,16 +23,19 @@ export interface PodState {
   readonly state: SidecarState;
   /** The pod is known to have everything that is wanted. */
   readonly isCurrent: boolean;
-  /** The settings that the pod gets only by being replaced, as `outdatedSettings` names them. */
+  /**
+   * The changed settings that only a new pod can get. Undefined if the pod needs no replacement, and empty if the
+   * settings are unknown.
+   */
   readonly outdated: readonly string[] | undefined;
-  /** With `refused` and `waiting`. */
+  /** In the states `refused` and `waiting`, the topic that the sidecar cannot apply. */
   readonly blocked?: TopicState & { readonly fault: Fault };
-  /** When the state changes by time alone, in epoch milliseconds. */
+  /** When the state will change if nothing else happens, in epoch milliseconds. */
   readonly untilMs?: number | undefined;
 }
 
 export interface Compared extends Pick<Observed, 'pods' | 'portOpenedMs'> {
-  /** Undefined while no layer can stand in for a broken one. */
+  /** Undefined while a layer is broken and has no fallback. */
   readonly current: Current | undefined;
   readonly now: Date;
 }
@@ -49,7 +56,7 @@ export function podStates({ pods, current, portOpenedMs, now }: Compared): reado
   });
 }
 
-/** How long until one of the states changes by time alone. */
+/** Returns the milliseconds until the first of the states changes if nothing else happens. */
 export function nextChangeMs(states: readonly PodState[], now: Date): number | undefined {
   const nextMs = states.reduce((first, { untilMs = Infinity }) => Math.min(first, untilMs), Infinity);
   return nextMs === Infinity ? undefined : nextMs - now.getTime();
@@ -61,7 +68,10 @@ export function outdatedAmong(states: readonly PodState[]) {
   );
 }
 
-/** The ledger learns of a change a moment after the cache, so its entry counts only if it is about the version wanted now. */
+/**
+ * Returns the pod's state for each topic. The ledger learns of a change a moment after the cache, so a ledger entry
+ * about another version than the one wanted now counts as `behind`.
+ */
 export function topicStates({ entry, wanted: settings }: PodFacts): readonly TopicState[] {
   return topics.flatMap((topic) => {
     const known = entry?.topics[topic];
@@ -73,7 +83,7 @@ export function topicStates({ entry, wanted: settings }: PodFacts): readonly Top
   });
 }
 
-/** Whether an answer of the pod may still put a wanted version in force. */
+/** Whether the pod still owes an answer that could confirm a wanted version. */
 export function isAnswerAwaited(pod: PodFacts): boolean {
   return topicStates(pod).some(
     ({ state, wanted }) => wanted !== undefined && (state === 'behind' || state === 'waiting'),
@@ -83,7 +93,7 @@ export function isAnswerAwaited(pod: PodFacts): boolean {
 interface Context extends Pick<Compared, 'portOpenedMs'> {
   readonly current: Current;
   readonly nowMs: number;
-  /** Some pod of the workload has a stream. */
+  /** Some pod of the workload has an open stream. */
   readonly isAnyConnected: boolean;
 }
 

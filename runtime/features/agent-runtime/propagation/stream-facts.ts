@@ -1,4 +1,4 @@
-/** The facts of a pod, with what the ledger knows of it and what it is to have in force. */
+/** Adds to a pod's facts what its sidecar has reported, and the settings that the sidecar should have in effect. */
 
 import type { Pod } from '../../../api/kubernetes.ts';
 import { sidecarLevel } from '../../../api/sidecar-stream.ts';

@@ -1,4 +1,8 @@
-/** The controller that keeps the list of closed agents and the records on their workloads in step. */
+/**
+ * The controller that keeps the two copies of each quarantine in sync. One is an entry in the quarantine list, a
+ * ConfigMap in the operator's namespace. The other is a record in an annotation on the workload, which survives if the
+ * list is lost.
+ */
 
 import type { AgentRuntime } from '../../../api/agent-runtime.ts';
 import type { ConfigMap } from '../../../api/kubernetes.ts';
@@ -14,7 +18,7 @@ import { agentRuntimes, runtimesTargeting } from '../../../workload/watches.ts';
 import { workloadOf } from '../../../workload/workload.ts';
 import { decideRecords, type Records } from './records.ts';
 
-/** Its one primary object is the operator's namespace, because the list may be missing. */
+/** The controller's only primary object is the operator's namespace, because the list itself may be missing. */
 export function createQuarantineRecordsController(list: Watch<ConfigMap>, ownNamespace: Watch): Controller {
   const namespace = list.namespace ?? '';
   const own: readonly ObjectKey[] = [{ name: namespace }];

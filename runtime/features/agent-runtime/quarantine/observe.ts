@@ -1,4 +1,7 @@
-/** Reads whether an agent is closed, and says which changes concern its quarantine. */
+/**
+ * Reads whether an agent is quarantined, and defines the triggers that a quarantine needs. Later in the reconcile,
+ * `progress.ts` tracks which pods have confirmed, and `replace.ts` replaces the pods if one does not.
+ */
 
 import type { AgentRuntime } from '../../../api/agent-runtime.ts';
 import { conditionOf } from '../../../api/conditions.ts';
@@ -11,7 +14,7 @@ import { isSame, keyOf, targetQueries, trigger } from '../../../workload/trigger
 import { agentRuntimes, enrolledPods } from '../../../workload/watches.ts';
 import type { Workload } from '../../../workload/workload.ts';
 
-/** The pods are listed only where a quarantine is on, or has not ended in all of them. */
+/** The pods are listed only during a quarantine, and afterwards until all of them have confirmed the release. */
 export function observeQuarantine(
   runtime: AgentRuntime,
   workload: Workload | undefined,
@@ -30,14 +33,20 @@ export function quarantineTriggers(list: Watch<ConfigMap>): readonly Trigger[] {
 const reportedReason = (runtime: AgentRuntime | undefined) => conditionOf(runtime?.status, 'Quarantined')?.reason;
 const isReported = (runtime: AgentRuntime | undefined) => reportedReason(runtime) !== undefined;
 
-/** No other condition minds when a terminating pod is gone, or a pending one starts. */
+/**
+ * A quarantine depends on when a terminating pod is gone and when a pending pod starts. No other condition does, so the
+ * usual pod trigger ignores these changes.
+ */
 function ofPod(change: Change<Pod>, reader: Reader): readonly ObjectKey[] {
   if (isSame(change, ({ status }) => [status?.phase])) return [];
   const keys = targetQueries(agentRuntimes).targeting(reader, change, podTargets(change, reader));
   return keys.filter((key) => isReported(reader.get(agentRuntimes, key)));
 }
 
-/** The stored condition decides the next step: a release may have overtaken it, and it dates the pods' replacement. */
+/**
+ * Reconciles again once the condition is stored. The agent may have been released in the meantime, and `replace.ts`
+ * needs the condition's timestamp.
+ */
 function ofCondition({ old, now }: Change<AgentRuntime>): readonly ObjectKey[] {
   return now === undefined || reportedReason(now) === reportedReason(old) ? [] : [keyOf(now)];
 }

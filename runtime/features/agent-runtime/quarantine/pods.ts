@@ -1,4 +1,7 @@
-/** Where each pod stands while its agent is being closed or opened. */
+/**
+ * Works out the state of each pod while its agent is being quarantined (closed) or released (opened). If a sidecar has
+ * not reported to this leader, the pod's environment and the stored condition are used instead.
+ */
 
 import type { Condition } from '../../../api/conditions.ts';
 import { isAboutQuarantine } from '../../../api/frozen-messages.ts';
@@ -10,14 +13,21 @@ import { type Connection, connectionOf } from '../../../workload/sidecars/connec
 import type { LedgerReader, TopicEntry } from '../../../workload/sidecars/ledger-types.ts';
 
 /**
- * `uncaptured`: its traffic need not pass a proxy. `starting`: created closed, and not running yet. `created-closed`: it runs, and has
- * not said that it is closed. `ending` and `unconfirmed` may be as they were before, with and without a deletion under way.
+ * - `confirmed`: the pod is in the wanted state.
+ * - `starting`: the pod was created closed and is not running yet.
+ * - `created-closed`: the pod was created closed and is running, but its sidecar has not confirmed that.
+ * - `unconfirmed`: the pod may still be in its previous state.
+ * - `ending`: the pod is unconfirmed and is being deleted.
+ * - `uncaptured`: the pod's traffic can bypass the proxy, so the sidecar cannot close it.
  */
 export type PodState = 'confirmed' | 'starting' | 'created-closed' | 'ending' | 'unconfirmed' | 'uncaptured';
 
 export interface Evidence {
   readonly ledger: Pick<LedgerReader, 'of' | 'openedMs'>;
-  /** The stored condition `Quarantined`: all that a new holder of the Lease knows of earlier answers. */
+  /**
+   * The stored condition `Quarantined`. It is all that a new leader knows about the answers that earlier leaders
+   * received.
+   */
   readonly previous: Condition | undefined;
 }
 
@@ -27,7 +37,8 @@ export function closingState(pod: Pod, reason: string, { ledger, previous }: Evi
   if ('topic' in connection) return fromReport(pod, connection.topic, { reason });
   const isCreatedClosed = createdWith(pod) === reason;
   if (isCreatedClosed && isPending(pod)) return 'starting';
-  // A sidecar saves that it is closed, and only an operator opens it.
+  // A sidecar saves its quarantine, and only an operator can lift it. So a pod that confirmed to an earlier leader is
+  // still closed.
   const wasClosed = previous?.reason === 'Closed' && isAboutQuarantine(previous, reason);
   if (wasClosed && predatesRecords(pod, connection, previous)) return 'confirmed';
   return isCreatedClosed ? 'created-closed' : unconfirmed(pod);
@@ -68,7 +79,10 @@ const isPending = ({ status }: Pod): boolean => status?.phase === 'Pending';
 
 const createdMs = ({ metadata }: Pod): number => Date.parse(metadata.creationTimestamp ?? '');
 
-/** The reason that the webhook wrote. Unlike an annotation, a variable cannot be changed on a pod. */
+/**
+ * Returns the quarantine reason that the injection webhook gave the pod, if any. It is an environment variable because,
+ * unlike an annotation, a variable cannot be changed on an existing pod.
+ */
 export function createdWith(pod: Pod): string | undefined {
   const proxy = containerOf(pod, containers.envoyProxy);
   return proxy?.env?.find(({ name }) => name === quarantineVariable)?.value?.replaceAll('$$', () => '$');

@@ -1,4 +1,4 @@
-/** How far the pods of an agent are with its quarantine or release, and which of them are late. */
+/** Tracks which pods of an agent have confirmed its quarantine or release, and which of them are late. */
 
 import type { AgentRuntime } from '../../../api/agent-runtime.ts';
 import { conditionOf } from '../../../api/conditions.ts';
@@ -8,34 +8,37 @@ import { sidecarWaits } from '../../../workload/sidecars/waits.ts';
 import { closingState, type Evidence, openingState, type PodState } from './pods.ts';
 
 export interface PodProgress {
-  /** Empty for the pods that only the workload's status counts. */
+  /** Empty for a pod from before the enrolment, which is known only from the count in the workload's status. */
   readonly name: string;
   readonly state: PodState;
-  /** Its time to confirm is over. */
+  /** The pod has not confirmed in time. */
   readonly isLate: boolean;
 }
 
 export interface Progress {
-  /** Undefined: the agent is being opened. */
+  /** The reason of the quarantine. Undefined while the agent is being released. */
   readonly reason: string | undefined;
   readonly pods: readonly PodProgress[];
-  /** When the next pod becomes late. */
+  /** The milliseconds until the next pod becomes late. */
   readonly afterMs: number | undefined;
 }
 
 export interface QuarantineFacts {
   readonly runtime: AgentRuntime;
   readonly quarantine?: Quarantine;
-  /** With terminating ones. */
+  /** The workload's pods, including terminating ones. */
   readonly existingPods?: readonly Pod[];
-  /** Pods that only the workload's status counts. */
+  /** The number of pods from before the enrolment. */
   readonly unseen: number;
 }
 
-/** Undefined for an agent that is open and has been, and while the list cannot be read. */
+/**
+ * Returns undefined if the agent is neither quarantined nor being released, and while the quarantine list cannot be
+ * read.
+ */
 export type TrackProgress = (facts: QuarantineFacts) => Progress | undefined;
 
-/** Remembers since when each pod has been waited for. `nowMs` is the ledger's clock. */
+/** The tracker remembers when it began to wait for each pod. `nowMs` must be the same clock as the ledger's. */
 export function createProgressTracker(given: Evidence['ledger'] | undefined, nowMs: () => number): TrackProgress {
   const ledger = given ?? { of: () => undefined, openedMs: () => undefined };
   const waits = new Map<string, ReadonlyMap<string, number>>();

@@ -1,4 +1,7 @@
-/** Plans the record of each quarantine on its workload, and puts back into the list what it has lost. */
+/**
+ * Plans the writes that keep the quarantine list and the records on workloads in sync. It copies each entry to its
+ * workload, removes the records of released agents, and restores entries that the list has lost.
+ */
 
 import { kinds } from '../../../api/kinds.ts';
 import type { ConfigMap } from '../../../api/kubernetes.ts';
@@ -18,29 +21,38 @@ import type { KubeEvent, MergePatch, ObjectRef, Plan } from '../../../engine/typ
 import type { Workload } from '../../../workload/workload.ts';
 
 export interface Records {
-  /** The operator's. */
+  /** The operator's namespace. */
   readonly namespace: string;
   readonly list: ConfigMap | undefined;
-  /** The workloads that the list closes, with their entry, and those that have a record. */
+  /** The workloads that have an entry in the list or a record of their own. */
   readonly workloads: readonly { readonly workload: Workload; readonly entry: QuarantineRecord | undefined }[];
 }
 
 interface Wanted {
   readonly workload: Workload;
-  /** Undefined: it is released. */
+  /** Undefined if the workload is not quarantined, so that any record on it is removed. */
   readonly record: QuarantineRecord | undefined;
 }
 
-/** Released quarantines are remembered, because a record can come back: by `kubectl rollout undo`, or from an export. */
+/**
+ * The list remembers this many released quarantines, because `kubectl rollout undo` or an export can bring an old
+ * record back.
+ */
 const mostReleased = 500;
-/** Whoever owns a workload can write a record. Half of a ConfigMap's capacity stays free for `rossoctl quarantine`. */
+/**
+ * Restored entries may fill only half of the ConfigMap, because any owner of a workload can write a record. The other
+ * half stays free for `rossoctl quarantine`.
+ */
 const mostListBytes = 512 * 1024;
 /** Keeps the annotation of the list within the size that Kubernetes allows. */
 const mostRecords = 5_000;
 
 const { name } = configMaps.quarantine;
 
-/** The list is written first. A record that it has never held could not be released. */
+/**
+ * A record is written only after the list has noted its quarantine in an annotation. Without that note, a release would
+ * look like a lost entry and be undone.
+ */
 export function decideRecords({ namespace, list, workloads }: Records): Plan {
   const wanted = workloads.map(({ workload, entry }): Wanted => {
     const record = entry ?? recordOf(workload.object);
@@ -63,6 +75,7 @@ export function decideRecords({ namespace, list, workloads }: Records): Plan {
 
 type Closed = Wanted & { readonly record: QuarantineRecord };
 
+/** Returns as many of the lost entries as fit into the list. */
 function fitting(lost: readonly Closed[], { data = {} }: ConfigMap): readonly Closed[] {
   let bytes = Buffer.byteLength(JSON.stringify(data));
   return lost.slice(0, mostRecords).filter(({ record, workload }) => {
@@ -71,6 +84,7 @@ function fitting(lost: readonly Closed[], { data = {} }: ConfigMap): readonly Cl
   });
 }
 
+/** Returns the new value of the list's annotation that notes every quarantine that the list holds or has held. */
 function heldAfter(list: ConfigMap, listed: readonly Closed[], lost: readonly Closed[]): HeldQuarantines {
   const held = new Map(heldQuarantines(list));
   const idsOf = (all: readonly Closed[]) => all.map(({ record }) => idOf(record));
@@ -81,7 +95,10 @@ function heldAfter(list: ConfigMap, listed: readonly Closed[], lost: readonly Cl
   return held;
 }
 
-/** The `resourceVersion` makes it fail if somebody has closed or released an agent, or replaced the list, meanwhile. */
+/**
+ * The patch includes the `resourceVersion`, so it fails if somebody has quarantined or released an agent, or replaced
+ * the list, in the meantime.
+ */
 function listPatch(
   list: ConfigMap,
   held: HeldQuarantines,

@@ -10,8 +10,9 @@ import type { EnrolmentStep } from '../step.ts';
 import type { Progress } from './progress.ts';
 
 /**
- * The step with a hash of its own for each quarantine and each release, so that pods are replaced once. It waits for no rollout slot.
- * The hash stays on the template afterwards, until a change of the configuration restarts pods.
+ * If a pod is late, gives the step a hash that is unique to this quarantine or release, so that the pods are replaced
+ * exactly once. The restart does not wait for a rollout slot. The hash stays on the template until a configuration
+ * change restarts the pods again.
  */
 export function withReplacement(step: EnrolmentStep, facts: Facts, progress: Progress | undefined): EnrolmentStep {
   const { owns: workload } = step;
@@ -26,11 +27,14 @@ export function withReplacement(step: EnrolmentStep, facts: Facts, progress: Pro
     return { ...step, apply: undefined, pace: 'now', settled };
   }
   const apply = { type: facts.runtime.spec.type, configHash, managedBy: takesManagedBy(workload) };
-  // To lose an open pod of a closed agent is no harm.
+  // A quarantine skips the dry run, because a pod that may still be open should end even if its replacement is refused.
   return { ...step, apply, pace: 'now', settled, skipsDryRun: progress.reason !== undefined };
 }
 
-/** A pod that was created while the platform was absent has no sidecars, and its successor would be closed. */
+/**
+ * Whether a late pod can be fixed by replacing it. That includes a pod that was created without sidecars while the
+ * platform was absent, because its replacement would start closed.
+ */
 function hasLatePod(facts: Facts, workload: Workload, { pods }: Progress): boolean {
   const isBare = (name: string) =>
     facts.pods?.some((pod) => pod.name === name && !pod.isInjected && !pod.isGated) === true &&
@@ -40,7 +44,10 @@ function hasLatePod(facts: Facts, workload: Workload, { pods }: Progress): boole
   );
 }
 
-/** The stored condition dates it, since two quarantines may have the same reason. Undefined until that is stored. */
+/**
+ * Returns the text that the hash is made from. It includes the time of the stored condition, because two quarantines
+ * may have the same reason. Returns undefined until that condition is stored.
+ */
 function causeOf({ runtime }: Facts, { reason }: Progress): string | undefined {
   const condition = conditionOf(runtime.status, 'Quarantined');
   if (condition?.status !== (reason === undefined ? 'Unknown' : 'False')) return undefined;

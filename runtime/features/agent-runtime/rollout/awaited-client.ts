@@ -1,4 +1,7 @@
-/** Holds back a step whose new pods would need an OAuth client that the operator has not registered yet. */
+/**
+ * Holds back an enrolment or a restart while new pods would need an OAuth client that the operator has not registered
+ * yet. Without a client, those pods would reject every call.
+ */
 
 import {
   clientConditionTypes,
@@ -21,7 +24,7 @@ import { injectionOff } from '../injection-off.ts';
 import type { Facts, Usable } from '../observed.ts';
 import type { EnrolmentObstacle } from '../obstacles.ts';
 
-/** For a step that restarts pods, after which pods have `settings`. Undefined if it may go ahead. */
+/** Returns the obstacle for a step that restarts pods with `settings`, or undefined if the step may go ahead. */
 export function awaitedClient(
   facts: Facts,
   workload: Workload,
@@ -34,7 +37,7 @@ export function awaitedClient(
   const isFirst = enrolled(workload).configHash === undefined;
   if (!isFirst && !changesClient(facts, workload, used, settings)) return undefined;
   const condition = conditionOf(facts.runtime.status, 'ClientRegistered');
-  // The pods would use the Secret that somebody made for them.
+  // Somebody else created the credentials Secret, and the pods will use that.
   if (isFirst && condition?.reason === 'SecretTaken') return undefined;
   const why = condition === undefined || condition.status === 'True' ? undefined : condition;
   const meanwhile = isFirst ? untilEnrolled(workload) : 'keeps its pods until its new OAuth client exists';
@@ -51,7 +54,10 @@ function untilEnrolled(workload: Workload): string {
     : 'is not enrolled until its OAuth client exists, so its pods run without sidecars; oauthClients.await: false would close them instead';
 }
 
-/** The conditions of `clientregistration`, for `Healthy`. A short wait for a client is not in the status, but is not healthy either. */
+/**
+ * Returns the conditions of the controller `clientregistration` as input for `Healthy`. A short wait for a client is
+ * not written to the status, so a condition for it is added here.
+ */
 export function clientConditions(facts: Facts, workload: Workload | undefined): readonly DesiredCondition[] {
   const stored = clientConditionTypes.flatMap((type) => conditionOf(facts.runtime.status, type) ?? []);
   const used = inForce(facts.configuration);
@@ -76,8 +82,9 @@ function lacksClient(facts: Facts, workload: Workload, used: Usable): boolean {
 }
 
 /**
- * A listed registrar serves pods that were built with one of `built`, and none would serve new ones: most likely a misspelt realm or URL.
- * `allowedAudiences` do not help then, because new pods would have no keys.
+ * Blocks a move from a realm that a configured registrar serves to a realm that none serves, because that is most
+ * likely a misspelt realm or URL. `built` holds the settings of the existing pods. `allowedAudiences` does not lift the
+ * block, because new pods would have no keys to verify tokens with.
  */
 export function unservedRealm(
   facts: Facts,
@@ -100,7 +107,10 @@ export function unservedRealm(
   return { reason: 'ClientAwaited', phase: 'Error', message };
 }
 
-/** False for pods that register themselves, or have no use for a client. */
+/**
+ * Whether new pods depend on a client that the operator registers. They do not if they register themselves or need no
+ * client.
+ */
 function awaitsOperator(facts: Facts, workload: Workload, { effective }: Usable): boolean {
   const { config } = effective;
   if (!config.oauthClients.await) return false;
@@ -115,7 +125,10 @@ function awaitsOperator(facts: Facts, workload: Workload, { effective }: Usable)
 
 const clientSettings = ['identity.url', 'identity.realm', 'identity.clientAuth', 'clientRegistration.mode', 'sidecars'];
 
-/** Any other rollout goes ahead, because its pods are no worse off than those that run. */
+/**
+ * Whether the restart moves pods to a different client. Any other restart may go ahead, because its pods are no worse
+ * off than the running ones.
+ */
 function changesClient(
   { runtime: { status } }: Facts,
   workload: Workload,

@@ -1,4 +1,7 @@
-/** Scales down pods that a new Deployment started before its enrolment, provided that they have never served. */
+/**
+ * Scales down the pods that a new Deployment started just before it was enrolled, provided that they have never served
+ * a call.
+ */
 
 import { kinds } from '../../../api/kinds.ts';
 import type { Deployment, ReplicaSet } from '../../../api/kubernetes.ts';
@@ -10,8 +13,8 @@ import { selectorText } from '../../../workload/selector.ts';
 import type { Workload } from '../../../workload/workload.ts';
 
 /**
- * The ReplicaSets to scale to zero. A rollout keeps old pods until new ones are ready, so an agent created just before its
- * AgentRuntime would serve without its proxy. The API server is queried only while such pods may exist.
+ * Returns the ReplicaSets to scale to zero. A rollout keeps old pods until new ones are ready, so an agent created just
+ * before its AgentRuntime would serve without its proxy. The API server is queried only while such pods may exist.
  */
 export async function readFirstPods(
   workload: Workload,
@@ -38,6 +41,7 @@ function hasServed({ metadata, status }: Deployment): boolean {
   return available?.status !== 'False' || !(Date.parse(available.lastTransitionTime ?? '') - created <= firstWrittenMs);
 }
 
+/** Kubernetes first writes a new Deployment's `Available` condition within this time. */
 const firstWrittenMs = 10_000;
 
 export function withdrawalOf({ metadata }: ReplicaSet): MergePatch {

@@ -1,4 +1,7 @@
-/** Decides whether running pods get a changed configuration without a restart. Doubt restarts them. */
+/**
+ * Decides whether a configuration change can reach the running pods over their streams, or whether the workload must be
+ * restarted. When in doubt, it chooses the restart.
+ */
 
 import { conditionOf } from '../../../api/conditions.ts';
 import { shapeOf } from '../../../config/injection/follows.ts';
@@ -17,7 +20,10 @@ interface NewPod {
   readonly settings: PodSettings;
 }
 
-/** For how many milliseconds the template can keep its hash: `Infinity` until something changes, 0 if the pods must be restarted. */
+/**
+ * Returns for how many milliseconds the template can keep its hash. `Infinity` means that no pod needs a restart, 0
+ * means that the pods must be restarted now, and any other value is the time left for a pod to connect.
+ */
 export function keepsPodsForMs(facts: Facts, workload: Workload, now: NewPod): number {
   const { runtime, pods = [], portOpenedMs, podsGoneMs, nowMs } = facts;
   if (portOpenedMs === undefined || nowMs === undefined) return 0;
@@ -32,7 +38,9 @@ export function keepsPodsForMs(facts: Facts, workload: Workload, now: NewPod): n
   return Math.max(0, ends.reduce((a, b) => Math.min(a, b), Infinity) - nowMs);
 }
 
-/** Without those that a rollout is replacing already, so that a live change does not begin it anew. */
+/**
+ * Leaves out the pods that a running rollout is already replacing, so that a live change does not restart the rollout.
+ */
 function staying(pods: readonly PodFacts[], { rollout }: Workload): readonly PodFacts[] {
   if (rollout !== 'running') return pods;
   const newest = pods.reduce((latest, { createdAt }) => (createdAt > latest ? createdAt : latest), '');
@@ -40,23 +48,28 @@ function staying(pods: readonly PodFacts[], { rollout }: Workload): readonly Pod
   return pods.filter(({ revision }) => revisions.has(revision));
 }
 
-/** And it has taken nothing else since, as far as this holder knows. */
+/** Whether the pod was created from this configuration and has reported no other to this leader. */
 function isBuiltFrom({ hash, entry, wanted }: PodFacts, configuration: Usable): boolean {
   const inForce = entry?.topics.settings?.inForce;
   return hash === configuration.hash && (inForce === undefined || inForce === wanted?.version);
 }
 
-/** What only the AgentRuntime has changed does not count, because editing one restarts nothing. */
+/**
+ * Whether the pod can take the whole change while it runs. Changes that come only from the AgentRuntime are ignored,
+ * because editing an AgentRuntime does not restart pods.
+ */
 function canTake({ follows, wanted, settings: had }: PodFacts, now: NewPod, type: 'agent' | 'tool'): boolean {
   if (follows === undefined || wanted === undefined || had === undefined) return false;
   const { layers, effective } = now.configuration;
   const { level, held } = wanted;
   if (!held.every((path) => isHeldForRuntime(path, held, effective))) return false;
   const isSameShape = follows.level === level && follows.shape === shapeOf(layers, type, level);
-  // Another shape can still give the same pod, for example by a setting that is overridden or unused.
+  // The shape is a hash of the settings that need a new pod. A different shape can still give the same pod, for example
+  // if the changed setting is overridden or unused.
   return isSameShape || newPodsOnly(had, now.settings, wanted).every((path) => held.includes(path));
 }
 
+/** Whether the pod cannot take this setting because of a value in the AgentRuntime, rather than in another layer. */
 function isHeldForRuntime(path: string, held: readonly string[], { config, origins }: Effective): boolean {
   const sources = sidecarVariables.find((setting) => setting.path === path)?.paths(config) ?? [path];
   return sources.some((source) => held.includes(source) && origins.get(source)?.layer === 'agent-runtime');

@@ -1,9 +1,15 @@
-/** Remembers since when a workload lacks the pods that followed the operator. */
+/**
+ * Remembers when a workload lost its last pod, if its pods took settings over their streams. `following.ts` then waits
+ * for their replacements instead of changing the template.
+ */
 
 import { createLru } from '../../../encoding/lru.ts';
 import type { PodFacts } from '../observed.ts';
 
-/** Records the running pods of a workload, and returns `RunningPods.podsGoneMs`. */
+/**
+ * Records the running pods of a workload. Returns when the last one disappeared, or undefined if there is nothing to
+ * wait for.
+ */
 export type GonePods = (workloadUid: string, pods: readonly PodFacts[], nowMs: number) => number | undefined;
 
 const capacity = 10_000;

@@ -14,22 +14,25 @@ import { inForce } from '../configuration.ts';
 import { injectionOff } from '../injection-off.ts';
 import type { Facts, PodFacts, Usable } from '../observed.ts';
 
-/** What pods are compared with. */
+/** The desired state that running pods are compared with. */
 export interface Current {
-  /** See `newPodSettings`. */
+  /** The settings that a new pod would get. */
   readonly settings: PodSettings;
   readonly configuration: Usable;
   /** The hash on the template. */
   readonly hash: string;
 }
 
-/** Undefined while new pods are refused for a broken layer. */
+/** Returns undefined while a layer is broken and has no fallback, so that new pods are refused. */
 export function currentOf(facts: Facts, workload: Workload, hash: string): Current | undefined {
   const used = inForce(facts.configuration);
   return used && { settings: newPodSettings(facts, used, workload), configuration: used, hash };
 }
 
-/** Undefined if the pod is current. Empty if only its hash is known to be outdated. */
+/**
+ * Returns the names of the settings that differ, or undefined if the pod is current. An empty list means that the pod's
+ * hash is outdated but the settings are unknown.
+ */
 export function outdatedSettings(pod: PodFacts, now: Current): readonly string[] | undefined {
   if (pod.settings !== undefined) return someOf(differingSettings(pod.settings, now.settings));
   const { configuration, hash } = now;
@@ -42,8 +45,9 @@ function someOf(names: readonly string[]): readonly string[] | undefined {
 }
 
 /**
- * For a pod that an earlier release injected without a settings annotation. AgentRuntime overrides are literals in its
- * environment, and the rest usually references the namespace's ConfigMap, whose values are unchanged as long as the hash is.
+ * Compares a pod that an earlier release injected without a settings annotation. Values from the AgentRuntime are
+ * literals in the pod's environment. The other variables usually refer to the namespace's ConfigMap, whose values stay
+ * the same as long as the hash does.
  */
 function differingVariables({ variables, hash }: PodFacts, { settings, configuration }: Current): readonly string[] {
   const { shared, effective } = configuration;

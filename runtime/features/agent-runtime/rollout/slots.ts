@@ -8,7 +8,7 @@ import { lookUpTarget } from '../../../workload/find.ts';
 import { keyOf } from '../../../workload/trigger.ts';
 import { agentRuntimes } from '../../../workload/watches.ts';
 
-/** What the platform's configuration allows (`rollout` in its schema). */
+/** The limits from the section `rollout` of the platform configuration. */
 export interface RolloutLimits {
   readonly maxConcurrent: number;
   /** No new rollout starts; running ones continue. */
@@ -27,8 +27,9 @@ export type RolloutSlot =
   | { readonly kind: 'waiting'; readonly waitedMs: number; readonly retryMs: number; readonly isPaused: boolean };
 
 /**
- * In-memory slots keyed by AgentRuntime. Calls are O(1), and times come from one monotonic clock. A holder frees its slot in its
- * own reconcile. If it disappears, the first call after its deadline does.
+ * Keeps the rollout slots in memory, keyed by AgentRuntime. Calls are O(1), and times come from one monotonic clock. An
+ * AgentRuntime frees its slot in its own reconcile. If it disappears instead, the first call after the slot's deadline
+ * frees the slot.
  */
 export interface Rollouts {
   /** Requests a slot, or returns the one already held. None is granted before `begin`. */
@@ -37,7 +38,9 @@ export interface Rollouts {
   held(key: ObjectKey, atMs: number): RolloutSlot;
   /** Removes the key from the queue and passes its slot, if any, to the next in line. */
   settle(key: ObjectKey, atMs: number): void;
-  /** Starts granting: `running` are the rollouts already under way, which count against the limit (a restarted leader). */
+  /**
+   * Starts granting slots. `running` lists the rollouts that a previous leader began, which count against the limit.
+   */
   begin(running: readonly ObjectKey[], atMs: number, wake: (key: ObjectKey) => void): void;
   /** Stops granting and forgets everything. */
   end(): void;
@@ -55,14 +58,17 @@ interface Entry {
 const defaultDeadlineMs = 600_000;
 
 export function createRollouts(): Rollouts {
-  /** In the order granted. All share one deadline, so the first entry expires first. */
+  /** The slots in the order in which they were granted. All last equally long, so the first one expires first. */
   const slots = new Map<string, Entry>();
-  /** In the order requested. */
+  /** The waiting AgentRuntimes, in the order of their requests. */
   const queue = new Map<string, Entry>();
   let limits: RolloutLimits = { maxConcurrent: 0, paused: false, deadlineMs: defaultDeadlineMs };
   let wake: ((key: ObjectKey) => void) | undefined;
 
-  /** Grants free slots to waiting keys and wakes them, except `asking`, which gets a return value. */
+  /**
+   * Grants free slots to waiting AgentRuntimes and wakes them. `asking` is not woken, because it gets its slot as a
+   * return value.
+   */
   function grant(atMs: number, asking?: string): void {
     dropOverdue(atMs);
     if (wake === undefined || limits.paused) return;

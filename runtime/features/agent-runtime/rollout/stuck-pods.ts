@@ -1,9 +1,16 @@
-/** Detects pods that are refused, missing or outside our watch, and tracks how long that has lasted. */
+/**
+ * Detects that a workload's rollout is stuck because its pods are refused, missing or left over from before the
+ * enrolment, and tracks how long that has lasted.
+ */
 
 import { createLru } from '../../../encoding/lru.ts';
 import type { PodCounts } from '../../../workload/pod-counts.ts';
 import type { Rollout } from '../../../workload/rollout.ts';
 
+/**
+ * `refused` means that the API server rejects new pods. `lacking` means that a pod should exist by now and does not.
+ * `unseen` means that pods from before the enrolment still run.
+ */
 export type PodObstacleKind = 'refused' | 'lacking' | 'unseen';
 
 /** `lastedMs` is how long the obstacle has been observed without interruption. */
@@ -16,14 +23,17 @@ export interface PodObstacle {
 
 export interface Pods {
   readonly counts: PodCounts;
-  /** See `unseenPods`. */
+  /** The number of pods from before the enrolment. */
   readonly unseen: number;
   readonly rollout: Rollout;
 }
 
-/** The grace period of a refusal, which Kubernetes retries several times within it, and of pods that nothing replaces. */
+/**
+ * The grace period for a refusal, which Kubernetes retries several times within it, and for old pods that nothing is
+ * replacing.
+ */
 const shortMs = 5_000;
-/** The grace period of pods that a rollout is still expected to create. */
+/** The grace period for pods that a rollout is still expected to create. */
 const longMs = 60_000;
 
 /** The most severe obstacle, if any. */
@@ -34,7 +44,10 @@ export function podObstacleOf({ counts, unseen, rollout }: Pods): Omit<PodObstac
   return undefined;
 }
 
-/** Bounded in-memory timers per workload, on a monotonic clock. They reset on restart, and the status stays as it was meanwhile. */
+/**
+ * Keeps a bounded number of timers in memory, on a monotonic clock. After a restart they begin at zero, and the status
+ * keeps the reported obstacle in the meantime.
+ */
 export interface PodObstacles {
   /** Returns how long `what` has been recorded without interruption. An undefined `what` resets the timer. */
   record(uid: string, what: string | undefined, atMs: number): number;

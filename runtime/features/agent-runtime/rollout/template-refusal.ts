@@ -1,4 +1,7 @@
-/** Detects templates whose pods the webhook would refuse. Enrolling such a workload would only take down its running pods. */
+/**
+ * Detects a pod template whose pods the injection webhook would refuse. Enrolling such a workload would only take down
+ * its running pods.
+ */
 
 import { annotations } from '../../../api/names.ts';
 import { componentsOf } from '../../../config/injection/components.ts';
@@ -9,13 +12,16 @@ import { inForce } from '../configuration.ts';
 import { type InjectionFacts, injectionOff } from '../injection-off.ts';
 import { type EnrolmentObstacle, wouldBeRefused } from '../obstacles.ts';
 
-/** Also undefined if injection is off, or if the configuration is unreadable, which is reported separately. */
+/**
+ * Returns undefined if new pods would be admitted, if injection is off, or if the configuration is unreadable, which is
+ * reported separately.
+ */
 export function templateRefusal(facts: InjectionFacts, workload: Workload): EnrolmentObstacle | undefined {
   const found = conflictOf(facts, workload);
   return found === undefined ? undefined : wouldBeRefused(workload, found.reason, found.note);
 }
 
-/** The same refusal as an admission warning. */
+/** Returns the same refusal as the text of an admission warning. */
 export function refusalOfNewPods(facts: InjectionFacts, workload: Workload): string | undefined {
   const found = conflictOf(facts, workload);
   const { kind, name } = workload.ref;
@@ -34,13 +40,14 @@ function conflictOf(facts: InjectionFacts, workload: Workload): InjectionConflic
   const level = restrictingLevel(namespace.labels, facts.runtime);
   const where = { namespace: workload.namespace, restrictingLevel: level, idRanges: namespace.idRanges };
   const found = templateConflict({ pod, ...where, csiDriver, effective, components }, workload.name);
-  // This one is caused by the cluster or the configuration, not the template. The dry run reports it, or the pods do.
+  // The cluster or the configuration causes this conflict, not the template. The dry run or the pods' status reports
+  // it.
   return found?.reason === 'SpiffeUnavailable' ? undefined : found;
 }
 
 const watched = [annotations.injected, annotations.outboundPortsExclude, annotations.inboundPortsExclude];
 
-/** The template fields that affect a refusal, for change detection. */
+/** Returns the template fields that affect a refusal, so that a trigger can detect a change in them. */
 export function fieldsAffectingRefusal({ row, object }: Workload): unknown {
   const { metadata, spec } = row.template(object) ?? {};
   const users = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map(({ name, securityContext }) => [

@@ -1,4 +1,4 @@
-/** Fetches a sidecar's health report. */
+/** Fetches a sidecar's health report over HTTP. `poller.ts` decides when. */
 
 import { type FetchFailure, failed, forbiddenAddress, networkFailure } from '../../../polling/failure.ts';
 import { ask, isForbidden, withinMs } from '../../../polling/fetch.ts';
@@ -7,7 +7,7 @@ import type { FetchOnce, PodEndpoint } from '../../../polling/types.ts';
 import { readReport } from './report.ts';
 
 export interface SidecarFetcherOptions {
-  /** For the whole answer, in milliseconds. */
+  /** The timeout for the whole response. */
   readonly timeoutMs: number;
   /** For tests: overrides where to connect, and disables the check for forbidden addresses. */
   readonly reach?: (endpoint: PodEndpoint) => { readonly address: string; readonly port: number };
@@ -16,7 +16,7 @@ export interface SidecarFetcherOptions {
 const path = '/readyz?verbose';
 const maxBytes = 65_536;
 
-/** The document is a `SidecarReport` as JSON, so it changes only when the sidecar's health does. */
+/** The fetched document is the reduced `SidecarReport` as JSON, so it changes only when the sidecar's health does. */
 export function createSidecarFetcher({ timeoutMs, reach }: SidecarFetcherOptions): FetchOnce {
   return async (endpoint, _, signal) => {
     const fail = (failure: FetchFailure) => failed(endpoint, path, failure);

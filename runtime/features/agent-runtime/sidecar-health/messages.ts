@@ -13,7 +13,7 @@ interface Row<T extends SidecarConditionType = SidecarConditionType> {
   readonly type: T;
   readonly reason: (typeof agentRuntimeReasons)[T][number];
   readonly check: string;
-  /** Matches the check's message. Failed checks without a row do not affect the pod. */
+  /** Matches the check's message. A failed check that matches no row does not affect a condition. */
   readonly pattern: RegExp;
   /** The next step; empty if the sidecar's message already names it. */
   readonly step: string;
@@ -28,7 +28,7 @@ const admit = 'Where a NetworkPolicy selects the pod, admit the operator to that
 const secret =
   'Where the operator registers clients, see condition ClientRegistered; else put client-id.txt and client-secret.txt in the Secret that the pod’s annotation names.';
 
-/** Nothing has failed yet: the pod's first request for the keys is under way. */
+/** Matches while the pod's first request for the keys is still in flight, which is not a failure. */
 const firstFetch = keys(/^no token can be checked: .* has not answered yet$/, '');
 
 /** Most severe first. The first matching row wins. */
@@ -59,7 +59,7 @@ function rowFor({ check, says }: FailedCheck): Row | undefined {
   return rows.find((row) => row.check === check && row.pattern.test(says));
 }
 
-/** `says. step`: what a pod is missing, and what to do. */
+/** Says what the pod is missing, followed by the next step. */
 function failedCheckSentence(failedCheck: FailedCheck): string {
   const step = rowFor(failedCheck)?.step ?? '';
   return `${failedCheck.says}.${step === '' ? '' : ` ${step}`}`;
@@ -81,7 +81,10 @@ export function explainedTroubles({ troubles, sidecar }: PodFacts): readonly Pod
   });
 }
 
-/** For a probe at the wrong port, the kubelet's event only says 503. */
+/**
+ * Adds the ports on which the application listens to a failed probe. For a probe at the wrong port, the kubelet's event
+ * only says 503.
+ */
 function withPorts(trouble: PodTrouble, sidecar: PodFacts['sidecar']): PodTrouble {
   if (trouble.isOfProbe !== true || sidecar?.kind !== 'reported' || sidecar.listening === undefined) return trouble;
   const { listening } = sidecar;
@@ -111,13 +114,14 @@ export interface SidecarEvidence {
   readonly pods: readonly PodFacts[];
   /** The current condition, if it describes the same workload. */
   readonly previous: DesiredCondition | undefined;
-  /** The workload replaces its pods, so having none is worth reporting. */
+  /** The workload keeps pods running, unlike a Job or a CronJob, so having none is worth reporting. */
   readonly isLasting: boolean;
 }
 
 /**
- * Returns `healthy` if no check of its type failed, and Unknown without any report. The previous condition survives a change of
- * leader and the gap between runs, but not a rollout.
+ * Returns False if a check of the condition's type has failed, `healthy` if none has, and Unknown if no sidecar has
+ * reported. The previous condition is kept across a change of leader and between the runs of a Job, but not across a
+ * rollout.
  */
 export function sidecarCondition(
   healthy: DesiredCondition,

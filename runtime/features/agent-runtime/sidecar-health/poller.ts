@@ -1,4 +1,7 @@
-/** Knows each sidecar's health from its stream, and from polls: soon after its start, often while it is unhealthy, and rarely otherwise. */
+/**
+ * Tracks the health of each sidecar, by combining the reports on its stream with HTTP polls. A pod is polled soon after
+ * it starts, often while it is unhealthy, and rarely otherwise.
+ */
 
 import type { Pod } from '../../../api/kubernetes.ts';
 import { containers, healthPort } from '../../../api/names.ts';
@@ -11,25 +14,31 @@ import { declaredPortOf } from '../../../workload/ports.ts';
 import type { LedgerReader } from '../../../workload/sidecars/ledger-types.ts';
 import type { FailedCheck, SidecarReport } from './report.ts';
 
-/**
- * `new`: just started and not polled yet. `predatesReady`: reported before the pod became ready; a refresh is pending.
- * `silent`: unreachable. `unpolled`: only the stream has reported, and it carries no ports; the value says why no poll has.
- */
 export type SidecarHealth =
+  /** The pod has just started and has not been polled yet. */
   | { readonly kind: 'new' }
   | ({
       readonly kind: 'reported';
+      /** The report is from before the pod became ready, and a new poll is pending. */
       readonly predatesReady?: true;
+      /**
+       * Only the stream has reported, so the ports are unknown. The value says why no poll has: the pod is new, this
+       * leader has not polled it yet (`old`), or it does not answer.
+       */
       readonly unpolled?: 'new' | 'old' | 'silent';
     } & SidecarReport)
+  /** The sidecar does not answer polls. */
   | { readonly kind: 'silent'; readonly why: string };
 
 export interface Sidecars {
-  /** Undefined if the pod has no sidecar, or is old and has not been polled yet. Wakes `key` when the report changes. */
+  /**
+   * Returns the pod's health and keeps polling it. When the report changes, the AgentRuntime `key` is reconciled.
+   * Returns undefined if the pod has no sidecar, or if it is not new and this leader has not polled it yet.
+   */
   of(pod: Pod, key: ObjectKey): SidecarHealth | undefined;
   /** True only if the pod's last report, still valid, says that its sidecar tries `client-secret-next.txt`. Starts no poll. */
   readsNextSecret(podUid: string): boolean;
-  /** The pod has ended. */
+  /** Stops polling a pod that has ended. */
   forget(uid: string): void;
   readonly source: Source;
 }
@@ -42,14 +51,20 @@ export const noSidecars: Sidecars = Object.freeze({
   source: { name: 'no sidecars', start: () => () => {} },
 });
 
-/** Identity and keys normally arrive within seconds; anything still missing after this is reported. */
+/**
+ * The delay of a new pod's first poll. Its identity and keys normally arrive within seconds, so anything still missing
+ * by then is reported.
+ */
 const firstMs = 15_000;
 const periodMs = { healthy: 300_000, unhealthy: 30_000 } as const;
 /** Five polls a second cost about 0.5% of a core. With more pods the period grows. */
 const maxPodsPerPeriod = 1_500;
-/** Older pods were found by a new leader, and their first polls are spread out. */
+/**
+ * A pod counts as new up to this age. The first polls of older pods are spread out, because a new leader finds them all
+ * at once.
+ */
 const newMs = 120_000;
-/** Periods without an answer for which a report stays valid. */
+/** A report stays valid for this many periods without a response. */
 const validPeriods = 3;
 
 export function createSidecars(poller: Poller, now: () => Date, ledger?: Pick<LedgerReader, 'of'>): Sidecars {
@@ -71,7 +86,10 @@ export function createSidecars(poller: Poller, now: () => Date, ledger?: Pick<Le
     return found?.kind === 'reported' && predatesReady ? { ...found, predatesReady } : found;
   }
 
-  /** What the pod said on its stream. Once that is lost, this holds only until a poll answers or the pod counts as silent. */
+  /**
+   * Returns the failed checks that the pod reported on its stream. After the stream is lost, they count only until a
+   * poll answers or the pod counts as silent.
+   */
   function streamed(uid: string): readonly FailedCheck[] | undefined {
     const entry = ledger?.of(uid);
     if (entry === undefined || entry.isConnected) return entry?.failedChecks;
@@ -80,7 +98,10 @@ export function createSidecars(poller: Poller, now: () => Date, ledger?: Pick<Le
     return isOutdated ? undefined : entry.failedChecks;
   }
 
-  /** A pod that reports on an open stream is polled only for its ports, so an outage of all pods causes no polls. */
+  /**
+   * Whether the pod can be polled at the slow rate. A pod that reports on an open stream is polled only for its ports,
+   * so an outage that affects all pods causes no extra polls.
+   */
   function isCalm(uid: string, pod: Pod): boolean {
     const state = poller.of(uid);
     const polled = healthIn(state);
@@ -136,6 +157,7 @@ function withStreamed(
   return { kind: 'reported', failedChecks, unpolled: polled?.kind ?? 'old' };
 }
 
+/** Whether the application has yet to open its declared port, or any port if it declares none. */
 function isStillToListen({ listening }: SidecarReport, pod: Pod): boolean {
   const declared = declaredPortOf(pod)?.number;
   return listening !== undefined && (declared === undefined ? listening.length === 0 : !listening.includes(declared));

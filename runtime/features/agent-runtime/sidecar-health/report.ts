@@ -8,7 +8,7 @@ import { type Json, parseStrictJson } from '../../../encoding/strict-json.ts';
 export type { FailedCheck };
 
 export interface SidecarReport {
-  /** Each check once, those that keep the pod from being ready first; empty when all is well. */
+  /** Each failed check appears once. Those that keep the pod from being ready come first. */
   readonly failedChecks: readonly FailedCheck[];
   /** The application's non-loopback TCP ports, if the sidecar reports them. */
   readonly listening?: readonly number[];
@@ -16,14 +16,14 @@ export interface SidecarReport {
   readonly loopback?: readonly number[];
   /** The sidecar mounts the credentials Secret and tries `client-secret-next.txt` too. */
   readonly readsNextSecret?: true;
-  /** Its capture rules have a self-test, which those of earlier releases lack. */
+  /** The sidecar tests its own capture rules. Sidecars of earlier releases do not. */
   readonly watchesCapture?: true;
 }
 
 const maxPorts = 64;
 const limits = { bytes: 65_536, depth: 8 };
 
-/** Undefined: this is no report. */
+/** Returns undefined if the body is not a health report. */
 export function readReport(body: Uint8Array): SidecarReport | undefined {
   const parsed = parseStrictJson(body, limits);
   const report = 'violation' in parsed ? undefined : parsed.value;
