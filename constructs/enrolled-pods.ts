@@ -6,6 +6,7 @@ import type { AgentRuntimeSpec } from '../runtime/api/agent-runtime.ts';
 import { closedGate, optsOut as labelsOptOut } from '../runtime/config/injection/missing-proxy.ts';
 import { type AppSettings, appSettings } from './app-settings.ts';
 import { type PlainObject, recordAt } from './pods-in-object.ts';
+import { templatePathOf } from './scheduling-gate.ts';
 
 /** What is needed of the construct `AgentRuntime`. */
 export interface RuntimeConstruct extends IConstruct {
@@ -25,8 +26,7 @@ export interface EnrolledPods extends AppSettings {
 export function enrolledPods(runtime: RuntimeConstruct, workload: ApiObject | undefined): EnrolledPods {
   const { spec } = runtime.apiObject.toJson() as { readonly spec: AgentRuntimeSpec };
   const own = { authBridge: { mode: spec.authBridgeMode }, spiffe: spec.identity?.spiffe };
-  const above = workload?.kind === 'CronJob' ? ['spec', 'jobTemplate'] : [];
-  const template = recordAt(workload?.toJson(), [...above, 'spec', 'template']);
+  const template = recordAt(workload?.toJson(), templatePathOf(workload));
   const optsOut = labelsOptOut(recordAt(template, ['metadata', 'labels']));
   return { ...appSettings(runtime, runtime.namespace, own), spec, template, optsOut };
 }

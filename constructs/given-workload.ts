@@ -3,7 +3,7 @@
 import { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 import { Type } from 'typebox';
-import { groupOf } from '../runtime/api/target-ref.ts';
+import { targetKindOf, targetKinds } from '../runtime/api/kinds.ts';
 import type { Violation } from '../runtime/config/violation.ts';
 import type { AgentWorkloadProps } from './agent-props.ts';
 import { AgentPropsSchema, enrolmentViolations } from './agent-schema.ts';
@@ -46,7 +46,7 @@ export function readGivenWorkload(
         ? 'cannot be combined with workload; set it on the given workload'
         : message,
   }));
-  if (object === undefined || groupOf(object.apiVersion) !== 'apps' || !servedKinds.includes(object.kind)) {
+  if (object === undefined || targetKindOf(object)?.isLongRunning !== true) {
     const message = `must be a construct of kind ${servedKinds.join(', ')}; enrol any other workload with AgentRuntime`;
     return { violations: [{ path: 'workload', message }, ...malformed] };
   }
@@ -68,7 +68,7 @@ export function readGivenWorkload(
   return violations.length > 0 ? { violations } : given;
 }
 
-const servedKinds = ['Deployment', 'StatefulSet', 'DaemonSet'];
+const servedKinds = targetKinds.filter(({ isLongRunning }) => isLongRunning).map(({ kind }) => kind);
 
 function objectIn(value: unknown): ApiObject | undefined {
   if (!Construct.isConstruct(value)) return undefined;

@@ -1,6 +1,7 @@
 /** Puts a scheduling gate in a workload's pod template, so that no pod starts before the platform has decided on its sidecars. */
 
 import type { ApiObject } from 'cdk8s';
+import { targetKinds } from '../runtime/api/kinds.ts';
 import { labels, protectionGate } from '../runtime/api/names.ts';
 import { mergePatched } from '../runtime/encoding/merge-patch.ts';
 import { type PlainObject, recordAt, recordOf } from './pods-in-object.ts';
@@ -36,6 +37,6 @@ function gatesOf(workload: unknown): readonly unknown[] {
   return Array.isArray(schedulingGates) ? schedulingGates : [];
 }
 
-function templatePathOf(workload: unknown): readonly string[] {
-  return recordOf(workload)['kind'] === 'CronJob' ? ['spec', 'jobTemplate', 'spec', 'template'] : ['spec', 'template'];
+export function templatePathOf(workload: unknown): readonly string[] {
+  return targetKinds.find(({ kind }) => kind === recordOf(workload)['kind'])?.templatePath ?? ['spec', 'template'];
 }

@@ -2,9 +2,8 @@
 
 import { ApiObject } from 'cdk8s';
 import { Construct, type IConstruct } from 'constructs';
-import { kinds } from '../runtime/api/kinds.ts';
+import { targetKindOf, targetKinds } from '../runtime/api/kinds.ts';
 import { annotations, labels, managedBy } from '../runtime/api/names.ts';
-import { groupOf } from '../runtime/api/target-ref.ts';
 import { labelPlaces } from './admission-policies/label-places.ts';
 import { chosenNamespaceViolations } from './chosen-namespace.ts';
 import { recordAt } from './pods-in-object.ts';
@@ -24,15 +23,11 @@ export interface WorkloadTarget {
   readonly name: string;
 }
 
-const { deployment, statefulSet, daemonSet, cronJob, job } = kinds;
-/** The kinds of workload that can be enrolled. */
-export const targetKinds = [deployment, statefulSet, daemonSet, cronJob, job];
-
-const supported = targetKinds.map(({ apiVersion, kind }) => `${kind} (${apiVersion})`).join(', ');
+const supported = targetKinds.map(({ kind, object }) => `${kind} (${object.apiVersion})`).join(', ');
 
 /** Reports an unsupported kind. The API group must match too. */
 function kindProblem({ apiVersion, kind }: WorkloadTarget): readonly string[] {
-  const isSupported = targetKinds.some((row) => row.kind === kind && groupOf(row.apiVersion) === groupOf(apiVersion));
+  const isSupported = targetKindOf({ apiVersion, kind }) !== undefined;
   return isSupported ? [] : [`target kind ${kind} (${apiVersion}) is not supported: use one of ${supported}`];
 }
 

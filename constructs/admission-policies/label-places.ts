@@ -1,5 +1,7 @@
 /** The resources and fields that the label policies cover. */
 
+import { targetResources } from '../../runtime/api/kinds.ts';
+
 /** One place in an object that can hold the label. */
 export interface LabelPlace {
   /** Name of the policy's variable. */
@@ -41,8 +43,10 @@ const withStatus = (resources: readonly string[]) => resources.flatMap((resource
  * Also through their `status`: some of them take metadata from a write to it.
  */
 export const workloadResources: readonly ProtectedResources[] = [
-  { apiGroup: 'apps', resources: withStatus(['deployments', 'statefulsets', 'daemonsets', 'replicasets']) },
-  { apiGroup: 'batch', resources: withStatus(['jobs', 'cronjobs']) },
+  ...targetResources().map(({ apiGroup, resources }) => ({
+    apiGroup,
+    resources: withStatus(apiGroup === 'apps' ? [...resources, 'replicasets'] : resources),
+  })),
   { apiGroup: '', resources: withStatus(['replicationcontrollers']) },
 ];
 

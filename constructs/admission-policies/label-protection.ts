@@ -2,10 +2,10 @@
 
 import type { Construct } from 'constructs';
 import { agentTypes } from '../../runtime/api/agent-runtime.ts';
+import { anyTargetKind, targetKinds } from '../../runtime/api/kinds.ts';
 import { annotations, labels, nameOfInstance, policies } from '../../runtime/api/names.ts';
 import type { OperatorAccount } from '../platform/installs.ts';
 import type { WatchedNamespaces } from '../platform/watched-namespaces.ts';
-import { targetKinds } from '../workload-target.ts';
 import { celString, valueAt } from './cel.ts';
 import { type LabelPlace, podAnnotationPaths, workloadResources } from './label-places.ts';
 import { OperatorLabelPolicy } from './operator-label.ts';
@@ -83,7 +83,6 @@ function onTemplates(annotation: string): string {
 }
 
 const targets = `[${targetKinds.map(({ kind }) => celString(kind)).join(', ')}]`;
-const anyTarget = new Intl.ListFormat('en', { type: 'disjunction' }).format(targetKinds.map(({ kind }) => kind));
 
 /** The workload that the object was copied from, where its owner references name one: pods belong to that. */
 const originsVariable = {
@@ -104,7 +103,7 @@ const targetVariable = {
     ' + "; where there is one already, leave the label out here"',
     ` : request.kind.kind in ${targets} ? "this " + request.kind.kind`,
     ' : "the workload that owns this " + request.kind.kind',
-    ` + "; only a ${anyTarget} can be enrolled, so what nothing owns has to become one of these"`,
+    ` + "; only a ${anyTargetKind} can be enrolled, so what nothing owns has to become one of these"`,
   ].join(''),
 };
 

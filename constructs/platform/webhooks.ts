@@ -1,7 +1,7 @@
 /** The webhook configurations, which decide which requests the API server sends to the operator. */
 
 import { Construct } from 'constructs';
-import { kinds } from '../../runtime/api/kinds.ts';
+import { kinds, targetResources } from '../../runtime/api/kinds.ts';
 import {
   annotations,
   apiGroup,
@@ -13,12 +13,9 @@ import {
 } from '../../runtime/api/names.ts';
 import { protectionWebhook } from '../../runtime/api/protection-webhook.ts';
 import { systemNamespaces } from '../../runtime/api/system-namespaces.ts';
-import { groupOf } from '../../runtime/api/target-ref.ts';
 import type { Kind } from '../../runtime/engine/types.ts';
 import { hasKey, isNoneOf } from '../admission-policies/cel.ts';
 import { podAnnotationPaths } from '../admission-policies/label-places.ts';
-import { grouped } from '../group-by.ts';
-import { targetKinds } from '../workload-target.ts';
 import { platformObject } from './platform-objects.ts';
 import type { WatchedNamespaces } from './watched-namespaces.ts';
 
@@ -122,13 +119,7 @@ const failOpen = { failurePolicy: 'Ignore', timeoutSeconds: 3 };
 
 /** Matches every new workload, because an AgentRuntime may target any of them, updates of enrolled workloads, and new AgentRuntimes. */
 function enroller(props: OperatorWebhooksProps): Json {
-  const workloads = [...grouped(targetKinds, ({ apiVersion }) => groupOf(apiVersion))].map(([group, of]) =>
-    rule(
-      group,
-      of.map(({ plural }) => plural),
-      ['CREATE', 'UPDATE'],
-    ),
-  );
+  const workloads = targetResources().map(({ apiGroup, resources }) => rule(apiGroup, resources, ['CREATE', 'UPDATE']));
   return {
     ...webhook(props.namespace, webhooks.enrol),
     ...failOpen,
@@ -186,10 +177,8 @@ function protectionWarning({ namespace, watched }: OperatorWebhooksProps): Json 
     ...failOpen,
     rules: [
       rule('', [kinds.service.plural], ['CREATE', 'UPDATE']),
-      rule(
-        'apps',
-        [kinds.deployment, kinds.statefulSet, kinds.daemonSet].map(({ plural }) => plural),
-        ['CREATE'],
+      ...targetResources(({ isLongRunning }) => isLongRunning).map(({ apiGroup, resources }) =>
+        rule(apiGroup, resources, ['CREATE']),
       ),
     ],
     namespaceSelector: watched.late((names) => ({ matchExpressions: [never, ...watched.matchExpressions(names)] })),

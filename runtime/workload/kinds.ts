@@ -1,143 +1,90 @@
-/** One row for each kind of workload an AgentRuntime can target. */
+/** How the operator reads each kind of workload. The kinds themselves are listed in `runtime/api/kinds.ts`. */
 
-import { kinds } from '../api/kinds.ts';
-import type { CronJob, DaemonSet, Deployment, Job, PodTemplate, StatefulSet } from '../api/kubernetes.ts';
-import { groupOf } from '../api/target-ref.ts';
+import { type TargetKind, targetKindOf, targetKinds, type WorkloadKind } from '../api/kinds.ts';
+import type { Job, PodTemplate } from '../api/kubernetes.ts';
+import { member } from '../encoding/json.ts';
 import type { Kind, KubeObject, Watch } from '../engine/types.ts';
 import { keepTemplateObject } from './keep-workload.ts';
 import { controllerUid } from './owner.ts';
 import { daemonSetPods, deploymentPods, jobPods, noPods, type PodCounts, statefulSetPods } from './pod-counts.ts';
-import { daemonSetRollout, deploymentRollout, type Rollout, statefulSetRollout } from './rollout.ts';
+import {
+  daemonSetRollout,
+  daemonSetSurges,
+  deploymentRollout,
+  deploymentSurges,
+  type Rollout,
+  statefulSetRollout,
+} from './rollout.ts';
 
-export type WorkloadKind = 'Deployment' | 'StatefulSet' | 'DaemonSet' | 'Job' | 'CronJob';
-
-/** What differs from kind to kind; everything else about a workload is the same code. */
-export interface WorkloadRow {
-  readonly kind: WorkloadKind;
-  /** API group; the version of a reference does not matter. */
-  readonly group: string;
-  /**
-   * Reduced by `keep` to metadata, template metadata, ServiceAccount, container names and ports, and what `rollout` reads.
-   * Index `owner`: the controller's uid (the Jobs of a CronJob).
-   */
-  readonly watch: Watch;
-  /** The path of the pod template in the object. */
-  readonly templatePath: readonly string[];
-  readonly template: (object: KubeObject) => PodTemplate | undefined;
-  /** As `kubectl rollout status` judges it. */
-  readonly rollout: (object: KubeObject) => Rollout;
-  /** From the workload's status. For a CronJob use `podCountsOf`, which sums its Jobs. */
-  readonly pods: (object: KubeObject) => PodCounts;
-  /** Whether a change of the template replaces running pods. Job and CronJob: only later runs have it. */
-  readonly restartsPods: boolean;
-  /** Whether the API server still accepts our labels on the template. A Job's template is immutable once the Job may run. */
-  readonly canLabelTemplate: (object: KubeObject) => boolean;
+/** The functions that differ between kinds. Each one is only ever called with an object of its own kind. */
+interface KindBehaviour {
+  /** Whether the pods have caught up with the template, as `kubectl rollout status` judges it. */
+  rollout(this: void, object: KubeObject): Rollout;
+  /** Counts pods from the workload's status. For a CronJob use `podCountsOf`, which adds up its Jobs. */
+  pods(this: void, object: KubeObject): PodCounts;
+  /** Whether a rollout starts each new pod before it removes the old one, and so needs room for both. */
+  addsPodFirst(this: void, object: KubeObject): boolean;
+  /** Whether the API server still accepts a change of the template's labels. */
+  canLabelTemplate(this: void, object: KubeObject): boolean;
 }
 
-/** A row typed by its kind. `row` erases the type so that the table is uniform. */
-interface RowFacts<T extends KubeObject> {
-  readonly kind: WorkloadKind;
-  readonly object: Kind<T>;
-  readonly templatePath: readonly string[];
-  readonly template: (object: T) => PodTemplate | undefined;
-  readonly rollout: (object: T) => Rollout;
-  readonly pods: (object: T) => PodCounts;
-  readonly restartsPods: boolean;
-  readonly canLabelTemplate: (object: T) => boolean;
-}
+const usually = { rollout: (): Rollout => 'finished', addsPodFirst: () => false, canLabelTemplate: () => true };
 
-function row<T extends KubeObject>(facts: RowFacts<T>): WorkloadRow {
-  const { kind, object, templatePath, restartsPods } = facts;
-  return Object.freeze({
-    kind,
-    group: groupOf(object.apiVersion),
-    watch: Object.freeze({
-      id: object.plural,
-      kind: object as Kind,
-      keep: (workload: KubeObject) => keepTemplateObject(workload, templatePath),
-      indexes: { owner: controllerUid },
-    }),
-    templatePath,
-    template: (workload: KubeObject) => facts.template(workload as T),
-    rollout: (workload: KubeObject) => facts.rollout(workload as T),
-    pods: (workload: KubeObject) => facts.pods(workload as T),
-    restartsPods,
-    canLabelTemplate: (workload: KubeObject) => facts.canLabelTemplate(workload as T),
-  });
-}
+const behaviours: Readonly<Record<WorkloadKind, KindBehaviour>> = {
+  Deployment: { ...usually, rollout: deploymentRollout, pods: deploymentPods, addsPodFirst: deploymentSurges },
+  StatefulSet: { ...usually, rollout: statefulSetRollout, pods: statefulSetPods },
+  DaemonSet: { ...usually, rollout: daemonSetRollout, pods: daemonSetPods, addsPodFirst: daemonSetSurges },
+  Job: { ...usually, pods: jobPods, canLabelTemplate: isNeverStarted },
+  CronJob: { ...usually, pods: () => noPods },
+};
 
-const inSpec = Object.freeze(['spec', 'template']);
-const inJobTemplate = Object.freeze(['spec', 'jobTemplate', 'spec', 'template']);
-
-/** The supported target kinds, in the order in which messages list them. */
-export const workloadRows: readonly WorkloadRow[] = Object.freeze([
-  row<Deployment>({
-    kind: 'Deployment',
-    object: kinds.deployment,
-    templatePath: inSpec,
-    template: (deployment) => deployment.spec?.template,
-    rollout: deploymentRollout,
-    pods: deploymentPods,
-    restartsPods: true,
-    canLabelTemplate: () => true,
-  }),
-  row<StatefulSet>({
-    kind: 'StatefulSet',
-    object: kinds.statefulSet,
-    templatePath: inSpec,
-    template: (set) => set.spec?.template,
-    rollout: statefulSetRollout,
-    pods: statefulSetPods,
-    restartsPods: true,
-    canLabelTemplate: () => true,
-  }),
-  row<DaemonSet>({
-    kind: 'DaemonSet',
-    object: kinds.daemonSet,
-    templatePath: inSpec,
-    template: (set) => set.spec?.template,
-    rollout: daemonSetRollout,
-    pods: daemonSetPods,
-    restartsPods: true,
-    canLabelTemplate: () => true,
-  }),
-  row<Job>({
-    kind: 'Job',
-    object: kinds.job,
-    templatePath: inSpec,
-    template: (job) => job.spec?.template,
-    rollout: () => 'finished',
-    pods: jobPods,
-    restartsPods: false,
-    canLabelTemplate: isNeverStarted,
-  }),
-  row<CronJob>({
-    kind: 'CronJob',
-    object: kinds.cronJob,
-    templatePath: inJobTemplate,
-    template: (cronJob) => cronJob.spec?.jobTemplate?.spec?.template,
-    rollout: () => 'finished',
-    pods: () => noPods,
-    restartsPods: false,
-    canLabelTemplate: () => true,
-  }),
-]);
-
-/** The API server allows a change of template labels only while a Job is suspended and has no start time. */
+/** The API server allows a change of a Job's template labels only while the Job is suspended and has never started. */
 function isNeverStarted(job: Job): boolean {
   const { startTime, active, succeeded, failed } = job.status ?? {};
   const pods = (active ?? 0) + (succeeded ?? 0) + (failed ?? 0);
   return job.spec?.suspend === true && startTime === undefined && pods === 0;
 }
 
-/** Says that a kind is not supported, and which are. */
+/** Everything that differs between kinds of workload. All other code treats them alike. */
+export interface WorkloadRow extends Pick<TargetKind, 'kind' | 'group' | 'shortName' | 'templatePath'>, KindBehaviour {
+  /**
+   * The cache keeps only the fields that `keepTemplateObject` names. Its index `owner` holds the uid of the controlling
+   * object, by which the Jobs of a CronJob are found.
+   */
+  readonly watch: Watch;
+  readonly template: (object: KubeObject) => PodTemplate | undefined;
+  /** Whether a change of the template replaces running pods. For a Job or CronJob it only affects later runs. */
+  readonly restartsPods: boolean;
+}
+
+function rowFor({ kind, group, shortName, object, templatePath, isLongRunning }: TargetKind): WorkloadRow {
+  return Object.freeze({
+    ...behaviours[kind],
+    kind,
+    group,
+    ...(shortName !== undefined && { shortName }),
+    templatePath,
+    watch: Object.freeze({
+      id: object.plural,
+      kind: object,
+      keep: (workload: KubeObject) => keepTemplateObject(workload, templatePath),
+      indexes: { owner: controllerUid },
+    }),
+    template: (workload: KubeObject) => member(workload, ...templatePath) as PodTemplate | undefined,
+    restartsPods: isLongRunning,
+  });
+}
+
+export const workloadRows: readonly WorkloadRow[] = Object.freeze(targetKinds.map(rowFor));
+
+/** Says that a kind is not supported, and lists those that are. */
 export function unsupportedTarget({ apiVersion, kind }: Pick<Kind, 'apiVersion' | 'kind'>): string {
   const supported = workloadRows.map((row) => `${row.watch.kind.apiVersion} ${row.kind}`).join(', ');
   return `${apiVersion} ${kind} cannot be a target; supported are ${supported}`;
 }
 
-/** The row of a reference, `undefined` for a kind that is not supported: `apps/v1beta1 Deployment` is, `foo.example/v1 Deployment` is not. */
-export function rowOf(reference: { readonly apiVersion: string; readonly kind: string }): WorkloadRow | undefined {
-  const group = groupOf(reference.apiVersion);
-  return workloadRows.find((row) => row.kind === reference.kind && row.group === group);
+/** Returns the row for a reference to a workload, or undefined if its kind is not supported. */
+export function rowOf(reference: Pick<Kind, 'apiVersion' | 'kind'>): WorkloadRow | undefined {
+  const target = targetKindOf(reference);
+  return workloadRows.find(({ kind }) => kind === target?.kind);
 }

@@ -1,5 +1,6 @@
 /** Finds a pod's workload by owner references, and by names only if no reference is available. */
 
+import { targetKindOf } from '../api/kinds.ts';
 import { groupOf, type TargetRef } from '../api/target-ref.ts';
 import type { KubeObject, OwnerReference } from '../engine/types.ts';
 
@@ -21,16 +22,12 @@ export function ownerOf(pod: KubeObject, lookUp: OwnerLookUp): Owner {
   const owner = controllerOf(pod);
   if (owner === undefined) return fromNames(pod);
   switch (`${groupOf(owner.apiVersion)}/${owner.kind}`) {
-    case 'apps/StatefulSet':
-    case 'apps/DaemonSet':
-    case 'apps/Deployment':
-    case 'batch/CronJob':
-      return itself(owner, 'owner reference');
     case 'apps/ReplicaSet':
       return ofReplicaSet(owner, pod, lookUp);
     case 'batch/Job':
       return ofJob(owner, lookUp);
     default:
+      if (targetKindOf(owner) !== undefined) return itself(owner, 'owner reference');
       return { none: `its owner ${owner.apiVersion} ${owner.kind} ${owner.name} is of no kind that can be targeted` };
   }
 }

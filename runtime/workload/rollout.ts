@@ -1,6 +1,7 @@
 /** Decides whether a workload's pods have caught up with its template, in the same way as `kubectl rollout status`. */
 
 import type { DaemonSet, Deployment, StatefulSet } from '../api/kubernetes.ts';
+import { member } from '../encoding/json.ts';
 import type { KubeObject } from '../engine/types.ts';
 
 /** A stuck rollout is also `running`. The caller decides how long to wait. */
@@ -53,4 +54,28 @@ export function isRolling(strategy: { readonly type?: string | undefined } | und
 /** Whether the workload's controller has seen the current spec. Until then, the status describes an older spec. */
 export function isObserved(object: KubeObject, observed: number | undefined): boolean {
   return (object.metadata.generation ?? 0) <= (observed ?? 0);
+}
+
+/** Whether a Deployment's rollout removes no pod before its replacement runs. Kubernetes defaults both bounds to 25%. */
+export function deploymentSurges(deployment: KubeObject): boolean {
+  const spec = member(deployment, 'spec');
+  if (member(spec, 'strategy', 'type') === 'Recreate') return false;
+  const maxSurge = member(spec, 'strategy', 'rollingUpdate', 'maxSurge') ?? '25%';
+  const maxUnavailable = member(spec, 'strategy', 'rollingUpdate', 'maxUnavailable') ?? '25%';
+  return isAboveZero(maxSurge) && podsIn(maxUnavailable, Number(member(spec, 'replicas') ?? 1)) === 0;
+}
+
+/** Whether a DaemonSet's rollout starts the new pod on a node before it removes the old one. */
+export function daemonSetSurges(set: KubeObject): boolean {
+  return isAboveZero(member(set, 'spec', 'updateStrategy', 'rollingUpdate', 'maxSurge') ?? 0);
+}
+
+/** Kubernetes rounds `maxSurge` up, so any percentage above zero allows an extra pod. */
+function isAboveZero(bound: unknown): boolean {
+  return podsIn(bound, 100) > 0;
+}
+
+/** Converts a bound, which is a number of pods or a percentage of `all`, to a number of pods. It rounds down. */
+function podsIn(bound: unknown, all: number): number {
+  return typeof bound === 'string' ? Math.floor((Number.parseInt(bound, 10) * all) / 100) : Number(bound);
 }

@@ -3,6 +3,7 @@
  * quarantine cannot close the pods, because it works without the operator.
  */
 
+import type { WorkloadKind } from '../api/kinds.ts';
 import type { TargetRef } from '../api/target-ref.ts';
 
 const suspend = `-p '{"spec":{"suspend":true}}'`;
@@ -16,12 +17,12 @@ const noNode = `-p '{"spec":{"template":{"spec":{"nodeSelector":{"rossoctl.io/st
 export function stopCommand(namespace: string, { kind, name }: Pick<TargetRef, 'kind' | 'name'>): string | undefined {
   const kubectl = `kubectl -n ${namespace}`;
   const runs = `$(${kubectl} get cronjob ${name} -o jsonpath='{.status.active[*].name}')`;
-  const commands: Readonly<Record<string, string>> = {
+  const commands: Readonly<Record<WorkloadKind, string>> = {
     Deployment: `${kubectl} scale deployment ${name} --replicas=0`,
     StatefulSet: `${kubectl} scale statefulset ${name} --replicas=0`,
     DaemonSet: `${kubectl} patch daemonset ${name} ${noNode}`,
     Job: `${kubectl} patch job ${name} ${suspend}`,
     CronJob: `${kubectl} patch cronjob ${name} ${suspend} && for job in ${runs}; do ${kubectl} patch job "$job" ${suspend}; done`,
   };
-  return commands[kind];
+  return Object.hasOwn(commands, kind) ? commands[kind as WorkloadKind] : undefined;
 }

@@ -1,10 +1,10 @@
 /** The objects of one agent as a cluster without controllers and kubelets has them: a Deployment, its ReplicaSet, pods, a Service. */
 
 import type { AgentCard } from '../../runtime/api/agent-card.ts';
+import type { WorkloadKind } from '../../runtime/api/kinds.ts';
 import type { ContainerPort } from '../../runtime/api/kubernetes.ts';
 import { apiVersion } from '../../runtime/api/names.ts';
 import type { KubeObject, OwnerReference } from '../../runtime/engine/types.ts';
-import type { WorkloadKind } from '../../runtime/workload/kinds.ts';
 import { type Written, workload } from '../support/workload-objects.ts';
 
 type Labels = Readonly<Record<string, string>>;

@@ -1,11 +1,10 @@
 /** The people of the chaos run: developers and administrators who change everything all the time, and insist until it is done. */
 
 import type { AgentRuntime } from '../../runtime/api/agent-runtime.ts';
-import { kinds } from '../../runtime/api/kinds.ts';
+import { kinds, type WorkloadKind } from '../../runtime/api/kinds.ts';
 import { keyOf } from '../../runtime/engine/cache/store.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
 import { isConflict, isNotFound } from '../../runtime/engine/errors.ts';
-import type { WorkloadKind } from '../../runtime/workload/kinds.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { kindOf } from '../support/operator-platform.ts';
 import {

@@ -3,12 +3,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { conditionOf } from '../../runtime/api/conditions.ts';
-import { kinds } from '../../runtime/api/kinds.ts';
+import { kinds, type WorkloadKind } from '../../runtime/api/kinds.ts';
 import type { PodTemplate } from '../../runtime/api/kubernetes.ts';
 import { annotations, install, labels } from '../../runtime/api/names.ts';
 import { member } from '../../runtime/encoding/json.ts';
 import { mergePatched } from '../../runtime/encoding/merge-patch.ts';
-import type { WorkloadKind } from '../../runtime/workload/kinds.ts';
 import { isOperatorAllowed } from '../support/controllers-bed.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { nothingCarried } from '../support/enrolments.ts';

@@ -3,10 +3,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { kinds } from '../../runtime/api/kinds.ts';
+import { kinds, type WorkloadKind } from '../../runtime/api/kinds.ts';
 import { configMaps, install } from '../../runtime/api/names.ts';
 import type { KubeObject } from '../../runtime/engine/types.ts';
-import type { WorkloadKind } from '../../runtime/workload/kinds.ts';
 import { isWrite, textOf } from '../support/audit-log.ts';
 import { eventually, waitTimeoutMs } from '../support/engine-bed.ts';
 import { carriedBy, standingOf, untilDeleted, untilGone, untilSays } from '../support/enrolments.ts';

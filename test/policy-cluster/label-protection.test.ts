@@ -124,7 +124,7 @@ describe('what a refusal says', () => {
     );
   });
 
-  const supported = 'Deployment, StatefulSet, DaemonSet, CronJob, or Job';
+  const supported = 'Deployment, StatefulSet, DaemonSet, Job or CronJob';
   for (const unsupported of workloadKinds.filter(({ kind }) => !supported.includes(kind))) {
     test(`${unsupported.kind} cannot be enrolled: what owns it can`, async () => {
       const object = labelled(unsupported.make('alone'), unsupported.places['metadata'] ?? [], 'agent');

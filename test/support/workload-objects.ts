@@ -1,11 +1,10 @@
 /** Workloads of every kind as their owners write them, and the AgentRuntimes that name them. */
 
 import { type AgentRuntime } from '../../runtime/api/agent-runtime.ts';
-import { kinds } from '../../runtime/api/kinds.ts';
+import { kinds, type WorkloadKind } from '../../runtime/api/kinds.ts';
 import { apiVersion, configMaps, install, labels } from '../../runtime/api/names.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
 import type { Kind, KubeObject } from '../../runtime/engine/types.ts';
-import type { WorkloadKind } from '../../runtime/workload/kinds.ts';
 
 /** Any object: what tests write is not checked by our types but by the API server. */
 export type Written = KubeObject & Readonly<Record<string, unknown>>;

@@ -13,13 +13,6 @@ export interface WorkloadName {
   readonly name: string;
 }
 
-const shortNames: Readonly<Record<string, string>> = {
-  Deployment: 'deploy',
-  StatefulSet: 'sts',
-  DaemonSet: 'ds',
-  CronJob: 'cj',
-};
-
 /** Reads NAME, KIND/NAME as kubectl writes it, or NAMESPACE/NAME as the other commands do. Throws `CliError`. */
 export function workloadNameOf(words: readonly string[], namespace: string | undefined): WorkloadName {
   const [word, more] = words;
@@ -28,8 +21,8 @@ export function workloadNameOf(words: readonly string[], namespace: string | und
   if (name === undefined)
     throw new CliError(`${JSON.stringify(word)} is not the name of a workload; write NAME or KIND/NAME`);
   if (prefix === undefined) return { rows: workloadRows, namespace, name };
-  const row = workloadRows.find(({ kind, group, watch }) =>
-    [kind.toLowerCase(), watch.kind.plural, shortNames[kind]].includes(prefix.toLowerCase().replace(`.${group}`, '')),
+  const row = workloadRows.find(({ kind, group, shortName, watch }) =>
+    [kind.toLowerCase(), watch.kind.plural, shortName].includes(prefix.toLowerCase().replace(`.${group}`, '')),
   );
   if (row !== undefined) return { rows: [row], namespace, name };
   if ((namespace ?? prefix) === prefix && /^[-a-z0-9]+$/.test(prefix))

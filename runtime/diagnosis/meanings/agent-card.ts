@@ -1,6 +1,7 @@
 /** What the conditions of an AgentCard mean, and what to do. */
 
 import type { agentCardReasons } from '../../api/conditions.ts';
+import { anyTargetKind } from '../../api/kinds.ts';
 import type { ConditionMeanings } from './meanings.ts';
 
 const noWorkload = 'There is no workload to select pods by; see `Synced`.';
@@ -16,7 +17,7 @@ export const agentCardMeanings: ConditionMeanings<typeof agentCardReasons> = {
       WorkloadNotFound: 'The target does not exist in this namespace. Create it, or correct `spec.targetRef`.',
       WorkloadUnavailable:
         'The operator may not read objects of this kind. Give its account the right that the message names.',
-      TargetUnsupported: 'Only Deployment, StatefulSet, DaemonSet, Job and CronJob can be targets.',
+      TargetUnsupported: `The target must be a ${anyTargetKind}.`,
       NotAgentWorkload:
         'The workload is not labelled `rossoctl.io/type: agent`. Create an AgentRuntime of type `agent` for it, or delete the AgentCard; where there is one, its condition `Ready` says why the workload is not enrolled.',
       NoProtocol:

@@ -1,10 +1,11 @@
 /** The discovery of agents: enrolled workloads with a protocol in, AgentCards for them out. Wiring only. */
 
 import type { AgentCard } from '../../api/agent-card.ts';
+import { type WorkloadKind } from '../../api/kinds.ts';
 import { fieldManagers } from '../../api/names.ts';
 import type { Controller } from '../../engine/types.ts';
 import { agentCards } from '../../workload/cards/agent-cards.ts';
-import { type WorkloadKind, type WorkloadRow, workloadRows } from '../../workload/kinds.ts';
+import { type WorkloadRow, workloadRows } from '../../workload/kinds.ts';
 import { namespaces } from '../../workload/watches.ts';
 import { decide } from './decide.ts';
 import { observe } from './observe.ts';

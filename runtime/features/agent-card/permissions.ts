@@ -1,5 +1,6 @@
 /** What the API server must allow the AgentCard controller, and why. */
 
+import { targetResources } from '../../api/kinds.ts';
 import { apiGroup, configMaps } from '../../api/names.ts';
 import type { Permission } from '../../engine/types.ts';
 
@@ -27,20 +28,14 @@ export const permissions: readonly Permission[] = [
     scope: 'watched',
     why: 'The status of a card names the AgentRuntime of a target that is not an agent.',
   },
-  {
-    apiGroup: 'apps',
-    resources: ['deployments', 'statefulsets', 'daemonsets'],
-    verbs: ['list', 'watch', 'patch'],
-    scope: 'watched',
-    why: 'The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.',
-  },
-  {
-    apiGroup: 'batch',
-    resources: ['jobs', 'cronjobs'],
-    verbs: ['list', 'watch', 'patch'],
-    scope: 'watched',
-    why: 'The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.',
-  },
+  ...targetResources().map(
+    (targets): Permission => ({
+      ...targets,
+      verbs: ['list', 'watch', 'patch'],
+      scope: 'watched',
+      why: 'The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.',
+    }),
+  ),
   {
     apiGroup: 'apps',
     resources: ['replicasets'],

@@ -1,5 +1,6 @@
 /** What the API server must allow the enrolment controller, and why. */
 
+import { targetResources } from '../../api/kinds.ts';
 import { apiGroup, configMaps, policies } from '../../api/names.ts';
 import type { Permission } from '../../engine/types.ts';
 
@@ -34,20 +35,14 @@ export const permissions: readonly Permission[] = [
     scope: 'watched',
     why: 'Whether a Service leads to the port on which an agent listens.',
   },
-  {
-    apiGroup: 'apps',
-    resources: ['deployments', 'statefulsets', 'daemonsets'],
-    verbs: [...read, 'patch'],
-    scope: 'watched',
-    why: 'The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.',
-  },
-  {
-    apiGroup: 'batch',
-    resources: ['jobs', 'cronjobs'],
-    verbs: [...read, 'patch'],
-    scope: 'watched',
-    why: 'The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.',
-  },
+  ...targetResources().map(
+    (targets): Permission => ({
+      ...targets,
+      verbs: [...read, 'patch'],
+      scope: 'watched',
+      why: 'The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.',
+    }),
+  ),
   {
     apiGroup: 'apps',
     resources: ['replicasets'],

@@ -1,5 +1,6 @@
 /** What the API server must allow the network policy controller, and why. */
 
+import { targetResources } from '../../api/kinds.ts';
 import { apiGroup, configMaps } from '../../api/names.ts';
 import type { Permission } from '../../engine/types.ts';
 
@@ -26,18 +27,13 @@ export const permissions: readonly Permission[] = [
     scope: 'watched',
     why: 'One NetworkPolicy per workload with an AgentCard, and one for pods that outlive their workload. Other policies are never written.',
   },
-  {
-    ...watched,
-    apiGroup: 'apps',
-    resources: ['deployments', 'statefulsets', 'daemonsets'],
-    why: 'A policy selects the pods that the workload itself selects.',
-  },
-  {
-    ...watched,
-    apiGroup: 'batch',
-    resources: ['jobs', 'cronjobs'],
-    why: 'A policy selects the pods that the workload itself selects.',
-  },
+  ...targetResources().map(
+    (targets): Permission => ({
+      ...targets,
+      ...watched,
+      why: 'A policy selects the pods that the workload itself selects.',
+    }),
+  ),
   {
     apiGroup: '',
     resources: ['pods'],

@@ -1,5 +1,6 @@
 /** What the API server must allow the validating webhooks. */
 
+import { targetResources } from '../../api/kinds.ts';
 import { apiGroup } from '../../api/names.ts';
 import type { Permission } from '../../engine/types.ts';
 
@@ -18,18 +19,12 @@ export const permissions: readonly Permission[] = [
     scope: 'watched',
     why: 'Each new AgentCard is compared with those that exist at that moment, so that a workload never has two made by hand.',
   },
-  {
-    apiGroup: 'apps',
-    resources: ['deployments', 'statefulsets', 'daemonsets'],
-    verbs: ['get'],
-    scope: 'watched',
-    why: 'Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.',
-  },
-  {
-    apiGroup: 'batch',
-    resources: ['cronjobs'],
-    verbs: ['get'],
-    scope: 'watched',
-    why: 'Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.',
-  },
+  ...targetResources(({ kind }) => kind !== 'Job').map(
+    (targets): Permission => ({
+      ...targets,
+      verbs: ['get'],
+      scope: 'watched',
+      why: 'Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.',
+    }),
+  ),
 ];

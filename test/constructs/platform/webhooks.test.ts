@@ -24,7 +24,7 @@ test('only enrolment and the two that warn fail open', () => {
         ['CREATE', 'UPDATE'],
       ],
       [
-        ['cronjobs', 'jobs'],
+        ['jobs', 'cronjobs'],
         ['CREATE', 'UPDATE'],
       ],
       [['agentruntimes'], ['CREATE']],

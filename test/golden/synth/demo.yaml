@@ -2112,7 +2112,7 @@ spec:
       name: isWhole
     - expression: dyn(object).?metadata.?ownerReferences.orValue([]).filter(owner, request.kind.kind == "ReplicaSet" && owner.kind == "Deployment" || request.kind.kind == "Job" && owner.kind == "CronJob")
       name: origins
-    - expression: 'variables.origins.size() > 0 ? variables.origins[0].kind + " " + variables.origins[0].name + ", which owns this " + request.kind.kind + "; where there is one already, leave the label out here" : request.kind.kind in ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Job"] ? "this " + request.kind.kind : "the workload that owns this " + request.kind.kind + "; only a Deployment, StatefulSet, DaemonSet, CronJob, or Job can be enrolled, so what nothing owns has to become one of these"'
+    - expression: 'variables.origins.size() > 0 ? variables.origins[0].kind + " " + variables.origins[0].name + ", which owns this " + request.kind.kind + "; where there is one already, leave the label out here" : request.kind.kind in ["Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob"] ? "this " + request.kind.kind : "the workload that owns this " + request.kind.kind + "; only a Deployment, StatefulSet, DaemonSet, Job or CronJob can be enrolled, so what nothing owns has to become one of these"'
       name: target
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -2417,8 +2417,8 @@ webhooks:
           - CREATE
           - UPDATE
         resources:
-          - cronjobs
           - jobs
+          - cronjobs
         scope: Namespaced
       - apiGroups:
           - agent.rossoctl.dev

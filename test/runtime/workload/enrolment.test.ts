@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { WorkloadKind } from '../../../runtime/api/kinds.ts';
 import { enrolled, enrolment, releaseEnrolment, takesManagedBy } from '../../../runtime/workload/enrolment.ts';
-import { type WorkloadKind, workloadRows } from '../../../runtime/workload/kinds.ts';
+import { workloadRows } from '../../../runtime/workload/kinds.ts';
 import { workloadOf } from '../../../runtime/workload/workload.ts';
 import { merged, object, type WorkloadFacts, workload } from './workloads.ts';
 

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { WorkloadKind } from '../../../runtime/api/kinds.ts';
 import type { Reader } from '../../../runtime/engine/types.ts';
 import { findTarget } from '../../../runtime/workload/find.ts';
-import type { WorkloadKind } from '../../../runtime/workload/kinds.ts';
 import { readerOf, unsynced } from '../features/agent-runtime/reader.ts';
 import { object, workload } from './workloads.ts';
 

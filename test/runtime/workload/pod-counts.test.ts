@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { WorkloadKind } from '../../../runtime/api/kinds.ts';
 import { labels } from '../../../runtime/api/names.ts';
 import type { KubeObject } from '../../../runtime/engine/types.ts';
-import type { WorkloadKind } from '../../../runtime/workload/kinds.ts';
 import { cronJobPods } from '../../../runtime/workload/pods.ts';
 import { object, workload } from './workloads.ts';
 

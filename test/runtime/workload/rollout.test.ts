@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { WorkloadKind } from '../../../runtime/workload/kinds.ts';
+import type { WorkloadKind } from '../../../runtime/api/kinds.ts';
 import { workload } from './workloads.ts';
 
 type Case = readonly [

@@ -1,7 +1,8 @@
 /** Builders of workloads for the tests of this folder. */
 
+import type { WorkloadKind } from '../../../runtime/api/kinds.ts';
 import type { KubeObject } from '../../../runtime/engine/types.ts';
-import { rowOf, type WorkloadKind, workloadRows } from '../../../runtime/workload/kinds.ts';
+import { rowOf, workloadRows } from '../../../runtime/workload/kinds.ts';
 import { type Workload, workloadOf } from '../../../runtime/workload/workload.ts';
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -12,7 +12,6 @@ import type { OwnerReference } from '../../../engine/types.ts';
 import type { PodCounts } from '../../../workload/pod-counts.ts';
 import { isRolling } from '../../../workload/rollout.ts';
 import type { Workload } from '../../../workload/workload.ts';
-import { addsPodFirst } from '../dry-run/quota.ts';
 import { type EnrolmentObstacle, error } from '../obstacles.ts';
 
 /** Quotes the API server's refusal, which may come from a webhook. */
@@ -188,7 +187,9 @@ function outage(why: string): string {
 /** Warns that a rollout would take the agent down. Returns an empty string if some pod keeps serving throughout. */
 function rolloutOutage(workload: Workload, isOnly: boolean): string {
   if (member(workload.object, 'spec', 'strategy', 'type') === 'Recreate') return outage('its strategy is Recreate');
-  return isOnly && !addsPodFirst(workload) ? outage('its only pod ends before the next one starts') : '';
+  return isOnly && !workload.row.addsPodFirst(workload.object)
+    ? outage('its only pod ends before the next one starts')
+    : '';
 }
 
 /** True if `rollout restart` would fail or skip some pods. Deleting a pod replaces it under any strategy. */

@@ -1,15 +1,13 @@
 /** Whether a namespace's quotas have room for a whole rollout. A dry run only shows whether they have room for one more pod. */
 
 import type { ResourceQuota } from '../../../api/kubernetes.ts';
-import { member } from '../../../encoding/json.ts';
-import type { Workload } from '../../../workload/workload.ts';
 import { chargeOf, numberOf, type PodUsage, sum } from './pod-usage.ts';
 
 export interface Replacement {
   readonly running: readonly PodUsage[];
   /** What replaces each of them. */
   readonly next: PodUsage;
-  /** See `addsPodFirst`. */
+  /** Whether the rollout starts each new pod before it removes the old one. */
   readonly addsFirst: boolean;
 }
 
@@ -67,21 +65,4 @@ export function exceededQuota(refusal: string) {
     amounts.split(',').map((pair) => pair.split('=')),
   );
   return name === undefined ? undefined : { name, requested };
-}
-
-/** Whether the rollout removes no pod before its successor runs, and so needs room for both. */
-export function addsPodFirst({ row, object }: Workload): boolean {
-  const spec = member(object, 'spec');
-  if (row.kind === 'DaemonSet')
-    return podsIn(member(spec, 'updateStrategy', 'rollingUpdate', 'maxSurge') ?? 0, 100) > 0;
-  if (row.kind !== 'Deployment' || member(spec, 'strategy', 'type') === 'Recreate') return false;
-  const { maxSurge = '25%', maxUnavailable = '25%' } = (member(spec, 'strategy', 'rollingUpdate') ?? {}) as Bounds;
-  return podsIn(maxSurge, 100) > 0 && podsIn(maxUnavailable, Number(member(spec, 'replicas') ?? 1)) === 0;
-}
-
-type Bounds = Partial<Record<'maxSurge' | 'maxUnavailable', number | string>>;
-
-/** A number, or a percentage of `all` rounded down. */
-function podsIn(bound: unknown, all: number): number {
-  return typeof bound === 'string' ? Math.floor((Number.parseInt(bound, 10) * all) / 100) : Number(bound);
 }

@@ -18,7 +18,7 @@ import { injectionOff } from '../injection-off.ts';
 import type { ClusterState } from '../observed.ts';
 import { newPod } from './new-pod.ts';
 import { corrected, type PodUsage, usageOf, usageWith } from './pod-usage.ts';
-import { addsPodFirst, exceededQuota, type Replacement } from './quota.ts';
+import { exceededQuota, type Replacement } from './quota.ts';
 
 export type Answer =
   /** The pod passed admission. The caller must still check that the whole rollout fits the quotas. */
@@ -65,7 +65,7 @@ export async function readAnswer(question: Question, { live, dryRun }: Asking): 
   const running = quotas.length === 0 ? [] : await readRunning(whole, live);
   if (running[0] === undefined) return { kind: 'admitted', quotas };
   const next = created === undefined ? usageWith(running[0].spec, sidecarsOf(whole, state)) : usageOf(created.spec);
-  return { kind: 'admitted', quotas, replacement: { running, next, addsFirst: addsPodFirst(whole) } };
+  return { kind: 'admitted', quotas, replacement: { running, next, addsFirst: whole.row.addsPodFirst(whole.object) } };
 }
 
 /**
@@ -82,7 +82,7 @@ async function readAfterRefusal(
   if (noDryRun.test(refusal)) return { kind: 'unavailable', why: refusal };
   const refused = { kind: 'refused', refusal } as const;
   const exceeded = exceededQuota(refusal);
-  if (exceeded === undefined || addsPodFirst(workload)) return refused;
+  if (exceeded === undefined || workload.row.addsPodFirst(workload.object)) return refused;
   const quotas = await readQuotas(workload.namespace, live);
   if (!quotas.some(({ metadata }) => metadata.name === exceeded.name)) return refused;
   const running = await readRunning(workload, live);

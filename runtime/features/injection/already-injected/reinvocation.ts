@@ -1,6 +1,6 @@
 /** Determines whether our containers came from the pod's template or from an earlier invocation in the same request. */
 
-import { kinds } from '../../../api/kinds.ts';
+import { kinds, targetKinds } from '../../../api/kinds.ts';
 import type { Pod, PodTemplate } from '../../../api/kubernetes.ts';
 import { annotations } from '../../../api/names.ts';
 import { groupOf } from '../../../api/target-ref.ts';
@@ -12,9 +12,9 @@ import { declaredController, type Owner } from '../../../workload/owner.ts';
 /** The controllers that create pods from a template, with their ServiceAccounts. */
 const podControllers = Object.freeze([
   { kind: kinds.replicaSet as Kind, account: 'replicaset-controller' },
-  { kind: kinds.statefulSet as Kind, account: 'statefulset-controller' },
-  { kind: kinds.daemonSet as Kind, account: 'daemon-set-controller' },
-  { kind: kinds.job as Kind, account: 'job-controller' },
+  ...targetKinds.flatMap(({ object, controllerAccount: account }) =>
+    account === undefined ? [] : [{ kind: object, account }],
+  ),
 ]);
 
 /**

@@ -2,7 +2,7 @@
 
 import type { AgentCard, AgentCardSpec, AgentCardStatus } from '../../../../runtime/api/agent-card.ts';
 import type { Condition } from '../../../../runtime/api/conditions.ts';
-import { kinds } from '../../../../runtime/api/kinds.ts';
+import { kinds, type WorkloadKind } from '../../../../runtime/api/kinds.ts';
 import type { LabelSelector, NetworkPolicy } from '../../../../runtime/api/kubernetes.ts';
 import { apiVersion, fieldManagers } from '../../../../runtime/api/names.ts';
 import { type NetworkPolicySection, networkPolicyDefaults } from '../../../../runtime/config/schema/network-policy.ts';
@@ -18,7 +18,7 @@ import {
 } from '../../../../runtime/features/network-policy/policies.ts';
 import { type CardVerdict, judgedPart } from '../../../../runtime/workload/cards/verdicts.ts';
 import type { Target } from '../../../../runtime/workload/find.ts';
-import { rowOf, type WorkloadKind } from '../../../../runtime/workload/kinds.ts';
+import { rowOf } from '../../../../runtime/workload/kinds.ts';
 import { type Workload, workloadOf } from '../../../../runtime/workload/workload.ts';
 
 export const now = new Date('2026-01-01T12:00:00Z');

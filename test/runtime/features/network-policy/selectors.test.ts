@@ -2,10 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { WorkloadKind } from '../../../../runtime/api/kinds.ts';
 import type { LabelSelector, NetworkPolicy } from '../../../../runtime/api/kubernetes.ts';
 import { decide } from '../../../../runtime/features/network-policy/decide.ts';
 import { keepTemplateObject } from '../../../../runtime/workload/keep-workload.ts';
-import { type WorkloadKind, workloadRows } from '../../../../runtime/workload/kinds.ts';
+import { workloadRows } from '../../../../runtime/workload/kinds.ts';
 import { isEverything, selectorText, selects } from '../../../../runtime/workload/selector.ts';
 import { type Workload, workloadOf } from '../../../../runtime/workload/workload.ts';
 import { now, observed, workload } from './fixtures.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ResourceQuota } from '../../../../../runtime/api/kubernetes.ts';
 import { chargeOf, usageOf, usageWith } from '../../../../../runtime/features/agent-runtime/dry-run/pod-usage.ts';
-import { addsPodFirst, quotaRoom } from '../../../../../runtime/features/agent-runtime/dry-run/quota.ts';
+import { quotaRoom } from '../../../../../runtime/features/agent-runtime/dry-run/quota.ts';
 import { type WorkloadShape, workload } from '../fixtures.ts';
 
 const cpu = (amount: string) => ({ resources: { requests: { cpu: amount } } });
@@ -78,6 +78,8 @@ const strategies: readonly (readonly [WorkloadShape, boolean])[] = [
   [{ kind: 'DaemonSet', spec: rolling({ maxSurge: '10%', maxUnavailable: 0 }) }, true],
 ];
 for (const [shape, addsFirst] of strategies) {
-  test(`a rollout adds a pod first: ${JSON.stringify(shape)}`, () =>
-    assert.equal(addsPodFirst(workload(shape)), addsFirst));
+  test(`a rollout adds a pod first: ${JSON.stringify(shape)}`, () => {
+    const { row, object } = workload(shape);
+    assert.equal(row.addsPodFirst(object), addsFirst);
+  });
 }
