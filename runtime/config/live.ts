@@ -1,5 +1,6 @@
 /** When a change of each setting takes effect: in running sidecars, in new pods, or without any pod. */
 
+import { variableTable } from './injection/sidecar-variables.ts';
 import type { GateName } from './schema/feature-gates.ts';
 
 export type Effect =
@@ -7,12 +8,14 @@ export type Effect =
   | { readonly when: 'live'; readonly since: number; readonly isOfClient: boolean }
   | { readonly when: 'new pod' | 'no pod' };
 
-const live: Effect = { when: 'live', since: 1, isOfClient: false };
-const liveSinceLevel2: Effect = { ...live, since: 2 };
-/** Live unless the pod's OAuth client depends on it (`injection/wanted-settings.ts`). */
-const liveUnlessClient: Effect = { ...live, isOfClient: true };
 const newPod: Effect = { when: 'new pod' };
 const noPod: Effect = { when: 'no pod' };
+
+/** The settings that reach a sidecar as a variable take effect as the variable's row says. */
+const variableEffects = variableTable.flatMap(({ path, otherPaths = [], since, isOfClient = false }) => {
+  const effect: Effect = since === undefined ? newPod : { when: 'live', since, isOfClient };
+  return [path, ...otherPaths].map((each) => [each, effect] as const);
+});
 
 const gateEffects: Readonly<Record<GateName, Effect>> = {
   globalEnabled: newPod,
@@ -27,6 +30,7 @@ const gateEffects: Readonly<Record<GateName, Effect>> = {
 
 /** By dotted path; a map of quantities counts as one setting. The fields of an AgentRuntime take effect as the setting that they override. */
 const effects: Readonly<Record<string, Effect | undefined>> = Object.freeze({
+  ...Object.fromEntries(variableEffects),
   'images.envoyProxy': newPod,
   'images.proxyInit': newPod,
   'images.sidecar': newPod,
@@ -37,8 +41,6 @@ const effects: Readonly<Record<string, Effect | undefined>> = Object.freeze({
   'proxy.adminPort': newPod,
   'proxy.healthPort': newPod,
   'proxy.uid': newPod,
-  'proxy.plainTcp': live,
-  'proxy.plainTcpPorts': live,
   'resources.envoyProxy.requests': newPod,
   'resources.envoyProxy.limits': newPod,
   'resources.proxyInit.requests': newPod,
@@ -52,26 +54,8 @@ const effects: Readonly<Record<string, Effect | undefined>> = Object.freeze({
   'sidecarResources.max.cpu': noPod,
   'sidecarResources.max.memory': noPod,
   'authBridge.mode': newPod,
-  'mtls.mode': live,
-  // SPIRE changes with it. A rollout stops at the first pod without an identity; a live change would take it from all.
-  'spiffe.trustDomain': newPod,
   'spiffe.socketPath': newPod,
   'spiffe.volume': newPod,
-  'identity.provider': liveUnlessClient,
-  'identity.url': liveUnlessClient,
-  'identity.realm': liveUnlessClient,
-  'identity.issuer': liveUnlessClient,
-  'identity.jwksUrl': liveUnlessClient,
-  'identity.ca': liveUnlessClient,
-  'identity.clockSkewSeconds': live,
-  'identity.bypassPaths': live,
-  'identity.openPostPaths': liveSinceLevel2,
-  'identity.corsPreflights': live,
-  'identity.resourceMetadata': live,
-  'identity.loginScopes': liveSinceLevel2,
-  'identity.clientAuth': liveUnlessClient,
-  'identity.allowedAudiences': live,
-  'identity.taskMinutes': liveSinceLevel2,
   'identity.adminCredentialsSecret': newPod,
   'clientRegistration.mode': newPod,
   'oauthClients.registrars': noPod,
@@ -80,20 +64,7 @@ const effects: Readonly<Record<string, Effect | undefined>> = Object.freeze({
   'oauthClients.await': noPod,
   'oauthClients.deletion': noPod,
   'oauthClients.secretDays': noPod,
-  'tokenExchange.tokenUrl': liveUnlessClient,
-  'tokenExchange.audience': live,
-  'tokenExchange.scopes': live,
-  'tokenExchange.routes': live,
-  'trace.endpoint': live,
-  'trace.protocol': live,
-  'trace.sampling.type': live,
-  'trace.sampling.rate': live,
-  'trace.maxSpansPerSecond': live,
-  'trace.joinByToken': live,
   'trace.application': newPod,
-  'audit.lines': live,
-  'audit.linesPerSecond': live,
-  'audit.user': live,
   'networkPolicy.ingressFrom': noPod,
   'networkPolicy.egressTo': noPod,
   'networkPolicy.verifiedEgress': noPod,

@@ -1,16 +1,14 @@
 /** Finds the setting and the layer behind a variable of the sidecar. */
 
-import { platformCollectorVariable, registeredScopeVariable, sidecarVariables } from './injection/sidecar-variables.ts';
+import { sidecarVariables, variableTable } from './injection/sidecar-variables.ts';
 import type { Effective, LayerName, LayerSource } from './layers.ts';
 import { compiledIn } from './merge.ts';
 import type { PlatformConfig } from './schema/platform.ts';
 
 /** The paths of the settings that the variable is made of; none for an unknown name. */
 export function variablePaths(variable: string, config: PlatformConfig): readonly string[] {
-  if (variable === 'MTLS_MODE') return ['mtls.mode'];
-  if (variable === platformCollectorVariable) return ['trace.endpoint'];
-  if (variable === registeredScopeVariable) return ['identity.loginScopes'];
-  return sidecarVariables.find(({ name }) => name === variable)?.paths(config) ?? [];
+  const computed = sidecarVariables.find(({ name }) => name === variable);
+  return computed?.paths(config) ?? variableTable.filter(({ name }) => name === variable).map(({ path }) => path);
 }
 
 const precedence: readonly LayerName[] = ['default', 'file', 'platform', 'namespace', 'agent-runtime'];

@@ -1,7 +1,7 @@
 /** The role `envoy-proxy`: Envoy and what serves it, started in order and ended in order. */
 
 import { release } from '../api/release.ts';
-import { liveVariables } from '../config/injection/settings-document.ts';
+import { liveVariables } from '../config/injection/sidecar-variables.ts';
 import { systemClock } from '../process/clock.ts';
 import type { Health } from '../process/health.ts';
 import type { Metrics } from '../process/metrics.ts';

@@ -90,21 +90,16 @@ export function createRules(settings: ProxySettings, parts: RuleParts, before?: 
   const mismatch = keptIfSame('issuer', 'jwksUrl')?.mismatch ?? createIssuerMismatch();
   const verified = createVerified();
   const checkToken = createInbound({
-    issuer: settings.issuer,
-    audiences: settings.audiences,
+    // An option that has the name of a setting needs no line here.
+    ...settings,
     clientId: () => clientIdOf(settings, parts),
     bypass: createBypass(settings.bypassPaths, settings.probes, settings.cardPath),
-    allowsPreflights: settings.allowsPreflights,
-    servesMetadata: settings.resourceMetadata === 'sidecar',
-    loginScopes: settings.loginScopes,
     namespace: settings.pod.namespace,
-    openPostPaths: settings.openPostPaths,
     keeper: keys.keeper,
     verified,
     verify: mismatch.verify,
     clock: parts.clock,
     metrics: parts.metrics,
-    skewSeconds: settings.skewSeconds,
     isMtlsRequired: settings.mtls === 'strict',
   });
   const inbound = settings.taskMinutes === 0 ? checkToken : withTasks(checkToken, tokens.tasks, settings.issuer);
@@ -192,11 +187,11 @@ function outboundRules(
   { placeOf, identity, clock }: RuleParts,
   given: Pick<OutboundOptions, 'tokenFor' | 'taskTokenFor' | 'bearerOf' | 'formerIssuers'>,
 ): Decide {
-  const { issuer, fallback, explicit, ports } = settings;
+  const { issuer, explicit, ports } = settings;
   const { addresses: own } = settings.pod;
   const routes = [...settings.routes, ...providerRoutes([issuer, settings.tokenUrl, settings.jwksUrl])];
   const mtls = { mode: settings.mtls, unavailable: () => unavailable(settings, identity) };
-  const outbound = createOutbound({ ...given, issuer, routes, fallback, placeOf, own, mtls, clock });
+  const outbound = createOutbound({ ...settings, ...given, routes, placeOf, own, mtls, clock });
   const isExplicit = explicit !== undefined;
   const decide = isExplicit ? createExplicit({ outbound, routes, placeOf, own, port: ports.outbound }) : outbound;
   return withCollector(decide, { endpoint: settings.trace.platformEndpoint, isExplicit, placeOf });

@@ -82,8 +82,8 @@ export interface ProxySettings extends CommonSettings, TelemetrySettings {
   /** Where the pod serves its card, with the query; undefined: at the well-known paths. */
   readonly cardPath: string | undefined;
   readonly allowsPreflights: boolean;
-  /** Who answers the well-known path of RFC 9728. */
-  readonly resourceMetadata: 'sidecar' | 'application';
+  /** The sidecar, not the application, answers the well-known path of RFC 9728. */
+  readonly servesMetadata: boolean;
   /** What a 401 tells clients to ask for. */
   readonly loginScopes: readonly string[];
   /** Exact paths at which a POST needs no token. */
@@ -164,7 +164,7 @@ export function proxySettings(env: Environment): ProxySettings {
     bypassPaths: read.parsed('BYPASS_PATHS', readBypassPaths) ?? [],
     cardPath: read.optional('INBOUND_CARD_PATH'),
     allowsPreflights: read.oneOf('INBOUND_PREFLIGHTS', ['refuse', 'allow'], 'refuse') === 'allow',
-    resourceMetadata: read.oneOf('INBOUND_RESOURCE_METADATA', ['sidecar', 'application'], 'sidecar'),
+    servesMetadata: read.oneOf('INBOUND_RESOURCE_METADATA', ['sidecar', 'application'], 'sidecar') === 'sidecar',
     loginScopes: loginScopesOf(read),
     openPostPaths: listIn(read, 'INBOUND_OPEN_POST_PATHS', OpenPostPaths),
     probes: read.parsed('PROBES', readProbes) ?? [],

@@ -5,23 +5,11 @@ import { type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
 import { withoutUndefined } from '../../encoding/json.ts';
 import type { Layers } from '../layers.ts';
 import { memoized, runtimeConfig } from '../merge-cache.ts';
-import { sidecarVariables } from './sidecar-variables.ts';
+import { accessVariables, sidecarVariables } from './sidecar-variables.ts';
 import { type WantedSettings, wantedSettings, wantedSettingsIn } from './wanted-settings.ts';
 
 type Document = Pick<WantedSettings, 'body' | 'version'>;
 type Recipient = Parameters<typeof wantedSettingsIn>[2];
-
-const accessVariables: readonly string[] = [
-  'ALLOWED_AUDIENCES',
-  'BYPASS_PATHS',
-  'INBOUND_OPEN_POST_PATHS',
-  'INBOUND_PREFLIGHTS',
-  'ROUTES',
-  'TARGET_AUDIENCE',
-  'TARGET_SCOPES',
-  'OUTBOUND_TASK_MINUTES',
-  'PLAIN_TCP',
-];
 
 /** The access settings of a document that `isKept` accepts. Undefined if there are none. A sidecar leaves the other variables as they are. */
 export function accessPart(

@@ -15,8 +15,7 @@ import {
   parseSettingsAnnotation,
   settingOf,
 } from './pod-settings.ts';
-import { clientVariables } from './settings-document.ts';
-import { platformCollector, registeredScopeSetting, sidecarVariables } from './sidecar-variables.ts';
+import { clientVariables, platformCollector, registeredScopeSetting, sidecarVariables } from './sidecar-variables.ts';
 
 export interface WantedSettings {
   /** The same object for all pods that get the same from one effective configuration. A variable that is missing stays as it is. */

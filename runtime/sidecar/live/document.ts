@@ -1,7 +1,7 @@
 /** Lays a document of the operator over the settings in force, and says what keeps a running pod from taking it. */
 
 import type { Fault, TopicBodies } from '../../api/sidecar-stream.ts';
-import { liveVariables } from '../../config/injection/settings-document.ts';
+import { liveVariables } from '../../config/injection/sidecar-variables.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { type Environment, SettingsInvalid } from '../environment.ts';
 import { type ProxySettings, proxySettings } from '../settings.ts';

@@ -4,8 +4,7 @@ import { AgentRuntimeSpec } from '../../../runtime/api/agent-runtime.ts';
 import { sidecarLevel } from '../../../runtime/api/sidecar-stream.ts';
 import { fieldOf } from '../../../runtime/config/agent-runtime-layer.ts';
 import { followsAnnotation, parseFollows, shapeOf } from '../../../runtime/config/injection/follows.ts';
-import { clientVariables, liveVariables } from '../../../runtime/config/injection/settings-document.ts';
-import { sidecarVariables } from '../../../runtime/config/injection/sidecar-variables.ts';
+import { variableTable } from '../../../runtime/config/injection/sidecar-variables.ts';
 import { effectOf, needsNewPod } from '../../../runtime/config/live.ts';
 import { gateDefaults } from '../../../runtime/config/schema/feature-gates.ts';
 import { sectionsNotAffectingPods } from '../../../runtime/config/schema/platform.ts';
@@ -38,17 +37,18 @@ test('the settings that concern no pod are those that are in no hash', () => {
   );
 });
 
-test('the sidecar’s lists of variables are those of the table', () => {
-  const live = sidecarVariables.filter(({ path }) => !needsNewPod(path, sidecarLevel));
-  assert.deepEqual(
-    liveVariables.toSorted(),
-    ['MTLS_MODE', 'TRACE_PLATFORM_ENDPOINT', 'INBOUND_REGISTERED_SCOPE', ...live.map(({ name }) => name)].sort(),
-  );
-  const ofClient = live.filter(({ path }) => {
-    const effect = effectOf(path);
-    return effect?.when === 'live' && effect.isOfClient;
-  });
-  assert.deepEqual(clientVariables.toSorted(), ofClient.map(({ name }) => name).sort());
+test('each row of the table of variables names real settings, and rows that share a setting agree on its effect', () => {
+  for (const { name, path, otherPaths = [], since, isOfClient = false } of variableTable) {
+    assert.ok((since ?? 1) <= sidecarLevel, name);
+    for (const each of [path, ...otherPaths]) {
+      assert.ok(paths.includes(each), `${name}: ${each}`);
+      assert.deepEqual(
+        effectOf(each),
+        since === undefined ? { when: 'new pod' } : { when: 'live', since, isOfClient },
+        name,
+      );
+    }
+  }
 });
 
 test('the shape changes with each setting that needs a new pod, and with no other', () => {

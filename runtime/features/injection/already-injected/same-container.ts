@@ -1,6 +1,7 @@
 /** Compares a container with the one we would inject, in every property that protects the pod. */
 
 import type { Container, Volume } from '../../../api/kubernetes.ts';
+import { mayBeAbsentVariables, variableTable } from '../../../config/injection/sidecar-variables.ts';
 import { canonicalJson } from '../../../encoding/canonical-json.ts';
 import { isObject, member } from '../../../encoding/json.ts';
 import { truncated } from '../../../encoding/plain-text.ts';
@@ -55,15 +56,22 @@ function environment({ env = [] }: Container, { container, variant }: ExpectedCo
     // Telemetry settings protect nothing and may come from an older configuration.
     if (name.startsWith('OTEL_')) return false;
     return found.length === 0
-      ? !wanted.includes(undefined) && !laterVariables.test(name)
+      ? !wanted.includes(undefined) && !mayBeAbsent(name)
       : !found.every((each) => wanted.some((one) => one !== undefined && holds(each, one)));
   });
   return unlike && `variable ${unlike}`;
 }
 
-/** Templates printed by an older release may lack these. A message is then less detailed, TCP probes reach the proxy, preflights and the card's path need a token, and telemetry has its defaults. */
-const laterVariables =
-  /^(CREDENTIALS_SECRET|APPLICATION_PROBES|OUTBOUND_TASK_MINUTES|INBOUND_(PREFLIGHTS|CARD_PATH|RESOURCE_METADATA|LOGIN_SCOPES|REGISTERED_SCOPE|OPEN_POST_PATHS)|(TRACE|AUDIT|WORKLOAD)_.*)$/;
+/**
+ * Templates that an older release printed may lack these variables. The sidecar then uses a safe default: a message has less detail,
+ * TCP probes reach the proxy, preflights and the card's path need a token, and telemetry has its default settings.
+ */
+function mayBeAbsent(name: string): boolean {
+  return (
+    mayBeAbsentVariables.includes(name) ||
+    /^(CREDENTIALS_SECRET|APPLICATION_PROBES|INBOUND_CARD_PATH|WORKLOAD_.*)$/.test(name)
+  );
+}
 
 /** Variables that our containers read. OpenTelemetry's, proxy and cloud identity variables are not restricted. */
 const reservedVariables = new RegExp(
@@ -86,7 +94,7 @@ const loaderVariables = new RegExp(
 );
 
 function isOurName(name: string): boolean {
-  return reservedVariables.test(name) || loaderVariables.test(name);
+  return reservedVariables.test(name) || loaderVariables.test(name) || variableTable.some((row) => row.name === name);
 }
 
 /** Deep equality, ignoring the `apiVersion` that the API server adds to a field reference. */

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod } from '../../../../runtime/api/kubernetes.ts';
 import { sidecarLevel, versionOf } from '../../../../runtime/api/sidecar-stream.ts';
+import { documentOfEnvironment } from '../../../../runtime/config/injection/settings-document.ts';
 import {
+  authBridgeData,
   clientVariables,
-  documentOfEnvironment,
   liveVariables,
-} from '../../../../runtime/config/injection/settings-document.ts';
-import { authBridgeData } from '../../../../runtime/config/injection/sidecar-variables.ts';
+} from '../../../../runtime/config/injection/sidecar-variables.ts';
 import { type WantedSettings, wantedSettingsIn } from '../../../../runtime/config/injection/wanted-settings.ts';
 import { mergeLayers } from '../../../../runtime/config/merge.ts';
 import type { PartialConfig } from '../../../../runtime/config/schema/platform.ts';
