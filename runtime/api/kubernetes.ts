@@ -1,128 +1,77 @@
-/** The parts of Kubernetes' own objects that this project reads or writes. Everything else in them passes through untouched. */
+/**
+ * Types for the built-in Kubernetes objects that we read or write, derived from the models of `@kubernetes/client-node`.
+ * Large models are narrowed to the fields that we use. At run time, objects keep all their other fields.
+ */
 
+import type { Fields, models, Wire } from '../encoding/wire.ts';
 import type { KubeObject, ObjectMeta } from '../engine/types.ts';
-import type { Affinity } from './kubernetes-affinity.ts';
-import type { LabelSelector } from './kubernetes-network.ts';
-import type { PodStatus } from './kubernetes-pod-status.ts';
 
-export type * from './kubernetes-affinity.ts';
-export type * from './kubernetes-network.ts';
-export type * from './kubernetes-pod-status.ts';
+// Containers
 
-export interface EnvVar {
-  readonly name: string;
-  readonly value?: string;
-  readonly valueFrom?: {
-    readonly configMapKeyRef?: { readonly name: string; readonly key: string; readonly optional?: boolean };
-    readonly secretKeyRef?: { readonly name: string; readonly key: string; readonly optional?: boolean };
-    readonly fieldRef?: { readonly fieldPath: string };
-  };
-}
+export type EnvVar = Wire<models.V1EnvVar>;
+export type SecurityContext = Wire<models.V1SecurityContext>;
+export type Probe = Wire<models.V1Probe>;
+/** A lifecycle hook: `postStart` or `preStop`. */
+export type Hook = Wire<models.V1LifecycleHandler>;
+export type ContainerPort = Wire<models.V1ContainerPort>;
+export type VolumeMount = Wire<models.V1VolumeMount>;
+export type ResourceRequirements = Fields<models.V1ResourceRequirements, 'requests' | 'limits'>;
+export type Container = Fields<
+  models.V1Container,
+  | 'name'
+  | 'image'
+  | 'imagePullPolicy'
+  | 'command'
+  | 'args'
+  | 'env'
+  | 'envFrom'
+  | 'ports'
+  | 'resources'
+  | 'securityContext'
+  | 'volumeMounts'
+  | 'startupProbe'
+  | 'livenessProbe'
+  | 'readinessProbe'
+  | 'lifecycle'
+  | 'terminationMessagePolicy'
+  | 'restartPolicy'
+>;
 
-export interface SecurityContext {
-  readonly runAsUser?: number;
-  readonly runAsGroup?: number;
-  readonly runAsNonRoot?: boolean;
-  readonly privileged?: boolean;
-  readonly allowPrivilegeEscalation?: boolean;
-  readonly readOnlyRootFilesystem?: boolean;
-  readonly capabilities?: { readonly add?: readonly string[]; readonly drop?: readonly string[] };
-  readonly seccompProfile?: { readonly type: string };
-}
+// Pods
 
-/** The request that the kubelet makes for a probe or a lifecycle hook. Hooks have no gRPC form. */
-export interface Asking {
-  readonly httpGet?: {
-    /** Default: the pod's own address. */
-    readonly host?: string;
-    readonly path?: string;
-    readonly port: number | string;
-    readonly scheme?: string;
-    readonly httpHeaders?: readonly { readonly name: string; readonly value: string }[];
-  };
-  readonly tcpSocket?: { readonly host?: string; readonly port: number | string };
-  readonly grpc?: { readonly port: number };
-}
+export type Volume = Wire<models.V1Volume>;
+export type Affinity = Fields<models.V1Affinity, 'nodeAffinity'>;
+export type NodeRequirement = Wire<models.V1NodeSelectorRequirement>;
+export type PodCondition = Wire<models.V1PodCondition>;
+export type ContainerState = Wire<models.V1ContainerState>;
+export type ContainerStatus = Fields<
+  models.V1ContainerStatus,
+  'name' | 'ready' | 'started' | 'restartCount' | 'state' | 'lastState'
+>;
 
-export interface Probe extends Asking {
-  readonly periodSeconds?: number;
-  readonly failureThreshold?: number;
-  readonly timeoutSeconds?: number;
-}
+type PodSpecField =
+  | 'serviceAccountName'
+  | 'os'
+  | 'runtimeClassName'
+  | 'nodeSelector'
+  | 'affinity'
+  | 'schedulingGates'
+  | 'imagePullSecrets'
+  | 'hostUsers'
+  | 'hostNetwork'
+  | 'shareProcessNamespace'
+  | 'volumes'
+  | 'resources'
+  | 'securityContext';
 
-export interface Hook extends Asking {
-  readonly exec?: { readonly command?: readonly string[] };
-}
-
-export interface ContainerPort {
-  readonly name?: string;
-  readonly containerPort: number;
-  readonly hostPort?: number;
-  readonly protocol?: string;
-}
-
-export interface VolumeMount {
-  readonly name: string;
-  readonly mountPath: string;
-  readonly readOnly?: boolean;
-}
-
-export interface ResourceRequirements {
-  readonly requests?: Readonly<Record<string, string>>;
-  readonly limits?: Readonly<Record<string, string>>;
-}
-
-export interface Container {
-  readonly name: string;
-  readonly image?: string;
-  readonly imagePullPolicy?: string;
-  readonly command?: readonly string[];
-  readonly args?: readonly string[];
-  readonly env?: readonly EnvVar[];
-  readonly envFrom?: readonly unknown[];
-  readonly ports?: readonly ContainerPort[];
-  readonly resources?: ResourceRequirements;
-  readonly securityContext?: SecurityContext;
-  readonly volumeMounts?: readonly VolumeMount[];
-  readonly startupProbe?: Probe;
-  readonly livenessProbe?: Probe;
-  readonly readinessProbe?: Probe;
-  readonly lifecycle?: { readonly postStart?: Hook; readonly preStop?: Hook };
-  readonly terminationMessagePolicy?: string;
-  /** `Always` makes an init container a native sidecar (Kubernetes 1.29 and later). */
-  readonly restartPolicy?: 'Always';
-}
-
-export interface Volume {
-  readonly name: string;
-  readonly emptyDir?: { readonly medium?: string; readonly sizeLimit?: string };
-  readonly csi?: { readonly driver: string; readonly readOnly?: boolean };
-  readonly hostPath?: { readonly path: string; readonly type?: string };
-  readonly secret?: { readonly secretName: string; readonly optional?: boolean; readonly defaultMode?: number };
-  readonly configMap?: { readonly name: string; readonly optional?: boolean };
-  readonly projected?: { readonly sources?: readonly object[]; readonly defaultMode?: number };
-}
-
-export interface PodSpec {
-  readonly serviceAccountName?: string;
-  readonly os?: { readonly name: string };
-  readonly nodeSelector?: Readonly<Record<string, string>>;
-  readonly affinity?: Affinity;
-  readonly schedulingGates?: readonly { readonly name: string }[];
-  readonly imagePullSecrets?: readonly { readonly name?: string }[];
-  readonly hostUsers?: boolean;
-  readonly hostNetwork?: boolean;
-  readonly shareProcessNamespace?: boolean;
+export interface PodSpec extends Fields<models.V1PodSpec, PodSpecField> {
   readonly initContainers?: readonly Container[];
   readonly containers: readonly Container[];
-  readonly volumes?: readonly Volume[];
-  /** Pod-level resources. */
-  readonly resources?: ResourceRequirements;
-  readonly securityContext?: {
-    readonly fsGroup?: number;
-    readonly runAsUser?: number;
-    readonly runAsNonRoot?: boolean;
-  };
+}
+
+export interface PodStatus extends Fields<models.V1PodStatus, 'phase' | 'conditions' | 'podIP' | 'podIPs'> {
+  readonly initContainerStatuses?: readonly ContainerStatus[];
+  readonly containerStatuses?: readonly ContainerStatus[];
 }
 
 export interface Pod extends KubeObject {
@@ -130,160 +79,107 @@ export interface Pod extends KubeObject {
   readonly status?: PodStatus;
 }
 
-export interface ResourceQuota extends KubeObject {
-  readonly spec?: {
-    readonly scopes?: readonly string[];
-    readonly scopeSelector?: { readonly matchExpressions?: readonly QuotaScope[] };
-  };
-  readonly status?: {
-    readonly hard?: Readonly<Record<string, string>>;
-    readonly used?: Readonly<Record<string, string>>;
-  };
-}
-
-export interface QuotaScope {
-  readonly scopeName: string;
-  readonly operator: string;
-  readonly values?: readonly string[];
-}
-
 export interface PodTemplate {
   readonly metadata?: ObjectMeta;
   readonly spec: PodSpec;
 }
 
-/** A condition of one of Kubernetes' own workloads. */
-export type WorkloadCondition = Readonly<{
-  type: string;
-  status: string;
-  message?: string;
-  lastTransitionTime?: string;
-}>;
+// Workloads
 
-export interface Deployment extends KubeObject {
-  readonly spec: {
-    readonly replicas?: number;
-    readonly paused?: boolean;
-    readonly progressDeadlineSeconds?: number;
-    readonly selector: LabelSelector;
-    readonly template: PodTemplate;
-  };
-  readonly status?: {
-    readonly observedGeneration?: number;
-    readonly replicas?: number;
-    readonly updatedReplicas?: number;
-    readonly readyReplicas?: number;
-    readonly availableReplicas?: number;
-    readonly conditions?: readonly WorkloadCondition[];
-  };
+/** The models make a workload's `spec` and its pod template's `spec` optional, but the API server requires both. */
+interface WithTemplate {
+  readonly template: PodTemplate;
+}
+
+export type LabelSelector = Wire<models.V1LabelSelector>;
+export type WorkloadCondition = Wire<models.V1DeploymentCondition | models.V1JobCondition>;
+
+export interface Deployment extends KubeObject, Fields<models.V1Deployment, 'status'> {
+  readonly spec: WithTemplate &
+    Fields<models.V1DeploymentSpec, 'replicas' | 'paused' | 'progressDeadlineSeconds' | 'selector'>;
 }
 
 export interface StatefulSet extends KubeObject {
-  readonly spec: {
-    readonly replicas?: number;
-    readonly selector: LabelSelector;
-    readonly template: PodTemplate;
-    readonly updateStrategy?: { readonly type?: string; readonly rollingUpdate?: { readonly partition?: number } };
-  };
-  readonly status?: {
-    readonly observedGeneration?: number;
-    readonly replicas?: number;
-    readonly updatedReplicas?: number;
-    readonly readyReplicas?: number;
-    readonly availableReplicas?: number;
-    readonly currentRevision?: string;
-    readonly updateRevision?: string;
-  };
+  readonly spec: WithTemplate & Fields<models.V1StatefulSetSpec, 'replicas' | 'selector' | 'updateStrategy'>;
+  readonly status?: Partial<Wire<models.V1StatefulSetStatus>>;
 }
 
 export interface DaemonSet extends KubeObject {
-  readonly spec: {
-    readonly selector: LabelSelector;
-    readonly template: PodTemplate;
-    readonly updateStrategy?: { readonly type?: string };
-  };
-  readonly status?: {
-    readonly observedGeneration?: number;
-    readonly desiredNumberScheduled?: number;
-    readonly currentNumberScheduled?: number;
-    readonly updatedNumberScheduled?: number;
-    readonly numberReady?: number;
-    readonly numberAvailable?: number;
-  };
+  readonly spec: WithTemplate & Fields<models.V1DaemonSetSpec, 'selector' | 'updateStrategy'>;
+  readonly status?: Partial<Wire<models.V1DaemonSetStatus>>;
 }
 
-export interface Job extends KubeObject {
-  readonly spec: { readonly suspend?: boolean; readonly selector?: LabelSelector; readonly template: PodTemplate };
-  readonly status?: {
-    readonly startTime?: string;
-    readonly active?: number;
-    /** The number of active pods that are ready. */
-    readonly ready?: number;
-    readonly succeeded?: number;
-    readonly failed?: number;
-    readonly conditions?: readonly WorkloadCondition[];
-  };
+export interface Job extends KubeObject, Fields<models.V1Job, 'status'> {
+  readonly spec: WithTemplate & Fields<models.V1JobSpec, 'suspend' | 'selector'>;
 }
 
 export interface CronJob extends KubeObject {
-  readonly spec: {
-    readonly schedule: string;
-    readonly jobTemplate: { readonly metadata?: ObjectMeta; readonly spec: { readonly template: PodTemplate } };
+  readonly spec: Fields<models.V1CronJobSpec, 'schedule'> & {
+    readonly jobTemplate: { readonly metadata?: ObjectMeta; readonly spec: WithTemplate };
   };
 }
 
 export interface ReplicaSet extends KubeObject {
-  readonly spec?: { readonly replicas?: number; readonly template?: PodTemplate };
+  readonly spec?: Partial<WithTemplate> & Fields<models.V1ReplicaSetSpec, 'replicas'>;
 }
 
-export interface ConfigMap extends KubeObject {
-  readonly data?: Readonly<Record<string, string>>;
-  readonly binaryData?: Readonly<Record<string, string>>;
+// Networking
+
+export type ServicePort = Wire<models.V1ServicePort>;
+export type Service = KubeObject & Fields<models.V1Service, 'spec'>;
+export type EndpointSlice = KubeObject & Fields<models.V1EndpointSlice, 'addressType' | 'endpoints' | 'ports'>;
+export type NetworkPolicyPeer = Wire<models.V1NetworkPolicyPeer>;
+export type NetworkPolicyPort = Wire<models.V1NetworkPolicyPort>;
+/** A rule of either direction. Only an ingress rule has `from`, and only an egress rule has `to`. */
+export type NetworkPolicyRule = Wire<models.V1NetworkPolicyIngressRule> & Wire<models.V1NetworkPolicyEgressRule>;
+
+export interface NetworkPolicy extends KubeObject {
+  readonly spec?: Fields<models.V1NetworkPolicySpec, 'policyTypes'> & {
+    /** Optional in the model, but the API server always returns it. */
+    readonly podSelector: LabelSelector;
+    readonly ingress?: readonly NetworkPolicyRule[];
+    readonly egress?: readonly NetworkPolicyRule[];
+  };
 }
 
-export interface Secret extends KubeObject {
-  readonly type?: string;
-  readonly data?: Readonly<Record<string, string>>;
-}
+// Other kinds
 
+export type ConfigMap = KubeObject & Fields<models.V1ConfigMap, 'data' | 'binaryData'>;
+export type Secret = KubeObject & Fields<models.V1Secret, 'type' | 'data'>;
+export type ResourceQuota = KubeObject & Fields<models.V1ResourceQuota, 'spec' | 'status'>;
+export type QuotaScope = Wire<models.V1ScopedResourceSelectorRequirement>;
+export type Lease = KubeObject & Fields<models.V1Lease, 'spec'>;
 export type Namespace = KubeObject;
 export type ServiceAccount = KubeObject;
 export type CSIDriver = KubeObject;
 
+export interface Node extends KubeObject {
+  readonly status?: { readonly nodeInfo?: Partial<Fields<models.V1NodeSystemInfo, 'kubeletVersion'>> };
+}
+
+/** The `spec` is untyped because the library renames schema keywords such as `x-kubernetes-list-type`. */
 export interface CustomResourceDefinition extends KubeObject {
   readonly spec?: Readonly<Record<string, unknown>>;
 }
 
-export interface WebhookEntry {
-  readonly name: string;
-  readonly failurePolicy?: string;
-  readonly namespaceSelector?: LabelSelector;
-  readonly clientConfig: {
-    readonly caBundle?: string;
-    readonly url?: string;
-    readonly service?: {
-      readonly namespace: string;
-      readonly name: string;
-      readonly path?: string;
-      readonly port?: number;
-    };
-  };
-}
+/** The fields that we read are the same in mutating and validating webhooks. */
+export type WebhookEntry = Fields<
+  models.V1ValidatingWebhook,
+  'name' | 'failurePolicy' | 'namespaceSelector' | 'clientConfig'
+>;
 
 export interface WebhookConfiguration extends KubeObject {
   readonly webhooks?: readonly WebhookEntry[];
 }
 
-export interface Node extends KubeObject {
-  readonly status?: { readonly nodeInfo?: { readonly kubeletVersion?: string } };
-}
+/** Compiles only if `Ours` can be assigned to `Model`. */
+type Conforming<Ours extends Model, Model> = Ours;
 
-export interface Lease extends KubeObject {
-  readonly spec?: {
-    readonly holderIdentity?: string;
-    readonly leaseDurationSeconds?: number;
-    readonly acquireTime?: string;
-    readonly renewTime?: string;
-    readonly leaseTransitions?: number;
-  };
-}
+/**
+ * `ObjectMeta` is written by hand, because the package's published declarations include it and must not depend on the
+ * library. This type makes the compiler check that the model has each of its fields, with a matching type.
+ */
+export type CheckedObjectMeta = Conforming<
+  Omit<ObjectMeta, 'managedFields'>,
+  Fields<models.V1ObjectMeta, keyof ObjectMeta>
+>;

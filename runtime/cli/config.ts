@@ -37,7 +37,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
       `warning: namespace ${flags.operatorNamespace} has no ConfigMap of the platform; if the operator is elsewhere, give --operator-namespace`,
     );
   }
-  const { runtimeClassName: runtimeClass } = pod.spec as { readonly runtimeClassName?: string };
+  const runtimeClass = pod.spec.runtimeClassName;
   const page = { namespace: key.namespace, pod: key.name, port: sidecar.port, path: '/settings', runtimeClass };
   const running = parseSettingsPage(await withProgress(terminal, 'asking the pod', fetchThroughKubectl(given, page)));
   if (running === undefined)

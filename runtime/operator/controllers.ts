@@ -1,8 +1,10 @@
 /** The controllers of this process, made from its settings. */
 
+import { agentCardDefaults } from '../api/agent-card.ts';
 import { managesSpireOperands } from '../api/spire-operands.ts';
 import type { ConfigWatches, PlatformReader } from '../config/read.ts';
 import type { Controller, Live, Log, Watch } from '../engine/types.ts';
+import type { VerificationOptions } from '../features/agent-card/controller.ts';
 import { createAgentCardController, createVerifiedLabelController } from '../features/agent-card/controller.ts';
 import { createFetcher } from '../features/agent-card/fetching/fetch.ts';
 import { countFetches } from '../features/agent-card/metrics.ts';
@@ -190,3 +192,14 @@ function networkPolicies({ settings, ...shared }: Shared, verdicts: CardVerdicts
     verdicts,
   });
 }
+
+/** Verification options for a process that verifies no signatures, such as the uninstaller. */
+export const noVerification: VerificationOptions = {
+  isRequired: false,
+  isAudit: false,
+  profiles: 'all',
+  trustDomain: '',
+  scope: agentCardDefaults.scope,
+  bundle: { namespace: '', name: '', key: '' },
+  verdictSyncPeriods: 1,
+};

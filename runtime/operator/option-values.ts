@@ -1,6 +1,8 @@
 /** The type of an operator option, and the parsers for option values. */
 
-import { trustDomainPattern } from '../api/agent-runtime.ts';
+import { isIP } from 'node:net';
+import { httpUrlPattern, trustDomainPattern } from '../api/agent-runtime.ts';
+import { traceUrlPattern } from '../api/fleet-access.ts';
 import { instancePattern } from '../api/names.ts';
 import { releasePattern } from '../api/release.ts';
 
@@ -29,6 +31,34 @@ export function positive(value: string): number {
   const number = Number(value);
   if (!(number > 0) || !Number.isFinite(number)) throw new Error('a number above 0 is expected');
   return number;
+}
+
+export function count(value: string): number {
+  if (!/^[1-9]\d{0,2}$/.test(value)) throw new Error('a whole number from 1 to 999 is expected');
+  return Number(value);
+}
+
+export function wholeSeconds(max: number): (value: string) => number {
+  return (value) => {
+    if (!/^[1-9]\d*$/.test(value) || Number(value) > max)
+      throw new Error(`whole seconds from 1 to ${max} are expected`);
+    return Number(value);
+  };
+}
+
+export function httpUrl(value: string): string {
+  if (!new RegExp(`^${httpUrlPattern}$`).test(value)) throw new Error('an http or https URL is expected');
+  return value;
+}
+
+export function traceUrl(value: string): string {
+  if (!new RegExp(traceUrlPattern).test(value)) throw new Error('an http or https URL with {traceId} is expected');
+  return value;
+}
+
+export function ipAddress(value: string): string {
+  if (isIP(value) === 0) throw new Error('an IP address is expected');
+  return value;
 }
 
 function boolean(value: string): boolean {

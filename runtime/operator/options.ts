@@ -1,13 +1,16 @@
 /** One row per option of the operator: flag, environment, default, check. `--help` and the reference docs are made from this table. */
 
+import { agentCardDefaults, type BindingScope, bindingScopes } from '../api/agent-card.ts';
+import { defaultLeaseTimes, type LeaseTimes, longestLeaseTimes } from '../api/lease-times.ts';
 import { files, install } from '../api/names.ts';
 import { streamPort } from '../api/sidecar-stream.ts';
-import { fleetOptions } from './fleet-options.ts';
-import { leaseOptions } from './lease-options.ts';
 import {
   booleanOption,
+  count,
   fileOption,
+  httpUrl,
   instanceText,
+  ipAddress,
   nameList,
   nameOption,
   numberOption,
@@ -19,10 +22,20 @@ import {
   positive,
   releaseText,
   text,
+  traceUrl,
+  trustDomain,
+  wholeSeconds,
 } from './option-values.ts';
-import { registrationOptions } from './registration-options.ts';
-import { spireOptions } from './spire-options.ts';
-import { verificationOptions } from './verification-options.ts';
+
+function leaseOption(field: keyof LeaseTimes, flag: string, help: string): Option<number> {
+  return {
+    flag,
+    help,
+    parse: wholeSeconds(longestLeaseTimes[field]),
+    placeholder: 'N',
+    default: defaultLeaseTimes[field],
+  };
+}
 
 export const options = {
   namespace: nameOption({
@@ -102,7 +115,25 @@ export const options = {
     default: true,
     help: 'run controllers only while holding the Lease',
   }),
-  ...leaseOptions,
+
+  // Timing of leader election
+  leaseDurationSeconds: leaseOption(
+    'leaseDurationSeconds',
+    'lease-duration-seconds',
+    'how long other replicas wait for a leader that does not renew the Lease',
+  ),
+  renewDeadlineSeconds: leaseOption(
+    'renewDeadlineSeconds',
+    'lease-renew-deadline-seconds',
+    'how long the leader goes on without a renewal before it stops its controllers',
+  ),
+  retryPeriodSeconds: leaseOption(
+    'retryPeriodSeconds',
+    'lease-retry-period-seconds',
+    'time between attempts to renew or take the Lease',
+  ),
+
+  // The operator's own objects, ports, files and log
   deploymentName: nameOption({
     flag: 'deployment-name',
     default: install.deployment,
@@ -186,10 +217,159 @@ export const options = {
     help: 'debug, info, warn or error',
     parse: oneOf('debug', 'info', 'warn', 'error'),
   } as Option<'debug' | 'info' | 'warn' | 'error'>),
-  ...verificationOptions,
-  ...registrationOptions,
-  ...spireOptions,
-  ...fleetOptions,
+
+  // Agent cards: fetching, verification and enforcement
+  requireSignature: booleanOption({
+    flag: 'require-a2a-signature',
+    default: false,
+    help: 'verify the signatures of agent cards against the SPIRE trust bundle',
+  }),
+  signatureAudit: booleanOption({
+    flag: 'signature-audit-mode',
+    default: false,
+    help: 'report verdicts on signatures without acting on them: no label, no NetworkPolicy',
+  }),
+  signatureProfiles: option({
+    flag: 'signature-profiles',
+    default: 'all' as const,
+    placeholder: 'WHICH',
+    help: 'forms of the signed payload that are accepted: all, or jcs for RFC 8785 over the card as served',
+    parse: oneOf('all', 'jcs'),
+  } as Option<'all' | 'jcs'>),
+  trustDomain: option({
+    flag: 'spire-trust-domain',
+    env: 'ROSSOCTL_SPIRE_TRUST_DOMAIN',
+    default: '',
+    placeholder: 'NAME',
+    help: "trust domain whose identities may sign; default: the platform configuration's spiffe.trustDomain",
+    parse: trustDomain,
+  }),
+  bindingScope: option({
+    flag: 'identity-binding-scope',
+    default: agentCardDefaults.scope,
+    placeholder: 'SCOPE',
+    help: 'how much of the identity must agree where a card does not say: trustDomain, or workload for its own ServiceAccount',
+    parse: oneOf(...bindingScopes),
+  } as Option<BindingScope>),
+  trustBundleConfigMap: nameOption({
+    flag: 'spire-trust-bundle-configmap',
+    default: 'spire-bundle',
+    help: 'ConfigMap with the trust bundle',
+  }),
+  trustBundleNamespace: nameOption({
+    flag: 'spire-trust-bundle-configmap-namespace',
+    default: 'spire',
+    help: 'its namespace',
+  }),
+  trustBundleKey: option({
+    flag: 'spire-trust-bundle-configmap-key',
+    default: '',
+    placeholder: 'KEY',
+    help: 'its key; default: bundle.crt, then bundle.spiffe, then the only one',
+    parse: text,
+  }),
+  enforceNetworkPolicies: booleanOption({
+    flag: 'enforce-network-policies',
+    default: false,
+    help: 'open or close the network of each agent by the verdict on its card',
+  }),
+  verdictSyncPeriods: numberOption({
+    flag: 'verdict-sync-periods',
+    default: 3,
+    help: 'sync periods without contact after which a verdict on a card is withdrawn',
+  }),
+  cardFetches: numberOption({
+    flag: 'card-fetches-at-once',
+    default: 64,
+    help: 'agent cards fetched at once',
+  }),
+  cardTimeoutSeconds: numberOption({
+    flag: 'card-fetch-timeout-seconds',
+    default: 10,
+    help: 'after how long a fetch of an agent card is given up',
+  }),
+
+  // Registration of OAuth clients
+  serviceAccount: nameOption({
+    flag: 'service-account',
+    default: install.serviceAccount,
+    help: 'ServiceAccount of this operator, with whose token it logs in to Keycloak',
+  }),
+  idpRequestsAtOnce: option({
+    flag: 'idp-requests-at-once',
+    default: 8,
+    placeholder: 'N',
+    help: 'concurrent requests to the identity provider, for each realm',
+    parse: count,
+  }),
+  idpResyncMinutes: numberOption({
+    flag: 'idp-resync-minutes',
+    default: 10,
+    help: 'how often all OAuth clients and their Secrets are checked',
+  }),
+  clientRemovalMinutes: numberOption({
+    flag: 'client-removal-minutes',
+    default: 10,
+    help: 'how long an OAuth client outlives its AgentRuntime at least',
+  }),
+  clientOwner: nameOption({
+    flag: 'client-owner',
+    default: '',
+    help: 'name of this install on its OAuth clients; default: the uid of namespace kube-system, a slash, and --instance',
+  }),
+  bundledKeycloak: booleanOption({
+    flag: 'bundled-keycloak',
+    default: false,
+    help: 'check all OAuth clients whenever the Keycloak of this install reports that it has prepared its realm',
+  }),
+
+  // SPIRE on OpenShift
+  spireOperands: option<'auto' | false | ''>({
+    flag: 'manage-spire-operands',
+    default: '',
+    placeholder: 'MODE',
+    help: 'whether to set up SPIRE where Zero Trust Workload Identity Manager is installed: auto or false; default: auto, but false with --namespaces',
+    parse: (value) => oneOf('auto', 'false')(value) === 'auto' && 'auto',
+  }),
+  spireClusterName: nameOption({
+    flag: 'spire-cluster-name',
+    env: 'ROSSOCTL_SPIRE_CLUSTER_NAME',
+    default: 'agent-platform',
+    help: 'cluster name of the SPIRE that the operator sets up',
+  }),
+  spireJwtIssuer: option<string>({
+    flag: 'spire-jwt-issuer',
+    default: '',
+    placeholder: 'URL',
+    help: 'JWT issuer of the SPIRE that the operator sets up; default: https://oidc-discovery-provider.TRUST-DOMAIN',
+    parse: httpUrl,
+  }),
+
+  // The fleet page. The manifests set these options through environment variables, which an older image ignores.
+  fleet: booleanOption({
+    flag: 'fleet',
+    env: 'ROSSOCTL_FLEET',
+    default: true,
+    help: 'serve the fleet page and its API below /fleet/ on the port of the webhooks',
+  }),
+  traceUrl: option({
+    flag: 'trace-url',
+    env: 'ROSSOCTL_TRACE_URL',
+    placeholder: 'URL',
+    default: '',
+    help: 'where the fleet page links a trace; {traceId} stands for its id',
+    parse: traceUrl,
+  }),
+  podIp: option({
+    flag: 'pod-ip',
+    env: 'POD_IP',
+    placeholder: 'IP',
+    default: '',
+    help: 'address at which other replicas reach this one, to pass requests of the fleet page on to the holder of the Lease',
+    parse: ipAddress,
+  }),
+
+  // Rate limit for requests to the API server
   qps: numberOption({
     flag: 'kube-api-qps',
     default: 400,

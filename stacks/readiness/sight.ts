@@ -5,17 +5,14 @@ import type { Pod } from '../../runtime/api/kubernetes.ts';
 import type { Trouble } from '../../runtime/diagnosis/agent-state.ts';
 import { agentJudge, type ClusterView, podsByRuntime } from '../../runtime/diagnosis/agent-states.ts';
 import { member } from '../../runtime/encoding/json.ts';
+import type { Fields, models } from '../../runtime/encoding/wire.ts';
 import type { KubeObject } from '../../runtime/engine/types.ts';
 import { severityOf } from '../../runtime/features/agent-runtime/conditions/healthy.ts';
 import { controllerUid } from '../../runtime/workload/owner.ts';
 import { isRunning } from '../../runtime/workload/pods.ts';
 
 /** An event of the kubelet, the scheduler or an autoscaler. */
-export interface PodEvent extends KubeObject {
-  readonly involvedObject?: { readonly uid?: string };
-  readonly reason?: string;
-  readonly message?: string;
-}
+export type PodEvent = KubeObject & Partial<Fields<models.CoreV1Event, 'involvedObject' | 'reason' | 'message'>>;
 
 export interface NamespaceView extends ClusterView {
   /** False if the user may read only AgentRuntimes and workloads. */

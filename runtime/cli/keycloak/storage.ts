@@ -1,14 +1,12 @@
 /** Tells whether the cluster can give the bundled Keycloak a volume for its embedded database. */
 
 import { bundledKeycloak } from '../../api/bundled-keycloak.ts';
+import type { Fields, models } from '../../encoding/wire.ts';
 import type { Kind, KubeObject, LiveReader } from '../../engine/types.ts';
 import { ifForbidden } from '../cluster/connection.ts';
 
 /** A PersistentVolume or its claim. */
-interface Volume extends KubeObject {
-  readonly spec?: { readonly storageClassName?: string; readonly volumeName?: string };
-  readonly status?: { readonly phase?: string };
-}
+type Volume = KubeObject & Fields<models.V1PersistentVolumeClaim, 'spec' | 'status'>;
 
 const claims: Kind<Volume> = {
   apiVersion: 'v1',

@@ -1,16 +1,14 @@
 /** Encodes and decodes the certificate Secret: CA and serving certificate with their keys, and the CA bundle. */
 
 import { Buffer } from 'node:buffer';
+import type { Fields, models } from '../../encoding/wire.ts';
 import type { ServingCertificate } from '../admission/server.ts';
 import type { KubeObject, ObjectKey } from '../types.ts';
 import { certificatesIn, keyPairProblem } from './authority.ts';
 import { issuerIn } from './ca-bundle.ts';
 
 /** The parts of a Secret that are read and written here. */
-export interface SecretObject extends KubeObject {
-  readonly type?: string;
-  readonly data?: Readonly<Record<string, string>>;
-}
+export type SecretObject = KubeObject & Fields<models.V1Secret, 'type' | 'data'>;
 
 /** A part that is missing or damaged is undefined. */
 export interface CertificateSet {

@@ -2,18 +2,12 @@
 
 import { Buffer } from 'node:buffer';
 import { keyText } from '../../encoding/object-key.ts';
+import type { Fields, models } from '../../encoding/wire.ts';
 import type { Kind, KubeObject } from '../types.ts';
 
 /** A MutatingWebhookConfiguration or ValidatingWebhookConfiguration, as far as it is read here. */
 export interface WebhookConfigurationObject extends KubeObject {
-  readonly webhooks?: readonly {
-    readonly name: string;
-    readonly clientConfig: {
-      readonly caBundle?: string;
-      readonly url?: string;
-      readonly service?: { readonly namespace: string; readonly name: string };
-    };
-  }[];
+  readonly webhooks?: readonly Fields<models.V1ValidatingWebhook, 'name' | 'clientConfig'>[];
 }
 
 export interface ConfigurationRef {

@@ -1,5 +1,6 @@
 /** Asks the API server what the caller may do. */
 
+import type { models, Wire } from '../../encoding/wire.ts';
 import type { Kind, KubeObject } from '../types.ts';
 import type { CallOptions, Client } from './client.ts';
 
@@ -13,12 +14,7 @@ export interface Access {
   readonly namespace?: string | undefined;
 }
 
-interface Rule {
-  readonly verbs: readonly string[];
-  readonly apiGroups?: readonly string[];
-  readonly resources?: readonly string[];
-  readonly resourceNames?: readonly string[];
-}
+type Rule = Wire<models.V1ResourceRule>;
 
 interface Review extends KubeObject {
   readonly spec: object;

@@ -1,28 +1,17 @@
 /** Asks the API server whose a token is. */
 
+import type { Fields, models, Wire } from '../../encoding/wire.ts';
 import type { Kind, KubeObject } from '../types.ts';
 import type { Client } from './client.ts';
 
-export interface TokenUser {
-  readonly username?: string | undefined;
-  readonly uid?: string | undefined;
-  readonly groups?: readonly string[] | undefined;
-  readonly extra?: Readonly<Record<string, readonly string[]>> | undefined;
-}
+export type TokenUser = Wire<models.V1UserInfo>;
 
 /** Undefined unless the user is a ServiceAccount. */
 export function accountNamespace({ username = '' }: TokenUser): string | undefined {
   return /^system:serviceaccount:([^:]+):[^:]+$/.exec(username)?.[1];
 }
 
-interface TokenReview extends KubeObject {
-  readonly spec: { readonly token: string; readonly audiences: readonly string[] };
-  readonly status?: {
-    readonly authenticated?: boolean;
-    readonly audiences?: readonly string[];
-    readonly user?: TokenUser;
-  };
-}
+type TokenReview = KubeObject & Fields<models.V1TokenReview, 'spec' | 'status'>;
 
 const kind: Kind<TokenReview> = {
   apiVersion: 'authentication.k8s.io/v1',

@@ -1,14 +1,9 @@
 /** Builds the Lease object for acquiring, renewing and releasing it. */
 
+import type { models, Wire } from '../../encoding/wire.ts';
 import type { Kind, KubeObject, ObjectKey, ObjectMeta } from '../types.ts';
 
-export interface LeaseSpec {
-  readonly holderIdentity?: string | undefined;
-  readonly leaseDurationSeconds?: number | undefined;
-  readonly acquireTime?: string | undefined;
-  readonly renewTime?: string | undefined;
-  readonly leaseTransitions?: number | undefined;
-}
+export type LeaseSpec = Wire<models.V1LeaseSpec>;
 
 export interface LeaseObject extends KubeObject {
   readonly spec?: LeaseSpec;

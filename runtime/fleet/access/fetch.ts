@@ -3,18 +3,13 @@
 import { fleet } from '../../api/fleet-access.ts';
 import { kinds } from '../../api/kinds.ts';
 import { apiGroup } from '../../api/names.ts';
+import type { Fields, models } from '../../encoding/wire.ts';
 import type { Client } from '../../engine/client/client.ts';
-import { reviewUser, type TokenUser } from '../../engine/client/token-review.ts';
+import { reviewUser } from '../../engine/client/token-review.ts';
 import type { Kind, KubeObject } from '../../engine/types.ts';
 import type { Reviews } from './access.ts';
 
-interface SubjectAccessReview extends KubeObject {
-  readonly spec: Omit<TokenUser, 'username'> & {
-    readonly user: string | undefined;
-    readonly resourceAttributes: object;
-  };
-  readonly status?: { readonly allowed?: boolean };
-}
+type SubjectAccessReview = KubeObject & Fields<models.V1SubjectAccessReview, 'spec' | 'status'>;
 
 const kind: Kind<SubjectAccessReview> = {
   apiVersion: 'authorization.k8s.io/v1',

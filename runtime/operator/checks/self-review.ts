@@ -1,13 +1,12 @@
 /** Asks the API server who the operator is and what time it is: one review tells both. */
 
+import type { Fields, models } from '../../encoding/wire.ts';
 import type { Client } from '../../engine/client/client.ts';
 import type { Kind, KubeObject } from '../../engine/types.ts';
 import type { Clock } from '../../process/clock.ts';
 import { type Offset, offsetOf } from './clocks.ts';
 
-interface SelfSubjectReview extends KubeObject {
-  readonly status?: { readonly userInfo?: { readonly username?: string } };
-}
+type SelfSubjectReview = KubeObject & Fields<models.V1SelfSubjectReview, 'status'>;
 
 const reviews: Kind<SelfSubjectReview> = {
   apiVersion: 'authentication.k8s.io/v1',

@@ -5,6 +5,7 @@ import type { Deployment, WebhookConfiguration } from '../../api/kubernetes.ts';
 import { monitoringKinds } from '../../api/monitoring.ts';
 import { configMaps, install, nameOfInstance, operatorPodLabels, policies, webhooks } from '../../api/names.ts';
 import { quarantineEntries } from '../../api/quarantine.ts';
+import type { Fields, models } from '../../encoding/wire.ts';
 import { keyOf } from '../../engine/cache/store.ts';
 import { type Client, liveReader } from '../../engine/client/client.ts';
 import { ApiError, isNotFound } from '../../engine/errors.ts';
@@ -57,9 +58,7 @@ const bindingKind: Kind = {
   plural: 'validatingadmissionpolicybindings',
   namespaced: false,
 };
-interface ClusterRoleBinding extends KubeObject {
-  readonly subjects?: readonly { readonly namespace?: string; readonly name: string }[];
-}
+type ClusterRoleBinding = KubeObject & Fields<models.V1ClusterRoleBinding, 'subjects'>;
 const clusterRoleBindingKind: Kind<ClusterRoleBinding> = {
   apiVersion: 'rbac.authorization.k8s.io/v1',
   kind: 'ClusterRoleBinding',

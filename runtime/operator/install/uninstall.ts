@@ -14,8 +14,8 @@ import { createAgentRuntimeController } from '../../features/agent-runtime/contr
 import { createPoller } from '../../polling/poller.ts';
 import { systemClock } from '../../process/clock.ts';
 import { createMetrics } from '../../process/metrics.ts';
+import { noVerification } from '../controllers.ts';
 import { createElectedManager } from '../elected-manager.ts';
-import { noVerification } from '../verification-options.ts';
 import { closedWorkloadNotes } from './closed-workloads.ts';
 import {
   findInstalledObjects,

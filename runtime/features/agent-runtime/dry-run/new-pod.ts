@@ -4,6 +4,7 @@
 
 import type { Pod, PodTemplate } from '../../../api/kubernetes.ts';
 import { mergePatched } from '../../../encoding/merge-patch.ts';
+import type { Fields, models } from '../../../encoding/wire.ts';
 import type { KubeObject } from '../../../engine/types.ts';
 import { type Enrolment, statement } from '../../../workload/enrolment.ts';
 import type { Workload } from '../../../workload/workload.ts';
@@ -40,10 +41,7 @@ export function newPod(workload: Workload, enrolment: Enrolment): Pod {
 }
 
 interface StatefulSet extends KubeObject {
-  readonly spec: {
-    readonly replicas?: number;
-    readonly serviceName?: string;
-    readonly ordinals?: { readonly start?: number };
+  readonly spec: Fields<models.V1StatefulSetSpec, 'replicas' | 'serviceName' | 'ordinals'> & {
     readonly volumeClaimTemplates?: readonly KubeObject[];
   };
 }

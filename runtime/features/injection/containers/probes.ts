@@ -1,6 +1,6 @@
 /** The kubelet's probe requests to application containers. The proxy admits exactly these without a token. */
 
-import type { Asking, Container, PodSpec, Probe } from '../../../api/kubernetes.ts';
+import type { Container, PodSpec, Probe } from '../../../api/kubernetes.ts';
 import { allContainers } from '../../../config/injection/components.ts';
 
 /** An entry of the sidecar's `PROBES` variable. */
@@ -32,14 +32,14 @@ export function probesOf({ startupProbe, livenessProbe, readinessProbe }: Contai
   return [startupProbe, livenessProbe, readinessProbe].flatMap((probe) => probe ?? []);
 }
 
-function pathsOf({ httpGet, grpc }: Asking, container: Container): readonly ProbedPath[] {
+function pathsOf({ httpGet, grpc }: Probe, container: Container): readonly ProbedPath[] {
   if (grpc !== undefined) return [{ port: grpc.port, path: grpcHealth }];
   if (httpGet === undefined || isHttps(httpGet)) return [];
   const port = portOf(httpGet.port, container);
   return port === undefined ? [] : [{ port, path: pathOf(httpGet) }];
 }
 
-type HttpGet = NonNullable<Asking['httpGet']>;
+type HttpGet = NonNullable<Probe['httpGet']>;
 
 /** The kubelet ignores case. */
 export function isHttps({ scheme }: HttpGet): boolean {

@@ -9,7 +9,7 @@ import { createAgentCardController } from '../../../../runtime/features/agent-ca
 import { verifiedPods } from '../../../../runtime/features/agent-card/labelled-pods.ts';
 import { triggers } from '../../../../runtime/features/agent-card/triggers.ts';
 import { trustBundleWatch } from '../../../../runtime/features/agent-card/verification/trust-bundle-configmap.ts';
-import { noVerification } from '../../../../runtime/operator/verification-options.ts';
+import { noVerification } from '../../../../runtime/operator/controllers.ts';
 import { createMetrics } from '../../../../runtime/process/metrics.ts';
 import { agentCards } from '../../../../runtime/workload/cards/agent-cards.ts';
 import { createCardVerdicts } from '../../../../runtime/workload/cards/verdicts.ts';
