@@ -1,4 +1,7 @@
-/** The command line as a bundle, kept in dist/cli for as long as no source changes: its modules one by one take Node ten times as long. */
+/**
+ * Caches a bundle of the CLI in dist/cli and reuses it until a source file changes. Node takes ten times as long to
+ * load the modules one by one.
+ */
 
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 
@@ -6,10 +9,10 @@ const root = new URL('../', import.meta.url);
 const folder = new URL('dist/cli/', root);
 const record = new URL('made-from.json', folder);
 
-/** Changes with each installation of dependencies, whose own files are not looked at. */
+/** npm rewrites this file on every install, so it stands in for all files of the dependencies. */
 const installed = 'node_modules/.package-lock.json';
 
-/** URL of the bundle that is there, if the files it was made from are as they were. */
+/** Returns the URL of the cached bundle, or undefined if there is none or one of its sources has changed. */
 export function keptBundle() {
   let made;
   try {
@@ -21,7 +24,10 @@ export function keptBundle() {
   return new URL(made.entry, folder).href;
 }
 
-/** Makes the bundle. Throws where it cannot: without esbuild, in a folder that cannot be written, of sources with a mistake. */
+/**
+ * Builds the bundle and returns its URL. Throws if esbuild is missing, the folder is not writable, or a source has an
+ * error.
+ */
 export async function newBundle() {
   const begun = Date.now();
   const { bundleCli } = await import('../scripts/bundle-cli.ts');
@@ -31,20 +37,28 @@ export async function newBundle() {
   for (const [name, content] of files) write(new URL(name, folder), content);
   const from = ['scripts/bundle-cli.ts', installed, ...inputs.filter((file) => !file.startsWith('node_modules/'))];
   const stamps = from.map((file) => [file, stampOf(file)]);
-  // What was saved while it was read may be in the bundle or not. The clock of files ticks more slowly than ours.
+  // A file that was saved during the build may or may not be in the bundle, so such a bundle is not reused. The 20 ms
+  // allow for file timestamps, which are coarser than `Date.now()`.
   const isSure = stamps.every(([, stamp]) => stamp !== undefined && stamp.changedAt < begun - 20);
   if (isSure)
     write(record, JSON.stringify({ entry, from: Object.fromEntries(stamps.map(([file, { text }]) => [file, text])) }));
   return new URL(entry, folder).href;
 }
 
-/** Whatever happens to a file gives it another time of change, which nobody can set. @param {string} file */
+/**
+ * Returns a fingerprint of the file. It uses ctime, which every change updates and which no tool can set.
+ * @param {string} file
+ */
 function stampOf(file) {
   const stat = statSync(new URL(file, root), { throwIfNoEntry: false });
   return stat && { text: `${stat.ino} ${stat.size} ${stat.ctimeMs}`, changedAt: stat.ctimeMs };
 }
 
-/** Whole or not at all: another process may read it now. @param {URL} file @param {string | Uint8Array} content */
+/**
+ * Writes the file atomically, because another process may be reading it.
+ * @param {URL} file
+ * @param {string | Uint8Array} content
+ */
 function write(file, content) {
   const draft = new URL(`${file.href}.${process.pid}`);
   writeFileSync(draft, content);
@@ -53,7 +67,11 @@ function write(file, content) {
 
 const dayMs = 24 * 60 * 60 * 1000;
 
-/** Files of other bundles, unless a process that began with one may still load them. @param {ReadonlyMap<string, unknown>} files @param {number} now */
+/**
+ * Removes the files of other bundles after a day. A running process may still load a newer one.
+ * @param {ReadonlyMap<string, unknown>} files
+ * @param {number} now
+ */
 function removeOld(files, now) {
   for (const name of readdirSync(folder)) {
     const file = new URL(name, folder);

@@ -1,5 +1,7 @@
 #!/usr/bin/env node
-/** Starts the command line of this checkout: in this Node when it is new enough, else in the one among the dependencies. */
+/**
+ * Starts the CLI of a checkout. If this Node is too old, the CLI runs in the Node that is installed in node_modules.
+ */
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -9,13 +11,13 @@ import { keptBundle, newBundle } from './kept-bundle.js';
 
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 const isNewEnough = major > 22 || (major === 22 && minor >= 19);
-/** For its help and its version any Node will do. */
+/** `--help` and `--version` work in any version of Node. */
 const onlyAsks = ['--help', '-h', '--version', '-V'].includes(process.argv.at(-1) ?? '');
 
-/** The package has another file in this place: here it was never made. */
+/** The built package replaces this file. If this copy runs from node_modules, the package's build step was skipped. */
 const isSources = import.meta.url.includes('/node_modules/');
 
-/** Whoever has no cluster but the one of `npm run demo` means that one. */
+/** A user who has no kubeconfig of their own gets the cluster that `npm run demo` started. */
 const demo = fileURLToPath(new URL('../.lab/demo/kubeconfig', import.meta.url));
 if (!process.env['KUBECONFIG'] && existsSync(demo) && !existsSync(`${homedir()}/.kube/config`))
   process.env['KUBECONFIG'] = demo;
@@ -30,7 +32,7 @@ if (isSources) {
 else if (isNewEnough) await import(await newBundle().catch(() => '../runtime/cli/run.ts'));
 else delegate();
 
-/** Same files, same signals, same exit. */
+/** Runs this script again in the newer Node, passing on the standard streams, signals and the exit code. */
 function delegate() {
   const node = [`../node_modules/node-${process.platform}-${process.arch}/bin/node`, '../node_modules/.bin/node']
     .map((path) => fileURLToPath(new URL(path, import.meta.url)))

@@ -1,4 +1,4 @@
-/** Parses a command's flags: unknown ones are refused with the flag that was probably meant. */
+/** Parses and validates a command's flags. An unknown flag is rejected, with a suggestion if a similar one exists. */
 
 import { parseArgs } from 'node:util';
 import { suggestion } from '../config/suggest.ts';
@@ -8,9 +8,9 @@ import { CliError } from './cli-error.ts';
 export interface Flag {
   readonly name: string;
   readonly short?: string;
-  /** Placeholder of its value; a flag without one is a switch. */
+  /** The placeholder for the flag's value in help texts. A flag without one is a boolean switch. */
   readonly value?: string;
-  /** Its value if it is the last word, or another flag follows. */
+  /** The value to use if the flag is the last argument or is followed by another flag. */
   readonly implied?: string;
   readonly multiple?: boolean;
   readonly help: string;
@@ -18,12 +18,12 @@ export interface Flag {
 
 export interface Arguments {
   readonly switches: ReadonlySet<string>;
-  /** Values by flag, in the order given. */
+  /** The values of each flag, in the order given. */
   readonly values: ReadonlyMap<string, readonly string[]>;
   readonly positionals: readonly string[];
 }
 
-/** Throws `CliError` for an unknown flag, a missing value, or a value given twice to a flag that takes one. */
+/** Throws `CliError` for an unknown flag, a missing value, or a repeated flag that is not `multiple`. */
 export function parseFlags(argv: readonly string[], flags: readonly Flag[]): Arguments {
   const options = Object.fromEntries(
     flags.map(({ name, short, value }) => [
@@ -70,12 +70,12 @@ function unknownFlag(given: string, flags: readonly Flag[]): CliError {
   return new CliError(`unknown flag ${given}${close === undefined ? '' : `; did you mean --${close}?`}`);
 }
 
-/** The last value of a flag. */
+/** Returns the last value of a flag. */
 export function valueOf({ values }: Arguments, name: string): string | undefined {
   return values.get(name)?.at(-1);
 }
 
-/** Flags as lines of a help text. */
+/** Formats flags as the aligned lines of a help text. */
 export function flagLines(flags: readonly Flag[]): readonly string[] {
   const names = flags.map(({ name, short, value }) => {
     const long = `--${name}${value === undefined ? '' : ` ${value}`}`;
@@ -85,12 +85,12 @@ export function flagLines(flags: readonly Flag[]): readonly string[] {
   return flags.map(({ help }, at) => `  ${(names[at] ?? '').padEnd(width)}  ${help}`);
 }
 
-/** Namespace of objects that state none. Throws `CliError` for a name that no namespace can have. */
+/** Returns the namespace for objects that name none. Throws `CliError` if `--namespace` is invalid. */
 export function namespaceOf(given: Arguments): string {
   return givenNamespace(given) ?? 'default';
 }
 
-/** The value of a flag that names a namespace. Throws `CliError` for a name that no namespace can have. */
+/** Returns the value of a flag that names a namespace. Throws `CliError` if it is not a valid namespace name. */
 export function givenNamespace(given: Arguments, flag = 'namespace'): string | undefined {
   const namespace = valueOf(given, flag);
   if (namespace === undefined || /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(namespace)) return namespace;
@@ -99,7 +99,7 @@ export function givenNamespace(given: Arguments, flag = 'namespace'): string | u
   );
 }
 
-/** The one positional argument of commands about a card. */
+/** Returns the only positional argument of `sign` and `verify`, which is the card's file. */
 export function cardFile({ positionals }: Arguments): string {
   const [file, ...more] = positionals;
   if (!file) throw new CliError('name the file with the card, or - for standard input');
@@ -107,7 +107,7 @@ export function cardFile({ positionals }: Arguments): string {
   return file;
 }
 
-/** Throws `CliError` saying what the flag is for. */
+/** Returns the value of a required flag. If it is missing, throws a `CliError` that describes the value as `what`. */
 export function required(given: Arguments, name: string, what: string): string {
   const value = valueOf(given, name);
   if (value === undefined) throw new CliError(`name ${what} with --${name}`);

@@ -6,9 +6,12 @@ import type { Arguments, Flag } from './arguments.ts';
 export interface Terminal {
   readonly stdin: AsyncIterable<Uint8Array>;
   out(text: string): void;
-  /** One line. */
+  /** Writes one line to standard error. */
   err(line: string): void;
-  /** For `withProgress`: the state of long work each second, then undefined. Without it no progress is shown. */
+  /**
+   * `withProgress` calls this every second during long work, and with undefined at the end. If it is absent, no
+   * progress is shown.
+   */
   progress?(line: string | undefined): void;
 }
 
@@ -17,9 +20,12 @@ export interface Command {
   /** One line for the list of commands. */
   readonly summary: string;
   readonly usage: string;
-  /** Paragraphs of `--help`, before the flags. */
+  /** The paragraphs that `--help` prints before the flags. */
   readonly help: string;
-  /** What the positional argument is, for completion: `FILE` completes paths, `a|b` these words, anything else nothing. */
+  /**
+   * How shells complete the positional argument: `FILE` completes paths, `a|b` completes those words, and any other
+   * value completes nothing.
+   */
   readonly argument?: string;
   readonly flags: readonly Flag[];
   /** Imports the implementation lazily, so that `--help` stays fast. */

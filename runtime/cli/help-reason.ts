@@ -1,4 +1,7 @@
-/** `rossoctl help REASON`: what a condition, its reasons, a decision on a pod or an error code mean, in the words of the reference. */
+/**
+ * `rossoctl help REASON`: explains a condition, a reason, an admission decision or an error code, with the same text as
+ * the reference.
+ */
 
 import { conditionReason } from '../api/conditions.ts';
 import {

@@ -1,4 +1,7 @@
-/** The command line `rossoctl`: finds the command, runs it, and turns what went wrong into one line and an exit code. */
+/**
+ * The core of the `rossoctl` CLI. It finds the command, parses its flags, runs it, and turns an error into a one-line
+ * message and an exit code.
+ */
 
 import { readFileSync } from 'node:fs';
 import { suggestion } from '../config/suggest.ts';
@@ -46,7 +49,7 @@ async function dispatch([first, ...rest]: readonly string[], terminal: Terminal)
   return program.run(given, terminal, commands);
 }
 
-/** The HTTP client needs this version, and so do the offline commands. */
+/** Even the offline commands need the Node version that the HTTP client requires. */
 function refuseOldNode(): void {
   if (canReadCluster()) return;
   throw new CliError(`the command line needs Node 22.19 or newer (this is ${process.versions.node})`);
@@ -100,7 +103,7 @@ function helpOf(command: Command): string {
   return [`usage: ${command.usage}`, '', command.help, '', ...flagLines(command.flags), ''].join('\n');
 }
 
-/** From package.json, the one place that states it. */
+/** Reads the version from package.json. */
 function version(): string {
   const text = readFileSync(new URL('../../package.json', import.meta.url), 'utf8');
   return (JSON.parse(text) as { readonly version: string }).version;

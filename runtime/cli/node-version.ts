@@ -1,4 +1,4 @@
-/** Which releases of Node can run the command line and read a cluster. */
+/** Checks whether this version of Node can run the CLI and read a cluster. */
 
 /** The HTTP client needs Node 22.19, but the constructs and Pulumi programs also run on earlier releases. */
 export function canReadCluster(nodeVersion: string = process.versions.node): boolean {

@@ -1,4 +1,4 @@
-/** Says on standard error what a command does, how far it is and for how long, once that takes two seconds. */
+/** Shows a progress line with the elapsed time on standard error when a command takes two seconds or more. */
 
 import { plainText } from '../encoding/plain-text.ts';
 import type { Terminal } from './command.ts';
@@ -7,8 +7,10 @@ const firstSecond = 2;
 const secondsBetweenLines = 30;
 
 /**
- * Reports until `work` settles. `doing` is what it does, such as "reading the cluster"; a function is asked every second, so it can say
- * how far. Output may be written meanwhile. Do not nest calls, and log in first: a login plugin may ask questions.
+ * Shows progress until `work` settles. `doing` describes the work, such as "reading the cluster". If it is a function,
+ * it is called every second. Other output may be written in the meantime.
+ *
+ * Do not nest calls. Log in before calling this, because a login plugin may prompt the user.
  */
 export async function withProgress<T>(
   terminal: Pick<Terminal, 'progress'>,
@@ -44,7 +46,10 @@ export interface Streams {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** On a terminal progress is one line that is rewritten, and erased before other output. Elsewhere it is a line every 30 seconds. */
+/**
+ * Creates a `Terminal` on the given streams. On a TTY, progress is a single line that is rewritten in place and erased
+ * before other output. Otherwise a new line is written every 30 seconds.
+ */
 export function terminalOn(streams: Streams): Required<Terminal> {
   const { stdout, stderr, env } = streams;
   const isRewritten = stderr.isTTY === true && env['TERM'] !== 'dumb';
@@ -54,7 +59,7 @@ export function terminalOn(streams: Streams): Required<Terminal> {
     output.write(text);
   };
   return {
-    // A rewritten line would erase what somebody types, or the question of the program that writes into the pipe.
+    // A rewritten line would erase what the user is typing, or a prompt of the program that feeds the pipe.
     stdin: { [Symbol.asyncIterator]: () => awaited(streams.stdin, appended(stderr)) },
     out: (text) => write(stdout, text),
     err: (line) => write(stderr, `${line}\n`),
@@ -73,7 +78,10 @@ function rewritten(stderr: Output): Show {
   };
 }
 
-/** A line that wraps cannot be erased. Its end has the time, so what comes before is cut. */
+/**
+ * Shortens the line to the terminal's width, because a wrapped line cannot be erased. The elapsed time at its end is
+ * kept.
+ */
 function fitted(line: string, width: number): string {
   if (line.length <= width) return line;
   const time = line.slice(line.lastIndexOf(' … '));

@@ -1,4 +1,4 @@
-/** Connects the command line to this process. */
+/** The entry point of the CLI. It runs `main` with the arguments and standard streams of this process. */
 
 import { exitCodes } from './cli-error.ts';
 import { main } from './main.ts';

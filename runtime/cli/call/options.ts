@@ -1,4 +1,4 @@
-/** Checks the flags of `rossoctl call`, and reads the body. */
+/** Validates the flags of `rossoctl call` and reads the request body. */
 
 import { parseDuration } from '../../encoding/duration.ts';
 import { type Arguments, checked, givenNamespace, valueOf } from '../arguments.ts';
@@ -27,11 +27,11 @@ export interface CallRequest {
   readonly body: string | undefined;
 }
 
-/** The request travels in a Secret, which holds 1 MiB. */
+/** The request is passed to the pod in a Secret, and a Secret holds at most 1 MiB. */
 export const mostBodyBytes = 512 * 1024;
 const httpToken = /^[!#$%&'*+.^`|~\w-]+$/;
 
-/** Throws `CliError`. */
+/** Throws `CliError` for an invalid argument or an unreadable body. */
 export async function readOptions(given: Arguments, terminal: Terminal): Promise<CallOptions> {
   const [name, ...more] = given.positionals;
   if (name === undefined || more.length > 0)
@@ -91,7 +91,7 @@ function methodOf(text: string): string {
   return text.toUpperCase();
 }
 
-/** Encodes what a request line cannot hold, and leaves the rest as it was written. */
+/** Percent-encodes the characters that are not allowed in a request line, and leaves the rest unchanged. */
 function pathOf(text: string): string {
   if (text.includes('://') && !text.startsWith('/'))
     throw new Error('only a path is expected, such as /forecast?city=Oslo');
@@ -103,7 +103,7 @@ function headersOf({ values }: Arguments): Readonly<Record<string, string>> {
   for (const line of values.get('header') ?? []) {
     const [, written = '', value = ''] = /^([^:]*):[ \t]*([\t\x20-\x7e]*)$/.exec(line) ?? [];
     const name = written.toLowerCase();
-    // Not quoted: it may hold a key.
+    // The message does not quote the header, because its value may be a secret.
     if (!httpToken.test(name))
       throw new CliError('--header: NAME: VALUE in ASCII is expected, such as "Accept: text/event-stream"');
     if (['authorization', 'content-length', 'transfer-encoding', 'upgrade'].includes(name))

@@ -1,4 +1,6 @@
-/** The pod from which `rossoctl call` calls, and the Secret that holds its order. */
+/**
+ * Builds the pod from which `rossoctl call` sends its request, and the Secret that passes the instructions to that pod.
+ */
 
 import { callerPodLabels } from '../../api/bundled-keycloak.ts';
 import type { Pod, Secret } from '../../api/kubernetes.ts';
@@ -8,10 +10,13 @@ import type { Target } from './target.ts';
 
 const mountPath = '/run/rossoctl-call';
 const orderFile = 'order.json';
-/** For pulling the image and for a slow login. */
+/** Extra lifetime of the pod, to allow for pulling the image and for a slow login. */
 const spareSeconds = 600;
 
-/** It runs the sidecar's image, which the namespace can pull, and has no token of any ServiceAccount. It ends by itself. */
+/**
+ * The pod uses the sidecar's image, because the namespace can already pull that. It mounts no ServiceAccount token, and
+ * its deadline stops it if the command is killed.
+ */
 export function callerPod(
   name: string,
   { namespace, config }: Pick<Target, 'namespace' | 'config'>,
@@ -41,7 +46,7 @@ export function callerPod(
   return { apiVersion: 'v1', kind: 'Pod', metadata: { namespace, name, labels: callerPodLabels }, spec };
 }
 
-/** The pod owns it, so Kubernetes deletes it with the pod. */
+/** The pod owns the Secret, so Kubernetes deletes both together. */
 export function orderSecret({ metadata: { namespace = '', name = '', uid = '' } }: Pod, order: Order): Secret {
   const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name, uid }];
   const data = { [orderFile]: Buffer.from(JSON.stringify(order)).toString('base64') };

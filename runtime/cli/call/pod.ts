@@ -1,4 +1,4 @@
-/** Runs the pod of `rossoctl call`, follows its reports, and removes it. */
+/** Creates the pod of `rossoctl call`, reads the response from the pod's log, and deletes the pod afterwards. */
 
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,21 +22,26 @@ import type { Target } from './target.ts';
 export interface PodCall extends Api {
   readonly target: Target;
   readonly options: CallOptions;
-  /** Ends the call early. The pod is still removed. */
+  /** Aborts the call. The pod is still deleted. */
   readonly signal: AbortSignal;
   readonly onReport: (report: Report) => void;
-  /** Of a pod that could not be removed. */
+  /** Receives a message about each pod that could not be deleted. */
   readonly onLeft: (line: string) => void;
 }
 
-/** Long enough for a Service, a NetworkPolicy and a sidecar to catch up, and shorter than the life of a token. */
+/**
+ * How long the pod retries. This gives a Service, a NetworkPolicy and a sidecar time to catch up, and is shorter than a
+ * token's lifetime.
+ */
 const patienceMs = { least: 10_000, most: 90_000 } as const;
 const startMs = 300_000;
 const pollMs = 250;
-/** A finished pod of this age was left by a command that was killed. */
+/** A finished pod older than this was left behind by a command that was killed. */
 const leftoverMs = 3_600_000;
 
-/** Resolves after the whole answer. Throws `CallFailure`, an error of the API server, or the signal's reason. */
+/**
+ * Resolves once the whole response has arrived. Throws `CallFailure`, an API error, or the reason of the abort signal.
+ */
 export async function callFromPod(call: PodCall): Promise<void> {
   const { client, target, signal } = call;
   const order = await orderOf(call);
@@ -44,7 +49,7 @@ export async function callFromPod(call: PodCall): Promise<void> {
   await removeLeftovers(call);
   signal.throwIfAborted();
   try {
-    // Never cancelled: a request without an answer may still have made the pod.
+    // The signal does not cancel this request, because a cancelled request may still create the pod.
     const pod = await client.create(kinds.pod, callerPod(name, target, order));
     await client.create(kinds.secret, orderSecret(pod, order));
     await untilStarted(name, call);
@@ -96,7 +101,10 @@ async function untilStarted(name: string, { client, target: { namespace }, signa
   }
 }
 
-/** A log that ends early is read again, without the reports that were already seen. */
+/**
+ * Passes on the reports in the pod's log. If the log stream ends early, it is read again and the reports already seen
+ * are skipped.
+ */
 async function follow(name: string, key: string, call: PodCall): Promise<void> {
   const {
     client,
@@ -125,7 +133,10 @@ async function follow(name: string, key: string, call: PodCall): Promise<void> {
   }
 }
 
-/** Leaving the loop over it closes the log, which `readline` would leave open. Reports are ASCII, so a piece may end anywhere. */
+/**
+ * Splits the log into lines. Unlike `readline`, this closes the log when the caller stops iterating. Reports are ASCII,
+ * so a chunk cannot end inside a character.
+ */
 async function* linesOf(log: AsyncIterable<Buffer>): AsyncGenerator<string> {
   let rest = '';
   for await (const piece of log) {

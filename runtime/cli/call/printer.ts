@@ -1,4 +1,4 @@
-/** Prints the answer of `rossoctl call` as it arrives. */
+/** Prints the agent's response for `rossoctl call` as it arrives. */
 
 import { plainText } from '../../encoding/plain-text.ts';
 import type { Terminal } from '../command.ts';
@@ -7,11 +7,14 @@ import type { Report } from './program.ts';
 export interface Printer {
   print(report: Report): void;
   end(): void;
-  /** 0 before the answer has begun. */
+  /** The HTTP status, or 0 before the response has begun. */
   status(): number;
 }
 
-/** On a screen, control characters are left out and the last line is ended. Elsewhere text is passed on unchanged. */
+/**
+ * On a terminal, the printer removes control characters and ends the last line. Otherwise it passes the text on
+ * unchanged.
+ */
 export function createPrinter(
   terminal: Terminal,
   how: { readonly printsHead: boolean; readonly isScreen: boolean },

@@ -1,20 +1,23 @@
-/** The program that the pod of `rossoctl call` runs, and the encrypted lines in which it reports through its log. */
+/**
+ * The script that runs in the pod of `rossoctl call`. It gets a token, calls the agent, and writes the response to its
+ * log as encrypted reports, which `parseReport` decodes.
+ */
 
 import { createDecipheriv } from 'node:crypto';
 import type { CallRequest } from './options.ts';
 
-/** What the program is to do. It is mounted from a Secret. */
+/** The script's input, which is mounted from a Secret. */
 export interface Order extends CallRequest {
   readonly host: string;
   readonly port: number;
   readonly tokenUrl: string;
-  /** PEM, or empty. */
+  /** An additional CA for Keycloak's certificate, as PEM. Empty if there is none. */
   readonly ca: string;
-  /** The form that asks for a token, with the caller's assertion. */
+  /** The form-encoded token request, which contains the caller's assertion. */
   readonly login: string;
   /** The AES-256 key of the reports, in base64. */
   readonly key: string;
-  /** How long to try again while the request has certainly not reached the agent. */
+  /** How long to retry failures where the request has certainly not reached the agent. */
   readonly patienceMs: number;
   readonly timeoutMs: number;
 }
@@ -27,8 +30,8 @@ export type Report =
   | { readonly kind: 'end' };
 
 /**
- * Runs with `node -e`, so it needs nothing of the image but Node, whatever its release. Its argument is the file of the
- * order. Reports are encrypted because logs are collected, and an agent may repeat the token in its answer.
+ * The script runs with `node -e`, so it works in any release of the sidecar's image. Its argument is the file with the
+ * instructions. Reports are encrypted because pod logs are collected and an agent may echo the token in its response.
  */
 export const program = `
 const crypto = require('node:crypto'), tls = require('node:tls');
@@ -103,7 +106,10 @@ async function main() {
 }
 main();`;
 
-/** Undefined for a line that is no whole report, such as an error of Node. */
+/**
+ * Decrypts one line of the log. Returns undefined for a line that is not a complete report, such as an error message of
+ * Node.
+ */
 export function reportIn(line: string, key: string): { readonly index: number; readonly report: Report } | undefined {
   const [, index, sealed = ''] = /^report (\d+) (\S+)$/.exec(line) ?? [];
   const bytes = Buffer.from(sealed, 'base64');

@@ -1,4 +1,4 @@
-/** Decides from the state of an agent whether it can be called, and if it cannot, whether waiting will help. */
+/** Decides from an agent's state whether `rossoctl call` can call it and, if not, whether waiting will help. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { conditionOf } from '../../api/conditions.ts';
@@ -7,11 +7,14 @@ import type { AgentState, Trouble } from '../../diagnosis/agent-state.ts';
 /** Why the call cannot be made yet. */
 export interface Hindrance {
   readonly message: string;
-  /** `passing`: time may end it. `doubtful`: it counts as lasting unless it ends within seconds. `lasting`: somebody must act. */
+  /**
+   * A `transient` obstacle may go away by itself. A `suspect` one is treated as permanent unless it clears within
+   * seconds. A `permanent` one needs someone to act.
+   */
   readonly kind: 'passing' | 'doubtful' | 'lasting';
 }
 
-/** Errors that occur while the platform, the realm or a node comes up. */
+/** Errors that are normal while the platform, the realm or a node is starting. */
 const passingReasons: ReadonlySet<string | undefined> = new Set([
   'IssuerKeysMissing',
   'NoAudience',
@@ -21,20 +24,23 @@ const passingReasons: ReadonlySet<string | undefined> = new Set([
   'NotReady',
 ]);
 
-/** What is wrong with the pods does not depend on Keycloak, so it need not wait for it. */
+/**
+ * Reports an image that cannot be pulled. That does not depend on Keycloak, so it is reported without waiting for
+ * Keycloak.
+ */
 export function podHindrance({ troubles, pods }: AgentState): Hindrance | undefined {
   const broken = troubles.find(({ reason }) => reason === 'ImagePullFailed');
   return broken === undefined || (pods.ready ?? 0) > 0 ? undefined : { kind: 'lasting', message: broken.message };
 }
 
-/** For an agent whose Keycloak is ready. Undefined if it has a ready pod and a scope to ask for. */
+/** Checks an agent once Keycloak is ready. Returns undefined if the agent has a ready pod and a login scope. */
 export function agentHindrance(state: AgentState, runtime: AgentRuntime): Hindrance | undefined {
   const hasScope = runtime.status?.identity?.loginScope !== undefined;
   const { ready = 0, current, other } = state.pods;
-  // Neither a wrong card nor earlier calls that failed keep this call from being made.
+  // A wrong URL in the card, or earlier failed calls, do not prevent this call.
   const troubles = state.troubles.filter(({ type }) => type !== 'Reachable' && type !== 'Calls');
   const [first] = troubles.filter(({ severity }) => severity === 'error' || severity === 'waiting');
-  // Pods without sidecars count only if that is intended.
+  // Pods without sidecars are called only if nothing reports that as a problem.
   if (hasScope && ready > 0 && (current + other > 0 || first === undefined)) return undefined;
   const error = troubles.find((trouble) => trouble.severity === 'error' && !isPassing(trouble));
   if (error !== undefined) return { kind: 'doubtful', message: error.message };

@@ -1,4 +1,7 @@
-/** Names every Kubernetes right that a user lacks for `rossoctl call`, before anything is waited for or created. */
+/**
+ * Checks the user's Kubernetes permissions before `rossoctl call` waits for or creates anything, and lists all that are
+ * missing.
+ */
 
 import { bundledKeycloak } from '../../api/bundled-keycloak.ts';
 import { member } from '../../encoding/json.ts';
@@ -28,7 +31,7 @@ const besideAgent: readonly Right[] = [
   { verb: 'list', resource: 'replicasets', group: 'apps' },
 ];
 
-/** Throws `CliError`. The agent's namespace is left out while it is not known. */
+/** Throws `CliError` if a permission is missing. The agent's namespace is not checked while it is unknown. */
 export async function requireRights(
   transport: Transport,
   operatorNamespace: string,

@@ -1,4 +1,7 @@
-/** `rossoctl call`: gets a token through the user's Kubernetes rights, calls an agent from inside the cluster, and prints the answer. */
+/**
+ * `rossoctl call`: uses the user's Kubernetes permissions to get a token, calls an agent from inside the cluster, and
+ * prints the response.
+ */
 
 import { plainText } from '../../encoding/plain-text.ts';
 import { ApiError, ApiUnreachable } from '../../engine/errors.ts';
@@ -32,7 +35,10 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   }
 }
 
-/** Returns the answer's status. Progress ends when the answer begins, so that it cannot overwrite a line of it. */
+/**
+ * Makes the call and returns its HTTP status. The progress line stops when the response begins, so that it cannot
+ * overwrite the output.
+ */
 async function printedCall(call: Omit<PodCall, 'onReport' | 'onLeft'>, terminal: Terminal): Promise<number> {
   const { name, printsHead } = call.options;
   const printer = createPrinter(terminal, { printsHead, isScreen: process.stdout.isTTY });

@@ -14,7 +14,10 @@ export interface Address {
 
 type Choice = Pick<CallOptions, 'name' | 'service' | 'port'>;
 
-/** Only a Service that selects the agent's pods is called, so the token goes to nobody else. Throws `CliError` for a wrong flag. */
+/**
+ * Considers only Services that select the agent's pods, so that the token cannot go to another workload. Throws
+ * `CliError` if `--service` or `--port` does not fit.
+ */
 export function addressOf(services: readonly Service[], pods: readonly Pod[], choice: Choice): Address | Hindrance {
   const own = services.filter(
     ({ spec: { selector = {} } = {} }) =>
@@ -45,7 +48,7 @@ function portOf(service: Service, pods: readonly Pod[], wanted: string | undefin
     throw new CliError(`choose a port of Service ${service.metadata.name} with --port; its ports are: ${known}`);
   }
   if (!isHeadless(service)) return found.port;
-  // The name of a headless Service leads to the pods themselves.
+  // The name of a headless Service resolves to the pods, so the pod's own port is needed.
   const { targetPort = found.port } = found;
   if (typeof targetPort === 'number') return targetPort;
   const declared = pods

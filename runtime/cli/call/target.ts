@@ -1,4 +1,4 @@
-/** Waits until the agent of `rossoctl call` can be called, and finds out how. */
+/** Waits until the agent of `rossoctl call` is ready, and finds its address and the scope for its token. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
@@ -33,10 +33,13 @@ export interface Target extends Address {
 }
 
 const pollMs = 1_000;
-/** How long a doubtful hindrance may stay, since a status lags behind the cluster. */
+/** How long a `suspect` obstacle may last. A status can lag behind the cluster by a few seconds. */
 const doubtMs = 10_000;
 
-/** Throws `CallFailure` if waiting does not help or the time is up, and `CliError` if the command cannot work here. */
+/**
+ * Throws `CallFailure` if waiting cannot help or `--wait` expires, and `CliError` if the command cannot work with this
+ * install.
+ */
 export async function awaitTarget(api: Api, options: CallOptions, onWait: (why: string) => void): Promise<Target> {
   const look = looker(api, options);
   const endMs = performance.now() + options.waitMs;
@@ -84,7 +87,10 @@ function onlyOne(runtimes: readonly AgentRuntime[], name: string): AgentRuntime 
 
 type Install = Pick<Target, 'operatorNamespace' | 'config'>;
 
-/** Undefined while it is not known which of several installs will serve the agent. */
+/**
+ * Finds the install that serves the agent and checks that it supports this command. Returns undefined while it is
+ * unknown which of several installs that is.
+ */
 async function installOf(
   { client, transport }: Api,
   options: CallOptions,
@@ -108,7 +114,10 @@ async function installOf(
   );
 }
 
-/** An AgentRuntime that is applied together with the platform is created by the operator, once that runs. */
+/**
+ * Checks whether the AgentRuntime is yet to be created. If it was applied together with the platform, the operator
+ * creates it after starting.
+ */
 async function delivery(
   reader: LiveReader,
   install: Install | undefined,

@@ -1,4 +1,7 @@
-/** The table of recent calls in `rossoctl status`: a row for the calls to each agent, and one for each target that it calls. */
+/**
+ * Builds the table of recent calls in `rossoctl status`. Each agent has one row for its inbound calls and one for each
+ * target that it calls.
+ */
 
 import { latencyText, perMinuteText, successText } from '../../api/call-figures.ts';
 import type { CallStats } from '../../api/fleet.ts';
@@ -7,10 +10,10 @@ import { plainText } from '../../encoding/plain-text.ts';
 
 const header = ['FROM', 'TO', 'SUCCESS', 'CALLS/MIN', 'FAILED', 'REFUSED', 'P50', 'P95', 'P99'] as const;
 
-/** For several agents, so many targets of each are listed. The failing ones come first. */
+/** The number of targets listed for each agent when several agents are shown. Failing targets come first. */
 const mostTargets = 5;
 
-/** The header and the rows; nothing if no agent had a call. */
+/** Returns the header and the rows, or an empty list if no agent had any calls. */
 export function callRows(agents: readonly AgentState[]): readonly (readonly string[])[] {
   const rows = agents.flatMap(({ namespace, name, calls }) => {
     const { inbound, targets = [] } = calls ?? {};

@@ -1,4 +1,4 @@
-/** Reads from a cluster the objects that its configuration is made of. */
+/** Reads the ConfigMaps and AgentRuntimes that make up the layers of a cluster's configuration. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -16,7 +16,7 @@ import { withProgress } from '../progress.ts';
 import { unreadable, withApi } from './connection.ts';
 import { refuseUnknownNamespace } from './status-read.ts';
 
-/** The platform's configuration and its feature gates, as far as they exist. */
+/** Reads the ConfigMaps of the platform's configuration and feature gates. A missing ConfigMap is left out. */
 export async function readPlatformConfigMaps(reader: LiveReader, namespace: string): Promise<readonly ConfigMap[]> {
   const read = [configMaps.platform, configMaps.gates].map(({ name }) =>
     reader.get(kinds.configMap, { namespace, name }),
@@ -24,7 +24,7 @@ export async function readPlatformConfigMaps(reader: LiveReader, namespace: stri
   return (await Promise.all(read)).filter((configMap) => configMap !== undefined);
 }
 
-/** The configuration and the gates of a namespace without defaults of its own. */
+/** Returns the platform's configuration and feature gates, without the defaults of any namespace. */
 export async function readPlatformSettings(reader: LiveReader, operatorNamespace: string) {
   const configMaps = await readPlatformConfigMaps(reader, operatorNamespace);
   return mergeLayers(layersOf({ operatorNamespace, namespace: '', configMaps }));
@@ -32,7 +32,10 @@ export async function readPlatformSettings(reader: LiveReader, operatorNamespace
 
 export type Configured = Pick<ClusterState, 'agentRuntimes' | 'configMaps'>;
 
-/** The AgentRuntimes that the arguments name, or all of their namespace, with the ConfigMaps of their layers. Throws `CliError`. */
+/**
+ * Reads the AgentRuntimes named on the command line, or all in the namespace, and the ConfigMaps of their layers.
+ * Throws `CliError` if they cannot be read.
+ */
 export function readConfigured(given: Arguments, operatorNamespace: string, terminal: Terminal): Promise<Configured> {
   const namespace = givenNamespace(given);
   return withApi(given, async ({ client }) => {
@@ -50,7 +53,10 @@ export function readConfigured(given: Arguments, operatorNamespace: string, term
   });
 }
 
-/** Filters by name, or returns all if there are no names. Throws `CliError` for a name that is neither known nor `awaited`. */
+/**
+ * Returns the AgentRuntimes with the given names, or all of them if no name is given. Throws `CliError` for an unknown
+ * name, unless it is in `awaited`, the names of workloads whose AgentRuntime does not exist yet.
+ */
 export function named(
   runtimes: readonly AgentRuntime[],
   names: readonly string[],

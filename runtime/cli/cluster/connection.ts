@@ -1,4 +1,4 @@
-/** How commands that need a cluster reach it. */
+/** Connects commands to the cluster that the kubeconfig selects, and turns API errors into messages for the user. */
 
 import { type Client, createClient } from '../../engine/client/client.ts';
 import { type Connection, kubeconfigConnection } from '../../engine/client/kubeconfig.ts';
@@ -15,7 +15,7 @@ export interface Api {
   readonly transport: Transport;
 }
 
-/** Connects to the cluster of the flags for as long as `use` runs. */
+/** Connects to the cluster that the flags select, calls `use`, and closes the connection afterwards. */
 export async function withApi<T>(given: Arguments, use: (api: Api) => Promise<T>): Promise<T> {
   const transport = createTransport({
     connection: await connectionOf(given),
@@ -32,12 +32,12 @@ export async function withApi<T>(given: Arguments, use: (api: Api) => Promise<T>
   }
 }
 
-/** Logs in. Throws `CliError` that names a kubeconfig which cannot be used, and what to pass instead. */
+/** Loads the kubeconfig and logs in. Throws `CliError` if the kubeconfig cannot be used. */
 export async function connectionOf(given: Arguments): Promise<Connection> {
   const file = { path: valueOf(given, 'kubeconfig'), context: valueOf(given, 'context') };
   try {
     const connection = await kubeconfigConnection(file, systemClock);
-    // Now, so that no progress line interrupts the questions of a login plugin.
+    // Log in now, so that no progress line interrupts the prompts of a login plugin.
     await connection.tls();
     return connection;
   } catch (error) {

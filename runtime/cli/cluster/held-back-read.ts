@@ -1,4 +1,7 @@
-/** Reads what waits for an AgentRuntime: gated pods, enrolled workloads without one, and resources that the operator has still to apply. */
+/**
+ * Finds workloads whose AgentRuntime is missing: pods that wait at the scheduling gate, enrolled workloads that have
+ * lost their AgentRuntime, and resources that the operator has yet to create from its ConfigMap.
+ */
 
 import { type Undelivered, undelivered } from '../../api/carried-resources.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -14,7 +17,10 @@ export interface ViewWithHeldBack extends ClusterView {
   readonly heldBack: readonly HeldBack[];
 }
 
-/** What the user may not read is left out. Gated pods may lack every label of ours, so all pending pods are listed. */
+/**
+ * Adds the waiting workloads to the view, skipping anything that the user may not read. A gated pod may have none of
+ * our labels, so all pending pods are listed.
+ */
 export async function withHeldBack(
   view: ClusterView,
   reader: LiveReader,
@@ -38,7 +44,7 @@ export async function withHeldBack(
 async function readUndelivered(reader: LiveReader): Promise<readonly Undelivered[]> {
   const { carried, carriedResults } = configMaps;
   const carriers = await reader.list(kinds.configMap, { fields: `metadata.name=${carried.name}` });
-  // Anybody can name a ConfigMap like this, so only one with the expected key counts.
+  // Anyone can create a ConfigMap with this name, so only one that has the expected key counts.
   const found = carriers
     .filter(({ metadata, data }) => metadata.name === carried.name && data?.[carried.key] !== undefined)
     .map(async (carrier) => {

@@ -1,4 +1,7 @@
-/** Finds the operators by their Leases and Deployments: whether each is running, and whether the API server can call it. */
+/**
+ * Reads the operators' Leases and Deployments to find out whether each operator is running and whether the API server
+ * can reach its webhooks.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import type { Deployment, Lease } from '../../api/kubernetes.ts';
@@ -9,7 +12,7 @@ import { watchedBy } from '../../operator/install/installs.ts';
 import { selectorText } from '../../workload/selector.ts';
 import { ifForbidden } from './connection.ts';
 
-/** The holder renews every few seconds; the margin allows for clock skew. */
+/** The leader renews its Lease every few seconds. The rest of this time allows for clock skew. */
 const staleMs = 120_000;
 
 export function isHeld({ spec = {} }: Lease, now: Date): boolean {
@@ -17,7 +20,10 @@ export function isHeld({ spec = {} }: Lease, now: Date): boolean {
   return holderIdentity !== '' && now.getTime() - Date.parse(renewTime) < staleMs;
 }
 
-/** Both lists are empty for a user who may not read Leases. */
+/**
+ * Lists the operators that are not running and those that the API server cannot reach. Both lists are empty if the user
+ * may not read Leases.
+ */
 export async function readOperators(reader: LiveReader, now: Date) {
   const labels = selectorText({ matchLabels: operatorPodLabels });
   const [leases, operators] = await Promise.all([
@@ -33,7 +39,7 @@ export async function readOperators(reader: LiveReader, now: Date) {
   };
 }
 
-/** What the operator in this namespace has recorded, if the API server cannot call it. */
+/** Returns the failure that the operator in this namespace has recorded if the API server cannot reach its webhooks. */
 export async function reportedWebhookFailure(
   reader: LiveReader,
   namespace: string | undefined,
@@ -45,8 +51,8 @@ export async function reportedWebhookFailure(
 }
 
 /**
- * Finds installs whose Lease is not held, and those that have never started. If another install works, a Lease without a Deployment is
- * just a leftover.
+ * Finds the installs that have no leader or have never started. While any install works, a Lease without a Deployment
+ * is treated as a leftover and ignored.
  */
 function absentOperators(
   leases: readonly Lease[],

@@ -1,4 +1,4 @@
-/** Finds the install that a command is about, if the user names none. */
+/** Finds the operator's namespace when the user does not pass `--operator-namespace`. */
 
 import { install } from '../../api/names.ts';
 import type { Client } from '../../engine/client/client.ts';
@@ -6,7 +6,10 @@ import { installsFor } from '../../operator/install/installed-objects.ts';
 import { isWatchedBy } from '../../operator/install/installs.ts';
 import { ifForbidden } from './connection.ts';
 
-/** The install that watches `namespace`, or without one the cluster's only install. Else, or if the user may not look, the default. */
+/**
+ * Returns the namespace of the install that watches `namespace`. If `namespace` is undefined, returns that of the
+ * cluster's only install. Falls back to the default namespace if no install fits or the user may not list installs.
+ */
 export async function findOperatorNamespace(client: Client, namespace: string | undefined): Promise<string> {
   const installs = (await installsFor(client, {}).catch(ifForbidden([]))).filter((each) => each.namespace !== '');
   const only = installs.length === 1 ? installs : [];

@@ -1,4 +1,4 @@
-/** Reads the flags that the reports on a cluster share: the namespace, the form of the output, and how long to wait. */
+/** Parses the flags that several commands share: `--namespace`, `--output` and `--wait`. */
 
 import { parseDuration } from '../../encoding/duration.ts';
 import { yamlText } from '../../encoding/yaml-text.ts';
@@ -7,7 +7,7 @@ import { CliError } from '../cli-error.ts';
 
 export type Form = 'json' | 'yaml';
 
-/** Undefined: all namespaces. */
+/** Returns the selected namespace, or undefined for all namespaces. */
 export function selectedNamespace(given: Arguments): string | undefined {
   const namespace = givenNamespace(given);
   if (namespace !== undefined && given.switches.has('all-namespaces')) {
@@ -16,7 +16,7 @@ export function selectedNamespace(given: Arguments): string | undefined {
   return namespace;
 }
 
-/** Undefined: text for people. */
+/** Returns the value of `--output`, or undefined for human-readable text. */
 export function formOf(given: Arguments): Form | undefined {
   const form = valueOf(given, 'output');
   if (form === undefined || form === 'json' || form === 'yaml') return form;
@@ -29,7 +29,7 @@ export function textIn(form: Form, report: object): string {
 
 const longestWaitMs = 86_400_000;
 
-/** `unit` is that of a plain number. Without it one is refused. */
+/** Parses `--wait`. A bare number gets the suffix `unit`, and is rejected if no unit is given. */
 export function waitMsOf(given: Arguments, unit = ''): number | undefined {
   const wait = valueOf(given, 'wait');
   const waitMs = wait === undefined ? undefined : parseDuration(wait.replace(/^\d+$/, `$&${unit}`));

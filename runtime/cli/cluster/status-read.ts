@@ -1,4 +1,7 @@
-/** Reads the objects for `rossoctl status`: first with one list per kind, then from watches. */
+/**
+ * Reads the `ClusterView` that `rossoctl status` and other commands diagnose, either once with list requests or
+ * continuously with watches.
+ */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds } from '../../api/kinds.ts';
@@ -17,7 +20,7 @@ import { ifForbidden } from './connection.ts';
 import { readOperators } from './lease.ts';
 import { withUnlabelledPods } from './unlabelled-pods.ts';
 
-/** The cluster as it is now, by one list of each kind. */
+/** Reads the current state of the cluster with one list request for each kind. */
 export function listView(where: Where): Promise<ClusterView> {
   const { reader, namespace } = where;
   return readView(({ kind, labels }) => reader.list(kind, { namespace, labels }), where);
@@ -28,7 +31,7 @@ const silence: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: (
 /** Changes within this interval are shown together. */
 const settleMs = 200;
 
-/** Follows the cluster by watches, which start with the first `next`. */
+/** Follows the cluster with watches, which start on the first call of `next`. */
 export function watchView(client: Client, namespace: string | undefined) {
   const namespaces = namespace === undefined ? undefined : [namespace];
   const metrics = createMetrics({ process: false });
@@ -48,7 +51,7 @@ export function watchView(client: Client, namespace: string | undefined) {
   };
   return {
     stop: () => cache.stop(),
-    /** The view soon after the next change, and after `ms` milliseconds at the latest. */
+    /** Returns a new view shortly after the next change, or after `ms` milliseconds if nothing changes. */
     next: async (ms: number): Promise<ClusterView> => {
       const waiting = new AbortController();
       const pause = sleep(ms, undefined, { signal: waiting.signal }).catch(() => {});
@@ -61,7 +64,7 @@ export function watchView(client: Client, namespace: string | undefined) {
   };
 }
 
-/** Resolves when the watch is synced or refused. */
+/** Resolves once the watch has synced or the API server has denied it. */
 async function known(cache: Cache, watch: Watch): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   const stop = cache.onState(() => cache.isRefused(watch) && resolve());
@@ -69,7 +72,7 @@ async function known(cache: Cache, watch: Watch): Promise<void> {
   stop();
 }
 
-/** Rejects with `status: 403` for what may not be read. */
+/** Lists the objects of a watch. Rejects with `status: 403` if the user may not read them. */
 type Lists = <T extends KubeObject>(watch: Watch<T>) => Promise<readonly T[]>;
 
 interface Where {

@@ -1,4 +1,7 @@
-/** Reads the enrolled workloads whose pods run while no AgentRuntime names them. No condition can report them. */
+/**
+ * Finds enrolled workloads whose pods still run although no AgentRuntime targets them. Without an AgentRuntime, there
+ * is no condition that could report them.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import { labels } from '../../api/names.ts';
@@ -10,10 +13,13 @@ import { ownerOf } from '../../workload/owner.ts';
 import { isInjected, isRunning } from '../../workload/pods.ts';
 import { strayNote } from '../../workload/stray.ts';
 
-/** Each costs a request. */
+/** The number of workloads that are checked. Each check costs a request. */
 const mostWorkloads = 20;
 
-/** A view without AgentRuntimes may have been made without reading pods. */
+/**
+ * Reports each such workload as an error. If the view has no AgentRuntimes, its pods may not have been read, so they
+ * are listed here.
+ */
 export async function readStrays(
   view: ClusterView,
   reader: LiveReader,

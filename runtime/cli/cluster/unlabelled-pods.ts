@@ -1,4 +1,7 @@
-/** Looks for the pods that a workload's status counts and our label does not find. They predate the enrolment, or the count is out of date. */
+/**
+ * Looks for unlabelled pods when a workload's status counts more pods than carry our label. Either such pods were
+ * created before the enrolment, or the count is out of date.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import { labels } from '../../api/names.ts';
@@ -8,7 +11,10 @@ import { rowOf } from '../../workload/kinds.ts';
 import { selectorOf, selectorText } from '../../workload/selector.ts';
 import { workloadOf } from '../../workload/workload.ts';
 
-/** Each workload costs one request. Beyond these, as when a whole fleet is being enrolled, the counts are taken as they are. */
+/**
+ * Each workload costs one request. Beyond this limit, as when a whole fleet is being enrolled, the workloads' own
+ * counts are trusted.
+ */
 const mostWorkloads = 32;
 
 export async function withUnlabelledPods(view: ClusterView, reader: LiveReader): Promise<ClusterView> {

@@ -1,4 +1,4 @@
-/** `rossoctl completion`: the table of commands as a script that completes them in a shell. */
+/** `rossoctl completion`: generates a completion script for bash, zsh or fish from the list of commands. */
 
 import type { Arguments, Flag } from '../arguments.ts';
 import { CliError, exitCodes } from '../cli-error.ts';
@@ -16,7 +16,7 @@ export function run({ positionals }: Arguments, terminal: Terminal, commands: Co
 
 const scripts: Readonly<Record<string, (commands: Commands) => readonly string[]>> = { bash, zsh, fish };
 
-/** The words that a value can be; none where it is a file, a name or a number. */
+/** Returns the choices in a placeholder such as `json|yaml`, or none for a file, a name or a number. */
 function wordsOf(placeholder = ''): readonly string[] {
   return placeholder.includes('|') ? placeholder.split('|') : [];
 }
@@ -25,7 +25,7 @@ function namesOf({ name, short }: Flag): readonly string[] {
   return [...(short === undefined ? [] : [`-${short}`]), `--${name}`];
 }
 
-/** Where it completes nothing, `-o default` completes files. */
+/** When the generated function returns early, `-o default` makes bash complete file names. */
 function bash(commands: Commands): readonly string[] {
   const values = commands.flatMap(({ name, flags }) =>
     flags

@@ -3,14 +3,17 @@
 import { spawn } from 'node:child_process';
 import { errorCode } from '../../process/errors.ts';
 
-/** Calls `onFailure` with the reason. Success cannot be told: some openers end only when the browser does. */
+/**
+ * Calls `onFailure` with the reason if that fails. Success cannot be detected, because some openers run until the
+ * browser exits.
+ */
 export function openBrowser(url: string, onFailure: (reason: string) => void): void {
   const [program, ...args] = opener();
   if (program === undefined) {
     onFailure('there is no display');
     return;
   }
-  // Detached, so that Ctrl-C leaves the browser open.
+  // The process is detached so that Ctrl-C leaves the browser open.
   spawn(program, [...args, url], { stdio: 'ignore', detached: true })
     .on('error', (error) => onFailure(errorCode(error) === 'ENOENT' ? `${program} is not installed` : error.message))
     .on('exit', (code) => {

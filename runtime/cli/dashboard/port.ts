@@ -1,3 +1,6 @@
-/** The port that the dashboard tries first. A fixed one lets the browser remember the colours that were chosen. */
+/**
+ * The port that the dashboard tries first. Browsers store settings for each port, so a fixed port preserves the chosen
+ * theme.
+ */
 
 export const usualPort = 7677;

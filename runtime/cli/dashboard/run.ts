@@ -1,4 +1,4 @@
-/** `rossoctl dashboard`: serves the operator's fleet page on loopback, until the user ends it. */
+/** `rossoctl dashboard`: serves the operator's fleet page on 127.0.0.1 until the user stops the command. */
 
 import type { NamespacesAnswer } from '../../api/fleet.ts';
 import { liveReader } from '../../engine/client/client.ts';
@@ -45,7 +45,7 @@ function chosenPort(given: Arguments): number | undefined {
   throw new CliError(`--port: ${JSON.stringify(text)} is no port; give a number from 0 to 65535`);
 }
 
-/** Fails now, in the terminal, for whatever will not pass by itself. */
+/** Sends a first request, so that a permanent error is reported in the terminal and not in the browser. */
 async function reach(api: Api, choice: FleetChoice): Promise<FleetClient> {
   if (choice.namespace !== undefined) {
     await refuseUnknownNamespace(liveReader(api.client), choice.namespace).catch((error: unknown) => {
@@ -73,7 +73,7 @@ async function listen(port: number | undefined, ask: Ask): Promise<Dashboard> {
 
 function untilEnded(): Promise<void> {
   return new Promise((resolve) => {
-    // Not `once`: npx passes on a signal that the terminal has sent to this process too.
+    // `once` would not do, because Ctrl-C arrives twice under npx: from the terminal, and forwarded by npx.
     for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => resolve());
   });
 }

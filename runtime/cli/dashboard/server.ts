@@ -1,4 +1,7 @@
-/** The dashboard's server on loopback. It passes a browser that has the key on to the fleet's paths, and nobody else anywhere. */
+/**
+ * The local HTTP server of `rossoctl dashboard`. It forwards requests to the operator, but only for the fleet page's
+ * paths and only from a browser that has presented the key.
+ */
 
 import { hash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -15,13 +18,16 @@ export interface Answer {
   readonly body: Uint8Array | string;
 }
 
-/** Asks the operator for a path below `/fleet/`, with its query. Rejects with a sentence for people. */
+/** Requests a path below `/fleet/`, including its query, from the operator. Rejects with a message for the user. */
 export type Ask = (path: string, headers: Readonly<Record<string, string>>) => Promise<Answer>;
 
 export interface Dashboard {
-  /** Lets in any number of browsers. */
+  /** The address with a key that works any number of times. */
   readonly url: string;
-  /** Lets in one. It is for a command line, which other users of the machine can read. */
+  /**
+   * The address with a key that works once. This one is passed to the browser, because other users of the machine can
+   * read command lines.
+   */
   readonly singleUseUrl: string;
   close(): Promise<void>;
 }
@@ -32,7 +38,7 @@ const passedDown = ['content-type', 'content-encoding', 'etag', 'vary'];
 /** Rejects if the port is taken. */
 export async function serveDashboard(port: number, ask: Ask): Promise<Dashboard> {
   const [key, singleUseKey, session] = [secret(), secret(), secret()];
-  // Digests are compared, so the time of a comparison says nothing about a secret.
+  // Only digests are compared, so the timing of a comparison reveals nothing about a secret.
   const keys = new Set([digest(key), digest(singleUseKey)]);
   const server = createServer((request, response) => {
     void answer(request).then(({ status, headers, body }) =>
@@ -41,12 +47,13 @@ export async function serveDashboard(port: number, ask: Ask): Promise<Dashboard>
   });
   await once(server.listen(port, '127.0.0.1'), 'listening');
   const origin = `http://127.0.0.1:${portOf(server)}`;
-  // Cookies know no ports, so each dashboard has a name of its own.
+  // Cookies are shared between ports, so each dashboard puts its port into the cookie's name.
   const cookie = `rossoctl-${portOf(server)}=${session}`;
 
   async function answer(request: IncomingMessage): Promise<Answer> {
     const url = URL.parse(request.url ?? '', origin);
-    // A foreign page can point its own name at 127.0.0.1, but cannot send our name as Host.
+    // This prevents DNS rebinding: another site can point its name at 127.0.0.1, but cannot send our name as the Host
+    // header.
     if (url === null || !/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(request.headers.host ?? ''))
       return refusal(403, 'The dashboard answers only as 127.0.0.1 or localhost.');
     if (request.method !== 'GET' && request.method !== 'HEAD')
@@ -71,7 +78,10 @@ export async function serveDashboard(port: number, ask: Ask): Promise<Dashboard>
 const secret = (): string => randomBytes(18).toString('base64url');
 const digest = (text: string): string => hash('sha256', text);
 
-/** The request goes on with the user's own credentials, so no escaped slash or dot may lead it elsewhere in the API server. */
+/**
+ * Requests are forwarded with the user's credentials, so an escaped slash or a dot must not lead to another path of the
+ * API server.
+ */
 function isOfFleet(path: string): boolean {
   if (path === '/' || Object.hasOwn(pageFileTypes, path.slice(1))) return true;
   return /^\/api\/v1(\/(?!\.)([\w.~-]|%(2B|3A|3D|40))+)+$/.test(path);
@@ -84,7 +94,7 @@ async function passOn(url: URL, request: IncomingMessage, ask: Ask): Promise<Ans
     const answer = await ask(path, picked(request.headers, passedUp));
     return { ...answer, headers: picked(answer.headers, passedDown) };
   } catch (error) {
-    // The page tries again by itself. Until it is loaded, the browser must.
+    // The page retries API requests itself. If the page has not loaded yet, the Refresh header makes the browser retry.
     return refusal(502, sentenceOf(error), isApi ? {} : { refresh: '5' });
   }
 }

@@ -1,4 +1,4 @@
-/** The checks that rely on running agents, through the conditions of their AgentRuntimes. */
+/** The checks of `rossoctl doctor` that judge running agents by the conditions of their AgentRuntimes. */
 
 import { failed, ok, unknown, warning } from '../../api/checks.ts';
 import { conditionOf } from '../../api/conditions.ts';
@@ -19,7 +19,10 @@ import { byOperator } from './by-operator.ts';
 import { type Check, type Cluster, type Finding, worstOf } from './check.ts';
 import { conditionsOf, worstCondition } from './conditions.ts';
 
-/** Pods keep the keys through an outage, so only the operator's look shows that they can be had now. */
+/**
+ * Sidecars cache the issuer's keys through an outage, so only the operator's check shows whether the keys can be
+ * fetched now.
+ */
 export async function issuerKeys(cluster: Cluster): Promise<Finding> {
   const [now, runtimes] = await Promise.all([
     byOperator('issuer-keys')(cluster),
@@ -50,7 +53,7 @@ const none = 'There are no AgentRuntimes.';
 async function allHave(cluster: Cluster, type: string, fine: string): Promise<Finding> {
   const runtimes = await cluster.runtimes();
   if (runtimes.length === 0) return unknown(none);
-  // A workload that needs no pods would be awaited for ever.
+  // Workloads that need no pods are skipped, or `--wait` would wait for them forever.
   const running = runtimes.filter(({ status }) => conditionOf(status, 'Healthy')?.reason !== 'NoPods');
   const operators = await readOperators(cluster.reader, new Date());
   const all = conditionsOf(
@@ -90,7 +93,7 @@ function ofAgents(view: ClusterView): Finding {
   return { ...byState[worst](sentences.join(' ')), isPending: worst === 'waiting' };
 }
 
-/** No other check names failing calls or an unreachable card, so this one names the first. */
+/** Describes the first failing call or unreachable card, because no other check reports those. */
 function firstOwnTrouble(all: readonly AgentState[], severity: AgentState['state']): readonly string[] {
   const named = all.flatMap(({ namespace, name, troubles }) =>
     troubles

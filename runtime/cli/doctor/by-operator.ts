@@ -1,4 +1,4 @@
-/** Asks the operator for the checks that it makes, through the fleet's routes. */
+/** Fetches the results of the checks that the operator runs itself, such as reaching the issuer, from its fleet API. */
 
 import { type OperatorCheck, type OperatorCheckId, unknown } from '../../api/checks.ts';
 import type { ChecksAnswer } from '../../api/fleet.ts';
@@ -9,7 +9,7 @@ import { CliError } from '../cli-error.ts';
 import { openFleet } from '../fleet/client.ts';
 import { type Check, type Cluster, type OperatorFindings, worstOf } from './check.ts';
 
-/** A round of the operator takes 5.5 s at most. */
+/** The operator's checks take at most 5.5 seconds. */
 const answerMs = 7_000;
 
 type Place = Pick<Cluster, 'client' | 'transport' | 'namespace' | 'operatorNamespace'>;
@@ -41,7 +41,7 @@ function unasked(why: string, isPending: boolean): OperatorFindings {
   };
 }
 
-/** Of a fault in many namespaces, the first are named. */
+/** Limits the results that are quoted when a check fails in many namespaces. */
 const mostNamed = 3;
 
 export function byOperator(id: OperatorCheckId): Check {

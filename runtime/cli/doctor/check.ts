@@ -1,4 +1,4 @@
-/** The input and the result of a `rossoctl doctor` check. */
+/** Defines what a check of `rossoctl doctor` receives and returns, and how results are combined. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { type OperatorCheck, type Outcome, unknown } from '../../api/checks.ts';
@@ -7,14 +7,14 @@ import type { LiveReader } from '../../engine/types.ts';
 import type { Api } from '../cluster/connection.ts';
 
 export interface Finding extends Outcome {
-  /** The result may change by itself soon, so `--wait` goes on. */
+  /** The result may soon change by itself, so `--wait` keeps waiting. */
   readonly isPending?: boolean;
 }
 
-/** What the operator found, or why it could not be asked. */
+/** The results of the operator's checks, or the reason why the operator could not be asked. */
 export type OperatorFindings = { readonly checks: readonly OperatorCheck[] } | { readonly unasked: Finding };
 
-/** One round of checks: what several need is read once. */
+/** The input of one round of checks. Data that several checks need is read only once for each round. */
 export interface Cluster extends Api {
   readonly reader: LiveReader;
   /** The API server's version, such as `v1.34.3-eks-1`. */
@@ -22,17 +22,17 @@ export interface Cluster extends Api {
   /** The agents' namespace; undefined means all. */
   readonly namespace: string | undefined;
   readonly operatorNamespace: string;
-  /** None where the CRD is not installed. */
+  /** Lists the AgentRuntimes. The list is empty if the CRD is not installed. */
   readonly runtimes: () => Promise<readonly AgentRuntime[]>;
   readonly operatorFindings: () => Promise<OperatorFindings>;
 }
 
-/** May throw the API server's refusal: the result is then unknown. */
+/** A check may throw an API error, which gives the result `unknown`. */
 export type Check = (cluster: Cluster) => Promise<Finding>;
 
 const worstFirst = ['failed', 'warning', 'unknown', 'ok'] as const;
 
-/** The worst result of several views, with all that was said for it. Expects one at least. */
+/** Returns the worst result, with the messages of all findings that have it. `findings` must not be empty. */
 export function worstOf(findings: readonly Finding[]): Finding {
   const result = worstFirst.find((each) => findings.some((finding) => finding.result === each)) ?? 'unknown';
   const worst = findings.filter((finding) => finding.result === result);
@@ -40,7 +40,7 @@ export function worstOf(findings: readonly Finding[]): Finding {
   return { result, message, isPending: worst.some(({ isPending }) => isPending) };
 }
 
-/** The API server's refusal or silence as a finding. Throws any other error. */
+/** Turns an API error or an unreachable API server into an `unknown` finding. Rethrows any other error. */
 export function notLooked(error: unknown): Finding {
   if (error instanceof ApiUnreachable) return { ...unknown(error.message), isPending: true };
   if (!(error instanceof ApiError)) throw error;

@@ -1,4 +1,7 @@
-/** Compares the clocks of nodes with the API server's, and adds what the operator knows of the issuer and of pods. */
+/**
+ * Compares the nodes' clocks with the API server's, and adds the operator's findings about the clocks of the issuer and
+ * of pods.
+ */
 
 import { type Outcome, ok, unknown, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -32,7 +35,10 @@ export async function nodeClocks({ reader, operatorNamespace }: Cluster): Promis
   );
 }
 
-/** The kubelet writes its time into the Lease, and the API server notes its own for that write. So a node that is down shows no skew. */
+/**
+ * Compares the time that the kubelet wrote into its Lease with the time that the API server recorded for the same
+ * write. Both stay fixed while a node is down, so an outage does not look like skew.
+ */
 function skewOf({ metadata, spec }: Lease): number {
   const write = metadata.managedFields?.find(({ fieldsV1 }) =>
     JSON.stringify(fieldsV1 ?? '').includes('"f:renewTime"'),

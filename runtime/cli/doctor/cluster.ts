@@ -12,7 +12,7 @@ import { ifForbidden } from '../cluster/connection.ts';
 import type { Cluster } from './check.ts';
 import { conditionsOf } from './conditions.ts';
 
-/** Kubelets may be this many minor releases older than the API server. */
+/** A kubelet may be this many minor versions older than the API server. */
 const skew = 3;
 
 export async function kubernetesVersion({ version, reader }: Pick<Cluster, 'version' | 'reader'>): Promise<Outcome> {
@@ -91,7 +91,7 @@ export async function spire(cluster: Cluster): Promise<Outcome> {
   return unknown(`${needsDriver ? `The CSI driver ${name} is there. ` : ''}No agent has reported an identity yet.`);
 }
 
-/** `asking` names what asks for an identity, if anything does. */
+/** `asking` names the setting or AgentRuntime that requires a SPIFFE identity, if there is one. */
 function withoutSpire(cause: string, asking: string | undefined): Outcome {
   const lack = `${cause}, so pods get no SPIFFE identity`;
   if (asking === undefined) return ok(`${lack}. No setting needs one; mutual TLS and signed cards would.`);

@@ -1,4 +1,4 @@
-/** Finds the worst of the conditions that the operator wrote into AgentRuntimes. */
+/** Collects the conditions of AgentRuntimes and turns the most severe one into a finding of `rossoctl doctor`. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { Condition } from '../../api/conditions.ts';
@@ -6,7 +6,7 @@ import { andMore } from '../../encoding/sentence.ts';
 import { severityOf } from '../../features/agent-runtime/conditions/healthy.ts';
 import type { Finding } from './check.ts';
 
-/** `of` is NAMESPACE/NAME of its AgentRuntime. */
+/** A condition with `of`, the NAMESPACE/NAME of its AgentRuntime. */
 type Owned = Condition & { readonly of: string };
 
 export function conditionsOf(runtimes: readonly AgentRuntime[], types: readonly string[]): readonly Owned[] {
@@ -20,7 +20,10 @@ export function conditionsOf(runtimes: readonly AgentRuntime[], types: readonly 
 const worstFirst = ['failed', 'warning', 'unknown'] as const;
 const bySeverity = { error: 'failed', warning: 'warning', waiting: 'unknown', note: 'ok' } as const;
 
-/** Names the worst cause, and how many have it. Undefined if none reports a problem. */
+/**
+ * Reports the most severe condition and how many others have the same reason. Returns undefined if no condition reports
+ * a problem.
+ */
 export function worstCondition(all: readonly Owned[]): Finding | undefined {
   const [worst] = worstFirst.flatMap((result) => all.filter((each) => resultOf(each) === result));
   if (worst === undefined) return undefined;
@@ -35,7 +38,7 @@ export function worstCondition(all: readonly Owned[]): Finding | undefined {
 }
 
 function resultOf(condition: Condition): Finding['result'] {
-  // An agent only waits for the provider, but somebody has to bring it back.
+  // An agent merely waits for an unavailable provider, but doctor fails because someone has to restore the provider.
   if (condition.reason === 'ProviderUnavailable' && condition.status === 'False') return 'failed';
   return bySeverity[severityOf(condition) ?? 'note'];
 }

@@ -13,7 +13,10 @@ import type { Cluster } from './check.ts';
 const setting = 'networkPolicy.dns';
 const noNames = 'so restricted agents resolve no name';
 
-/** Judges by the DNS pods that run. No pod shows that GKE uses Cloud DNS. */
+/**
+ * Compares the configured DNS profile with the DNS pods that are running. Cloud DNS on GKE has no pods, so it cannot be
+ * confirmed.
+ */
 export async function dns(cluster: Cluster): Promise<Outcome> {
   const { reader, operatorNamespace } = cluster;
   if (!(await hasOwnPolicies(cluster)))
@@ -28,7 +31,7 @@ export async function dns(cluster: Cluster): Promise<Outcome> {
     podsOf(dnsPodLabels.cache),
     podsOf(dnsPodLabels.kubeDns),
   ]);
-  // A cache on the host's network is reached by its address, which every profile allows.
+  // A DNS cache on the host network is reached by IP address, which every profile allows.
   const hasCachePods = caches.some(({ spec }) => spec.hostNetwork !== true);
   const [fitting, ...others] = fittingProfiles(openShift.length > 0, hasCachePods, kubeDns.length > 0);
   if (profile === fitting || others.includes(profile))
@@ -50,7 +53,7 @@ export async function hasOwnPolicies({ client, namespace }: Cluster): Promise<bo
   return (await client.list(kinds.networkPolicy, ours)).items.length > 0;
 }
 
-/** The narrowest first. */
+/** Returns the profiles that cover the running DNS pods, the narrowest first. */
 function fittingProfiles(isOpenShift: boolean, hasCachePods: boolean, hasKubeDns: boolean): readonly DnsProfile[] {
   if (isOpenShift) return ['openshift'];
   if (hasCachePods) return ['node-local', 'cloud-dns'];

@@ -1,4 +1,7 @@
-/** Checks that a Prometheus Operator, if the cluster has one, is told of the platform and can reach the sidecars. */
+/**
+ * If the cluster has a Prometheus Operator, checks that the platform's PodMonitors exist and that Prometheus can reach
+ * the sidecars.
+ */
 
 import { type Outcome, ok, warning } from '../../api/checks.ts';
 import { monitoringKinds, monitoringNames } from '../../api/monitoring.ts';

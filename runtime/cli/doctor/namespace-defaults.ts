@@ -1,4 +1,4 @@
-/** Finds defaults of namespaces that are invalid, or that do not count because their label is not quite right. */
+/** Finds ConfigMaps with namespace defaults that are invalid, or that are ignored because their label is misspelt. */
 
 import { failed, type Outcome, ok, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -50,7 +50,7 @@ function mistakeOf({ namespace, name, labels: own = {}, annotations = {} }: Obje
   return annotation === undefined ? [] : [`${it} has ${annotation} as an annotation`];
 }
 
-/** A typo, or another domain of ours, such as `rossoctl.dev/defaults`. */
+/** Whether the key looks like the defaults label with a typo or a wrong domain, such as `rossoctl.dev/defaults`. */
 function isMeant(key: string): boolean {
   return (
     /rossoctl.*[-./]defaults?$/i.test(key) ||

@@ -1,4 +1,4 @@
-/** Whether the operator has registered the agents' OAuth clients, by the conditions of their AgentRuntimes. */
+/** Checks, from the conditions of the AgentRuntimes, whether the operator has registered the agents' OAuth clients. */
 
 import { failed, ok, unknown, warning } from '../../api/checks.ts';
 import { clientConditionTypes } from '../../api/conditions.ts';
@@ -25,7 +25,7 @@ export async function oauthClients(cluster: Cluster): Promise<Finding> {
   );
 }
 
-/** A problem of the bundled Keycloak comes first, since it is the cause of whatever the conditions say. */
+/** Checks the bundled Keycloak. A problem there is reported first, because it is the cause of any failing condition. */
 async function keycloakFinding({ reader, operatorNamespace }: Cluster): Promise<Finding | undefined> {
   const keycloak = await readKeycloakState(reader, operatorNamespace).catch(ifForbidden(undefined));
   if (keycloak === undefined || keycloak.message === '') return undefined;

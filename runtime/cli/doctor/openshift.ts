@@ -1,4 +1,7 @@
-/** Says whether the cluster is OpenShift, and what agents need there. */
+/**
+ * Detects OpenShift and checks what agents need there: a SecurityContextConstraints object for proxy-init, and a label
+ * on the SPIFFE CSI driver.
+ */
 
 import { type Outcome, ok, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';

@@ -1,4 +1,4 @@
-/** The pods and the NetworkPolicy of `rossoctl doctor --probe`. */
+/** Builds the two pods and the NetworkPolicy that `rossoctl doctor --probe` creates. */
 
 import type { NetworkPolicy, Pod } from '../../api/kubernetes.ts';
 import { labels } from '../../api/names.ts';
@@ -10,7 +10,10 @@ export interface ProbeObjects {
   readonly images: Pick<PlatformConfig['images'], 'sidecar' | 'pullPolicy' | 'pullSecrets'>;
 }
 
-/** Passes Pod Security "restricted". The user is the image's, or the one that OpenShift assigns. */
+/**
+ * A security context that passes the Pod Security level "restricted". The user comes from the image, or OpenShift
+ * assigns one.
+ */
 export const restricted = {
   runAsNonRoot: true,
   allowPrivilegeEscalation: false,
@@ -20,7 +23,10 @@ export const restricted = {
 
 const port = 8080;
 
-/** Answers 200, but with an address as its argument only while a new connection to that succeeds. It ends when asked to. */
+/**
+ * The HTTP server that both pods run. Without an argument it always returns 200. With an address, it returns 200 only
+ * if it can open a new connection to that address.
+ */
 const program = `
 const [host] = process.argv.slice(1);
 process.on('SIGTERM', () => process.exit());
@@ -35,13 +41,16 @@ export function probeLabels({ name }: ProbeObjects, role: 'server' | 'client'): 
   return {
     'app.kubernetes.io/name': 'rossoctl-probe',
     'app.kubernetes.io/instance': `${name}-${role}`,
-    // A mesh's proxy would accept the connection in the server's place.
+    // A mesh proxy would accept the connection in place of the server.
     'sidecar.istio.io/inject': 'false',
     [labels.istioDataplaneMode]: 'none',
   };
 }
 
-/** The server, or with `server` its client. If the command is killed, both end by themselves. */
+/**
+ * Builds the server pod or, if `server` is given, the client pod. Both have a deadline, so they stop even if the
+ * command is killed.
+ */
 export function probePod(objects: ProbeObjects, server?: Pod): Pod {
   const { namespace, name, images } = objects;
   const role = server === undefined ? 'server' : 'client';
@@ -73,7 +82,7 @@ export function probePod(objects: ProbeObjects, server?: Pod): Pod {
   return { apiVersion: 'v1', kind: 'Pod', metadata, spec };
 }
 
-/** Selects the server alone. */
+/** Denies all ingress to the server pod. */
 export function closingPolicy(objects: ProbeObjects, server: Pod): NetworkPolicy {
   return {
     apiVersion: 'networking.k8s.io/v1',

@@ -1,4 +1,7 @@
-/** Tries whether the cluster's network enforces NetworkPolicies, with two pods and a policy that it removes again. */
+/**
+ * Tests whether the cluster enforces NetworkPolicies. It creates two pods and a policy that should separate them, and
+ * deletes all three afterwards.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { failed, type Outcome, ok, unknown } from '../../api/checks.ts';
@@ -17,12 +20,12 @@ import { closingPolicy, type ProbeObjects, probeLabels, probePod } from './probe
 
 export interface Probe {
   readonly namespace: string;
-  /** Default: the sidecars' image. */
+  /** The image of both pods. Defaults to the sidecar's image. */
   readonly image: string | undefined;
-  /** Ends the probe early. It still removes its objects. */
+  /** Aborts the probe. Its objects are still deleted. */
   readonly signal: AbortSignal;
   readonly onStep: (doing: string) => void;
-  /** Of an object that could not be removed. */
+  /** Receives a message about each object that could not be deleted. */
   readonly onLeft: (line: string) => void;
 }
 
@@ -47,7 +50,8 @@ export async function networkEnforced(cluster: Cluster, probe: Probe): Promise<O
     );
   }
   const made: ObjectRef[] = [];
-  // Noted first and never cancelled: a request without an answer may still have made the object.
+  // Each object is recorded before it is created, and the request is never cancelled, because a request that gets no
+  // response may still create the object.
   const create = <T extends KubeObject>(kind: Kind<T>, object: T) => {
     probe.signal.throwIfAborted();
     made.push({ kind, namespace, name: object.metadata.name ?? '' });
@@ -77,7 +81,10 @@ interface Trial extends Pick<Cluster, 'client'> {
   readonly probe: Probe;
 }
 
-/** The client pod is ready while it reaches the server. The connection must also come back, or something else has cut it. */
+/**
+ * Runs the probe. The client pod is ready for as long as it can reach the server. The connection must also return once
+ * the policy is deleted, to prove that the policy is what blocked it.
+ */
 async function tried(trial: Trial): Promise<Outcome> {
   const { client, create, objects, probe } = trial;
   probe.onStep('1 of 4: starting a server');
@@ -101,7 +108,7 @@ async function tried(trial: Trial): Promise<Outcome> {
   return unknown('The connection ended, but did not come back without the policy. Try again.');
 }
 
-/** The pod as it is when its readiness is as wanted, it cannot start, or the time is up. */
+/** Returns the pod once its readiness equals `wanted`, it cannot start, or the time is up. */
 async function until(
   { metadata: { namespace, name = '' } }: Pod,
   wanted: boolean,

@@ -1,4 +1,6 @@
-/** The text of `rossoctl doctor`: one line for each fault, and one for all that is fine in a group. */
+/**
+ * Formats the output of `rossoctl doctor`: one line for each problem, and one line for all passing checks of a group.
+ */
 
 import { plainText } from '../../encoding/plain-text.ts';
 import type { Finding } from './check.ts';
@@ -25,7 +27,7 @@ export function reportLines(checks: readonly Checked[], isVerbose: boolean): rea
   return [...(isAway ? [away, ''] : []), ...lines.map((together) => lineOf(together, isVerbose))];
 }
 
-/** Checks that could not look for the same reason share a line too. */
+/** Checks with the same key share a line. That includes checks that were skipped for the same reason. */
 function lineKey({ id, group, result, message }: Checked): string {
   return `${result} ${{ ok: group, unknown: message, warning: id, failed: id }[result]}`;
 }

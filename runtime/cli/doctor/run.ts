@@ -1,4 +1,7 @@
-/** `rossoctl doctor`: makes the checks of its table, once or until none fails (`--wait`), and reports them. */
+/**
+ * `rossoctl doctor`: runs the checks in `table.ts` and prints their results. With `--wait`, it repeats them until none
+ * fails.
+ */
 
 import { unknown } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -56,7 +59,7 @@ function optionsOf(given: Arguments) {
   };
 }
 
-/** Every user may read it, so a failure means that nothing can be checked. */
+/** Every user may read `/version`, so a failure here means that nothing can be checked. */
 async function versionOf({ transport }: Api): Promise<string> {
   try {
     const answer = (await transport.request({ method: 'GET', path: '/version' })) as { readonly gitVersion?: string };
@@ -81,7 +84,7 @@ function once<T>(read: () => Promise<T>): () => Promise<T> {
   return () => (reading ??= read());
 }
 
-/** Each round lists objects, so rounds become rarer. */
+/** Each round lists objects, so the interval grows to limit the load on the API server. */
 const pollInterval: PollInterval = { firstMs: 1_000, maxMs: 10_000 };
 
 async function untilSound(look: () => Cluster, options: Options, terminal: Terminal): Promise<readonly Checked[]> {
@@ -106,7 +109,10 @@ function failedOrPending(checks: readonly Checked[]): readonly string[] {
   return checks.filter(({ result, isPending }) => result === 'failed' || isPending).map(({ id }) => id);
 }
 
-/** All at once, so that it takes as long as the slowest. `running` holds the ids of those that are not done. */
+/**
+ * Runs all checks in parallel. `running` is kept up to date with the ids of the unfinished ones. If no operator is
+ * running, results that depend on the operator become `unknown`, because they may be out of date.
+ */
 async function round(
   cluster: Cluster,
   { isBeforeInstall }: Options,

@@ -1,4 +1,7 @@
-/** Every check of `rossoctl doctor`, causes before their effects. docs/reference/checks.md is made from it. */
+/**
+ * Lists every check of `rossoctl doctor`, with causes before their effects. docs/reference/checks.md is generated from
+ * this table.
+ */
 
 import { agents, inForce, issuerKeys, podsInjected, protectedAsAsked } from './agents.ts';
 import { byOperator } from './by-operator.ts';
@@ -16,19 +19,22 @@ import { webhookReachable } from './webhook.ts';
 export interface Row {
   readonly id: string;
   readonly group: 'cluster' | 'operator' | 'settings' | 'identity' | 'network' | 'telemetry' | 'workloads';
-  /** `operator`: made by the operator. `status`: read from what it wrote into AgentRuntimes. Default: with the user's rights. */
+  /**
+   * Where the result comes from. With `operator` the operator runs the check, and with `status` it is read from the
+   * conditions of AgentRuntimes. By default the CLI checks with the user's permissions.
+   */
   readonly source?: 'operator' | 'status';
-  /** Of an installed platform. */
+  /** The check for an installed platform. */
   readonly look?: Check;
   readonly lookBeforeInstall?: Check;
-  /** It can be ok although nothing of the platform was seen. */
+  /** The check can pass without seeing any part of the platform, so it does not show that doctor had access. */
   readonly isIncidental?: true;
-  /** For the reference. */
+  /** What the check examines. This text and `remedy` appear only in the reference. */
   readonly looksAt: string;
   readonly remedy: string;
 }
 
-/** Made only with `--probe`, after the others. */
+/** This check runs only with `--probe`, after all others. */
 export const probeRow: Row = {
   id: 'network-enforced',
   group: 'network',

@@ -46,7 +46,10 @@ export async function webhookReachable(cluster: Cluster): Promise<Outcome> {
   return dryRun(namespace, cluster);
 }
 
-/** The API server waits ten seconds for a webhook behind a firewall. If the operator has found that already, this is enough. */
+/**
+ * The API server waits ten seconds for a webhook that a firewall blocks. After this shorter time, a failure that the
+ * operator has already recorded is reported instead.
+ */
 const patienceMs = 5_000;
 
 async function dryRun(namespace: string, cluster: Cluster): Promise<Outcome> {

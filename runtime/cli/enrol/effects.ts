@@ -1,4 +1,7 @@
-/** Says what enrolment will change for a workload and its callers, and what deserves a look first. */
+/**
+ * Describes for `rossoctl enrol` what enrolment will change for a workload and its callers, and which risks to review
+ * first.
+ */
 
 import { closedGate, optsOut } from '../../config/injection/missing-proxy.ts';
 import { clientIdentity } from '../../config/injection/oauth-client.ts';
@@ -10,7 +13,7 @@ import type { Workload } from '../../workload/workload.ts';
 import { ownAccountAdvice, settingsOf } from './problems.ts';
 import type { Situation } from './read.ts';
 
-/** The steps that follow once the AgentRuntime is applied, in their order. */
+/** Lists in order what will happen once the AgentRuntime is applied. */
 export function effectsOf(situation: Situation): readonly string[] {
   const { workload, runtime } = situation;
   const settings = settingsOf(situation);
@@ -43,7 +46,7 @@ function neededToken(workload: Workload, settings: Usable | undefined): string {
   return `a bearer token of ${issuerSetting.value(config)} with the audience ${audiences.join(' or ') || 'of its OAuth client'}`;
 }
 
-/** Risks that do not stop the command. */
+/** Lists the risks that are reported but do not stop the command. */
 export function warningsOf(situation: Situation): readonly string[] {
   const { workload, layers } = situation;
   const owner = workload.object.metadata.ownerReferences?.find(({ controller }) => controller === true);

@@ -1,4 +1,6 @@
-/** Builds the AgentRuntime that the flags of `rossoctl enrol` ask for, and compares it with one that exists. */
+/**
+ * Builds an AgentRuntime from the flags of `rossoctl enrol`, and compares those flags with an existing AgentRuntime.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { type AgentRuntime, AgentRuntimeSpec } from '../../api/agent-runtime.ts';
@@ -29,7 +31,10 @@ export function askedSpec(given: Arguments): AskedSpec {
   throw new CliError(`--${flagOf[violation.path.replace(/\[\d+\]$/, '')]}: ${violation.message}`);
 }
 
-/** It has the workload's name, or that name and the kind if the AgentRuntime of another workload has taken it. */
+/**
+ * The AgentRuntime is named after the workload. If another AgentRuntime already has that name, the workload's kind is
+ * appended.
+ */
 export function newRuntime(
   { namespace, name, ref }: Workload,
   asked: AskedSpec,
@@ -45,12 +50,12 @@ export function newRuntime(
   };
 }
 
-/** A stored AgentRuntime as its owner would write it. */
+/** Removes the status and the server's metadata from a stored AgentRuntime. */
 export function manifestOf({ apiVersion, kind, metadata: { name, namespace }, spec }: AgentRuntime): AgentRuntime {
   return { apiVersion, kind, metadata: { name, namespace }, spec };
 }
 
-/** The flags that ask for something else than the AgentRuntime says. */
+/** Returns the flags whose values differ from the existing AgentRuntime. */
 export function differingFlags(asked: AskedSpec, { spec }: AgentRuntime): readonly string[] {
   return leavesOf(asked as Section)
     .filter(([path, value]) => !isDeepStrictEqual(value, member(spec, ...path.split('.'))))

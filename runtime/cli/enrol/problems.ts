@@ -1,4 +1,4 @@
-/** Finds the reasons not to enrol a workload now: it would stay open, or it would stop serving. */
+/** Finds the problems that stop `rossoctl enrol`, because the workload would stay unprotected or would stop serving. */
 
 import { credentialsSecretName, labels } from '../../api/names.ts';
 import { webhookFailureOf } from '../../api/webhook-failure.ts';
@@ -15,7 +15,7 @@ import { bypassWarnings } from '../../features/validation/protection/judge.ts';
 import { isWaitingJob } from '../../workload/scheduling-gate.ts';
 import type { Situation } from './read.ts';
 
-/** Why the AgentRuntime cannot be created at all, or would never take effect. `--force` does not override this. */
+/** Explains why the AgentRuntime cannot be created or would never take effect. `--force` does not override this. */
 export function obstacleOf({ workload, dryRun: { refusal } }: Situation): string | undefined {
   const { row, object, ref, name } = workload;
   const owner = object.metadata.ownerReferences?.find(({ controller }) => controller === true);
@@ -30,13 +30,13 @@ export function obstacleOf({ workload, dryRun: { refusal } }: Situation): string
   return `The operator does not answer (${failure.cause}). ${failure.remedy}.`;
 }
 
-/** The settings of the workload; undefined if they cannot be read or are invalid. */
+/** Returns the workload's effective settings, or undefined if they cannot be read or are invalid. */
 export function settingsOf({ layers, runtime }: Situation): Usable | undefined {
   const configuration = layers && configurationOf(layers, runtime);
   return configuration?.kind === 'usable' ? configuration : undefined;
 }
 
-/** Each says what would happen and what to do. */
+/** Lists the problems that `--force` can override. Each says what would happen and what to do. */
 export function problemsOf(situation: Situation): readonly string[] {
   const { workload, layers, dryRun, isOperatorAway, isWatched, isToolLeftOpen } = situation;
   const settings = settingsOf(situation);
@@ -57,7 +57,7 @@ export function problemsOf(situation: Situation): readonly string[] {
     ...(layers?.problems ?? []).map(({ message }) => `The configuration is invalid: ${message}`),
     ...(settings === undefined ? [] : rules.flatMap((rule) => rule(situation, settings) ?? [])),
   ];
-  // The operator finds some of these too, in the same words.
+  // The dry run's warnings repeat some of these problems in the same words, so duplicates are dropped.
   return [...found, ...dryRun.warnings.filter((warning) => !found.some((own) => own.includes(warning)))];
 }
 
@@ -102,7 +102,9 @@ function bypassingService({ runtime, workload, services }: Situation, { effectiv
 const serviceOrder =
   'The running pods have no proxy yet, so change the Service only after they are replaced: enrol with --force, and change it when rossoctl status shows no pod under BARE.';
 
-/** Without a client ID or an allowed audience no token can be for the workload, so its proxy refuses every call. */
+/**
+ * Without a client ID or an allowed audience, no token is valid for the workload, so its proxy would refuse every call.
+ */
 function noClient(
   { workload, hasCredentials }: Situation,
   { effective: { config }, registrars }: Usable,

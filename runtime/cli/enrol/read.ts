@@ -1,4 +1,7 @@
-/** Reads what decides whether a workload can be enrolled safely, and sends the dry run. It changes nothing. */
+/**
+ * Reads everything that `rossoctl enrol` needs to judge a workload, and submits the AgentRuntime as a dry run. Nothing
+ * in the cluster changes.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -26,7 +29,7 @@ export interface DryRun {
   readonly warnings: readonly string[];
 }
 
-/** What the user may not read is undefined. */
+/** The input of the checks. A field is undefined if the user may not read it. */
 export interface Situation {
   readonly workload: Workload;
   readonly runtime: AgentRuntime;
@@ -36,13 +39,16 @@ export interface Situation {
   readonly isOperatorAway: boolean;
   readonly isWatched: boolean | undefined;
   readonly layers: Layers | undefined;
-  /** For a tool whose platform cannot be read: whether the operator says that tools get no proxy. */
+  /**
+   * Whether the operator warns that tools get no proxy. This is checked only if the platform's configuration cannot be
+   * read.
+   */
   readonly isToolLeftOpen: boolean;
   readonly namespace: KubeObject | undefined;
   readonly hasCsiDriver: boolean | undefined;
-  /** Whether somebody has stored the credentials of an OAuth client for the workload. */
+  /** Whether a Secret with OAuth client credentials exists for the workload. */
   readonly hasCredentials: boolean | undefined;
-  /** The Services that select its pods. */
+  /** The Services that select the workload's pods. */
   readonly services: readonly Service[];
 }
 
@@ -96,7 +102,10 @@ async function dryRunOf(client: Client, runtime: AgentRuntime): Promise<DryRun> 
   }
 }
 
-/** A developer may not read the feature gates. But the operator warns about a tool without a proxy as soon as that tool names its callers. */
+/**
+ * Finds out whether tools get no proxy, for a user who may not read the feature gates. The operator warns about that
+ * when a tool lists its callers, so a second dry run with `callers` set returns one more warning.
+ */
 async function isToolLeftOpen(client: Client, runtime: AgentRuntime, plain: DryRun): Promise<boolean> {
   const { spec } = runtime;
   if (spec.type !== 'tool' || plain.refusal !== undefined) return false;

@@ -48,7 +48,9 @@ function optionsOf(given: Arguments) {
   };
 }
 
-/** The workload's AgentRuntime, which exists afterwards if `applies` is set. Undefined after a problem. */
+/**
+ * Returns the workload's AgentRuntime, and creates it if `--apply` is set. Returns undefined after reporting a problem.
+ */
 async function enrol(client: Client, options: Options, terminal: Terminal): Promise<AgentRuntime | undefined> {
   const reader = liveReader(client);
   const workload = await withProgress(terminal, 'looking for the workload', findWorkload(reader, options.name));
@@ -61,7 +63,7 @@ async function enrol(client: Client, options: Options, terminal: Terminal): Prom
   return options.applies ? await create(client, runtime, terminal) : runtime;
 }
 
-/** An existing AgentRuntime is never changed, because it probably comes from somebody's manifests. */
+/** An existing AgentRuntime is never changed, because it is probably managed in someone's manifests. */
 function reused(runtime: AgentRuntime, asked: AskedSpec, terminal: Terminal): AgentRuntime | undefined {
   const { metadata, spec } = runtime;
   const has = `${spec.targetRef.kind} ${spec.targetRef.name} already has the AgentRuntime ${keyText(metadata)}`;
@@ -80,9 +82,9 @@ function reused(runtime: AgentRuntime, asked: AskedSpec, terminal: Terminal): Ag
   return undefined;
 }
 
-/** Prints the findings, and returns whether to go on. */
+/** Prints the findings and returns whether to continue. */
 function report(situation: Situation, { isForced }: Options, terminal: Terminal): boolean {
-  // Messages quote the cluster's objects and other webhooks.
+  // The messages quote objects and other webhooks of the cluster, so they are sanitised.
   const say = (prefix: string, lines: readonly string[]) => {
     for (const line of lines) terminal.err(`${prefix}${plainText(line, 2_000)}`);
   };

@@ -13,7 +13,10 @@ export interface WorkloadName {
   readonly name: string;
 }
 
-/** Reads NAME, KIND/NAME as kubectl writes it, or NAMESPACE/NAME as the other commands do. Throws `CliError`. */
+/**
+ * Parses NAME, KIND/NAME as in kubectl, or NAMESPACE/NAME as in our other commands. Throws `CliError` for anything
+ * else.
+ */
 export function workloadNameOf(words: readonly string[], namespace: string | undefined): WorkloadName {
   const [word, more] = words;
   if (word === undefined || more !== undefined) throw new CliError('name one workload, as NAME or KIND/NAME');

@@ -1,4 +1,7 @@
-/** `rossoctl explain`: the effective configuration of AgentRuntimes or of a namespace, each value with the layer it comes from. */
+/**
+ * `rossoctl explain`: prints the effective configuration of AgentRuntimes or of a namespace, and the layer that sets
+ * each value.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { unconfirmedReasons } from '../../api/conditions.ts';
@@ -81,7 +84,7 @@ async function fromCluster(given: Arguments, operatorNamespace: string, terminal
   return readConfigured(given, operatorNamespace, terminal);
 }
 
-/** False when a layer cannot be used. */
+/** Prints the configuration of one AgentRuntime or namespace. Returns false if a layer is invalid. */
 function explain(title: string, layers: Layers, terminal: Terminal, runtime?: AgentRuntime): boolean {
   const own = runtime === undefined ? undefined : agentRuntimeOver(layers, runtime);
   const problems = [...layers.problems, ...(own !== undefined && isProblem(own) ? [own] : [])];
@@ -100,7 +103,10 @@ function explain(title: string, layers: Layers, terminal: Terminal, runtime?: Ag
   return true;
 }
 
-/** The status in a file is not checked, so it may be anything. */
+/**
+ * Returns the message of the first condition that has one of the reasons. A status from a file is not validated, so it
+ * can have any shape.
+ */
 function messageOf(runtime: AgentRuntime | undefined, reasons: readonly unknown[]): string | undefined {
   const conditions: unknown = runtime?.status?.conditions;
   if (!Array.isArray(conditions)) return undefined;

@@ -1,4 +1,7 @@
-/** Asks the operator how the agents' recent calls ended. Its callers work without the answer, and say what they could not see. */
+/**
+ * Fetches the statistics of the agents' recent calls from the operator. The commands that use them also work without,
+ * and then say that failing calls cannot be seen.
+ */
 
 import type { CallsAnswer } from '../../api/fleet.ts';
 import type { ClusterView } from '../../diagnosis/agent-states.ts';
@@ -9,13 +12,19 @@ import type { Api } from '../cluster/connection.ts';
 import { type FleetChoice, type FleetClient, openFleet } from './client.ts';
 
 const answerMs = 7_000;
-/** The operator keeps an answer for two seconds. After a failure there is no hurry to ask again. */
+/**
+ * How long a result is cached. The operator itself caches its response for two seconds, and a failure is unlikely to
+ * clear soon.
+ */
 const keptMs = { answer: 2_000, failure: 10_000 } as const;
 
-/** The agents' calls, or why they are not known. */
+/** The agents' calls, or the reason why they could not be fetched. */
 type Asked = CallsAnswer['agents'] | string;
 
-/** Returns a function that adds the calls to a view, or a sentence to its `unseen`. */
+/**
+ * Returns a function that adds the calls to a view. If they cannot be fetched, it adds the reason to the view's
+ * `unseen`.
+ */
 export function callsReader(api: Api, choice: FleetChoice): (view: ClusterView) => Promise<ClusterView> {
   let fleet: FleetClient | undefined;
   let kept: { readonly asked: Asked; readonly untilMs: number } | undefined;

@@ -1,4 +1,7 @@
-/** Asks the operator's fleet routes through the API server's proxy, with a token that is good for nothing else. */
+/**
+ * A client for the operator's fleet API, which it reaches through the API server's Service proxy. It authenticates with
+ * a ServiceAccount token that is valid only for that API.
+ */
 
 import { gunzipSync } from 'node:zlib';
 import type { FleetError } from '../../api/fleet.ts';
@@ -12,9 +15,9 @@ import { findOperatorNamespace } from '../cluster/operator-namespace.ts';
 import { createViewerToken, firstViewerToken } from './viewer-token.ts';
 
 export interface FleetChoice {
-  /** Default: the install that watches `namespace`, or the only one. */
+  /** Defaults to the namespace of the install that watches `namespace`, or of the only install. */
   readonly operatorNamespace?: string | undefined;
-  /** Prefers this team's account to the platform's. */
+  /** A team's namespace, whose viewer account is tried before the platform's. */
   readonly namespace?: string | undefined;
   /** Tries the platform's account first, which also sees the agents that a team calls in other namespaces. */
   readonly prefersPlatform?: boolean;
@@ -22,18 +25,21 @@ export interface FleetChoice {
 
 export type FleetAnswer<T> = { readonly value: T } | FleetError;
 
-/** Its methods throw `CliError` if the operator is not reached, with what is missing and how to mend it. */
+/** If the operator cannot be reached, the methods throw a `CliError` that says what is missing and how to fix it. */
 export interface FleetClient {
   readonly operatorNamespace: string;
   /** The namespace whose account is used; undefined for the platform's. */
   readonly team: string | undefined;
-  /** `path` is below `/fleet/`, encoded, and may have a query. Returns the operator's answer as it is, whatever its status. */
+  /**
+   * Returns the operator's response unchanged, whatever its status. `path` is URL-encoded, relative to `/fleet/`, and
+   * may have a query.
+   */
   get(path: string, headers?: Readonly<Record<string, string>>): Promise<ProxiedAnswer>;
-  /** `route` is below `/fleet/api/v1/`. */
+  /** Fetches and parses a route relative to `/fleet/api/v1/`. */
   json<T>(route: string): Promise<FleetAnswer<T>>;
 }
 
-/** Throws `CliError` if the user can get no token. */
+/** Throws `CliError` if the user cannot get a viewer token. */
 export async function openFleet(api: Api, choice: FleetChoice = {}): Promise<FleetClient> {
   const operatorNamespace = choice.operatorNamespace ?? (await findOperatorNamespace(api.client, choice.namespace));
   let token = await firstViewerToken(api.client, operatorNamespace, choice.namespace, choice.prefersPlatform);
@@ -49,7 +55,7 @@ export async function openFleet(api: Api, choice: FleetChoice = {}): Promise<Fle
       });
   };
   const get: FleetClient['get'] = async (path, headers = {}) => {
-    // The API server would resolve dots, and the user's rights would then reach whatever the path names.
+    // The API server resolves `..`, so such a path could reach any other API with the user's permissions.
     if (/(^|\/|%2f)(\.|%2e){2}|[\s#\\]/i.test(path.split('?')[0] ?? '')) {
       throw new CliError(`${JSON.stringify(path)} is no path of the fleet page`);
     }

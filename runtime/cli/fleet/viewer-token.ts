@@ -1,4 +1,4 @@
-/** Gets a token of a viewer account for the fleet's routes. */
+/** Requests a token for a viewer ServiceAccount, with which the CLI authenticates to the operator's fleet API. */
 
 import { fleet, fleetAudience } from '../../api/fleet-access.ts';
 import type { Client } from '../../engine/client/client.ts';
@@ -7,16 +7,21 @@ import { CliError } from '../cli-error.ts';
 
 export interface ViewerToken {
   readonly text: string;
-  /** Of the account. */
+  /** The namespace of the ServiceAccount. */
   readonly namespace: string;
-  /** By the wall clock, which goes on while a laptop sleeps. */
+  /** A wall-clock time, because the monotonic clock stops while a laptop sleeps. */
   readonly renewAtMs: number;
 }
 
-/** Tokens last ten minutes, so a user who loses the right to them soon loses the page. */
+/**
+ * Tokens are valid for ten minutes, so a user who loses the permission to create them soon loses access to the page.
+ */
 const renewMs = 5 * 60_000;
 
-/** The team's account if one is named and can be used, else the platform's; or the reverse. Throws `CliError` that says why neither can. */
+/**
+ * Tries the team's account, if a team is given, and then the platform's. `prefersPlatform` reverses the order. Throws a
+ * `CliError` with the reasons if both fail.
+ */
 export async function firstViewerToken(
   client: Client,
   operatorNamespace: string,
@@ -39,7 +44,7 @@ export async function firstViewerToken(
   throw new CliError([...new Set(problems), ...hint].join('\n'), { isTransient });
 }
 
-/** Throws `CliError` that names the missing right or account. */
+/** Throws a `CliError` that names the missing permission or ServiceAccount. */
 export async function createViewerToken(
   client: Client,
   operatorNamespace: string,

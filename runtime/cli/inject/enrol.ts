@@ -1,4 +1,7 @@
-/** A workload of the input as the controller would leave it, and its pod template injected as its pods would be. */
+/**
+ * Simulates enrolment for `rossoctl inject`: labels a workload as the controller would, and injects its pod template as
+ * the webhook would inject its pods.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { Pod, PodTemplate } from '../../api/kubernetes.ts';
@@ -21,7 +24,10 @@ import type { NamespacedObject } from '../offline/cluster-state.ts';
 import type { OfflineCluster } from '../offline/offline-snapshot.ts';
 import { type InjectionResult, injectionResultOf, subjectName } from '../offline/result.ts';
 
-/** Enrols (when an AgentRuntime targets it) and injects a workload. Throws `CliError` for a template that no API server would take. */
+/**
+ * Enrols and injects a workload if an AgentRuntime targets it. Throws `CliError` for a template that the API server
+ * would reject.
+ */
 export function enrolledAndInjected(placed: NamespacedObject, cluster: OfflineCluster): InjectionResult {
   const { object, namespace, document } = placed;
   const subject = subjectName(object.kind, namespace, object.metadata);
@@ -55,7 +61,7 @@ export function enrolledAndInjected(placed: NamespacedObject, cluster: OfflineCl
   return injectionResultOf(subject, judgement, layers, printed);
 }
 
-/** What the pods of this workload will find as their owner. */
+/** Returns the owner that the webhook would find for this workload's pods. */
 export function ownerOfPods(object: KubeObject, namespace: string): Owner {
   const { kind, apiVersion, metadata } = object;
   if (kind !== 'ReplicaSet' && kind !== 'Job')
@@ -83,7 +89,7 @@ function injected(template: PodTemplate, { metadata: { annotations }, spec }: Po
   return { ...template, metadata: { ...template.metadata, annotations }, spec };
 }
 
-/** The object with another value at a path; whatever is beside it is shared. */
+/** Returns a copy of the object with `value` at the path. Everything outside the path is shared with the original. */
 function replaced<T extends object>(object: T, [step, ...rest]: readonly string[], value: unknown): T {
   if (step === undefined) return value as T;
   const below = (object as Readonly<Record<string, unknown>>)[step];

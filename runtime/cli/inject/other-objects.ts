@@ -1,4 +1,7 @@
-/** Describes the documents that have no part in injection, and recognises those that make pods all the same. */
+/**
+ * Describes the input documents that play no part in injection, and detects unsupported kinds that create pods, such as
+ * an Argo Rollout.
+ */
 
 import type { TargetRef } from '../../api/target-ref.ts';
 import { isObject, member } from '../../encoding/json.ts';
@@ -26,14 +29,17 @@ export function otherObjectOf({ origin, apiVersion, kind, object }: InputDocumen
   return { origin, apiVersion, kind, name, namespace, makesPods, templateFrom };
 }
 
-/** One line that counts objects by kind. */
+/** Returns one line that counts the objects by kind. */
 export function summaryOf(others: readonly OtherObject[]): string {
   const byKind = Map.groupBy(others, ({ kind }) => kind);
   const counted = [...byKind].map(([kind, all]) => (all.length === 1 ? kind : `${kind} (${all.length})`));
   return `${others.length} objects have no part in injection and are passed over: ${counted.join(', ')}; --explain names each`;
 }
 
-/** Why it is not printed. `isMeant`: an AgentRuntime is meant for its pods. */
+/**
+ * Explains why the object is not printed. `isMeant` says that an AgentRuntime targets the object or the workload whose
+ * template it copies.
+ */
 export function whyPassedOver(other: OtherObject, isMeant: boolean): string {
   const { origin, apiVersion, kind, name, namespace, templateFrom } = other;
   if (!other.makesPods && !isMeant) {

@@ -1,4 +1,4 @@
-/** Answers an AdmissionReview of the input as the webhook would. */
+/** Responds to an AdmissionReview in the input of `rossoctl inject` as the injection webhook would. */
 
 import { kinds } from '../../api/kinds.ts';
 import type { Pod } from '../../api/kubernetes.ts';
@@ -14,13 +14,13 @@ import { textAt } from '../input/parsed-value.ts';
 import type { OfflineCluster } from '../offline/offline-snapshot.ts';
 import { type InjectionResult, injectionResultOf, subjectName } from '../offline/result.ts';
 
-/** The response review with what led to it. Throws `CliError` when the document is no review that can be answered. */
+/** Returns the response and the steps of the decision. Throws `CliError` if the AdmissionReview is malformed. */
 export async function reviewed(
   document: InputDocument,
   cluster: OfflineCluster,
   defaultNamespace: string,
 ): Promise<InjectionResult> {
-  // These stay as they are if the request is about another kind, for which `review` is not called.
+  // These initial values remain if the request is not about a pod, because `review` is then not called.
   let judgement: Judgement = { decision: notAPod, steps: [{ step: 'pod', passed: false, reason: notAPod.note }] };
   let namespace = defaultNamespace;
   let metadata: unknown;

@@ -1,4 +1,4 @@
-/** `rossoctl inject`: shows offline what the controller and the webhook would make of manifests. */
+/** `rossoctl inject`: shows, without a cluster, how the controller and the webhook would change a set of manifests. */
 
 import type { Pod } from '../../api/kubernetes.ts';
 import { pastedValues } from '../../config/rules/pasted-values.ts';
@@ -49,7 +49,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   return isIncomplete && given.switches.has('exit-code') ? exitCodes.notInjected : exitCodes.ok;
 }
 
-/** More objects than this that concern no pod are only counted, so that they do not bury the warnings. */
+/** If more objects than this are unrelated to pods, they are only counted, so that they do not bury the warnings. */
 const mostNamed = 3;
 
 function linesOf(others: ReturnType<typeof passedOver>, explain: boolean): readonly string[] {
@@ -66,7 +66,7 @@ function report({ line, warnings, explanation }: InjectionResult, explain: boole
   if (explain) for (const each of explanation()) terminal.err(`  ${each}`);
 }
 
-/** In the order of the input within each group. */
+/** Returns the results for AdmissionReviews, then pods, then workloads. Each group keeps the order of the input. */
 async function outcomesOf(
   cluster: OfflineCluster,
   { pods, workloads }: Subjects,

@@ -1,4 +1,4 @@
-/** Chooses what `inject` prints, and says of every other pod and workload why it is left out. */
+/** Chooses the pods and workloads that `rossoctl inject` prints, and explains why it leaves out the others. */
 
 import { labels } from '../../api/names.ts';
 import { declaredController, matches } from '../../workload/owner.ts';
@@ -10,7 +10,7 @@ import { ownerOfPods } from './enrol.ts';
 export interface Subjects {
   readonly pods: readonly NamespacedObject[];
   readonly workloads: readonly NamespacedObject[];
-  /** One sentence for each pod and workload that is neither. */
+  /** One sentence for each pod or workload that is not printed. */
   readonly leftOut: readonly string[];
 }
 
@@ -57,7 +57,10 @@ function titleOf({ object, namespace }: NamespacedObject): string {
   return subjectName(object.kind, namespace, object.metadata);
 }
 
-/** The annotation lists hooks; `test-success` is Helm 2's name. */
+/**
+ * Whether the object is only a Helm test hook. The annotation is a list, and `test-success` is the hook's name in Helm
+ * 2.
+ */
 function isHelmTest({ object }: NamespacedObject): boolean {
   const hooks = object.metadata.annotations?.['helm.sh/hook']?.split(',');
   return hooks?.every((hook) => /^test(-success)?$/.test(hook.trim())) ?? false;

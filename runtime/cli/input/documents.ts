@@ -7,14 +7,14 @@ import { type ParsedValue, type ParseViolation, shownValue } from './parsed-valu
 import { yamlValues } from './yaml-stream.ts';
 
 export interface SourceText {
-  /** As the user named it; `-` for standard input. */
+  /** The file's name for use in messages. */
   readonly file: string;
   readonly text: string;
 }
 
-/** One object of the input. */
+/** One Kubernetes object of the input. */
 export interface InputDocument {
-  /** For messages: `pods.yaml, document 2 (line 14)`. */
+  /** The object's position for use in messages, such as `pods.yaml, document 2 (line 14)`. */
   readonly origin: string;
   readonly isJson: boolean;
   readonly apiVersion: string;
@@ -24,7 +24,10 @@ export interface InputDocument {
 
 type Warn = (line: string) => void;
 
-/** Every object of the sources, in order. Throws `CliError` naming file, document and line for whatever is not a Kubernetes object. */
+/**
+ * Parses all objects in order. Throws a `CliError` with the file, document and line for anything that is not a
+ * Kubernetes object.
+ */
 export function documentsOf(sources: readonly SourceText[], warn?: Warn): readonly InputDocument[] {
   return sources.flatMap((source) => documentsIn(source, warn));
 }
@@ -70,14 +73,17 @@ function piecesOf(text: string): readonly Piece[] {
   return pieces;
 }
 
-/** More than blanks, comments and directives. */
+/** Whether the text has anything besides blank lines, comments and YAML directives. */
 function hasContent(piece: string): boolean {
   return piece.split('\n').some((line) => /^\s*[^\s#%]/.test(line));
 }
 
 type Place = Pick<InputDocument, 'origin' | 'isJson'>;
 
-/** The object itself, or a list's items; items of a typed list may leave out what the list says (`PodList`). */
+/**
+ * Returns the object itself, or the items of a list. Items of a typed list such as `PodList` inherit their apiVersion
+ * and kind from it.
+ */
 function unrolled(value: unknown, place: Place): readonly InputDocument[] {
   if (!isObject(value)) throw new CliError(`${place.origin} is no Kubernetes object: it is ${typeName(value)}`);
   const { apiVersion, kind, items } = value;
@@ -110,7 +116,7 @@ function typeName(value: unknown): string {
 
 export interface Piece {
   readonly text: string;
-  /** 1-based, within the file. */
+  /** The piece's first line in the file, counted from 1. */
   readonly firstLine: number;
 }
 

@@ -13,7 +13,10 @@ import { documentsOf, type InputDocument, type SourceText } from './documents.ts
 /** The limit for one file. A dump of a cluster's pods is far smaller. */
 const mostMebibytes = 64;
 
-/** Every document of the files named. Throws `CliError` when there is none, or one cannot be read. */
+/**
+ * Reads the documents of all files on the command line. Throws `CliError` if a file cannot be read or there are no
+ * documents.
+ */
 export async function inputDocuments(
   { values, positionals }: Arguments,
   terminal: Terminal,
@@ -40,7 +43,10 @@ async function filesOf(name: string): Promise<readonly string[]> {
   return found?.toSorted() ?? [name];
 }
 
-/** Undefined unless it is a readable folder. Skips hidden entries, node_modules and kustomization files. */
+/**
+ * Lists the manifests below a folder, skipping hidden entries, node_modules and kustomization files. Returns undefined
+ * if the path is not a readable folder.
+ */
 async function manifestsIn(folder: string): Promise<readonly string[] | undefined> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => undefined);
   if (entries === undefined) return undefined;
@@ -54,7 +60,7 @@ async function manifestsIn(folder: string): Promise<readonly string[] | undefine
   return (await Promise.all(found)).flat();
 }
 
-/** The text of a file, or of standard input for `-`. Throws `CliError` naming it when it cannot be read. */
+/** Reads a text file, or standard input for `-`. Throws `CliError` if it cannot be read. */
 export async function readInput(file: string, stdin: AsyncIterable<Uint8Array>): Promise<SourceText> {
   const bytes = await readBytes(file, stdin);
   const text = savedText(bytes);
@@ -123,7 +129,7 @@ const writing: Readonly<Record<string, string>> = {
   ETXTBSY: 'it is a program that runs',
 };
 
-/** Falls back to the error code. */
+/** Describes a file system error. An unknown error is described by its code. */
 function errorText(error: unknown, own: Readonly<Record<string, string>>): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown reason';
   return own[code] ?? common[code] ?? code;

@@ -3,12 +3,12 @@
 import { type JsonViolation, parseStrictJson } from '../../encoding/strict-json.ts';
 import type { ParsedValue, ParseViolation } from './parsed-value.ts';
 
-/** The message includes the line and column within the file. */
+/** A parse error whose message includes the line and column within the file. */
 export interface JsonStreamViolation extends ParseViolation {
   readonly kind: JsonViolation['kind'];
 }
 
-/** Deeper than any object of Kubernetes, and far from exhausting the stack. */
+/** This is deeper than any Kubernetes object, and far from exhausting the stack. */
 const mostDepth = 256;
 
 /**
@@ -49,7 +49,10 @@ function nextText(text: string, from: number): number {
   return at;
 }
 
-/** Index after the bracket that closes the one at `start`; `undefined` when there is none or it never closes. */
+/**
+ * Returns the index after the bracket that closes the one at `start`, or undefined if there is no bracket at `start` or
+ * it is never closed.
+ */
 function endOfValue(text: string, start: number): number | undefined {
   if (text[start] !== '{' && text[start] !== '[') return undefined;
   let depth = 0;

@@ -1,16 +1,16 @@
-/** Parsed input values, which may contain bigints: their types, and how messages show them. */
+/** Types and helpers for values parsed from manifests. Such values are not yet validated and may contain bigints. */
 
 import { member } from '../../encoding/json.ts';
 import { truncated } from '../../encoding/plain-text.ts';
 
-/** `line` is 1-based within the piece. */
+/** A parsed document. `line` is counted from 1 within the piece of text between two `---` lines. */
 export interface ParsedValue {
   readonly value: unknown;
   readonly line: number;
   readonly warnings?: readonly { readonly line: number; readonly message: string }[];
 }
 
-/** `line` is absent if the message already includes the position. */
+/** A parse error. `line` is absent if the message already includes the position. */
 export interface ParseViolation {
   readonly problem: string;
   readonly line?: number;
@@ -18,12 +18,12 @@ export interface ParseViolation {
   readonly before: number;
 }
 
-/** The value as JSON, cut after 80 characters. */
+/** Formats the value as JSON for a message, truncated to 80 characters. */
 export function shownValue(value: unknown): string {
   return truncated(JSON.stringify(withoutBigints(value)) ?? String(value), 80);
 }
 
-/** The same value with numbers in place of bigints: for schemas, which know no bigint. */
+/** Converts bigints to numbers, because the schemas do not accept bigints. */
 export function withoutBigints(value: unknown): unknown {
   if (typeof value === 'bigint') return Number(value);
   if (Array.isArray(value)) return value.map(withoutBigints);
@@ -31,7 +31,7 @@ export function withoutBigints(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, withoutBigints(each)]));
 }
 
-/** The string at a path of an unvalidated value; empty if there is none. */
+/** Returns the string at a path of an unvalidated value, or an empty string if there is none. */
 export function textAt(value: unknown, ...path: readonly string[]): string {
   const found = member(value, ...path);
   return typeof found === 'string' ? found : '';

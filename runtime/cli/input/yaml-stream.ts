@@ -41,8 +41,9 @@ const ownTags: readonly ScalarTag[] = [
 ];
 
 /**
- * Parses every document. `0644` is octal and `on` is true; timestamps and keys stay text; integers beyond 2^53 become
- * bigints. Of duplicate keys the last counts, with a warning. Numbers that JSON cannot represent are rejected.
+ * Parses every document. `0644` is octal and `on` is true, timestamps and keys stay strings, and integers beyond 2^53
+ * become bigints. If a key is repeated, the last value wins and a warning is added. Numbers that JSON cannot represent
+ * are rejected.
  */
 export function yamlValues(text: string): readonly ParsedValue[] | ParseViolation {
   const lines = new LineCounter();
@@ -76,13 +77,15 @@ export function yamlValues(text: string): readonly ParsedValue[] | ParseViolatio
   }
 }
 
-/** A scalar with a tag of its own must be what the tag says. */
+/** Parses a scalar with an explicit tag such as `!!int`, and reports an error if the text does not fit the tag. */
 function tagged(text: string, isValid: boolean, onError: (message: string) => void): number | bigint | string {
   if (!isValid) onError(`${shownValue(text)} is not what its tag says it is`);
   return kubectlNumber(text);
 }
 
-/** Two objects without a separator would read as the second alone. */
+/**
+ * Detects two objects without `---` between them. They would be parsed as one, with the second overwriting the first.
+ */
 function secondKind({ contents }: Document): ReturnType<typeof oddNumber> {
   const keys = isMap(contents) ? contents.items.map(({ key }) => key).filter(isScalar) : [];
   const [, second] = keys.filter(({ value }) => value === 'kind');
@@ -91,7 +94,7 @@ function secondKind({ contents }: Document): ReturnType<typeof oddNumber> {
   );
 }
 
-/** Charts often print a key twice, and Helm and kubectl take the last. */
+/** Repeated keys are only warnings, because charts often contain them and both Helm and kubectl use the last value. */
 function repeatedKeys(document: Document, lines: LineCounter): ParsedValue['warnings'] {
   const found: { line: number; message: string }[] = [];
   visit(document, {
@@ -127,7 +130,7 @@ function oddNumber(document: Document): { readonly at: number; readonly message:
   return found;
 }
 
-/** `Pod team1/p`, as far as the document says. */
+/** Names the document's object, such as `Pod team1/p`, leaving out any part that is missing. */
 function titleOf(document: Document): string {
   const [kind, namespace, name] = [['kind'], ['metadata', 'namespace'], ['metadata', 'name']].map((path) => {
     const value: unknown = document.hasIn(path) ? document.getIn(path) : undefined;
@@ -136,7 +139,7 @@ function titleOf(document: Document): string {
   return [kind, [namespace, name].filter(Boolean).join('/')].filter(Boolean).join(' ');
 }
 
-/** `spec.containers[0].args[1]`. */
+/** Returns the node's path, such as `spec.containers[0].args[1]`. */
 function pathOf(node: Scalar, above: readonly (Document | Node | Pair)[]): string {
   let path = '';
   for (const [at, each] of above.entries()) {

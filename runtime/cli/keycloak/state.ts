@@ -13,13 +13,16 @@ import { ifForbidden } from '../cluster/connection.ts';
 import { claimProblem } from './storage.ts';
 
 export interface KeycloakState {
-  /** `stuck`: it will not become ready until somebody acts. */
+  /** `stuck` means that Keycloak will not become ready until someone acts. */
   readonly state: 'ready' | 'starting' | 'stuck';
-  /** Whole sentences. For a ready Keycloak it is a problem of its realm, or empty. */
+  /** An explanation in whole sentences. If Keycloak is ready, this describes a problem with its realm or is empty. */
   readonly message: string;
 }
 
-/** Undefined if the install has no Keycloak of its own. Needs `get` on its Deployment; uses further rights if the user has them. */
+/**
+ * Returns undefined if the install has no bundled Keycloak. The user needs `get` on its Deployment, and further
+ * permissions give a more exact message.
+ */
 export async function readKeycloakState(reader: LiveReader, namespace: string): Promise<KeycloakState | undefined> {
   const deployment = await reader.get(kinds.deployment, { namespace, name: bundledKeycloak.name });
   if (deployment === undefined) return undefined;
@@ -37,9 +40,9 @@ function obstacleOf({ spec, status, metadata }: Deployment, pods: readonly Pod[]
   if (spec.replicas === 0) return `Deployment ${keyText(metadata)} is scaled to 0; scale it up.`;
   const refusal = status?.conditions?.find(({ type, status: is }) => type === 'ReplicaFailure' && is === 'True');
   if (refusal !== undefined) return `Keycloak's pod is refused: ${refusal.message}`;
-  // The problem may be left from an earlier pod, so it counts only beside a server that runs.
+  // The realm's problem may have been recorded by an earlier pod, so it counts only while a server is running.
   if (problem !== '' && pods.some(isServerReady)) return problem;
-  // Troubles that are reported at once are no part of a slow start.
+  // Only troubles without a grace period count here. The others can be part of a slow start.
   const [found] = troubled(pods).filter(({ trouble }) => trouble.fromMs === 0 && trouble.untilMs === undefined);
   if (found === undefined) return undefined;
   const { trouble } = found;

@@ -1,4 +1,4 @@
-/** Tells whether the cluster can give the bundled Keycloak a volume for its embedded database. */
+/** Checks whether the cluster can provide a volume for the embedded database of the bundled Keycloak. */
 
 import { bundledKeycloak } from '../../api/bundled-keycloak.ts';
 import type { Fields, models } from '../../encoding/wire.ts';
@@ -32,14 +32,17 @@ const defaultMarks = [
   'storageclass.beta.kubernetes.io/is-default-class',
 ];
 
-/** The claim that an install will make in the operator's namespace. */
+/** The PersistentVolumeClaim that an install will create in the operator's namespace. */
 export interface WantedClaim {
   readonly namespace: string;
-  /** `keycloak.storage.className`. */
+  /** The value of `keycloak.storage.className`. */
   readonly className: string | undefined;
 }
 
-/** For a check before the install: what is wrong and what to set. Undefined if nothing is, or if the user may not look. */
+/**
+ * Checks before an install, and says what is wrong and what to set. Returns undefined if nothing is wrong or the user
+ * may not list StorageClasses.
+ */
 export async function storageProblem(
   reader: LiveReader,
   { namespace, className }: WantedClaim,
@@ -48,7 +51,7 @@ export async function storageProblem(
   return claim?.spec?.volumeName ? undefined : classProblem(reader, className, claim !== undefined);
 }
 
-/** The same for the claim of an installed Keycloak, if it has one. */
+/** Like `storageProblem`, but checks the claim of an installed Keycloak, if it has one. */
 export async function claimProblem(reader: LiveReader, namespace: string): Promise<string | undefined> {
   const claim = await readClaim(reader, namespace);
   return claim === undefined || claim.spec?.volumeName
@@ -71,7 +74,7 @@ async function classProblem(
   ]);
   const isMeant = ({ metadata: { name, annotations = {} } }: KubeObject): boolean =>
     className === undefined ? defaultMarks.some((mark) => annotations[mark] === 'true') : name === className;
-  // A volume that somebody made by hand needs no class.
+  // A volume that was provisioned manually needs no StorageClass object.
   const isFree = ({ spec, status }: Volume): boolean =>
     status?.phase === 'Available' && (spec?.storageClassName ?? '') === (className ?? '');
   if (all === undefined || all.some(isMeant) || existing.some(isFree)) return undefined;

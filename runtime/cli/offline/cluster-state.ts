@@ -1,4 +1,7 @@
-/** The documents of the input as the state of a cluster: what the webhook would find in the API server. */
+/**
+ * Validates the input documents and sorts them by kind. For `rossoctl inject` and `rossoctl explain`, the result stands
+ * in for the objects in an API server.
+ */
 
 import type { TSchema } from 'typebox';
 import { type AgentCard, AgentCardSpec } from '../../api/agent-card.ts';
@@ -21,7 +24,7 @@ import type { InputDocument } from '../input/documents.ts';
 import { textAt, withoutBigints } from '../input/parsed-value.ts';
 import { subjectName } from './result.ts';
 
-/** An object of the input with the namespace it is in. */
+/** An input object and its namespace, which is the default namespace if the object names none. */
 export interface NamespacedObject {
   readonly document: InputDocument;
   readonly object: KubeObject;
@@ -31,19 +34,22 @@ export interface NamespacedObject {
 export interface ClusterState {
   readonly agentRuntimes: readonly AgentRuntime[];
   readonly agentCards: readonly AgentCard[];
-  /** One sentence for each AgentCard that a cluster would refuse. Injection does not depend on cards, so it goes on. */
+  /**
+   * One sentence for each AgentCard that a cluster would reject. These are only warnings, because injection does not
+   * depend on cards.
+   */
   readonly invalidCards: readonly string[];
   readonly configMaps: readonly ConfigMap[];
   readonly namespaces: ReadonlyMap<string, ObjectMeta>;
   readonly pods: readonly NamespacedObject[];
-  /** Deployments and what else can be a target, and ReplicaSets. */
+  /** ReplicaSets and every kind that an AgentRuntime can target. */
   readonly workloads: readonly NamespacedObject[];
   readonly reviews: readonly InputDocument[];
-  /** The objects that the reviews ask about; they may be anything. */
+  /** The objects inside the AdmissionReviews. They are not validated. */
   readonly reviewedPods: readonly NamespacedObject[];
-  /** ReplicaSets and Jobs, by `kind/namespace/name`. */
+  /** The ReplicaSets and Jobs that can stand between a workload and its pods, keyed by `kind/namespace/name`. */
   readonly between: ReadonlyMap<string, KubeObject>;
-  /** The documents that are none of these. */
+  /** All documents of other kinds. */
   readonly others: readonly OtherObject[];
 }
 
@@ -66,7 +72,7 @@ function roleKey({ apiVersion, kind }: Pick<Kind, 'apiVersion' | 'kind'>): strin
 
 const roleOf = (document: InputDocument): Role | undefined => roles.get(roleKey(document));
 
-/** Sorts the documents. Throws `CliError` for one an API server would refuse, and for an object that is there twice. */
+/** Throws `CliError` for a document that an API server would reject, and for an object that appears twice. */
 export function clusterState(documents: readonly InputDocument[], defaultNamespace: string): ClusterState {
   refuseDuplicates(documents, defaultNamespace);
   for (const document of documents) refuseUnknownKind(document);
@@ -98,7 +104,10 @@ export function clusterState(documents: readonly InputDocument[], defaultNamespa
   };
 }
 
-/** An unknown kind or version in our own API group can only be a mistake, and so can another spelling of a kind we read. */
+/**
+ * Rejects an unknown kind or version in our API group, and a misspelling of a kind that we read. Both can only be
+ * mistakes.
+ */
 function refuseUnknownKind({ origin, apiVersion, kind }: InputDocument): void {
   const written = roleKey({ apiVersion, kind });
   const letters = (text: string) =>
@@ -129,7 +138,7 @@ function agentRuntimeOf({ document, object, namespace }: NamespacedObject): Agen
   return { ...(object as AgentRuntime), metadata: { ...object.metadata, namespace, name } };
 }
 
-/** The card with its namespace, or what is wrong with it. */
+/** Returns the card with its namespace filled in, or a warning if it is invalid. */
 function agentCardOf(document: InputDocument, defaultNamespace: string): AgentCard | string {
   const { metadata, spec } = document.object;
   const period = syncPeriodProblem(textAt(spec, 'syncPeriod'));
@@ -166,7 +175,7 @@ function configMapOf({ document, object, namespace }: NamespacedObject): ConfigM
   return { ...object, data, metadata: { ...object.metadata, namespace } };
 }
 
-/** Maps of texts, where null is empty text. */
+/** Maps of strings, in which null means the empty string. */
 const textMaps: ReadonlySet<string> = new Set(['labels', 'annotations', 'matchLabels', 'nodeSelector', 'data']);
 /** Maps of quantities, where null means 0. They are left unchanged. */
 const quantityMaps: ReadonlySet<string> = new Set(['limits', 'requests', 'overhead']);
@@ -184,14 +193,14 @@ function withoutNulls(value: unknown, name = ''): unknown {
   return kept;
 }
 
-/** The keywords that matter here. */
+/** The part of a JSON schema that `missingFields` reads. */
 interface Node {
   readonly type?: string;
   readonly properties?: Readonly<Record<string, Node>>;
   readonly required?: readonly string[];
 }
 
-/** One message per missing required field, by its dotted path. */
+/** Returns a message with the dotted path of each required field that is missing. */
 function missingFields({ properties = {}, required = [] }: Node, value: unknown, path: string): readonly string[] {
   if (value === undefined || value === null) return [`${path} is missing`];
   if (!isObject(value)) return [`${path} must be an object`];
@@ -203,13 +212,13 @@ function missingFields({ properties = {}, required = [] }: Node, value: unknown,
   ];
 }
 
-/** How many places a message spells out. */
+/** How many locations of a duplicate object the error lists. */
 const spelledOut = 5;
 
 /** Throws `CliError` with the locations of the first duplicate object. Objects without a name are never duplicates. */
 function refuseDuplicates(documents: readonly InputDocument[], defaultNamespace: string): void {
   const named = documents.filter(({ object }) => textAt(object, 'metadata', 'name') !== '');
-  // The API version is no part of an object's identity.
+  // The API version is not part of an object's identity.
   const objects = Map.groupBy(named, (each) => `${groupOf(each.apiVersion)} ${title(each, defaultNamespace)}`);
   for (const copies of objects.values()) {
     const [, duplicate] = copies;
@@ -240,7 +249,7 @@ function withNamespace(document: InputDocument, defaultNamespace: string): Names
   return { document, object: typed, namespace: typed.metadata.namespace || defaultNamespace };
 }
 
-/** How messages name an object whose metadata may hold anything. */
+/** Names an object for a message. Its metadata may be malformed. */
 function title(document: InputDocument, defaultNamespace: string): string {
   const { metadata } = document.object;
   if (roleOf(document) === 'namespace') return `Namespace ${textAt(metadata, 'name') || '(no name)'}`;

@@ -1,4 +1,7 @@
-/** What the webhook would gather, taken from the documents of the input instead of an API server. */
+/**
+ * Simulates a cluster from the input documents, and builds the snapshot that the injection webhook would gather from an
+ * API server.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { ConfigMap, Pod } from '../../api/kubernetes.ts';
@@ -32,9 +35,9 @@ export interface ClusterFlags {
 export interface OfflineCluster {
   readonly state: ClusterState;
   layers(namespace: string): Layers;
-  /** The AgentRuntime that targets a workload. */
+  /** Returns the AgentRuntime that targets a workload. */
   runtimeFor(owner: Owner, namespace: string): AgentRuntime | undefined;
-  /** The workload of a pod, which may be malformed. */
+  /** Returns the workload that owns a pod. The pod may be malformed. */
   podOwner(pod: KubeObject | undefined, namespace: string): Owner;
   snapshot(request: PodRequest): Snapshot;
 }
@@ -42,7 +45,7 @@ export interface OfflineCluster {
 /** The fields of an admission request that the decision depends on. */
 export type PodRequest = Pick<AdmissionRequest<Pod>, 'operation' | 'namespace' | 'object'>;
 
-/** The layers of each namespace, assembled once. */
+/** Returns a function that builds the configuration layers of a namespace and caches them. */
 export function layersByNamespace(
   configMaps: readonly ConfigMap[],
   flags: ClusterFlags,
@@ -110,14 +113,14 @@ export async function clusterFlagsOf(given: Arguments, terminal: Terminal): Prom
   };
 }
 
-/** A file as the operator has it mounted; without the flag there is none. */
+/** Reads the file of `--config` or `--gates`, which stands in for the file mounted in the operator's pod. */
 async function mounted(file: string | undefined, { stdin }: Terminal): Promise<FileText | undefined> {
   if (file === undefined) return undefined;
   if (file === '-') throw new CliError('--config and --gates take files, not standard input');
   return { text: (await readInput(file, stdin)).text, path: file };
 }
 
-/** Kubernetes 1.29 and later; the default is a current cluster. */
+/** Native sidecars need Kubernetes 1.29 or later. Without `--server-version`, a current cluster is assumed. */
 function hasNativeSidecars(version: string | undefined): boolean {
   if (version === undefined) return true;
   const [, major, minor] = /^v?(\d+)\.(\d+)/.exec(version) ?? [];

@@ -21,7 +21,7 @@ type Referrer = KubeObject & { readonly spec: { readonly targetRef: TargetRef } 
 /** A workload of any kind. */
 type Candidate = TargetRef & { readonly namespace: string };
 
-/** One line for each. A missing target is reported only if the input has workloads or pods at all. */
+/** Returns a warning for each such object. A missing target is reported only if the input has any workloads or pods. */
 export function idleObjects(cluster: OfflineCluster, operatorNamespace: string): readonly string[] {
   const { agentRuntimes, agentCards, workloads, pods, others, reviewedPods } = cluster.state;
   const candidates: readonly Candidate[] = [
@@ -61,14 +61,17 @@ export function idleObjects(cluster: OfflineCluster, operatorNamespace: string):
   ];
 }
 
-/** Why a reference can never work, whatever else there is. */
+/** Explains why a target can never be enrolled, whatever else the cluster contains. Returns undefined if it can. */
 export function unusableTarget(namespace: string, target: TargetRef, operatorNamespace: string): string | undefined {
   if (rowOf(target) === undefined) return `spec.targetRef: ${unsupportedTarget(target)}`;
   const never = neverInjected(namespace, operatorNamespace);
   return never && `metadata.namespace: ${never}; choose another`;
 }
 
-/** A line for each document that has no part in injection. `isMeant`: an AgentRuntime is meant for its pods. */
+/**
+ * Describes each document that plays no part in injection. `isMeant` says that an AgentRuntime was meant to enrol its
+ * pods.
+ */
 export function passedOver({ others, agentRuntimes }: ClusterState) {
   return others.map((other) => {
     const isMeant = isMeantToBeEnrolled(other, agentRuntimes);
@@ -76,7 +79,7 @@ export function passedOver({ others, agentRuntimes }: ClusterState) {
   });
 }
 
-/** Whether an AgentRuntime names the object, or the workload whose template that borrows. */
+/** Whether an AgentRuntime targets the object, or the workload whose template the object copies. */
 function isMeantToBeEnrolled(other: OtherObject, runtimes: readonly AgentRuntime[]): boolean {
   const targets = other.templateFrom === undefined ? [other] : [other, other.templateFrom];
   return runtimes.some(

@@ -1,4 +1,7 @@
-/** What the command says about one subject: the object to print, and the lines for people. */
+/**
+ * Describes the result of `rossoctl inject` for one pod, workload or AdmissionReview: the object to print and the lines
+ * for standard error.
+ */
 
 import { explainConfig } from '../../config/explain.ts';
 import type { Layers } from '../../config/layers.ts';
@@ -8,18 +11,18 @@ import { textAt } from '../input/parsed-value.ts';
 
 export interface InjectionResult {
   readonly denied: boolean;
-  /** Whether it has its sidecars, newly injected or not. */
+  /** Whether the object has sidecars, either newly injected or from before. */
   readonly injected: boolean;
-  /** Printed on standard output; absent for what was denied. */
+  /** The object to print on standard output. It is absent if the object was denied. */
   readonly object?: unknown;
-  /** One line: outcome, reason, sentence. */
+  /** A summary with the outcome, the reason and a short explanation. */
   readonly line: string;
   readonly warnings: readonly string[];
-  /** For `--explain`; worked out only then. */
+  /** Computes the lines of `--explain` on demand. */
   readonly explanation: () => readonly string[];
 }
 
-/** The outcome of a judged pod; `object` is what to print when it was not denied. */
+/** Builds the result from the webhook's judgement. `object` is printed unless the pod was denied. */
 export function injectionResultOf(
   subject: string,
   judgement: Judgement,
@@ -63,7 +66,7 @@ function explanation(
   ];
 }
 
-/** `Pod team1/name`, or `Pod team1/prefix-*` for a generated name. The metadata may be unvalidated. */
+/** Returns `Pod team1/name`, or `Pod team1/prefix-*` for a generated name. The metadata need not be valid. */
 export function subjectName(kind: string, namespace: string, metadata: unknown): string {
   const prefix = textAt(metadata, 'generateName');
   return `${kind} ${namespace}/${textAt(metadata, 'name') || (prefix ? `${prefix}*` : '(no name)')}`;

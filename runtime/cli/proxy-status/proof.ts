@@ -1,4 +1,7 @@
-/** Compares the operator's page of sidecars with the stored objects, and shows the result. */
+/**
+ * Builds and formats the report of `rossoctl proxy-status`. It compares the operator's list of sidecars with the
+ * objects in the API server, to confirm that the operator has seen the latest changes.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { conditionOf } from '../../api/conditions.ts';
@@ -15,21 +18,24 @@ import { keyText } from '../../encoding/object-key.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { columns } from '../status/screen.ts';
 
-/** What the API server has. */
+/** The objects as they are in the API server now. */
 export interface Stored {
   readonly operatorNamespace: string;
-  /** Those that the user has asked about. */
+  /** The AgentRuntimes that the user asked about. */
   readonly runtimes: readonly AgentRuntime[];
   readonly configMaps: readonly ConfigMap[];
 }
 
 export interface Proof {
-  /** There are AgentRuntimes, nothing is unread, and every pod has what is wanted. */
+  /** True if there is an AgentRuntime, the operator has read every change, and every pod has the wanted version. */
   readonly isCurrent: boolean;
   /** The objects whose last change the operator has not read. */
   readonly unread: readonly string[];
   readonly runtimes: readonly RuntimeSidecars[];
-  /** Which agents are in quarantine, and why AgentRuntimes are not current, by their conditions: the page has no messages. */
+  /**
+   * Notes that say which agents are in quarantine and why an AgentRuntime is not current. They come from the
+   * conditions, because the operator's list has no messages.
+   */
   readonly notes: readonly string[];
 }
 
@@ -59,7 +65,10 @@ function isCurrent({ obstacle, unenrolledPods, pods }: RuntimeSidecars): boolean
   return obstacle === undefined && unenrolledPods === 0 && pods.every((pod) => pod.isCurrent);
 }
 
-/** Those that were created, changed or deleted. Defaults count only where one of the AgentRuntimes is. */
+/**
+ * Lists the ConfigMaps that were created, changed or deleted since the operator read them. Namespace defaults count
+ * only in the namespaces of the selected AgentRuntimes.
+ */
 function unreadConfigMaps(page: SidecarsPage, { operatorNamespace, runtimes, configMaps }: Stored): readonly string[] {
   const relevant = new Set([operatorNamespace, ...runtimes.map(({ metadata }) => metadata.namespace)]);
   const versions = (all: readonly Partial<SidecarsPage['configMaps'][number]>[]) =>
@@ -72,7 +81,7 @@ function unreadConfigMaps(page: SidecarsPage, { operatorNamespace, runtimes, con
   return names.filter((name) => read.get(name) !== now.get(name)).map((name) => `ConfigMap ${name}`);
 }
 
-/** The pods of a closed agent are current too, so the table does not show it. */
+/** The pods of a quarantined agent are also current, so the table alone would not show the quarantine. */
 function quarantineNote({ status }: AgentRuntime): readonly string[] {
   const condition = conditionOf(status, 'Quarantined');
   if (condition === undefined) return [];
@@ -130,7 +139,7 @@ export function proofLines({ runtimes, unread, notes }: Proof, now: Date): reado
   const rows = rowsOf(runtimes);
   const table = rows.length === 0 ? [] : [header, ...rows.map((row) => cellsOf(row, now))];
   return [
-    // People copy the names of pods, so no cell is truncated.
+    // Users copy the names of pods, so no cell is truncated.
     ...table.map(columns(table, Infinity)),
     ...notes.map((note) => `! ${note}`),
     ...unread.map((name) => `! The operator has not read the last change of ${name} yet.`),
@@ -138,7 +147,7 @@ export function proofLines({ runtimes, unread, notes }: Proof, now: Date): reado
   ];
 }
 
-/** The versions are those of the settings, unless another topic is the one that differs. */
+/** The row shows the versions of the first topic that is not up to date, or otherwise those of the settings. */
 function cellsOf({ runtime, pod }: Row, now: Date): readonly string[] {
   const differs = (versions?: TopicVersions) => versions?.wanted !== undefined && versions.wanted !== versions.inForce;
   const topic = topics.find((each) => differs(pod.topics[each])) ?? 'settings';
@@ -154,7 +163,7 @@ const units = [
   ['m', 60],
 ] as const;
 
-/** As kubectl writes an age. */
+/** Formats an age in the style of kubectl, such as `5m`. */
 function ageOf(since: string | undefined, now: Date): string {
   if (since === undefined) return '-';
   const seconds = Math.max(0, (now.getTime() - Date.parse(since)) / 1000);

@@ -1,4 +1,4 @@
-/** Reads the page of sidecars from the holder of the Lease, through the API server's pod proxy. */
+/** Fetches the list of sidecars from the operator's leader, through the API server's pod proxy. */
 
 import { kinds } from '../../api/kinds.ts';
 import type { Pod } from '../../api/kubernetes.ts';
@@ -14,7 +14,7 @@ import { isRunning } from '../../workload/pods.ts';
 import { selectorText } from '../../workload/selector.ts';
 import type { Api } from '../cluster/connection.ts';
 
-/** `unavailable` may pass, as in a failover. `forbidden` names the rights that the user lacks. */
+/** `unavailable` may be temporary, as during a failover. `forbidden` names the permissions that the user lacks. */
 export type PageAnswer =
   | { readonly page: SidecarsPage }
   | { readonly unavailable: string }
@@ -32,7 +32,7 @@ export async function readSidecarsPage(api: Api, operatorNamespace: string, name
   }
 }
 
-/** Without leader election there is no Lease, and one replica. */
+/** Without leader election there is no Lease, and the only replica is the leader. */
 async function findHolder(reader: LiveReader, namespace: string): Promise<Pod | { readonly unavailable: string }> {
   const [lease, all] = await Promise.all([
     reader.get(kinds.lease, { namespace, name: install.lease }),

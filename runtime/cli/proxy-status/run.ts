@@ -1,4 +1,7 @@
-/** `rossoctl proxy-status`: shows the version that each sidecar has, once or when all have what is wanted (`--wait`). */
+/**
+ * `rossoctl proxy-status`: shows which version of its settings each sidecar has. With `--wait`, it waits until all have
+ * the wanted version.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import { install, labels } from '../../api/names.ts';
@@ -60,14 +63,17 @@ function instead(namespace = 'NAMESPACE'): string {
   return `Read the condition ConfigPropagated instead: rossoctl status -n ${namespace}, or kubectl wait --for=condition=ConfigPropagated agentruntime --all -n ${namespace}`;
 }
 
-/** A change usually takes less than two seconds. What takes longer is asked about less often, since each round lists objects. */
+/** A change usually takes less than two seconds. After that the interval grows, because each round lists objects. */
 const pollInterval: PollInterval = { firstMs: 100, maxMs: 2_000 };
 
 function awaitedOf(answer: Answer): string {
   return 'unavailable' in answer ? `waiting for the operator: ${answer.unavailable}` : awaitedLine(answer);
 }
 
-/** The objects are read after the page, so a page that matches them includes every change made before the command began. */
+/**
+ * The objects are read after the operator's list, so a list that matches them includes every change made before the
+ * command started.
+ */
 async function readProof(api: Api, query: Query): Promise<Answer> {
   const { namespace, operatorNamespace } = query;
   const answer = await readSidecarsPage(api, operatorNamespace, namespace);

@@ -1,4 +1,7 @@
-/** Finds the list of closed agents that counts for a namespace, and edits it. */
+/**
+ * Reads and edits the quarantine list, a ConfigMap in the operator's namespace, for `rossoctl quarantine` and `rossoctl
+ * release`.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -15,19 +18,22 @@ import { findOperatorNamespace } from '../cluster/operator-namespace.ts';
 import type { Terminal } from '../command.ts';
 import { withProgress } from '../progress.ts';
 
-/** The agent of the command line, and what the cluster has about it. */
+/** The agent named on the command line, and what was read about it from the cluster. */
 export interface Found {
   readonly client: Client;
   readonly namespace: string;
   readonly name: string;
   readonly waitMs: number;
   readonly operatorNamespace: string;
-  /** All of the namespace. */
+  /** All AgentRuntimes of the namespace. */
   readonly runtimes: readonly AgentRuntime[];
   readonly entries: readonly QuarantineEntry[];
 }
 
-/** Throws `CliError` for wrong usage and for what the API server refuses. `ifFailed` continues the message of the latter. */
+/**
+ * Reads the agent's namespace and the quarantine list, then calls `use`. Throws `CliError` for wrong usage and for API
+ * errors. `ifFailed` returns advice that is appended to the error, unless the agent's name is simply unknown.
+ */
 export async function withList(
   given: Arguments,
   terminal: Terminal,
@@ -58,11 +64,14 @@ export async function withList(
   });
 }
 
-/** Sets or removes keys and leaves all others, so two people can edit at once. Returns the entries as they are stored. */
+/**
+ * Sets or removes only the given keys, so that two people can edit the list at the same time. Returns the entries as
+ * stored.
+ */
 export async function patchList({ client, operatorNamespace }: Found, data: Readonly<Record<string, string | null>>) {
   const binaryData = Object.fromEntries(Object.keys(data).map((key) => [key, null]));
   const target = { kind: kinds.configMap, namespace: operatorNamespace, name: configMaps.quarantine.name };
-  // Pulumi and Flux remove what a field manager named kubectl has written.
+  // We use our own field manager, because Pulumi and Flux remove fields that belong to one named kubectl.
   const options = { fieldManager: fieldManagers.quarantine };
   return quarantineEntries(
     await client.mergePatch(target, { data, binaryData }, options).catch(refused(operatorNamespace)),

@@ -1,4 +1,4 @@
-/** What to do when the list of closed agents cannot close an agent. */
+/** Tells the user how to stop an agent by hand when a quarantine cannot be confirmed. */
 
 import type { TargetRef } from '../../api/target-ref.ts';
 import { stopCommand } from '../../workload/stop-command.ts';
@@ -11,7 +11,10 @@ const cautions: Readonly<Record<string, string>> = {
   StatefulSet: `${scalers} If its persistentVolumeClaimRetentionPolicy has whenScaled: Delete, change that first, or it loses its volumes.`,
 };
 
-/** Lines for standard error. The command has the last one to itself, to be copied. `target` is undefined if it could not be read. */
+/**
+ * Returns lines for standard error. The command is alone on the last line, so that it is easy to copy. `target` is
+ * undefined if the AgentRuntime could not be read.
+ */
 export function otherWay(namespace: string, target: TargetRef | undefined): readonly string[] {
   const command = target && stopCommand(namespace, target);
   if (target === undefined || command === undefined) {

@@ -1,4 +1,7 @@
-/** `rossoctl quarantine`: puts an agent on the list of closed agents, and waits until its pods have confirmed it. */
+/**
+ * `rossoctl quarantine`: puts an agent on the quarantine list and waits until its pods confirm that they refuse all
+ * calls.
+ */
 
 import { isAboutQuarantine } from '../../api/frozen-messages.ts';
 import { type QuarantineEntry, quarantineKey, quarantineText } from '../../api/quarantine.ts';
@@ -13,7 +16,7 @@ import { type Found, patchList, withList } from './list.ts';
 import { otherWay } from './other-way.ts';
 import { awaitPods } from './wait.ts';
 
-/** Leaves room for the time in what the operator reads of a reason. */
+/** The operator truncates long reasons. This limit leaves room for the timestamp that is appended. */
 const longestReason = 250;
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
@@ -67,7 +70,7 @@ function targetOf({ namespace, name, runtimes }: Found): TargetRef {
   );
 }
 
-/** The same command again changes nothing, so that no pod is told or replaced twice. */
+/** Repeating the same command leaves the entry unchanged, so that no pod is updated or replaced twice. */
 async function putOnList(found: Found, target: TargetRef, said: string): Promise<QuarantineEntry> {
   const { namespace, name, entries } = found;
   const key = quarantineKey(namespace, name);

@@ -1,4 +1,7 @@
-/** Waits for what the operator reports of an agent's pods in the condition `Quarantined`, and says so if no operator is at work. */
+/**
+ * Waits until the condition `Quarantined` shows that an agent's pods have confirmed a quarantine or a release, and
+ * warns if no operator is running.
+ */
 
 import { type Condition, conditionOf } from '../../api/conditions.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -9,28 +12,31 @@ import type { Terminal } from '../command.ts';
 import { changePrinter, type PollInterval, polling, waitUntil } from '../wait.ts';
 import type { Found } from './list.ts';
 
-/** `isConfirmed` is undefined while more may come. */
+/** The progress that one read of the condition shows. `isConfirmed` is undefined until the result is final. */
 export interface Reading {
   readonly isConfirmed?: boolean;
   readonly line: string;
-  /** Something is known to be in the way, so waiting may not help. */
+  /** A known problem blocks the change, so waiting may not help. */
   readonly isHindered?: boolean;
 }
 
 export interface Waiting {
-  /** Undefined for a condition that is not yet about the command's change. */
+  /** Interprets the condition. Returns undefined if it does not yet reflect this command's change. */
   readonly read: (condition: Condition | undefined) => Reading | undefined;
-  /** What holds without an operator, such as `the agent is still open`. */
+  /** The agent's state while no operator acts, such as `the agent may still be open`. */
   readonly meanwhile: string;
-  /** Printed once: when something is in the way, when the pods take long, or when the wait ends without their confirmation. */
+  /** Lines that are printed once, when the change is blocked, takes long, or ends without confirmation. */
   readonly advice?: readonly string[];
 }
 
 const pollInterval: PollInterval = { firstMs: 200, maxMs: 200 };
-/** An operator at work answers sooner, and so do its pods. */
+/** A running operator and its sidecars normally confirm a change sooner than this. */
 const patienceMs = 5_000;
 
-/** Prints each new line but the confirming one. A failed read is tried again: the list has been changed already. */
+/**
+ * Prints each new progress line except the final confirmation. A failed read is retried, because the list has already
+ * been changed.
+ */
 export async function awaitPods(found: Found, terminal: Terminal, waiting: Waiting): Promise<Reading> {
   const startMs = performance.now();
   const isLate = () => performance.now() - startMs >= patienceMs;
@@ -74,7 +80,10 @@ async function readOnce(found: Found, { read, meanwhile }: Waiting, isLate: bool
   return { line: `The operator in ${operatorNamespace} has not answered, so ${meanwhile}. ${next}` };
 }
 
-/** False if that cannot be seen. A wrong clock on this machine can only cause a wrong line: the command goes on waiting. */
+/**
+ * Returns false if the user may not read the Lease or the Deployment. A wrong local clock can cause only a wrong
+ * message, because the command keeps waiting.
+ */
 async function isOperatorAbsent({ client, operatorNamespace: namespace }: Found): Promise<boolean> {
   const unseen = () => undefined;
   const [lease, deployment] = await Promise.all([

@@ -1,4 +1,7 @@
-/** `rossoctl release`: takes an agent off the list of closed agents, and waits until its pods have confirmed it. */
+/**
+ * `rossoctl release`: takes an agent off the quarantine list and waits until its pods confirm that they accept calls
+ * again.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { entriesClosing } from '../../api/quarantine.ts';
@@ -43,7 +46,9 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
   });
 }
 
-/** The one of that name, or the one that has taken over its closed workload. */
+/**
+ * Returns the AgentRuntime with the given name or, if that is gone, the one that now targets the quarantined workload.
+ */
 function runtimeOf({ namespace, name, runtimes, entries }: Found): AgentRuntime | undefined {
   const own = entriesClosing(entries, { namespace, runtime: name });
   return (

@@ -1,4 +1,4 @@
-/** `rossoctl sign`: a card signed with an X.509-SVID from files; offline. */
+/** `rossoctl sign`: signs an agent card with an X.509-SVID that is read from files. It needs no cluster. */
 
 import { stat } from 'node:fs/promises';
 import type { JsonObject } from '../../encoding/strict-json.ts';
@@ -41,7 +41,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   return exitCodes.ok;
 }
 
-/** Overwriting the key would lose it for good. */
+/** Rejects an `--output` that names the key or the chain, which would be lost if it were overwritten. */
 async function refuseToOverwrite(output: string | undefined, inputs: Readonly<Record<string, string>>): Promise<void> {
   const place = output === undefined ? undefined : await placeOf(output);
   if (place === undefined) return;
@@ -57,7 +57,10 @@ async function placeOf(file: string): Promise<string | undefined> {
   return stats && `${stats.dev}/${stats.ino}`;
 }
 
-/** Indented if that fits the verifiers' size limit, else compact. Undefined if neither fits. */
+/**
+ * Serialises the card with indentation if that fits the verifiers' size limit, and otherwise compactly. Returns
+ * undefined if neither fits.
+ */
 function textOf(card: JsonObject): string | undefined {
   return [JSON.stringify(card, undefined, 2), JSON.stringify(card)]
     .map((text) => `${text}\n`)

@@ -53,7 +53,7 @@ interface StatusOptions {
   readonly form: Form | undefined;
   readonly isWatching: boolean;
   readonly waitMs: number | undefined;
-  /** Exit code 1 while the state of an agent is not accepted. */
+  /** Whether the exit code depends on the agents' health. */
   readonly isJudged: boolean;
   /** States that give exit code 0. */
   readonly accepted: readonly AgentState['state'][];
@@ -74,7 +74,7 @@ function judgementOf({ switches, values }: Arguments): Pick<StatusOptions, 'isJu
 
 interface Snapshot {
   readonly agents: readonly AgentState[];
-  /** Those whose state is not accepted. */
+  /** The agents whose state is not in `accepted`. */
   readonly unhealthy: readonly AgentState[];
   readonly heldBack: readonly HeldBack[];
   readonly unread: readonly string[];
@@ -84,14 +84,14 @@ interface Snapshot {
   readonly now: Date;
 }
 
-/** Throws `CliError` for a name that neither an AgentRuntime has nor a workload that waits for one. */
+/** Throws `CliError` for a name that belongs neither to an AgentRuntime nor to a workload that waits for one. */
 function snapshotOf(view: ViewWithHeldBack, { names, namespace, accepted }: StatusOptions): Snapshot {
   const now = new Date();
   const { absentOperators = [], unreachableOperators = [] } = view;
   const heldBack = view.heldBack.filter(({ name }) => names.length === 0 || names.includes(name));
   const awaited = heldBack.map(({ name }) => name);
   const agents = agentStates({ ...view, runtimes: named(view.runtimes, names, namespace, awaited) }, now);
-  // Without agents every operator counts: its failure may be why there are none.
+  // If there are no agents, every operator is relevant, because its failure may be the reason.
   const isRelevant = ({ namespaces }: AbsentOperator) =>
     namespaces.length === 0 || agents.length === 0 || agents.some((agent) => namespaces.includes(agent.namespace));
   return {
@@ -124,7 +124,10 @@ function textOf(snapshot: Snapshot, form: StatusOptions['form']): string {
   return form === undefined ? `${screen(agents, snapshot).join('\n')}\n` : textIn(form, all);
 }
 
-/** Without any AgentRuntime nothing is protected, which no pipeline should take for success. */
+/**
+ * A cluster without any AgentRuntime is not healthy. Nothing is protected there, and a pipeline must not take that for
+ * success.
+ */
 function isHealthy({ agents, unhealthy, heldBack, isOperatorAway, webhookFailures }: Snapshot): boolean {
   return (
     !isOperatorAway && webhookFailures.length === 0 && agents.length > 0 && unhealthy.length + heldBack.length === 0
@@ -133,10 +136,13 @@ function isHealthy({ agents, unhealthy, heldBack, isOperatorAway, webhookFailure
 
 type Next = (ms: number) => Promise<Snapshot>;
 
-/** States also change with time alone: a starting pod gets one minute. Nor does any watch tell of calls. */
+/**
+ * The view is also refreshed without a change. States depend on time, such as a starting pod's minute of grace, and no
+ * watch reports calls.
+ */
 const refreshMs = 5_000;
 
-/** Prints what it is waiting for on standard error whenever that changes. */
+/** Waits until the agents are healthy or `--wait` expires, and reports on standard error what it is waiting for. */
 async function waitFor(first: Snapshot, next: Next, options: StatusOptions, terminal: Terminal): Promise<number> {
   const report = changePrinter(terminal);
   const snapshot = await waitUntil({
@@ -160,7 +166,7 @@ function awaitedLine({ unhealthy, heldBack: [held], isOperatorAway, webhookFailu
   return `waiting for ${first}${andMore(more.length)}`;
 }
 
-/** On a terminal each screen takes the place of the last. Ends with the process. */
+/** Prints the status after each change until the process ends. On a terminal, each screen replaces the previous one. */
 async function showEach(first: Snapshot, next: Next, options: StatusOptions, terminal: Terminal): Promise<never> {
   const isScreen = process.stdout.isTTY && options.form === undefined;
   const between = options.form === 'yaml' ? '---\n' : '\n';

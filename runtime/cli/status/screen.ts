@@ -1,4 +1,7 @@
-/** The states of agents → the lines of one screen: errors first, then what waits, then warnings. */
+/**
+ * Formats the agents' states as the text output of `rossoctl status`. Errors come first, then waiting agents, then
+ * warnings.
+ */
 
 import { remedyParts } from '../../api/manual.ts';
 import { type AgentState, type PodNumbers, states, type Trouble } from '../../diagnosis/agent-state.ts';
@@ -6,7 +9,7 @@ import { withoutMarkdown } from '../../diagnosis/meanings/meanings.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { callRows } from '../cluster/calls-view.ts';
 
-/** Append new columns, because scripts rely on their positions. */
+/** Add new columns at the end, here and in `cellsOf`, because scripts rely on their positions. */
 const header = [
   'NAMESPACE',
   'NAME',
@@ -28,7 +31,7 @@ const mostTroubleLength = 1_000;
 
 export interface ScreenOptions {
   readonly unread: readonly string[];
-  /** Which troubles cannot be seen, and why. */
+  /** Sentences that say which troubles cannot be seen, and why. */
   readonly unseen?: readonly string[];
   /** Workloads that wait for their AgentRuntime. */
   readonly heldBack?: readonly { readonly message: string }[];
@@ -38,7 +41,10 @@ export interface ScreenOptions {
   readonly now: Date;
 }
 
-/** CURRENT, OTHER and BARE count pods: as a new one would be, with other settings, without our containers. */
+/**
+ * CURRENT counts pods that match what a new pod would get, OTHER pods with other settings, and BARE pods without
+ * sidecars.
+ */
 export function screen(
   agents: readonly AgentState[],
   { unread, unseen = [], heldBack = [], isOperatorAway, webhookFailures = [], now }: ScreenOptions,
@@ -65,7 +71,10 @@ export function screen(
   ];
 }
 
-/** CLIENT-ID is there only if an agent has one. People copy it, so it is never truncated. */
+/**
+ * The CLIENT-ID column appears only if an agent has a client. Users copy its values, so it is not cut to the column
+ * width.
+ */
 function table(agents: readonly AgentState[], now: Date): readonly string[] {
   const hasClients = agents.some(({ clientId }) => clientId !== undefined);
   const rows = [header, ...agents.map(cellsOf)];
@@ -97,7 +106,7 @@ function troubleLine({ severity, type, reason, message, since }: Trouble, now: D
   return `  ${severity === 'note' ? '-' : '!'} ${line}`;
 }
 
-/** What to paste is never cut, and keeps its lines and their indentation. */
+/** Formats a remedy. Its snippet to paste is never truncated, and keeps its line breaks and indentation. */
 function remedyLines({ remedy }: Trouble): readonly string[] {
   if (remedy === undefined) return [];
   const { text, paste } = remedyParts(remedy);
@@ -116,7 +125,7 @@ const units: readonly (readonly [name: string, minutes: number])[] = [
   ['min', 1],
 ];
 
-/** ` for 11 min`; nothing for less than a minute. */
+/** Returns text such as ` for 11 min`, or an empty string for less than a minute. */
 function durationText(since: string | undefined, now: Date): string {
   const minutes = (now.getTime() - Date.parse(since ?? '')) / 60_000;
   const [name, each] = units.find(([, least]) => minutes >= 2 * least) ?? ['min', 1];
@@ -144,7 +153,7 @@ export function summary(agents: readonly AgentState[]): string {
   return `${agents.length} AgentRuntime${agents.length === 1 ? '' : 's'}, ${troubled} with trouble${troubled === 0 ? '' : ` (${named.join(', ')})`}`;
 }
 
-/** One line however many agents have a hint. */
+/** Shows only the first hint, however many agents have one. */
 function hintLine(shown: readonly AgentState[]): readonly string[] {
   const hint = shown.find((agent) => agent.hint !== undefined)?.hint;
   return hint === undefined ? [] : [`Hint: ${plainText(hint, mostTroubleLength)}`];

@@ -1,4 +1,7 @@
-/** `rossoctl uninstall`: leaves workloads running and nothing of the platform on them, also when the operator is gone. */
+/**
+ * `rossoctl uninstall`: removes the platform and its labels and sidecars, and leaves the workloads running. It also
+ * works if the operator is already gone.
+ */
 
 import type { ClientRemoval } from '../../api/client-removal.ts';
 import type { Log, ObjectRef } from '../../engine/types.ts';
@@ -98,7 +101,7 @@ function reportClients({ oauthClients, operators }: InstalledObjects, withClient
     terminal.err(`${counted}. They stay, with their Secrets; --oauth-clients removes them while the operator runs`);
 }
 
-/** Returns whether the uninstall may go on. */
+/** Warns about quarantined agents. Returns false if there are any, because nothing may then be deleted. */
 function reportClosedAgents({ closedAgents }: InstalledObjects, terminal: Terminal): boolean {
   if (closedAgents.length === 0) return true;
   terminal.err(
@@ -107,7 +110,10 @@ function reportClosedAgents({ closedAgents }: InstalledObjects, terminal: Termin
   return false;
 }
 
-/** Returns whether the uninstall may go on. */
+/**
+ * Prints what happened to each OAuth client. Returns false if a removal failed, because the operator must then stay
+ * installed.
+ */
 function reportRemovals(removals: readonly ClientRemoval[], terminal: Terminal): boolean {
   for (const { outcome, text } of removals) terminal.out(`${outcome}: ${text}\n`);
   const count = (wanted: ClientRemoval['outcome']) => removals.filter(({ outcome }) => outcome === wanted).length;

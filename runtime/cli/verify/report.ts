@@ -15,21 +15,24 @@ import {
   verifyCard,
 } from '../../signature/verify.ts';
 
-/** For programs. `verified` says that the signature is good and that the signer may sign. */
+/**
+ * The output of `--json`. `verified` means that the signature is valid and that the signer is allowed to sign this
+ * card.
+ */
 export interface VerifyReport {
   readonly verified: boolean;
   readonly bound: boolean;
-  /** The signature and its chain alone. */
+  /** Whether the signature and its certificate chain are valid, regardless of who signed. */
   readonly signatureValid: boolean;
   readonly spiffeId: string | null;
   readonly keyId: string | null;
   readonly algorithm: string | null;
   readonly profile: string | null;
   readonly expires: string | null;
-  /** `ok`, or why not. */
+  /** `ok`, or the reason why the card is not verified. */
   readonly reason: string;
   readonly detail: string;
-  /** JSON pointers of what was served and is not covered. */
+  /** JSON pointers to the parts of the card that the signature does not cover. */
   readonly unsigned: readonly string[];
 }
 
@@ -85,7 +88,7 @@ const titles: Readonly<Record<VerificationStep, string>> = {
   signature: 'signature',
 };
 
-/** The verdict in lines for people. */
+/** Formats the steps and the verdict for the terminal. */
 export function tableOf({ verdict, attempts }: Judged): string {
   const { verified, reason, detail, expires, unsigned } = verdict;
   const lines = attempts.flatMap((attempt, at) => [
@@ -100,7 +103,7 @@ export function tableOf({ verdict, attempts }: Judged): string {
   return `${[...lines, ...left, end].join('\n')}\n`;
 }
 
-/** Steps after the one that failed were not taken. */
+/** Returns a line for each step. Steps after a failed one did not run and are marked with `-`. */
 function attemptLines(attempt: Attempt): readonly string[] {
   const { ended, binding } = attempt;
   const last = ended === undefined ? steps.length : steps.indexOf(ended.step);
@@ -118,7 +121,7 @@ function row(number: number | undefined, title: string, mark: string, note: stri
   return `  ${String(number ?? '').padStart(1)}  ${title.padEnd(18)} ${mark.padEnd(4)}  ${note}`.trimEnd();
 }
 
-/** What a step that passed found. */
+/** The note that is printed for each step that passed. */
 const notes: Readonly<Record<VerificationStep, (attempt: Attempt) => string>> = {
   header: ({ header }) => `${header?.algorithm.name}, ${header?.x5c.length} in x5c, kid ${header?.keyId ?? 'none'}`,
   chain: ({ path }) =>

@@ -1,4 +1,4 @@
-/** `rossoctl verify`: the verdict on a signed card as the operator would reach it; offline. */
+/** `rossoctl verify`: verifies a signed agent card in the same way as the operator. It needs no cluster. */
 
 import { bindingScopes } from '../../api/agent-card.ts';
 import { trustDomainPattern } from '../../api/agent-runtime.ts';
@@ -55,7 +55,7 @@ function workloadOf(given: Arguments): Pick<VerifyOptions, 'workload'> {
   return { workload: { namespace, serviceAccount } };
 }
 
-/** The first is the default. */
+/** Returns the flag's value, which must be one of `values`. The first is the default. */
 function oneOf<T extends string>(given: Arguments, flag: string, values: readonly [T, ...(readonly T[])]): T {
   const value = valueOf(given, flag) ?? values[0];
   const found = values.find((each) => each === value);
@@ -65,7 +65,7 @@ function oneOf<T extends string>(given: Arguments, flag: string, values: readonl
 
 const rfc3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/;
 
-/** `Date` silently rolls February 30 and hour 24 over. */
+/** Rejects February 30 and hour 24, which `Date` would silently roll over. */
 function isOnCalendar(text: string): boolean {
   const [, date = '', hour = ''] = /^(.{10}).(..)/.exec(text) ?? [];
   return hour < '24' && new Date(`${date}T00:00:00Z`).toISOString().startsWith(date);

@@ -1,4 +1,7 @@
-/** `rossoctl why NAME` and `why URL`: finds the agent, what its callers need, and what was refused. */
+/**
+ * Handles `rossoctl why NAME` and `rossoctl why URL`: finds the agent, what a caller needs to reach it, and which calls
+ * were refused.
+ */
 
 import { isIP } from 'node:net';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
@@ -15,14 +18,17 @@ import { askOperator } from './sources.ts';
 import type { AgentName } from './subject.ts';
 import { uncheckedBecause } from './unchecked.ts';
 
-/** By the configuration as it is stored. */
+/** What a caller needs, according to the stored configuration. */
 export interface Needs {
   readonly issuer: string;
-  /** Any one suffices. The ID of the agent's own client is among them only if the operator has registered it. */
+  /**
+   * A token needs one of these audiences. The agent's own client ID is listed only if the operator has registered that
+   * client.
+   */
   readonly audiences: readonly string[];
-  /** What a client asks for at login to get such a token. */
+  /** The scopes that a client requests at login to get such a token. */
   readonly scopes: readonly string[];
-  /** GET needs no token at the URL's path. */
+  /** Whether a GET request to the URL's path needs no token. */
   readonly isOpen: boolean;
   readonly isOpenForPost: boolean;
   readonly isMtlsRequired: boolean;
@@ -30,25 +36,31 @@ export interface Needs {
 
 export interface Addressed extends Refusals {
   readonly agent: Omit<AgentState, 'troubles'> & { readonly troubles: readonly FleetTrouble[] };
-  /** Only its own card says that it is at this URL. */
+  /** The agent was matched to the URL only by its own card, not by a Service or a pod. */
   readonly isByCard: boolean;
-  /** Or why the configuration cannot be read. `unchecked` says why callers are not asked for any of it. */
+  /** `unknown` says why the configuration cannot be read. `unchecked` says why callers need no token at all. */
   readonly needs: (Needs | { readonly unknown: string }) & { readonly unchecked?: string };
 }
 
-/** Finds more than one agent if a Service selects the pods of several, or if a short name fits in several namespaces. */
+/**
+ * Finds the agents at a URL. There are several if a Service selects the pods of several agents, or if a short name
+ * matches in several namespaces.
+ */
 export async function findAddress(asking: Asking, url: URL): Promise<readonly Addressed[]> {
-  // Without `.svc`, two labels may as well be a public name.
+  // Without `.svc`, a host such as `example.com` may be a public name and not SERVICE.NAMESPACE.
   const namespace =
     (url.hostname.includes('.svc') ? serviceOf(url.hostname)?.namespace : undefined) ?? asking.namespace;
   const cluster = await readCluster(asking, namespace);
   const served = agentsAt(cluster, url.hostname, namespace);
-  // What a card says is the agent's own word, so a Service comes first.
+  // An agent can put any URL into its card, so a match by Service takes precedence.
   const found = served.length > 0 ? served : agentsByCard(cluster, url.hostname, namespace);
   return describeAll(asking, cluster, found, { url, isByCard: served.length === 0 });
 }
 
-/** By the name of the AgentRuntime, else of its workload, else of its Service. `names` has all agents, for a suggestion. */
+/**
+ * Finds agents by the name of their AgentRuntime, then of their workload, then of their Service. `names` lists all
+ * agents, for suggesting a similar name.
+ */
 export async function findNamed(asking: Asking, { name, namespace = asking.namespace }: AgentName) {
   const cluster = await readCluster(asking, namespace);
   const here = cluster.runtimes.filter((runtime) => isIn(namespace, runtime));

@@ -1,4 +1,4 @@
-/** What every part of `rossoctl why` needs in order to read the cluster, ask the operator and search the logs. */
+/** The connection and options that all parts of `rossoctl why` share. */
 
 import type { Api } from '../cluster/connection.ts';
 import type { Terminal } from '../command.ts';
@@ -8,6 +8,6 @@ export interface Asking extends FleetChoice {
   readonly api: Api;
   readonly terminal: Terminal;
   readonly sinceMs: number;
-  /** Logs are read however many pods there are. */
+  /** Set by `--logs`: read the logs however many pods there are. */
   readonly wantsLogs: boolean;
 }

@@ -1,4 +1,6 @@
-/** Reads the agents, their Services and their configuration for `rossoctl why`, as far as the user may. */
+/**
+ * Reads the agents, their Services and their configuration for `rossoctl why`, as far as the user's permissions allow.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { AgentKey } from '../../api/fleet.ts';
@@ -24,17 +26,17 @@ import type { Asking } from './asking.ts';
 
 export interface Cluster extends RemedyView {
   readonly view: ClusterView;
-  /** Undefined if all namespaces were read. */
+  /** The only namespace that could be read, or undefined if all were read. */
   readonly onlyNamespace: string | undefined;
   readonly services: readonly Service[];
   readonly podsOf: (runtime: AgentRuntime) => readonly Pod[];
   /** The agents whose pods the Service selects. */
   readonly behind: (service: Service) => readonly AgentRuntime[];
-  /** The configuration, or why it is not known. */
+  /** Returns the agent's effective configuration, or the reason why it is unknown. */
   readonly settingsOf: (runtime: AgentRuntime) => Effective | { readonly message: string };
 }
 
-/** Callers may be in any namespace, so all are read. A user who may not do that gets `home` alone. */
+/** Reads all namespaces, because callers can be anywhere. If that is forbidden, reads only the namespace `home`. */
 export function readCluster(asking: Asking, home: string | undefined): Promise<Cluster> {
   const reading = read(asking, undefined, home).catch((error: unknown) => {
     if (home === undefined) throw error;
@@ -96,7 +98,7 @@ function serviceFinder(
   return { podsOf, behind, agentAt };
 }
 
-/** Reads NAME, NAME.NAMESPACE, or NAME.NAMESPACE.svc with any cluster domain. */
+/** Parses NAME, NAME.NAMESPACE, or NAME.NAMESPACE.svc with any cluster domain. */
 export function serviceOf(host: string): { readonly name: string; readonly namespace: string | undefined } | undefined {
   const [, name, namespace] = /^([^.]+)(?:\.([^.]+)(?:\.svc(?:\..*)?)?)?\.?$/.exec(host) ?? [];
   return name === undefined ? undefined : { name, namespace };
@@ -106,12 +108,15 @@ export function keyOf({ metadata: { namespace = '', name = '' } }: AgentRuntime)
   return { namespace, name };
 }
 
-/** Envoy's access log has the port too. */
+/** Removes the port, which targets from Envoy's access log include. */
 export function hostOf(target: string): string {
   return authorityOf(target)?.host ?? target;
 }
 
-/** `reported` is the operator's remedy. It may know more, since it reads configuration that the user may not. */
+/**
+ * Returns the CLI's own remedy, unless that is only the generic text. Then the operator's remedy, `reported`, is
+ * preferred, because the operator can read configuration that the user may not.
+ */
 export function bestRemedy(call: RefusedCall, cluster: Cluster, reported: string | undefined): string | undefined {
   const own = remedyFor({ ...call, target: hostOf(call.target) }, cluster);
   return own === refusalRemedy(call.direction, call.reason) ? (reported ?? own) : own;

@@ -8,9 +8,9 @@ import { withProgress } from '../progress.ts';
 import type { Asking } from './asking.ts';
 
 export interface Reach {
-  /** When the oldest log begins; undefined if a longer `--since` may find more. */
+  /** When the oldest log begins. Undefined if a longer `--since` could find more. */
   readonly oldest: string | undefined;
-  /** Says which logs lack calls of the period that was asked for; undefined if none is known to. */
+  /** A message that names the logs which were rotated during the requested period, if any are known. */
   readonly rotation: string | undefined;
 }
 
@@ -22,7 +22,7 @@ const firstLineMs = 120_000;
 export async function reachOfLogs(asking: Asking, pods: readonly Pod[]): Promise<Reach> {
   const fromMs = Date.now() - asking.sinceMs;
   const begins = await withProgress(asking.terminal, 'looking how far back the logs go', beginsOf(asking, pods));
-  // The log of a previous container is older than the one that was looked at.
+  // If a container has restarted, its previous log is older than the one that was examined.
   const hasOlder =
     begins.length === 0 ||
     begins.some(({ pod, beginMs = 0 }) => beginMs <= fromMs || proxyOf(pod)?.lastState?.terminated);
@@ -50,7 +50,10 @@ async function beginsOf(asking: Asking, pods: readonly Pod[]) {
   return begins;
 }
 
-/** Undefined if the log cannot be read, which the search has reported. A log that was just rotated is empty. */
+/**
+ * Returns the time of the log's first line. An empty log has just been rotated, so it begins now. Returns undefined if
+ * the log cannot be read, which the search has already reported.
+ */
 async function beginOf({ api }: Asking, { metadata }: Pod): Promise<number | undefined> {
   const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log`;
   const query = { container: containers.envoyProxy, timestamps: 'true', limitBytes: '64' };

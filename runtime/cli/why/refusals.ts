@@ -10,15 +10,15 @@ import { reachOfLogs } from './log-reach.ts';
 import { askOperator, fewPods, searchLogs } from './sources.ts';
 import { merged, runtimeOfStep, type Step } from './steps.ts';
 
-/** All refusals of one kind, with the newest of them. */
+/** A group of refusals of the same kind: their count, and the details of the newest one. */
 export interface LastRefusal {
   /** The agent whose sidecar decided, as NAMESPACE/NAME. */
   readonly by: string;
   readonly direction: AuditLine['direction'];
   readonly reason: string;
-  /** Outbound: the host. Inbound: the agent. */
+  /** The called host for an outbound call, or the agent for an inbound call. */
   readonly target: string;
-  /** The sidecar let the calls pass, and the target answered with this status. */
+  /** The target's HTTP status, if the sidecar allowed the calls and the target rejected them. */
   readonly answered?: number | undefined;
   readonly count: number;
   readonly caller?: string | undefined;
@@ -29,7 +29,7 @@ export interface LastRefusal {
   readonly remedy?: string | undefined;
 }
 
-/** Each list has the newest first. */
+/** Each list of refusals is sorted newest first. */
 export interface Refusals {
   /** Calls to the agent that its sidecar refused. */
   readonly refusals: readonly LastRefusal[];
@@ -37,11 +37,11 @@ export interface Refusals {
   readonly ownCalls: readonly LastRefusal[];
   /** Calls to the agent that the caller's sidecar refused, so that they never arrived. */
   readonly onTheWay: readonly LastRefusal[];
-  /** What was not searched, so that refusals may be missing. One sentence each. */
+  /** One sentence for each source that was not searched, and whose refusals may therefore be missing. */
   readonly gaps: readonly string[];
 }
 
-/** `answer` is the operator's, if it gave one. */
+/** Combines the logs with `answer`, the operator's report on the agent, if there is one. */
 export async function findRefusals(
   asking: Asking,
   cluster: Cluster,
@@ -67,7 +67,10 @@ export async function findRefusals(
 type Side = Exclude<keyof Refusals, 'gaps'>;
 type SideOf = (refusal: LastRefusal) => Side | undefined;
 
-/** Says what a refusal is to this agent; undefined if it concerns others only. */
+/**
+ * Returns a function that picks the list of `Refusals` in which a refusal belongs. It returns undefined for a refusal
+ * that does not involve this agent.
+ */
 function sideFinder(cluster: Cluster, runtime: AgentRuntime): SideOf {
   const own = keyText(keyOf(runtime));
   const { clientId, spiffeId } = runtime.status?.identity ?? {};
@@ -80,14 +83,14 @@ function sideFinder(cluster: Cluster, runtime: AgentRuntime): SideOf {
   };
 }
 
-/** An older operator does not pick out what other agents refused, so all their refusals are asked for. */
+/** Older operators do not send `refusalsByOthers`, so the refusals of all agents are fetched from them instead. */
 async function reportedRefusals(asking: Asking, answer: AgentAnswer): Promise<readonly LastRefusal[]> {
   const byOthers = answer.refusalsByOthers ?? (await allRefusals(asking));
   const { namespace, name } = answer.agent;
   const others = byOthers.filter(({ agent }) => agent.namespace !== namespace || agent.name !== name);
   return [
     ...answer.refusals.map((group) => fromGroup(group, group.callers.length === 1 ? group.callers[0] : undefined)),
-    // Which of these were this agent's calls is told by their caller.
+    // Each caller gets its own entry, because the caller shows whether this agent made the call.
     ...others.flatMap((group) => group.callers.map((caller) => fromGroup(group, caller))),
   ];
 }
@@ -103,7 +106,10 @@ async function allRefusals(asking: Asking): Promise<readonly RefusalGroup[]> {
   return typeof answer === 'string' ? [] : answer.refusals;
 }
 
-/** The operator hears of a refusal some seconds late, so logs are read too unless there are many. */
+/**
+ * Refusals reach the operator a few seconds late, so the logs are read as well. With many pods, only this agent's logs
+ * are read.
+ */
 async function readLogs(asking: Asking, cluster: Cluster, runtime: AgentRuntime, isReported: boolean) {
   const own = cluster.podsOf(runtime);
   const all = cluster.runtimes.flatMap(cluster.podsOf);
@@ -126,7 +132,8 @@ function loggedRefusals(steps: readonly Step[], cluster: Cluster, sideOf: SideOf
     const refusal = refusalOf(step, cluster);
     return refusal === undefined || sideOf(refusal) === undefined ? [] : [{ step, refusal }];
   });
-  // Where the target's own refusal is listed as a call of this agent, the 401 in the agent's log adds nothing.
+  // If the target's own refusal is already listed as a call of this agent, the matching 401 in the agent's log is a
+  // duplicate.
   const explained = new Set(
     calls.flatMap(({ refusal }) =>
       refusal.direction === 'inbound' && sideOf(refusal) === 'ownCalls' ? refusal.requestId : [],
@@ -134,7 +141,7 @@ function loggedRefusals(steps: readonly Step[], cluster: Cluster, sideOf: SideOf
   );
   const distinct = calls.filter(({ refusal }) => refusal.answered === undefined || !explained.has(refusal.requestId));
   return [...Map.groupBy(distinct, ({ refusal }) => kindOf(refusal)).values()].flatMap((same) => {
-    // A line that sums calls up repeats those that have an access line.
+    // A summary line repeats calls that have their own access log lines, so it is not counted.
     const count = same.filter(({ step }) => step.answer !== undefined || step.line.count === undefined).length || 1;
     const description = same.findLast(({ refusal }) => refusal.description !== undefined)?.refusal.description;
     return same.slice(-1).map(({ refusal }) => ({ ...refusal, description, count }));
@@ -153,7 +160,10 @@ function refusalOf(step: Step, cluster: Cluster): LastRefusal | undefined {
   return { by, direction, reason, ...call, answered, count: 1, method, time, requestId, description };
 }
 
-/** The logs and the operator count the same calls over different periods, so the higher count is the better one. */
+/**
+ * Merges groups of the same kind. The logs and the operator count the same calls over different periods, so the higher
+ * count is used.
+ */
 function combined(same: readonly LastRefusal[], cluster: Cluster): readonly LastRefusal[] {
   const [newest] = same.toSorted(newestFirst);
   if (newest === undefined) return [];

@@ -1,4 +1,4 @@
-/** `rossoctl why ID`: finds the decisions about one request or trace. */
+/** Handles `rossoctl why ID`: finds the sidecars' decisions about one request or trace. */
 
 import type { RequestAnswer } from '../../api/fleet.ts';
 import type { Pod } from '../../api/kubernetes.ts';
@@ -41,7 +41,7 @@ export async function findRequest(asking: Asking, id: string): Promise<Request> 
   return { steps: await withRemedies(asking, merged(steps, reported), reported), traceUrl, read, pods };
 }
 
-/** Fills in the cluster's own names where a remedy has use for them, and the user may read them. */
+/** Replaces general remedies with ones that use the cluster's own names, if the user may read the cluster. */
 async function withRemedies(
   asking: Asking,
   steps: readonly Step[],

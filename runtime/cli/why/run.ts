@@ -1,4 +1,4 @@
-/** `rossoctl why`: what became of a request, or which calls to and from an agent were refused. */
+/** `rossoctl why`: explains what happened to a request, or which calls to and from an agent were refused. */
 
 import type { AgentKey } from '../../api/fleet.ts';
 import { suggestion } from '../../config/suggest.ts';
@@ -39,7 +39,7 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
 interface Told {
   readonly json: object;
   readonly lines: readonly string[];
-  /** For when there are no lines. */
+  /** The message to print if `lines` is empty. */
   readonly otherwise: string;
 }
 
@@ -67,7 +67,7 @@ async function ofAddress(asking: Asking, url: URL): Promise<Told> {
   };
 }
 
-/** An agent's name comes before an id. */
+/** Tries the argument as an agent's name first, and then as an id. */
 async function ofWord(asking: Asking, { agent, id }: Word, given: Arguments): Promise<Told> {
   if (agent === undefined) return ofRequest(asking, id ?? '', given);
   const finding = findNamed(asking, agent);
@@ -81,7 +81,7 @@ async function ofWord(asking: Asking, { agent, id }: Word, given: Arguments): Pr
   };
   if (agents.length > 0 || id === undefined) return told;
   const request = await ofRequest(asking, id, given);
-  // Ids have digits, so a word without any was most likely meant as a name.
+  // Ids contain digits, so a word without any was most likely meant as a name.
   return { ...request, otherwise: /\d/.test(agent.name) ? `${request.otherwise} ${told.otherwise}` : told.otherwise };
 }
 

@@ -1,4 +1,7 @@
-/** Asks the operator and reads the sidecars' logs, and says on standard error what could not be asked. */
+/**
+ * Queries the two sources of `rossoctl why`, the operator and the sidecars' logs, and warns on standard error if one is
+ * unavailable.
+ */
 
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
@@ -13,10 +16,10 @@ import { withProgress } from '../progress.ts';
 import type { Asking } from './asking.ts';
 import { type Step, stepsOf } from './steps.ts';
 
-/** With more pods, the operator's answer is given without reading all logs. */
+/** Up to this many pods, the logs of all pods are read even when the operator has responded. */
 export const fewPods = 32;
 
-/** `unknown`: the operator knows no such thing. `unasked`: it gave no answer. */
+/** Returns `unknown` if the operator reports "not found", and `unasked` if the request failed. */
 export async function askOperator<T extends object>(asking: Asking, route: string): Promise<T | 'unknown' | 'unasked'> {
   const asked = openFleet(asking.api, asking).then((fleet) => fleet.json<T>(route));
   const answer = await withProgress(asking.terminal, 'asking the operator', asked).catch((error: unknown) => ({
@@ -38,7 +41,7 @@ export interface Search {
   readonly failed: number;
 }
 
-/** The steps of the lines that `isWanted`. Pods whose proxy has not started are passed over. */
+/** Reads the pods' logs and parses the lines that `isWanted` accepts. Pods whose proxy has not started are skipped. */
 export async function searchLogs(
   asking: Asking,
   pods: readonly Pod[],
@@ -80,7 +83,7 @@ function workloadOf(pod: Pod): string | undefined {
   return containerOf(pod, containers.envoyProxy)?.env?.find(({ name }) => name === 'WORKLOAD_NAME')?.value;
 }
 
-/** A node that stops sending must not hold up the rest. */
+/** This timeout keeps a stalled node from blocking the search. */
 const logDeadlineMs = 60_000;
 
 async function readLog({ api, sinceMs }: Asking, pod: Pod, isWanted: (line: string) => boolean): Promise<string[]> {

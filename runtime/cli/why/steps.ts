@@ -1,4 +1,7 @@
-/** Turns the log of one `envoy-proxy` into the decisions about calls, each with the answer that its caller got. */
+/**
+ * Parses the log of an `envoy-proxy` container into steps. A step is the sidecar's decision about a call, together with
+ * the response that the caller got.
+ */
 
 import { type Static, Type } from 'typebox';
 import { Check } from 'typebox/schema';
@@ -12,16 +15,19 @@ export interface Step {
   readonly namespace: string;
   readonly pod: string;
   readonly line: AuditLine;
-  /** From Envoy's access log. Absent while the call is under way. `details` is `via_upstream` if the destination answered. */
+  /**
+   * The response, from Envoy's access log. It is absent while the call is in progress. `details` is `via_upstream` if
+   * the destination responded.
+   */
   readonly answer?: { readonly status: number; readonly details: string } | undefined;
-  /** In Markdown. */
+  /** What to do about a refusal, in Markdown. */
   readonly remedy?: string | undefined;
 }
 
 export interface Source {
   readonly namespace: string;
   readonly pod: string;
-  /** NAMESPACE/NAME. */
+  /** The pod's agent, as NAMESPACE/NAME. */
   readonly agent: string;
 }
 
@@ -58,7 +64,10 @@ const Access = Type.Object({
 });
 type Access = Static<typeof Access>;
 
-/** A call without an audit line, because lines are off or summed up or the sidecar is older, is told by its access line. */
+/**
+ * Pairs each audit line with its access log line. A call has no audit line if those are turned off or summarised, or if
+ * the sidecar is older. Its step is then built from the access log alone.
+ */
 export function stepsOf(lines: readonly string[], source: Source): readonly Step[] {
   const records = lines.map(parsed);
   const key = ({ direction, requestId, path }: Access | AuditLine) =>
@@ -80,7 +89,7 @@ export function stepsOf(lines: readonly string[], source: Source): readonly Step
   return [...audited, ...[...ends.values()].flat().map((end) => step(lineOf(end, source), end))];
 }
 
-/** Envoy writes null for what it does not know. A line that was cut is no record. */
+/** Drops the nulls that Envoy writes for unknown values. Returns undefined for a truncated line. */
 function parsed(line: string): unknown {
   try {
     return JSON.parse(line, (_name, value: unknown) => value ?? undefined);
@@ -94,7 +103,7 @@ function lineOf(
   { agent }: Source,
 ): AuditLine {
   const reason = /^rossoctl_(\w+)$/.exec(details)?.[1]?.replaceAll('_', '-');
-  // The sidecar also answers one request itself that it does not refuse.
+  // The sidecar serves the resource metadata itself, which is not a refusal.
   const isRefused = reason !== undefined && reason !== 'resource-metadata';
   const [caller, target] = direction === 'inbound' ? [peer, agent] : [agent, authority ?? ''];
   return {
@@ -110,7 +119,7 @@ function lineOf(
   };
 }
 
-/** The agent whose pod decided, while that pod exists. */
+/** Returns the AgentRuntime of the pod that made the decision, if that pod still exists. */
 export function runtimeOfStep({ namespace, pod }: Step, { runtimes, podsOf }: Cluster): AgentRuntime | undefined {
   return runtimes.find(
     (runtime) =>
@@ -118,12 +127,12 @@ export function runtimeOfStep({ namespace, pod }: Step, { runtimes, podsOf }: Cl
   );
 }
 
-/** In order of time. The operator's refusals are left out where a pod's log has them too. */
+/** Merges the steps in order of time. A refusal reported by the operator is dropped if a pod's log has it too. */
 export function merged(logged: readonly Step[], reported: readonly Step[]): readonly Step[] {
   const key = ({ namespace, pod, line }: Step) => [namespace, pod, line.direction, line.requestId, line.reason].join();
   const known = new Set(logged.map(key));
   const all = [...logged, ...reported.filter((step) => !known.has(key(step)))];
-  // Within one millisecond a call leaves its caller before it arrives.
+  // Within the same millisecond, the caller's outbound step sorts before the target's inbound step.
   const order = ({ line }: Step) => Date.parse(line.time) + (line.direction === 'inbound' ? 0.5 : 0);
   return all.sort((a, b) => order(a) - order(b));
 }

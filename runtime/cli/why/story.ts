@@ -1,4 +1,7 @@
-/** What `rossoctl why` has found, as lines for people. Pods and callers wrote most of it, so all of it becomes plain text. */
+/**
+ * Formats the results of `rossoctl why` for the terminal. Much of the text comes from pods and their callers, so every
+ * line is sanitised.
+ */
 
 import { remedyParts } from '../../api/manual.ts';
 import { withoutMarkdown } from '../../diagnosis/meanings/meanings.ts';
@@ -9,10 +12,10 @@ import type { LastRefusal } from './refusals.ts';
 import type { Request } from './request.ts';
 import type { Step } from './steps.ts';
 
-/** A caller may send one id with every call. */
+/** The output is limited because a caller may send the same id with every call. */
 const mostSteps = 100;
 
-/** Long enough for a whole command, which must never be cut. */
+/** The limit is high because a command that the user will paste must never be truncated. */
 const longestLine = 20_000;
 
 const printable = (line: string): string => `${/^ */.exec(line)?.[0]}${plainText(line, longestLine)}`;
@@ -40,7 +43,7 @@ function cellsOf(step: Step): readonly string[] {
   return [time.slice(11, 23), `${from} → ${target}`, call.trim(), outcomeOf(step), where];
 }
 
-/** By the destination, or by the sidecar in its place. */
+/** Whether the destination responded, or the sidecar served the resource metadata in its place. */
 const isAnswered = (details: string): boolean => details === 'via_upstream' || details === 'rossoctl_resource_metadata';
 
 function outcomeOf({ line, answer }: Step): string {
@@ -69,7 +72,7 @@ function advice(indent: string, description: string | undefined, remedy: string 
   return lines.filter(Boolean).map((line) => `${indent}${line}`);
 }
 
-/** Without `url`, the agent was asked for by its name. */
+/** Describes one agent. `url` is undefined if the user gave the agent's name. */
 export function addressStory(url: URL | undefined, addressed: Addressed): readonly string[] {
   const { agent, isByCard, needs, refusals, ownCalls, onTheWay, gaps } = addressed;
   const { namespace, name, type, target, state, troubles } = agent;
@@ -79,9 +82,10 @@ export function addressStory(url: URL | undefined, addressed: Addressed): readon
       ? `${namespace}/${name} is ${type === 'agent' ? 'an' : 'a'} ${type} (${workload})`
       : `${url.host} is the ${type} ${namespace}/${name} (${workload})${isByCard ? ', by its own card' : ''}`;
   const all = [...refusals, ...ownCalls, ...onTheWay];
-  // A trouble about refused calls has the remedy that is listed with them below.
+  // A trouble about refused calls has the same remedy as those refusals below, so the remedy is printed only there.
   const isListed = (remedy: string | undefined): boolean => all.some((refusal) => refusal.remedy === remedy);
-  // Whoever asks by URL is a caller and wants this first. Whoever asks by name wants the refusals first.
+  // A user who gives a URL is probably a caller and wants the requirements first. One who gives a name wants the
+  // refusals first.
   const areRefusalsFirst = url === undefined && all.length > 0;
   const needed = needsLines(url, needs, agent.clientId !== undefined);
   const lines = [

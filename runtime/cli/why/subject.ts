@@ -1,4 +1,7 @@
-/** Reads what the argument of `rossoctl why` may stand for. People paste header lines and whole error messages. */
+/**
+ * Parses the argument of `rossoctl why` into a URL, an agent's name or a request id. It also accepts pasted header
+ * lines and whole error messages.
+ */
 
 import { pastedId } from '../../api/request-id.ts';
 import { CliError } from '../cli-error.ts';
@@ -8,13 +11,13 @@ export interface AgentName {
   readonly name: string;
 }
 
-/** A word such as `orchestrator` can be a name and an id. It has at least one of them. */
+/** A word such as `orchestrator` can be both a name and an id. At least one of the fields is set. */
 export interface Word {
   readonly agent?: AgentName | undefined;
   readonly id?: string | undefined;
 }
 
-/** Throws `CliError` for a text that can be none of them. */
+/** Throws `CliError` if the text is not a URL, a name or an id. */
 export function subjectOf(words: readonly string[]): Word | URL {
   const pasted = words.join(' ');
   if (pasted === '') throw new CliError('give the name or URL of an agent, a request id or a trace id');
@@ -26,7 +29,7 @@ export function subjectOf(words: readonly string[]): Word | URL {
   const agent = agentNameOf(text);
   if ('id' in read) return { agent, id: read.id };
   if (agent !== undefined) return { agent };
-  // Clients that hide the id name the URL in their error message.
+  // Some clients' error messages omit the id but contain the URL.
   const url = /https?:\/\/[^\s"'<>]+/.exec(text)?.[0];
   if (url !== undefined) return urlOf(url);
   throw new CliError(`${JSON.stringify(pasted.slice(0, 100))} is no name, URL or id. ${read.problem}`);
@@ -38,7 +41,10 @@ function urlOf(text: string): URL {
   return url;
 }
 
-/** Hexadecimal digits are taken for an id, which saves reading the cluster. NAMESPACE/NAME still finds an agent of such a name. */
+/**
+ * Eight or more hexadecimal digits are treated as an id, which avoids reading the cluster. An agent with such a name
+ * can still be found as NAMESPACE/NAME.
+ */
 function agentNameOf(text: string): AgentName | undefined {
   const [, namespace, name] = /^(?:([a-z0-9][a-z0-9-]{0,62})\/)?([a-z0-9][a-z0-9.-]{0,252})$/.exec(text) ?? [];
   return name === undefined || /^[0-9a-f-]{8,}$/.test(text) ? undefined : { namespace, name };

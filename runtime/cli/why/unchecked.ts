@@ -1,4 +1,4 @@
-/** Tells `rossoctl why` when a caller is not asked for a token at all. */
+/** Detects for `rossoctl why` that calls reach an agent without passing its proxy, so that callers need no token. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { conditionOf } from '../../api/conditions.ts';
@@ -12,7 +12,10 @@ import { targetPortOf } from '../../workload/ports.ts';
 import { uncheckedPorts } from '../../workload/unchecked-ports.ts';
 import { type Cluster, serviceOf } from './cluster.ts';
 
-/** Why no token is needed at the URL, or at the agent as a whole if there is no URL. Undefined if one is needed. */
+/**
+ * Explains why no token is needed at the URL or, without a URL, at the agent in general. Returns undefined if a token
+ * is needed.
+ */
 export function uncheckedBecause(
   cluster: Cluster,
   runtime: AgentRuntime,
