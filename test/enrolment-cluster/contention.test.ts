@@ -82,7 +82,7 @@ test('an actor that keeps stripping our label is reported, gets it back after gr
     await bed.cached(await strip());
     await ns.reconcile();
     const { message = '' } = await ns.reports('Error/FieldConflict');
-    assert.match(message, /keeps undoing what the operator sets on Deployment weather/);
+    assert.match(message, /keeps undoing the label rossoctl\.io\/type .* on Deployment weather/);
     await clock.advance(pauseMs - 1_000);
     await ns.reconcile();
     assert.equal(await isLabelled(), false);

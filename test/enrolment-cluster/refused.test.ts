@@ -80,7 +80,10 @@ test('a webhook that cannot be called holds the enrolment, which goes on by itse
   await bed.create({ apiVersion, kind, metadata: { name: 'gone' }, webhooks: [webhook] });
   await eventually(() => assert.rejects(ns.probe, /failed calling webhook/));
   const { message = '' } = await ns.enrol(agent, 'Error/PodsRefused');
-  assert.match(message, /failed calling webhook "gone.example.test".* Make that webhook answer/);
+  assert.match(
+    message,
+    /failed calling webhook "gone.example.test".* Make sure that the API server can reach that webhook/,
+  );
   assert.deepEqual(await enrolmentOf(agent), nothingCarried);
   await bed.client.remove({ kind: kinds.validatingWebhookConfiguration, name: 'gone' });
   await fastForward(ns.serves(1));
@@ -94,7 +97,7 @@ test('a Deployment whose new pods are refused: an error that quotes the refusal,
   await ns.refusePods(true);
   const status = await fastForward(ns.enrol(agent, 'Error/PodsRefused', noDryRun));
   const { message = '', configuredPods } = status;
-  assert.match(message, new RegExp(`${refusalMessage}.*from before its enrolment run on without sidecars`));
+  assert.match(message, new RegExp(`${refusalMessage}.*from before its enrolment keep running without sidecars`));
   assert.doesNotMatch(message, /weather-[a-z0-9]+/);
   assert.partialDeepStrictEqual(conditionOf(status, 'PodsInjected'), {
     status: 'False',

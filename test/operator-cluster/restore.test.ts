@@ -102,7 +102,9 @@ const losses: Readonly<Record<string, () => Promise<unknown>>> = {
 for (const [how, lose] of Object.entries(losses)) {
   test(`a list that is ${how} is rebuilt, and the pod is never opened`, async () => {
     await lose();
-    await eventually(async () => assert.match((await rossoctl('status', 'closed')).out, /\(Closed\).*had lost it/s));
+    await eventually(async () =>
+      assert.match((await rossoctl('status', 'closed')).out, /\(Closed\).*had lost this agent/s),
+    );
     await untilEvent(closed, /had lost team1\.closed/);
     await untilListedAgain();
     await untilIdle(operator);

@@ -202,7 +202,7 @@ export function liveSuite(node: () => SidecarNode): void {
     assert.equal((await rossoctl('quarantine', 'agent', '--reason', 'leaks data', '--wait', '1s')).code, 1);
     await untilCutOffSuccessor();
     await untilAnswered(bed, urls.kept, 403);
-    await untilSays('Quarantined', 'PodsSilent', /Created closed, but silent.*9444/);
+    await untilSays('Quarantined', 'PodsSilent', /Started closed, but not confirmed.*9444/);
   });
 
   test('a pod that cannot reach the operator is restarted by a release, and by a changed ConfigMap', async () => {

@@ -249,8 +249,8 @@ function queued({ slot }: Observed): ApplyGate {
     return { isApplied: false, obstacle: undefined, afterMs: quietWaitMs - slot.waitedMs, isQuiet: true };
   }
   const message = slot.isPaused
-    ? 'A new configuration waits: rollout.paused is true in the platform configuration. Set it to false to go on.'
-    : 'A new configuration waits for its turn: rollout.maxConcurrentWorkloads other workloads are being restarted.';
+    ? 'A new configuration is waiting because rollout.paused is true in the platform configuration. Set it to false to continue.'
+    : 'A new configuration waits for its turn, because the limit rollout.maxConcurrentWorkloads is reached. It is applied when another workload has finished restarting.';
   return { isApplied: false, obstacle: { reason: 'RolloutPending', phase: 'Pending', message }, afterMs: slot.retryMs };
 }
 
@@ -260,6 +260,6 @@ function fieldConflict({ runtime }: Observed, manager: string): EnrolmentObstacl
   return {
     reason: 'FieldConflict',
     phase: 'Error',
-    message: `${who} keeps undoing what the operator sets on ${kind} ${name}: label rossoctl.io/type (metadata and pod template) and annotation rossoctl.io/config-hash. The operator tries again at growing intervals. Let the other tool ignore these fields.`,
+    message: `${who} keeps undoing the label rossoctl.io/type (metadata and pod template) or the annotation rossoctl.io/config-hash on ${kind} ${name}. The operator retries at growing intervals. Configure the other tool to ignore these fields.`,
   };
 }

@@ -86,6 +86,6 @@ export function uncheckedEvents(observed: Observed, workload: Workload): readonl
     return [{ type: 'Warning', reason: 'PodsRefused', action: 'ApplyConfig', note }];
   }
   if (dryRun?.kind !== 'unavailable') return [];
-  const note = `Pods are restarted without a check that new ones are admitted: ${plainText(dryRun.why, 600)}. Apply the roles of this release, or give the webhook sideEffects: NoneOnDryRun, whichever is named.`;
+  const note = `Pods are restarted without a check that new ones are admitted: ${plainText(dryRun.why, 600)}. If a permission is missing, apply the roles of this release. If a webhook is named, give it sideEffects: NoneOnDryRun.`;
   return [{ type: 'Warning', reason: 'DryRunUnavailable', action: 'ApplyConfig', note }];
 }

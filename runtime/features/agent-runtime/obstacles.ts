@@ -38,13 +38,13 @@ export function systemNamespace(never: string): EnrolmentObstacle {
 
 export function targetNotFound({ spec, metadata }: AgentRuntime): EnrolmentObstacle {
   const { kind, name } = spec.targetRef;
-  const message = `${kind} ${name} does not exist in namespace ${metadata.namespace ?? ''}. Create it, or correct spec.targetRef; enrolment follows by itself.`;
+  const message = `${kind} ${name} does not exist in namespace ${metadata.namespace ?? ''}. Create it, or correct spec.targetRef. The operator enrols it as soon as it exists.`;
   return { reason: 'TargetNotFound', phase: 'Pending', message };
 }
 
 export function targetUnreadable({ spec }: AgentRuntime, why: string): EnrolmentObstacle {
   const { kind } = spec.targetRef;
-  const message = `Objects of kind ${kind} cannot be read, so this AgentRuntime waits; all others are served. Give the operator's account the right that is missing. ${why}`;
+  const message = `Objects of kind ${kind} cannot be read, so this AgentRuntime has to wait. Other kinds are not affected. Give the operator's ServiceAccount the missing permission. ${why}`;
   return error('TargetUnavailable', sentences([message]));
 }
 
@@ -63,7 +63,7 @@ export function immutable(workload: Workload): EnrolmentObstacle {
   }
   return error(
     'TargetImmutable',
-    `The pod template of ${workload.ref.kind} ${workload.name} cannot be changed any more. Delete the ${workload.ref.kind} and create it anew: this AgentRuntime is there now, so it is enrolled from the start.`,
+    `The pod template of ${workload.ref.kind} ${workload.name} cannot be changed any more. Delete the ${workload.ref.kind} and create it again. Because this AgentRuntime now exists, it will be enrolled from the start.`,
   );
 }
 
@@ -71,7 +71,7 @@ export function selectorConflict(workload: Workload, type: string): EnrolmentObs
   const { kind } = workload.ref;
   return error(
     'TargetImmutable',
-    `The selector of ${kind} ${workload.name} asks for another value of label rossoctl.io/type than ${type}, and a selector cannot be changed. Create the ${kind} anew without that label in its selector.`,
+    `The selector of ${kind} ${workload.name} requires the label rossoctl.io/type to have a value other than ${type}, and a selector cannot be changed. Recreate the ${kind} without that label in its selector.`,
   );
 }
 

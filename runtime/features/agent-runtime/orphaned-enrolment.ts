@@ -149,6 +149,6 @@ function planFor({ workload, isKept }: Stray): Plan {
   const patch = releaseEnrolment(workload);
   if (patch === undefined) return {};
   const { kind, name } = workload.ref;
-  const note = `No AgentRuntime names ${kind} ${name}, so the label rossoctl.io/type and the configuration hash were taken off it. Where it is to be enrolled, create one.`;
+  const note = `No AgentRuntime names ${kind} ${name}, so the label rossoctl.io/type and the configuration hash were removed from it. To enrol it again, create an AgentRuntime.`;
   return { patch: [patch], events: [{ type: 'Warning', reason: 'EnrolmentWithdrawn', action: 'Release', note }] };
 }

@@ -73,10 +73,10 @@ function judgeEnrolment({ workload: given, before: stored, enrolledBy }: Workloa
   const workload = stored === undefined ? asNew(given) : withStoredRecord(withStoredGate(given, stored), stored);
   const before = stored !== undefined && hasHash(stored) ? stored : undefined;
   if (before === undefined && stored !== undefined && !hasHash(workload)) {
-    return unchanged('NotEnrolled', 'the workload is there already: the controller enrols it');
+    return unchanged('NotEnrolled', 'the workload already exists, so the controller enrols it');
   }
   if (before === undefined && isPrinted(workload)) {
-    return unchanged('AlreadyInjected', 'the template is what rossoctl inject has printed');
+    return unchanged('AlreadyInjected', 'the template is the output of rossoctl inject');
   }
   return enrolledBy === undefined
     ? (awaiting(workload, before) ?? released(workload, before))

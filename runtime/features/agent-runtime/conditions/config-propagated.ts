@@ -89,7 +89,7 @@ function having({ states }: PropagationInput, wanted: SidecarState): readonly Po
   return states.filter(({ state }) => state === wanted);
 }
 
-const exceptAccess = ', except those of audiences, routes and open paths';
+const untilFixed = 'Until then, only changes to audiences, routes and open paths take effect.';
 
 function blocked(input: PropagationInput, state: 'refused' | 'waiting'): DesiredCondition | undefined {
   const pods = having(input, state);
@@ -101,10 +101,10 @@ function blocked(input: PropagationInput, state: 'refused' | 'waiting'): Desired
   const why = `${pods.length > 1 ? `${pod?.name} says: ` : ''}${blame}${fault.sentence.replace(/\.$/, '')}.`;
   const version = `Version ${wanted} of the ${topic}`;
   if (state === 'refused') {
-    const message = `${version} was refused by ${named(pods)}, where the last good one stays in force: ${why} Correct or revert the change: later ones wait for it${exceptAccess}.`;
+    const message = `${version} was refused by ${named(pods)}, where the last good one stays in force: ${why} Correct or revert the change. ${untilFixed}`;
     return condition('False', 'Refused', message);
   }
-  const message = `${version} does not work yet in ${named(pods)}, where the last good one stays in force: ${why} Mend that, or revert the change: later ones wait for it${exceptAccess}.`;
+  const message = `${version} does not work yet in ${named(pods)}, where the last good one stays in force: ${why} Fix that, or revert the change. ${untilFixed}`;
   return condition('False', 'Waiting', message);
 }
 
@@ -116,7 +116,7 @@ function heldBack(input: PropagationInput): DesiredCondition | undefined {
   }
   if (having(input, 'held-back').length === 0) return undefined;
   const message =
-    'The operator cannot read all that it should send, and pods keep what they have. See why: rossoctl doctor';
+    'The operator cannot read everything that it should send, so pods keep their current settings. To see why, run: rossoctl doctor';
   return condition('False', 'HeldBack', message);
 }
 
@@ -126,7 +126,7 @@ function heldBack(input: PropagationInput): DesiredCondition | undefined {
  */
 function otherChanges({ states, current }: PropagationInput): string {
   if (current === undefined)
-    return "Of later changes, running pods are sent only those of the AgentRuntime's audiences, open paths and task time.";
+    return "Until then, running pods receive only changes to the AgentRuntime's audiences, open paths and task time.";
   const lacking = states.filter(({ pod: { hasProxy: isProxied, entry, wanted, fallback } }) => {
     const version = (wanted ?? fallback)?.version;
     return isProxied === true && (version === undefined || entry?.topics.settings?.inForce !== version);
@@ -140,7 +140,7 @@ function behind(input: PropagationInput): DesiredCondition | undefined {
 }
 
 function propagating(pods: readonly PodState[]): DesiredCondition {
-  const message = `The current configuration is not confirmed yet by ${named(pods)}. For each pod: rossoctl proxy-status`;
+  const message = `The current configuration is not confirmed yet by ${named(pods)}. To see each pod, run: rossoctl proxy-status`;
   return condition('False', 'Propagating', message);
 }
 
@@ -154,9 +154,9 @@ function disconnected(input: PropagationInput): DesiredCondition | undefined {
     ? `The operator has no connection from ${named(pods)}`
     : 'No pod has a connection to the operator';
   const step = input.isListening
-    ? `Let pods reach the operator's streamPort, by default TCP ${streamPort}; the log of envoy-proxy says what fails. If it says nothing, set images.envoyProxy to the operator's release.`
-    : "The operator's port for sidecars is turned off, or cannot be opened: rossoctl doctor reports the latter.";
-  const message = `${who}. Without one a pod takes no change while it runs. ${step}`;
+    ? `Let pods reach the operator's streamPort, by default TCP ${streamPort}. The log of envoy-proxy shows the error. If it shows none, set images.envoyProxy to the operator's release.`
+    : "The operator's port for sidecars is turned off, or cannot be opened. If it cannot be opened, rossoctl doctor says so.";
+  const message = `${who}. Without a connection, a running pod receives no changes. ${step}`;
   return steady(condition('False', 'Disconnected', message), input);
 }
 
@@ -167,7 +167,7 @@ function disconnected(input: PropagationInput): DesiredCondition | undefined {
 function older(input: PropagationInput): DesiredCondition | undefined {
   if (!having(input, 'older').some(({ isCurrent }) => !isCurrent || input.configuredPods > 0)) return undefined;
   const { kind, name } = input.workload.ref;
-  const message = `Pods of ${kind} ${name} were injected by an earlier release, and take changes only when they are replaced. PodsInjected says whether they lack one.`;
+  const message = `Pods of ${kind} ${name} were injected by an earlier release, and take changes only when they are replaced. Condition PodsInjected says whether they are outdated.`;
   return condition('False', 'OlderSidecars', message);
 }
 
@@ -191,7 +191,11 @@ function inForce({ states, configuredPods, previous, isEdited }: PropagationInpu
   const versions = versionsOf(states);
   if (versions.length === 0 && configuredPods > 0 && !isEdited && previous?.status === 'True') return previous;
   if (versions.length === 0 || configuredPods === 0) {
-    return condition('True', 'NoPods', 'No pod with a proxy is counted. New ones start with the current settings.');
+    return condition(
+      'True',
+      'NoPods',
+      'No pod with a proxy has been counted yet. New pods start with the current settings.',
+    );
   }
   return condition('True', 'InForce', versionsInForce(versions));
 }

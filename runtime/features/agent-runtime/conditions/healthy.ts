@@ -106,6 +106,6 @@ export function healthy(conditions: readonly DesiredCondition[], isScaledToZero:
     if (found !== undefined)
       return { type, status: statusBySeverity[severity], reason: found.reason, message: found.message };
   }
-  const message = 'Its pods are ready, have the current settings, and lack nothing.';
+  const message = 'All pods are ready, have the current settings, and report no problem.';
   return { type, status: 'True', reason: 'Serving', message };
 }

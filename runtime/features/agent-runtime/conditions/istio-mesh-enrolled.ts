@@ -32,9 +32,9 @@ export function istioMeshEnrolled({
     return [condition('False', exclusion.reason, message)];
   }
   if (missing.length > 0) {
-    const message = `${it} lacks ${missing.join(' and ')}. If that lasts, the log of the operator's controller istiomesh says why; it needs the right to patch the Namespace.`;
+    const message = `${it} lacks ${missing.join(' and ')}. If that lasts, the log of the operator's controller istiomesh says why. The operator needs permission to patch the Namespace.`;
     return [condition('False', 'LabelsMissing', message)];
   }
-  const message = `${it} is labelled for Istio's ambient mode; whether Istio runs is not checked. NetworkPolicies that name ports must also allow TCP 15008.`;
+  const message = `${it} is labelled for Istio's ambient mode. The operator does not check whether Istio is running. NetworkPolicies that name ports must also allow TCP 15008.`;
   return [condition('True', 'NamespaceLabeled', message)];
 }

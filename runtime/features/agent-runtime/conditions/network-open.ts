@@ -20,8 +20,8 @@ export function networkOpen(card: AgentCard | undefined): DesiredCondition | und
   const remedy =
     why === unverified
       ? 'It stays closed until you set verification.requireSignature, or turn networkPolicies.enforce off and delete the policy.'
-      : `It opens by itself once the card is verified: kubectl describe agentcard ${card.metadata.name} -n ${card.metadata.namespace}`;
-  const message = `The network is closed, and calls to this agent and from it time out, since its card is not verified: ${why} ${remedy}`;
+      : `It opens automatically once the card is verified. For details, run: kubectl describe agentcard ${card.metadata.name} -n ${card.metadata.namespace}`;
+  const message = `The network is closed, so calls to and from this agent time out. Its card is not verified: ${why} ${remedy}`;
   return condition('False', 'CardNotVerified', message);
 }
 

@@ -25,11 +25,11 @@ export function refused(
   const sentence = /[.!?…]$/.test(refusal) ? refusal : `${refusal}.`;
   return error(
     'PodsRefused',
-    `New pods of ${kind} ${name} are refused: ${sentence} ${nextStep(refusal, config)}; Kubernetes goes on trying.${olderRun(unseen)}`,
+    `New pods of ${kind} ${name} are refused: ${sentence} ${nextStep(refusal, config)}. Kubernetes keeps retrying.${olderRun(unseen)}`,
   );
 }
 
-const correctIt = 'Correct what it names';
+const correctIt = 'Fix the problem that the refusal names';
 const setProxySidecar = 'set authBridgeMode: proxy-sidecar on the AgentRuntime';
 const withoutProxyInit = `Container proxy-init needs root, NET_ADMIN and NET_RAW: ${setProxySidecar}, which needs none but captures no traffic`;
 
@@ -42,7 +42,7 @@ const hasProxyInit = ({ authBridge }: PlatformConfig) => authBridge.mode === 'en
  * says "if".
  */
 const nextSteps: readonly NextStep[] = [
-  [/failed calling webhook/, 'Make that webhook answer the API server'],
+  [/failed calling webhook/, 'Make sure that the API server can reach that webhook'],
   [/exceeded quota|^ResourceQuota /, 'Raise the quota, or lower the resources of the pods or their sidecars'],
   [
     /failed quota/,
@@ -50,13 +50,13 @@ const nextSteps: readonly NextStep[] = [
   ],
   [
     /(usage|ratio) per (Container|Pod) is/,
-    "Widen the namespace's LimitRange, or fit the pod and the sidecars' resources in the configuration to it",
+    "Widen the namespace's LimitRange, or change the resources of the pod and its sidecars to fit it",
   ],
   // OpenShift lists the objections of every SCC. It therefore names NET_ADMIN even if our SCC is bound and rejects
   // something else.
   [
     /(security context constraint|required-scc).*NET_ADMIN/s,
-    `Container proxy-init needs the SCC ${proxyInitScc}: list the namespace in the platform's proxyInitScc.namespaces, or ${setProxySidecar}. If it is listed, correct what else the refusal names`,
+    `Container proxy-init needs the SCC ${proxyInitScc}: list the namespace in the platform's proxyInitScc.namespaces, or ${setProxySidecar}. If it is already listed, fix the other problems that the refusal names`,
   ],
   [
     /autogke-default-linux-capabilities/,
@@ -71,7 +71,7 @@ const nextSteps: readonly NextStep[] = [
   [/host-?path/i, 'Set spiffe.volume: csi in the platform configuration', ({ spiffe }) => spiffe.volume === 'hostPath'],
   [
     /\bimages?\b|registr(y|ies)/i,
-    `${correctIt}; if that is an injected image, allow it or set another under images in the platform configuration`,
+    `${correctIt}. If it is about an injected image, allow that image or set another under images in the platform configuration`,
   ],
 ];
 
@@ -90,25 +90,25 @@ export function nextStep(refusal: string, config: PlatformConfig | undefined): s
 export function stalled(workload: Workload, { lacking }: PodCounts, unseen: number): EnrolmentObstacle {
   const { namespace, ref } = workload;
   const { kind, name } = lacking ?? ref;
-  const message = `${kind} ${name} makes no new pod. Its events say why: kubectl describe ${kind.toLowerCase()} ${name} -n ${namespace}.${olderRun(unseen)}`;
+  const message = `${kind} ${name} is not creating new pods. Its events say why: kubectl describe ${kind.toLowerCase()} ${name} -n ${namespace}.${olderRun(unseen)}`;
   return { reason: 'RolloutStalled', phase: 'Pending', message };
 }
 
 function olderRun(unseen: number): string {
-  return unseen > 0 ? ' Pods from before its enrolment run on without sidecars.' : '';
+  return unseen > 0 ? ' Pods from before its enrolment keep running without sidecars.' : '';
 }
 
 /** The message for pods that predate the enrolment and are not being replaced. */
 export function ofOlderPods({ row, ref: { kind, name } }: Workload): string {
   const why = row.restartsPods
-    ? 'They stay while spec.paused is true, while updateStrategy waits for a person, and while a new pod does not become ready'
+    ? 'They stay while spec.paused is true, while updateStrategy requires deleting them by hand, or while a new pod does not become ready'
     : 'They end with their Job';
   return `Pods of ${kind} ${name} from before its enrolment run without sidecars. ${why}.`;
 }
 
 /** The message for pods that another controller creates from the workload's template. */
 export function ofBorrowedTemplate({ ref: { kind, name } }: Workload, borrower: OwnerReference): string {
-  return `${borrower.kind} ${borrower.name} runs pods from the template of ${kind} ${name}. They get no sidecars, because a ${borrower.kind} cannot be enrolled: run the agent as the ${kind} alone.`;
+  return `${borrower.kind} ${borrower.name} runs pods from the template of ${kind} ${name}. They get no sidecars, because a ${borrower.kind} cannot be enrolled. Run the agent with the ${kind} only.`;
 }
 
 /** A pod and the settings in which it differs from a new pod; empty if they are unknown. */
@@ -135,7 +135,7 @@ export function deletionAdvice(workload: Workload, count: number, hold: string |
   const { wanted } = workload.row.pods(workload.object);
   const isOnly = workload.row.restartsPods && wanted === 1;
   const pace = workload.row.restartsPods && count > 1 ? ' one at a time' : '';
-  return `${isOnly ? outage('it has only one pod') : ''}Delete them${pace}, so that their successors are injected.`;
+  return `${isOnly ? outage('it has only one pod') : ''}Delete them${pace}, so that their replacements are injected.`;
 }
 
 /** Names settings instead of pods, so that the message stays the same while pods are replaced. */
@@ -167,9 +167,9 @@ function replacement(workload: Workload, pods: readonly OutdatedPod[], hold: str
   const kind = ref.kind.toLowerCase();
   if (hold !== undefined && row.restartsPods) return hold;
   if (templateAnnotations[annotations.injected] !== undefined) {
-    return 'Their template holds the injected containers; print it anew: npx rossoctl inject';
+    return 'Their template contains the injected containers. Generate it again: npx rossoctl inject';
   }
-  if (ref.kind === 'CronJob') return 'The next run has what is set now.';
+  if (ref.kind === 'CronJob') return 'The next run uses the current settings.';
   if (!row.restartsPods) return 'They end with their Job.';
   const isOnly = row.pods(workload.object).wanted === 1;
   if (isReplacedByHand(workload)) {

@@ -164,7 +164,7 @@ function stillTrue(input: InjectionSummaryInput, isSettled: boolean): DesiredCon
 
 /** One message for the whole rollout: a DaemonSet deletes pods before it creates their replacements, a Deployment afterwards. */
 function awaited({ workload: { ref } }: InjectionSummaryInput): DesiredCondition {
-  const message = `Pods of ${ref.kind} ${ref.name} that are made from the enrolled template are awaited; Kubernetes replaces those from before it in its own order.`;
+  const message = `Waiting for ${ref.kind} ${ref.name} to create pods from the enrolled template. Kubernetes replaces any older pods at its own pace.`;
   return condition('Unknown', 'PodsAwaited', message);
 }
 
@@ -175,7 +175,7 @@ function ofInjected(input: InjectionSummaryInput, isSettled: boolean): DesiredCo
   const { pods } = input;
   const older = isSettled ? pods.filter((pod) => !pod.hasOurDefaults) : [];
   if (older.length > 0) {
-    const message = `Every pod carries the sidecars. Pods built with the defaults of another release: ${listed(older)}. They take this release's when they are replaced.`;
+    const message = `Every pod carries the sidecars. Pods built with the defaults of another release: ${listed(older)}. They get this release's defaults when they are replaced.`;
     return condition('True', 'OlderDefaults', message);
   }
   return condition('True', 'AllInjected', 'Every pod of the target carries the sidecars.');

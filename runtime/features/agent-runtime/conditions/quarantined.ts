@@ -40,14 +40,15 @@ function closing(observed: Observed, all: readonly PodProgress[], reason: string
   // reported only once it is late.
   const uncaptured = left.filter(({ state, name, isLate }) => state === 'uncaptured' && (name !== '' || isLate));
   if (uncaptured.length > 0) {
-    const which = `The traffic of ${listed(uncaptured)} need not pass a proxy.`;
+    const which = `The traffic of ${listed(uncaptured)} can bypass the proxy.`;
     return condition('False', 'NotCaptured', `${count} ${which}${scaleDown(observed)}`);
   }
-  if (!left.some(({ isLate }) => isLate)) return condition('False', 'Closing', `${count} Waited for: ${listed(left)}.`);
+  if (!left.some(({ isLate }) => isLate))
+    return condition('False', 'Closing', `${count} Waiting for: ${listed(left)}.`);
   const open = having(left, 'unconfirmed', 'ending');
   const created = having(left, 'created-closed');
   const sentences = [
-    created.length === 0 ? '' : ` Created closed, but silent: ${listed(created)}. ${reach}`,
+    created.length === 0 ? '' : ` Started closed, but not confirmed: ${listed(created)}. ${reach}`,
     open.length === 0 ? '' : ` May still be open: ${listed(open)}.${deletion(observed, open)}`,
   ];
   return condition('False', 'PodsSilent', `${count}${sentences.join('')}`);
@@ -61,7 +62,7 @@ function opening(observed: Observed, pods: readonly PodProgress[]): readonly Des
   return [condition('Unknown', 'Opening', `${count} May still be closed: ${listed(left)}.${deletion(observed, late)}`)];
 }
 
-const reach = `Let them reach port ${streamPort} of the operator, and check that images.envoyProxy is of its release.`;
+const reach = `Let them reach port ${streamPort} of the operator, and check that images.envoyProxy matches the operator's release.`;
 
 /** Says why the operator cannot close the agent's pods at all, including future ones. */
 function gapOf(observed: Observed): string | undefined {
@@ -70,12 +71,14 @@ function gapOf(observed: Observed): string | undefined {
   if (!('found' in target)) return 'Its pods cannot be seen; condition TargetResolved says why.';
   if (!enrolled(target.found).complete) return 'The workload is not enrolled; condition Ready says why.';
   const off = injectionOff(observed, target.found);
-  return off && `Its pods get no sidecars: ${off}.`;
+  return off && `Its pods get no sidecars: ${off}`;
 }
 
 function restored({ quarantine }: Observed): string {
   const wasLost = quarantine?.kind === 'closed' && quarantine.wasLost === true;
-  return wasLost ? ' The list of closed agents had lost it, and the record on its workload has kept it closed.' : '';
+  return wasLost
+    ? ' The list of closed agents had lost this agent, but the record on its workload kept it closed.'
+    : '';
 }
 
 function excludedPorts({ target }: Observed): string {
@@ -86,7 +89,7 @@ function excludedPorts({ target }: Observed): string {
 
 function scaleDown({ target }: Observed): string {
   if (!('found' in target)) return '';
-  return ` Only this is sure: ${stopCommand(target.found.namespace, target.found.ref)}`;
+  return ` To be sure that it serves no calls, stop its pods: ${stopCommand(target.found.namespace, target.found.ref)}`;
 }
 
 const mostNames = 10;

@@ -32,7 +32,7 @@ function foreignConfigMap({ authBridge, runtime }: Observed): readonly string[] 
   if (authBridge === undefined || isMadeByUs(authBridge)) return [];
   const { name } = configMaps.authBridge;
   return [
-    `ConfigMap ${runtime.metadata.namespace ?? ''}/${name} was not made by the operator (it lacks ${labels.managedBy}: ${managedBy}) and is left as it is; sidecars read their settings from it. Rename it to let the operator make its own.`,
+    `ConfigMap ${runtime.metadata.namespace ?? ''}/${name} was not made by the operator (it lacks ${labels.managedBy}: ${managedBy}), so the operator does not update it. Sidecars read their settings from it. Rename it so that the operator can create its own.`,
   ];
 }
 

@@ -52,7 +52,7 @@ export function serviceReady(input: ServiceInput): DesiredCondition | undefined 
     return condition('False', first.isDown ? 'PortClosed' : 'OtherPortClosed', message);
   }
   if (served.every(({ closed }) => closed.length > 0))
-    return condition('Unknown', 'SidecarsSilent', 'No ready pod has told its ports yet.');
+    return condition('Unknown', 'SidecarsSilent', 'No ready pod has reported its ports yet.');
   return condition('True', 'PortOpen', 'A Service leads to a port on which the application listens.');
 }
 

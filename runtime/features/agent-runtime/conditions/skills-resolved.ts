@@ -24,7 +24,7 @@ export function skillsResolved(workload: Workload, declared: readonly string[] =
   const text = workload.object.metadata.annotations?.[annotations.skills];
   const annotated = parse(text ?? '');
   if (annotated === undefined) {
-    const message = `Annotation ${annotations.skills} of ${workload.ref.kind} ${workload.name} is no JSON array of strings; write it as ["first","second"].`;
+    const message = `Annotation ${annotations.skills} of ${workload.ref.kind} ${workload.name} is not a JSON array of strings. Write it as ["first","second"].`;
     return { condition: { type: 'SkillsResolved', status: 'False', reason: 'SkillsInvalid', message } };
   }
   const all = [...new Set([...annotated, ...declared])];

@@ -35,6 +35,6 @@ export function tokensReady({ workload, effective, off, ...health }: TokensInput
     const message = state.message.endsWith(scope) ? state.message : `${state.message} ${scope}`;
     return { ...state, message };
   }
-  const message = `Every call is refused, since no token can be for this agent: its client id is not known, and identity.allowedAudiences of its AgentRuntime is empty. Set that, or mend this. ${state.message}`;
+  const message = `Every call is refused, because the agent has no audience: its client id is not known, and identity.allowedAudiences of its AgentRuntime is empty. Set that field, or provide the client. ${state.message}`;
   return condition('False', 'NoAudience', message);
 }

@@ -8,6 +8,7 @@ import { type DesiredCondition, runtimeCondition } from '../../../api/conditions
 import { containers } from '../../../api/names.ts';
 import { componentsOf } from '../../../config/injection/components.ts';
 import type { Effective } from '../../../config/layers.ts';
+import { shortList } from '../../../encoding/sentence.ts';
 import type { Workload } from '../../../workload/workload.ts';
 import type { Observed } from '../observed.ts';
 import { olderCaptures } from '../older-capture.ts';
@@ -35,7 +36,7 @@ export function trafficCaptured(
 }
 
 const explicitProxy = (port: number) =>
-  `Mode proxy-sidecar redirects no traffic. A call of the application passes envoy-proxy only if its HTTP client heeds HTTP_PROXY, and a caller is asked for a token only at port ${port}, not at the application's own port. Mode envoy-sidecar lets nothing past.`;
+  `Mode proxy-sidecar redirects no traffic. The application's calls go through envoy-proxy only if its HTTP client uses HTTP_PROXY. A caller is asked for a token only at port ${port}, not at the application's own port. To capture all traffic, use mode envoy-sidecar.`;
 
 const condition = runtimeCondition('TrafficCaptured');
 const podsShown = 5;
@@ -52,7 +53,6 @@ export function captureTrouble(observed: Observed, workload: Workload): DesiredC
   if (reported[0] !== undefined) return condition('False', 'CaptureLost', reported[0]);
   const names = olderCaptures(observed, workload).map(({ name }) => name);
   if (names.length === 0) return undefined;
-  const more = names.length > podsShown ? ` and ${names.length - podsShown} more` : '';
-  const message = `Pods ${names.toSorted().slice(0, podsShown).join(', ')}${more} have the capture rules of an earlier release. In Istio's ambient mesh, plain calls to them can skip Istio's policies, and their own calls can skip the proxy. New pods with this release's images.proxyInit and images.envoyProxy have neither fault.`;
+  const message = `Pods ${shortList(names.toSorted(), podsShown)} have the capture rules of an earlier release. In Istio's ambient mesh, plain calls to them can skip Istio's policies, and their own calls can skip the proxy. New pods with this release's images.proxyInit and images.envoyProxy are not affected.`;
   return condition('False', 'OlderCapture', message);
 }

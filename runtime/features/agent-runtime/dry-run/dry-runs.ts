@@ -109,7 +109,7 @@ function refused({ configuration }: ClusterState, workload: Workload, refusal: s
   const step = nextStep(refusal, inForce(configuration)?.effective.config);
   // Drop the name of the dry run's pod, which does not exist and would only mislead.
   const quoted = plainText(refusal.replace(/^pods "[^"]*" is forbidden: /, ''), longestRefusal).replace(/\.$/, '');
-  return wouldBeRefused(workload, 'PodsRefused', `${quoted}. ${step}; the operator tries again by itself`);
+  return wouldBeRefused(workload, 'PodsRefused', `${quoted}. ${step}. The operator retries automatically`);
 }
 
 const longestRefusal = 600;

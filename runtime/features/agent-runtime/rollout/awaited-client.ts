@@ -51,7 +51,7 @@ export function awaitedClient(
 function untilEnrolled(workload: Workload): string {
   return hasGatedTemplate(workload)
     ? 'is not enrolled until its OAuth client exists, and its new pods do not start until then'
-    : 'is not enrolled until its OAuth client exists, so its pods run without sidecars; oauthClients.await: false would close them instead';
+    : 'is not enrolled until its OAuth client exists, so its pods run without sidecars. To enrol it now and refuse its calls until then, set oauthClients.await: false';
 }
 
 /**

@@ -19,14 +19,15 @@ interface Row<T extends SidecarConditionType = SidecarConditionType> {
   readonly step: string;
 }
 
-const reach = 'Look at the SPIRE agent on its node, and at spiffe.socketPath of the configuration.';
-const domain = 'Compare its trust domain with spiffe.trustDomain of the configuration.';
+const reach = 'Check the SPIRE agent on the pod’s node, and the setting spiffe.socketPath.';
+const domain = 'Compare its trust domain with the setting spiffe.trustDomain.';
 const issuer =
-  'The pod keeps trying. If this lasts, run rossoctl doctor, which checks that address. If the address is right, a NetworkPolicy or DNS keeps the pod from it.';
-const rename = 'Set identity.issuer of the configuration to what the tokens name.';
-const admit = 'Where a NetworkPolicy selects the pod, admit the operator to that port, by its number.';
+  'The pod keeps trying. If this lasts, run rossoctl doctor, which checks that address. If the address is right, a NetworkPolicy or DNS is blocking the pod.';
+const rename = 'Set identity.issuer to the issuer that the tokens name.';
+const admit =
+  'If a NetworkPolicy selects the pod, allow the operator to reach that port, and give the port by its number.';
 const secret =
-  'Where the operator registers clients, see condition ClientRegistered; else put client-id.txt and client-secret.txt in the Secret that the pod’s annotation names.';
+  'If the operator registers clients, see condition ClientRegistered. Otherwise put client-id.txt and client-secret.txt in the Secret that the pod’s annotation names.';
 
 /** Matches while the pod's first request for the keys is still in flight, which is not a failure. */
 const firstFetch = keys(/^no token can be checked: .* has not answered yet$/, '');
@@ -147,5 +148,5 @@ export function sidecarCondition(
     return unknown(`A sidecar could not be asked: ${silent.sidecar.why}. ${admit}`);
   const keepsPrevious = previous !== undefined && (pods.some(({ sidecar }) => sidecar?.kind !== 'new') || !isLasting);
   if (keepsPrevious) return previous;
-  return unknown('No sidecar has said yet what it has.');
+  return unknown('No sidecar has reported its health yet.');
 }

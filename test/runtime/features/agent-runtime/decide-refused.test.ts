@@ -35,7 +35,7 @@ expectRows([
     phase: 'Error',
     says: ['Ready=False/PodsRefused', 'PodsInjected=False/PodsRefused', 'TargetResolved=True/TargetFound'],
     message:
-      /^New pods of Deployment weather-agent are refused: .*rename envoy-proxy\. Correct.* from before its enrolment run on/,
+      /^New pods of Deployment weather-agent are refused: .*rename envoy-proxy\. Fix the problem.* from before its enrolment keep running/,
     applies: [],
     events: ['PodsRefused'],
   },
@@ -44,7 +44,7 @@ expectRows([
     given: { ...longRefused, unseen: 0 },
     phase: 'Error',
     says: ['Ready=False/PodsRefused'],
-    message: /goes on trying\.$/,
+    message: /keeps retrying\.$/,
   },
   {
     reason: 'a refusal of a moment ago is not reported yet, and nothing is called protected meanwhile',
@@ -61,7 +61,7 @@ expectRows([
     },
     phase: 'Pending',
     says: ['Ready=False/RolloutStalled', 'PodsInjected=False/RolloutStalled'],
-    message: /kubectl describe statefulset weather-agent -n team1\. Pods from before its enrolment run on/,
+    message: /kubectl describe statefulset weather-agent -n team1\. Pods from before its enrolment keep running/,
     events: ['RolloutStalled'],
   },
   {
@@ -73,7 +73,7 @@ expectRows([
     },
     phase: 'Pending',
     says: ['PodsInjected=False/RolloutStalled'],
-    message: /^Job weather-28 makes no new pod\..*kubectl describe job weather-28 -n team1\.$/,
+    message: /^Job weather-28 is not creating new pods\..*kubectl describe job weather-28 -n team1\.$/,
   },
   {
     reason: 'within the minute the first pod is awaited',

@@ -190,11 +190,11 @@ const commands: readonly (readonly [string, WorkloadShape, RegExp])[] = [
   ],
   ['paused Deployment', { spec: { paused: true } }, /Replace them: kubectl delete pod -n team1 a$/],
   ['Job', { kind: 'Job', spec: { suspend: true }, status: {} }, /They end with their Job\.$/],
-  ['CronJob', { kind: 'CronJob' }, /The next run has what is set now\.$/],
+  ['CronJob', { kind: 'CronJob' }, /The next run uses the current settings\.$/],
   [
     'printed template',
     { templateAnnotations: { [annotations.injected]: 'envoy-proxy' } },
-    /print it anew: npx rossoctl inject$/,
+    /Generate it again: npx rossoctl inject$/,
   ],
 ];
 for (const [what, shape, words] of commands) {

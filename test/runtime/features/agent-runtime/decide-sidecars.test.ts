@@ -24,7 +24,7 @@ const withAudience = { runtime: open, configuration: configuration(noLayers, ope
 const noAgent = 'no SPIFFE identity yet: the SPIRE agent does not answer at /run/spire/agent.sock';
 const noEntry = 'no SPIFFE identity yet: the SPIRE agent knows no entry for this pod; it needs a ClusterSPIFFEID';
 const withdrawn = noEntry.replace(/^[^:]+/, 'the SPIFFE identity spiffe://x was withdrawn at 2026-06-01T00:00:00Z');
-const reach = 'Look at the SPIRE agent on its node, and at spiffe.socketPath of the configuration.';
+const reach = 'Check the SPIRE agent on the pod’s node, and the setting spiffe.socketPath.';
 const noKeys = "no token can be checked: the issuer's keys were never fetched: http://k refuses connections";
 /** In the sidecar's own words, so that rewording them fails here. */
 const awaitedKeys =
@@ -36,7 +36,7 @@ const awaitedKeys =
   }).outage() ?? '';
 const noClient = 'the OAuth client of this pod is not known: client-id.txt is not there yet';
 const secret =
-  'Where the operator registers clients, see condition ClientRegistered; else put client-id.txt and client-secret.txt in the Secret that the pod’s annotation names.';
+  'If the operator registers clients, see condition ClientRegistered. Otherwise put client-id.txt and client-secret.txt in the Secret that the pod’s annotation names.';
 
 const statusOf = (given: Partial<Observed>) =>
   planOf(observed({ target: { found: enrolledWorkload() }, ...given })).status;
@@ -83,12 +83,12 @@ expectCondition('SpiffeReady', [
   {
     what: 'nobody has said anything yet',
     given: { pods: [pod('a')] },
-    says: 'Unknown SidecarsSilent: No sidecar has said yet what it has.',
+    says: 'Unknown SidecarsSilent: No sidecar has reported its health yet.',
   },
   {
     what: 'an unreachable sidecar, whatever it reported before',
     given: { ...previously('SpiffeReady', 'True', 'SpiffeAvailable'), pods: [silent] },
-    says: 'Unknown SidecarsSilent: A sidecar could not be asked: http://10.0.0.1:15125/readyz does not answer. Where a NetworkPolicy selects the pod, admit the operator to that port, by its number.',
+    says: 'Unknown SidecarsSilent: A sidecar could not be asked: http://10.0.0.1:15125/readyz does not answer. If a NetworkPolicy selects the pod, allow the operator to reach that port, and give the port by its number.',
   },
   {
     what: 'another one could',
@@ -103,12 +103,12 @@ expectCondition('SpiffeReady', [
   {
     what: 'no pod runs any more',
     given: previously('SpiffeReady', 'True', 'SpiffeAvailable'),
-    says: 'Unknown SidecarsSilent: No sidecar has said yet what it has.',
+    says: 'Unknown SidecarsSilent: No sidecar has reported its health yet.',
   },
   {
     what: 'a pod that was not injected has nothing to say',
     given: { pods: [{ ...reporting('a'), isInjected: false }] },
-    says: 'Unknown SidecarsSilent: No sidecar has said yet what it has.',
+    says: 'Unknown SidecarsSilent: No sidecar has reported its health yet.',
   },
   {
     what: 'turned off: no pod is polled',
@@ -124,7 +124,7 @@ expectCondition('TokensReady', [
   {
     what: 'after a rollout, reports of the old pods do not apply to the new ones',
     given: { ...previously('TokensReady', 'True', 'TokensChecked'), pods: [pod('a', { sidecar: { kind: 'new' } })] },
-    says: 'Unknown SidecarsSilent: No sidecar has said yet what it has.',
+    says: 'Unknown SidecarsSilent: No sidecar has reported its health yet.',
   },
   {
     what: 'keys and client are there',
@@ -134,7 +134,7 @@ expectCondition('TokensReady', [
   {
     what: "the issuer's keys never came: worse than a client that is missing",
     given: { pods: [reporting('a', failed('oauth-client', noClient)), reporting('b', failed('issuer-keys', noKeys))] },
-    says: `False IssuerKeysMissing: Pod b: ${noKeys}. The pod keeps trying. If this lasts, run rossoctl doctor, which checks that address. If the address is right, a NetworkPolicy or DNS keeps the pod from it.`,
+    says: `False IssuerKeysMissing: Pod b: ${noKeys}. The pod keeps trying. If this lasts, run rossoctl doctor, which checks that address. If the address is right, a NetworkPolicy or DNS is blocking the pod.`,
   },
   {
     what: 'a new pod whose first request for the keys is under way has nothing to correct',
@@ -169,7 +169,7 @@ expectCondition('TokensReady', [
   {
     what: 'no client and no audience: every call is refused',
     given: { pods: [reporting('a', failed('oauth-client', 'Secret team1/x is not there'))] },
-    says: 'False NoAudience: Every call is refused, since no token can be for this agent: its client id is not known, and identity.allowedAudiences of its AgentRuntime is empty. Set that, or mend this. Pod a: Secret team1/x is not there.',
+    says: 'False NoAudience: Every call is refused, because the agent has no audience: its client id is not known, and identity.allowedAudiences of its AgentRuntime is empty. Set that field, or provide the client. Pod a: Secret team1/x is not there.',
   },
 ]);
 

@@ -77,7 +77,7 @@ expectRows([
     given: { target: { found: workload({ kind: 'Job', status: { startTime: 'x' } }) } },
     phase: 'Error',
     says: ['TargetResolved=False/TargetImmutable', 'Ready=False/TargetImmutable'],
-    message: /Delete the Job and create it anew/,
+    message: /Delete the Job and create it again/,
     applies: [],
     events: ['TargetImmutable'],
   },

@@ -84,7 +84,7 @@ test('pods that confirm are closed and opened, and nothing is written on the wor
   agent.says('b', null, false);
   const closing = agent.pass(closed);
   assert.deepEqual([closing.said, closing.progress?.afterMs], ['False Closing', 5_000]);
-  assert.equal(closing.message, '1 of 2 pods confirmed: leaks $5. Waited for: b.');
+  assert.equal(closing.message, '1 of 2 pods confirmed: leaks $5. Waiting for: b.');
   agent.says('b', { reason });
   const done = agent.pass(closed, 60_000);
   assert.deepEqual([done.said, done.events, done.hash], ['True Closed', ['Quarantined'], hash]);
@@ -125,7 +125,7 @@ test('a pod that was created closed and is silent is no proof, and is replaced o
   assert.deepEqual([late.said, late.hash], ['False PodsSilent', hash]);
   assert.match(
     late.message,
-    /Created closed, but silent: a\. Let them reach port 9444 of the operator, and check that images\.envoyProxy /,
+    /Started closed, but not confirmed: a\. Let them reach port 9444 of the operator, and check that images\.envoyProxy /,
   );
   assert.equal(agent.pass(open).hash, hash);
   const replaced = agent.pass(open, 5_000);

@@ -35,7 +35,7 @@ test('the condition gets the generation of an edit only with the answers, or as 
   assert.deepEqual(seen(), ['False Propagating', 2]);
   assert.equal(
     fleet.message(),
-    'The current configuration is not confirmed yet by pods a, b. For each pod: rossoctl proxy-status',
+    'The current configuration is not confirmed yet by pods a, b. To see each pod, run: rossoctl proxy-status',
   );
   assert.deepEqual([fleet.says('PodsInjected'), fleet.says('Healthy')], ['True AllInjected', 'Unknown Propagating']);
 });
@@ -51,7 +51,7 @@ test('Refused names the field, its layer and the pod, once as an event, and ends
   );
   assert.equal(
     fleet.message(),
-    `Version ${fleet.pod('a').has()} of the settings was refused by pod b, where the last good one stays in force: identity.clockSkewSeconds (platform): it is no number. Correct or revert the change: later ones wait for it, except those of audiences, routes and open paths.`,
+    `Version ${fleet.pod('a').has()} of the settings was refused by pod b, where the last good one stays in force: identity.clockSkewSeconds (platform): it is no number. Correct or revert the change. Until then, only changes to audiences, routes and open paths take effect.`,
   );
   assert.equal(fleet.says('Healthy'), 'False Refused');
   assert.deepEqual(fleet.pass().events, []);
@@ -77,7 +77,7 @@ test('Waiting is reported after five seconds, and blames the field that a derive
   );
   assert.match(
     fleet.message(),
-    /yet in pods a, b, c and more, .*: a says: spec\.identity\.clientRegistration\.keycloak\.url \(AgentRuntime team1\/weather\): it refuses connections\. Mend/,
+    /yet in pods a, b, c and more, .*: a says: spec\.identity\.clientRegistration\.keycloak\.url \(AgentRuntime team1\/weather\): it refuses connections\. Fix that/,
   );
   assert.equal(fleet.says('Healthy'), 'Unknown Waiting');
 });
@@ -148,7 +148,7 @@ test('a lost stream is a warning after 30 seconds, and an error as soon as the p
     fleet.pass(30_000).events?.map(({ reason }) => reason),
     ['Disconnected'],
   );
-  assert.match(fleet.message(), /^The operator has no connection from pod b\. .* TCP 9444;/);
+  assert.match(fleet.message(), /^The operator has no connection from pod b\. .* TCP 9444\./);
   assert.deepEqual([fleet.says('Healthy'), fleet.rows()[1]], ['True Disconnected', 'b disconnected current']);
   fleet.edit(audience);
   fleet.pod('a').answer();

@@ -11,7 +11,7 @@ const target = { unsupported: '' };
 const annotations = { 'rossoctl.io/istio-mesh': 'disabled' };
 
 const rows: readonly [string, ObjectMeta, string, RegExp][] = [
-  ['both labels', { labels: ambientLabels }, 'True NamespaceLabeled', /Istio runs is not checked.*15008/],
+  ['both labels', { labels: ambientLabels }, 'True NamespaceLabeled', /does not check whether Istio is running.*15008/],
   [
     'one label',
     { labels: { 'istio-discovery': 'enabled' } },

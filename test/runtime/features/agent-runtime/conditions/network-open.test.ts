@@ -31,8 +31,9 @@ const card = (said: Said): AgentCard => ({
 });
 
 const closed: Said = { NetworkPolicyReady: ['True', 'Restrictive', 'NetworkPolicy p lets it reach DNS alone.'] };
-const head = 'The network is closed, and calls to this agent and from it time out, since its card is not verified:';
-const tail = 'It opens by itself once the card is verified: kubectl describe agentcard weather-card -n team1';
+const head = 'The network is closed, so calls to and from this agent time out. Its card is not verified:';
+const tail =
+  'It opens automatically once the card is verified. For details, run: kubectl describe agentcard weather-card -n team1';
 
 const rows: readonly (readonly [what: string, said: Said, expected: string])[] = [
   ['no policy follows the card', { Verified: ['False', 'NoSignature', 'The card has no signatures.'] }, 'nothing'],

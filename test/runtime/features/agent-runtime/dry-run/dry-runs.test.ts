@@ -178,10 +178,10 @@ const steps: readonly (readonly [refusal: string, config: Record<string, unknown
   ['violates PodSecurity "baseline:latest": non-default capabilities (container "proxy-init")', {}, /proxy-sidecar/],
   ['unable to validate against any security context constraint: Invalid value: "NET_ADMIN"', {}, /proxy-sidecar/],
   ['validation error: Running as root is not allowed', {}, /proxy-sidecar/],
-  ['validation error: Running as root is not allowed', explicit, /^Correct what it names$/],
+  ['validation error: Running as root is not allowed', explicit, /^Fix the problem that the refusal names$/],
   ['hostPath volume is not allowed in Autopilot', { spiffe: { volume: 'hostPath' } }, /spiffe.volume: csi/],
   ['Container x is attempting to run as disallowed user 0. Allowed runAsUser: {}', {}, /proxy-sidecar/],
-  ['only read-only root filesystem container is allowed: agent', {}, /^Correct what it names$/],
+  ['only read-only root filesystem container is allowed: agent', {}, /^Fix the problem that the refusal names$/],
   ['container <proxy-init> has an invalid image repo <example.test/sidecar:1>', {}, /under images/],
   ['rule validate-registries failed at path /spec/initContainers/0/image/', {}, /under images/],
   ['maximum memory usage per Container is 64Mi, but limit is 256Mi', {}, /Widen the namespace's LimitRange/],
@@ -191,7 +191,11 @@ const steps: readonly (readonly [refusal: string, config: Record<string, unknown
     /spiffe.volume: csi/,
   ],
   ['failed quota: q: must specify limits.cpu for: envoy-proxy,proxy-init', {}, /LimitRange/],
-  ['admission webhook "inject.rossoctl.io" denied the request: proxy-init', {}, /^Correct what it names$/],
+  [
+    'admission webhook "inject.rossoctl.io" denied the request: proxy-init',
+    {},
+    /^Fix the problem that the refusal names$/,
+  ],
 ];
 for (const [refusal, config, step] of steps) {
   test(`the next step after ${refusal} with ${JSON.stringify(config)}`, () =>
