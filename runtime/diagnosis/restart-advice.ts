@@ -2,7 +2,7 @@
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import type { Condition } from '../api/conditions.ts';
-import { notYet } from '../features/agent-runtime/conditions/pod-messages.ts';
+import { adviseAgainstRestart } from '../features/agent-runtime/conditions/pod-messages.ts';
 
 interface Install {
   /** The namespaces that it should watch; none: all. */
@@ -45,9 +45,11 @@ export function withSafeAdvice(runtime: AgentRuntime, operators: Operators, refu
 
 function holdOf(runtime: AgentRuntime, operators: Operators, refusal: string | undefined): string | undefined {
   const obstacle = operatorObstacle(runtime, operators);
-  if (obstacle !== undefined) return notYet(obstacle, 'rossoctl doctor says why');
-  if (refusal !== undefined) return notYet('New pods are refused.');
+  if (obstacle !== undefined) return adviseAgainstRestart(obstacle, 'rossoctl doctor says why');
+  if (refusal !== undefined) return adviseAgainstRestart('New pods are refused.');
   const { generation } = runtime.metadata;
   const isObserved = (runtime.status?.observedGeneration ?? generation) === generation;
-  return isObserved ? undefined : notYet('The operator has not looked at the last change of the AgentRuntime.');
+  return isObserved
+    ? undefined
+    : adviseAgainstRestart('The operator has not looked at the last change of the AgentRuntime.');
 }

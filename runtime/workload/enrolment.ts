@@ -36,7 +36,7 @@ export interface Enrolled {
 export function enrolment(workload: Workload, facts: Enrolment): Fragment {
   const { kind } = workload.row.watch;
   const { namespace, name, uid } = workload;
-  const { metadata, ...stated } = statement(workload.row, facts);
+  const { metadata, ...stated } = enrolmentPatch(workload.row, facts);
   const body: KubeObject = {
     apiVersion: kind.apiVersion,
     kind: kind.kind,
@@ -47,7 +47,7 @@ export function enrolment(workload: Workload, facts: Enrolment): Fragment {
 }
 
 /** Returns the enrolment fields as a merge patch. */
-export function statement(row: WorkloadRow, { type, configHash, managedBy: isManaged }: Enrolment) {
+export function enrolmentPatch(row: WorkloadRow, { type, configHash, managedBy: isManaged }: Enrolment) {
   const template = {
     metadata: { labels: { [labels.type]: type }, annotations: { [annotations.configHash]: configHash } },
   };

@@ -43,7 +43,7 @@ export const runtimeVariables: readonly string[] = [
 const ourContainers: ReadonlySet<string> = new Set(Object.values(injected));
 
 /** Bounds the ports cached per container, well above what real pods declare. */
-const mostPorts = 32;
+const maxPorts = 32;
 
 export function keepPod(pod: Pod): Pod {
   const { managedFields: _, annotations: all, ...metadata } = pod.metadata;
@@ -76,7 +76,7 @@ export function keepPod(pod: Pod): Pod {
 function keepContainer({ name, ports = [], env }: Container, hasSettings: boolean): Container {
   const isOurs = ourContainers.has(name);
   const read = isOurs ? ports.filter((port) => port.name === healthPort) : ports.filter(isTcp);
-  const kept = read.slice(0, mostPorts).map(keepPort);
+  const kept = read.slice(0, maxPorts).map(keepPort);
   const variables = isOurs ? keepVariables(env, hasSettings ? [] : runtimeVariables) : {};
   return { name, ...(kept.length === 0 ? {} : { ports: kept }), ...variables };
 }

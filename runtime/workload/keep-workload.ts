@@ -46,7 +46,7 @@ const statusFields = [
  */
 const conditionTypes: readonly unknown[] = ['ReplicaFailure', 'Complete', 'Failed'];
 /** Messages are truncated, because they may quote any admission webhook. */
-const longestMessage = 1024;
+const maxMessageLength = 1024;
 
 /**
  * Strips a workload of any supported kind, whose pod template is at `templatePath`. Only scalar status fields are kept,
@@ -79,7 +79,7 @@ function keptConditions(conditions: unknown): JsonRecord {
     .map(({ type, status, message }) => ({
       type,
       status,
-      ...(typeof message === 'string' ? { message: message.slice(0, longestMessage) } : {}),
+      ...(typeof message === 'string' ? { message: message.slice(0, maxMessageLength) } : {}),
     }));
   return kept.length === 0 ? {} : { conditions: kept };
 }

@@ -36,9 +36,9 @@ export function deploymentPods(deployment: Deployment): PodCounts {
   const isSeen = isObserved(deployment, status.observedGeneration);
   const fresh = isSeen ? (status.updatedReplicas ?? 0) : 0;
   const isDue = deploymentRollout(deployment) === 'running' && fresh < wanted;
-  const failure = isDue && isSeen ? holds(status.conditions, 'ReplicaFailure') : undefined;
+  const failure = isDue && isSeen ? trueCondition(status.conditions, 'ReplicaFailure') : undefined;
   const refusal = failure === undefined ? undefined : plainRefusal(failure.message ?? '', deployment);
-  const lacking = isDue && fresh === 0 ? itself(deployment) : undefined;
+  const lacking = isDue && fresh === 0 ? kindAndName(deployment) : undefined;
   const { replicas: existing = 0, readyReplicas: ready = 0 } = status;
   return { wanted, existing, ready, lacking, refusal };
 }
@@ -49,7 +49,7 @@ export function statefulSetPods(set: StatefulSet): PodCounts {
   // With ordered starts, only an unavailable earlier pod is a valid reason for the next one to be missing.
   const isShort = isObserved(set, observedGeneration) && replicas < wanted && availableReplicas >= replicas;
   const lacks = wanted > 0 && (isShort || lacksRenewed(set, wanted));
-  return { wanted, existing: replicas, ready, lacking: lacks ? itself(set) : undefined, refusal: undefined };
+  return { wanted, existing: replicas, ready, lacking: lacks ? kindAndName(set) : undefined, refusal: undefined };
 }
 
 /** Whether the rollout should have created pods from the new template and has created none. */
@@ -69,20 +69,20 @@ export function daemonSetPods(set: DaemonSet): PodCounts {
   const lacksNew = isRenewed && (!isSeen || (status.updatedNumberScheduled ?? 0) === 0);
   const lacks = wanted > 0 && (lacksNew || existing < wanted);
   const { numberReady: ready = 0 } = status;
-  return { wanted, existing, ready, lacking: lacks ? itself(set) : undefined, refusal: undefined };
+  return { wanted, existing, ready, lacking: lacks ? kindAndName(set) : undefined, refusal: undefined };
 }
 
 /** A Job between retries does not count as lacking pods. */
 export function jobPods(job: Job): PodCounts {
   const { startTime, active = 0, ready = 0, succeeded = 0, failed = 0, conditions } = job.status ?? {};
-  const hasEnded = ['Complete', 'Failed'].some((type) => holds(conditions, type) !== undefined);
+  const hasEnded = ['Complete', 'Failed'].some((type) => trueCondition(conditions, type) !== undefined);
   const isDue = job.spec?.suspend !== true && startTime !== undefined && !hasEnded;
   const hadNone = active + succeeded + failed === 0;
   return {
     wanted: isDue ? 1 : 0,
     existing: hasEnded ? 0 : active,
     ready: hasEnded ? 0 : ready,
-    lacking: isDue && hadNone ? itself(job) : undefined,
+    lacking: isDue && hadNone ? kindAndName(job) : undefined,
     refusal: undefined,
   };
 }
@@ -97,15 +97,18 @@ export function sumOf(counts: readonly PodCounts[]): PodCounts {
   };
 }
 
-function itself({ kind, metadata }: KubeObject): NonNullable<PodCounts['lacking']> {
+function kindAndName({ kind, metadata }: KubeObject): NonNullable<PodCounts['lacking']> {
   return { kind, name: metadata.name ?? '' };
 }
 
-function holds(conditions: readonly WorkloadCondition[] | undefined, type: string): WorkloadCondition | undefined {
+function trueCondition(
+  conditions: readonly WorkloadCondition[] | undefined,
+  type: string,
+): WorkloadCondition | undefined {
   return conditions?.find((condition) => condition.type === type && condition.status === 'True');
 }
 
-const longestRefusal = 600;
+const maxRefusalLength = 600;
 
 /**
  * Reduces the message to one line and removes the random suffix of the pod's name, so that the message stays the same
@@ -115,5 +118,5 @@ function plainRefusal(message: string, { metadata }: KubeObject): string {
   const name = (metadata.name ?? '').replaceAll(/[^a-z0-9-]/g, '.');
   const generated = new RegExp(`\\b${name}-[a-z0-9]{1,10}(-[a-z0-9]{1,5}|-)?(?![a-z0-9-])`, 'g');
   const line = plainText(message).replaceAll(/\s+/g, ' ');
-  return truncated(line.replaceAll(generated, metadata.name ?? ''), longestRefusal) || 'no reason is given';
+  return truncated(line.replaceAll(generated, metadata.name ?? ''), maxRefusalLength) || 'no reason is given';
 }

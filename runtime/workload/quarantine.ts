@@ -46,7 +46,7 @@ export function quarantineOf(reader: Reader, list: Watch<ConfigMap>, runtime: Ag
  * example with the roles of an earlier release. An agent then counts as quarantined only if its status or its workload
  * says so. Only the leader caches workloads, so other replicas do not see the record.
  */
-export function closedBecause(
+export function quarantineReasonOf(
   reader: Reader,
   list: Watch<ConfigMap>,
   { runtime, ...subject }: Omit<QuarantineSubject, 'runtime'> & { readonly runtime?: AgentRuntime | undefined },

@@ -8,7 +8,7 @@ import { clientIdentity } from '../../config/injection/oauth-client.ts';
 import { issuerSetting } from '../../config/injection/sidecar-variables.ts';
 import { registrarFor } from '../../config/registrars.ts';
 import { member } from '../../encoding/json.ts';
-import type { Usable } from '../../features/agent-runtime/observed.ts';
+import type { UsableConfiguration } from '../../features/agent-runtime/observed.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { ownAccountAdvice, settingsOf } from './problems.ts';
 import type { Situation } from './read.ts';
@@ -36,7 +36,7 @@ export function effectsOf(situation: Situation): readonly string[] {
   ];
 }
 
-function neededToken(workload: Workload, settings: Usable | undefined): string {
+function neededToken(workload: Workload, settings: UsableConfiguration | undefined): string {
   if (settings === undefined) return 'a bearer token for this workload';
   const { config } = settings.effective;
   const hasClient =

@@ -9,7 +9,7 @@ import { closedGate, missingProxy, optsOut } from '../../config/injection/missin
 import { clientIdentity } from '../../config/injection/oauth-client.ts';
 import { registrarFor } from '../../config/registrars.ts';
 import { configurationOf } from '../../features/agent-runtime/configuration.ts';
-import type { Usable } from '../../features/agent-runtime/observed.ts';
+import type { UsableConfiguration } from '../../features/agent-runtime/observed.ts';
 import { refusalOfNewPods } from '../../features/agent-runtime/rollout/template-refusal.ts';
 import { bypassWarnings } from '../../features/validation/protection/judge.ts';
 import { isWaitingJob } from '../../workload/scheduling-gate.ts';
@@ -31,7 +31,7 @@ export function obstacleOf({ workload, dryRun: { refusal } }: Situation): string
 }
 
 /** Returns the workload's effective settings, or undefined if they cannot be read or are invalid. */
-export function settingsOf({ layers, runtime }: Situation): Usable | undefined {
+export function settingsOf({ layers, runtime }: Situation): UsableConfiguration | undefined {
   const configuration = layers && configurationOf(layers, runtime);
   return configuration?.kind === 'usable' ? configuration : undefined;
 }
@@ -61,11 +61,14 @@ export function problemsOf(situation: Situation): readonly string[] {
   return [...found, ...dryRun.warnings.filter((warning) => !found.some((own) => own.includes(warning)))];
 }
 
-type Rule = (situation: Situation, settings: Usable) => string | undefined;
+type Rule = (situation: Situation, settings: UsableConfiguration) => string | undefined;
 
 const rules: readonly Rule[] = [noProxy, refusedPods, bypassingService, noClient, sharedClient];
 
-function noProxy({ runtime: { spec }, workload: { templateLabels } }: Situation, { effective: { gates } }: Usable) {
+function noProxy(
+  { runtime: { spec }, workload: { templateLabels } }: Situation,
+  { effective: { gates } }: UsableConfiguration,
+) {
   const gate = closedGate(spec.type, gates);
   if (gate === undefined) return undefined;
   return (
@@ -74,7 +77,7 @@ function noProxy({ runtime: { spec }, workload: { templateLabels } }: Situation,
   );
 }
 
-function refusedPods(situation: Situation, configuration: Usable): string | undefined {
+function refusedPods(situation: Situation, configuration: UsableConfiguration): string | undefined {
   const { runtime, workload, hasCsiDriver = true } = situation;
   const { labels: own = {}, annotations } = situation.namespace?.metadata ?? {};
   const namespace = { labels: own, idRanges: idRangesOf(annotations) };
@@ -94,7 +97,10 @@ function refusedPods(situation: Situation, configuration: Usable): string | unde
   return strict && `New pods would be refused: ${strict.note}.`;
 }
 
-function bypassingService({ runtime, workload, services }: Situation, { effective }: Usable): string | undefined {
+function bypassingService(
+  { runtime, workload, services }: Situation,
+  { effective }: UsableConfiguration,
+): string | undefined {
   const parts = bypassWarnings({ runtime, effective, requiredIn: undefined }, workload, services);
   return parts.length === 0 ? undefined : [...parts, serviceOrder].join(' ');
 }
@@ -107,7 +113,7 @@ const serviceOrder =
  */
 function noClient(
   { workload, hasCredentials }: Situation,
-  { effective: { config }, registrars }: Usable,
+  { effective: { config }, registrars }: UsableConfiguration,
 ): string | undefined {
   const { identity, clientRegistration } = config;
   const { namespace, name } = workload;
@@ -122,7 +128,10 @@ function noClient(
   return `Every call would be refused, because no token could be for this workload: the operator registers no OAuth clients here, and Secret ${credentialsSecretName(namespace, name)} does not exist. Name the audience of your callers' tokens with --audience, or set up a registrar (rossoctl prepare-realm --help).`;
 }
 
-function sharedClient({ workload, others }: Situation, { effective: { config } }: Usable): string | undefined {
+function sharedClient(
+  { workload, others }: Situation,
+  { effective: { config } }: UsableConfiguration,
+): string | undefined {
   const id = clientIdentity(config, workload);
   const other = others.find(({ status }) => status?.identity?.clientId === id);
   if (other === undefined || config.identity.clientAuth === 'client-secret') return undefined;

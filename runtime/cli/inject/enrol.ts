@@ -15,7 +15,7 @@ import type { KubeObject } from '../../engine/types.ts';
 import { podOwner } from '../../features/injection/gather.ts';
 import { judge } from '../../features/injection/judge.ts';
 import { templateMalformation } from '../../features/injection/shape.ts';
-import { statement, takesManagedBy } from '../../workload/enrolment.ts';
+import { enrolmentPatch, takesManagedBy } from '../../workload/enrolment.ts';
 import { rowOf, type WorkloadRow } from '../../workload/kinds.ts';
 import { type Owner, ownerOf } from '../../workload/owner.ts';
 import { workloadOf } from '../../workload/workload.ts';
@@ -81,7 +81,7 @@ function cannotBeLabelled(object: KubeObject, row: WorkloadRow): boolean {
 function enrol(object: KubeObject, row: WorkloadRow, runtime: AgentRuntime, layers: Layers): KubeObject {
   const { type } = runtime.spec;
   const managedBy = takesManagedBy(workloadOf(row, object));
-  return mergePatched(object, statement(row, { type, configHash: workloadHash(layers, runtime), managedBy }));
+  return mergePatched(object, enrolmentPatch(row, { type, configHash: workloadHash(layers, runtime), managedBy }));
 }
 
 /** Copies the injected annotations and spec back to the template, without the pod's temporary name. */

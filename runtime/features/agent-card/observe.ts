@@ -9,7 +9,7 @@ import type { ObserveContext, Reader, Watch } from '../../engine/types.ts';
 import { cardsOf, firstCard, targetOf } from '../../workload/cards/agent-cards.ts';
 import { findTarget, lookUpTarget, type Target } from '../../workload/find.ts';
 import { firstRuntime } from '../../workload/precedence.ts';
-import { closedBecause } from '../../workload/quarantine.ts';
+import { quarantineReasonOf } from '../../workload/quarantine.ts';
 import { servicesOf, slicesOf } from '../../workload/services.ts';
 import { agentRuntimes, targetIndex } from '../../workload/watches.ts';
 import type { Workload } from '../../workload/workload.ts';
@@ -59,7 +59,11 @@ export async function observe(card: AgentCard, context: ObserveContext, by: Obse
   return {
     ...seen,
     fetchStatus,
-    quarantine: closedBecause(reader, by.quarantine, { namespace, runtime: facts.runtime, workload: targetOf(card) }),
+    quarantine: quarantineReasonOf(reader, by.quarantine, {
+      namespace,
+      runtime: facts.runtime,
+      workload: targetOf(card),
+    }),
     blockingAdvice: fetchStatus.failure?.reason === 'Timeout' ? await blockingAdviceOf(seen, context, by) : undefined,
     assessment: assessmentOf(seen, fetchStatus, by),
     ...(workload === undefined || isOthers ? noPods : labelledPodsOf(reader, workload)),

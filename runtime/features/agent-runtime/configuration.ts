@@ -10,12 +10,12 @@ import { namespaceConfig, perLayers, runtimeConfig, workloadHash } from '../../c
 import { registrarsOf } from '../../config/registrars.ts';
 import { pastedValues } from '../../config/rules/pasted-values.ts';
 import { resourceWarnings } from '../../config/sidecar-resources.ts';
-import type { Configuration, Usable } from './observed.ts';
+import type { Configuration, UsableConfiguration } from './observed.ts';
 
 const cachedNamespaceText = perLayers(namespaceText);
 
 /** Returns the configuration that new pods are built from. If there is none, the injection webhook refuses new pods. */
-export function inForce(configuration: Configuration): Usable | undefined {
+export function inForce(configuration: Configuration): UsableConfiguration | undefined {
   return configuration.kind === 'broken' ? configuration.fallback : configuration;
 }
 

@@ -20,7 +20,7 @@ import type { Observed } from './observed.ts';
 import type { EnrolmentObstacle } from './obstacles.ts';
 import { leftovers, prerequisites, settingsFor } from './prerequisites.ts';
 import { clientConditions } from './rollout/awaited-client.ts';
-import { withdrawalOf } from './rollout/first-pods.ts';
+import { scaleToZero } from './rollout/first-pods.ts';
 import type { EnrolmentStep, Settled } from './step.ts';
 import { emptyStatus, spiffePart, type WorkloadStatus, workloadStatusOf } from './workload-status.ts';
 
@@ -42,7 +42,7 @@ export function decide(observed: Observed, step: EnrolmentStep, now: Date): Plan
   const status = statusOf(observed, { step, gate, report, now });
   return {
     apply: writes(observed, step, gate),
-    ...(observed.firstPods.length === 0 ? {} : { patch: observed.firstPods.map(withdrawalOf) }),
+    ...(observed.firstPods.length === 0 ? {} : { patch: observed.firstPods.map(scaleToZero) }),
     status,
     events: [
       ...conditionEvents(observed.runtime.status?.conditions ?? [], status.conditions ?? []),

@@ -12,9 +12,9 @@ const limits = {
   count: 3,
   /** A conflict also ends after this long without a revert. */
   windowMs: 120_000,
-  /** The first pause. Each further revert doubles it, up to `longestMs`. */
+  /** The first pause. Each further revert doubles it, up to `maxPauseMs`. */
   pauseMs: 10_000,
-  longestMs: 300_000,
+  maxPauseMs: 300_000,
 } as const;
 
 export interface WorkloadObservation {
@@ -122,7 +122,7 @@ function withRevert(history: History, atMs: number): History {
   const timesMs = [...history.timesMs, atMs].filter((at) => atMs - at < limits.windowMs).slice(-limits.count);
   const isConflict = history.level > 0 || timesMs.length >= limits.count;
   if (!isConflict) return { ...history, timesMs };
-  const pauseMs = Math.min(limits.pauseMs * 2 ** history.level, limits.longestMs);
+  const pauseMs = Math.min(limits.pauseMs * 2 ** history.level, limits.maxPauseMs);
   return { ...history, timesMs, level: history.level + 1, pausedUntilMs: atMs + pauseMs };
 }
 

@@ -18,7 +18,7 @@ import { findTarget, lookUpTarget, type Target } from '../../workload/find.ts';
 import { noPods } from '../../workload/pod-counts.ts';
 import { podCountsOf, podsOf, unseenPods } from '../../workload/pods.ts';
 import { byPrecedence } from '../../workload/precedence.ts';
-import { closedBecause } from '../../workload/quarantine.ts';
+import { quarantineReasonOf } from '../../workload/quarantine.ts';
 import { servicesOf } from '../../workload/services.ts';
 import {
   agentRuntimes,
@@ -129,7 +129,7 @@ function previousTargetOf(runtime: AgentRuntime, reader: Reader, { watches }: Ob
   const target = findTarget(reader, runtime.metadata.namespace ?? '', recorded);
   if (!('found' in target) || target.found.uid !== recorded.uid) return undefined;
   const { namespace } = target.found;
-  if (closedBecause(reader, watches.quarantine, { namespace, workload: recorded }) !== undefined) return undefined;
+  if (quarantineReasonOf(reader, watches.quarantine, { namespace, workload: recorded }) !== undefined) return undefined;
   return siblingsOf(reader, runtime, recorded).length > 0 ? undefined : target.found;
 }
 

@@ -19,7 +19,7 @@ import type { PodEntry } from '../../workload/sidecars/ledger-types.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { ConflictState } from './field-conflicts.ts';
 import type { EnrolmentObstacle } from './obstacles.ts';
-import type { Progress } from './quarantine/progress.ts';
+import type { QuarantineProgress } from './quarantine/progress.ts';
 import type { RolloutSlot } from './rollout/slots.ts';
 import type { PodObstacle } from './rollout/stuck-pods.ts';
 import type { SidecarHealth } from './sidecar-health/poller.ts';
@@ -72,7 +72,7 @@ export interface PodFacts {
 }
 
 /** A valid configuration, merged from the layers of the namespace and the AgentRuntime. */
-export interface Usable {
+export interface UsableConfiguration {
   readonly kind: 'usable';
   /**
    * The hash for the pod template (`workloadHash`). It covers all layers, but of the AgentRuntime only the sidecar's
@@ -90,16 +90,16 @@ export interface Usable {
 }
 
 /** A configuration with an invalid or unreadable layer. */
-export interface Broken {
+export interface BrokenConfiguration {
   readonly kind: 'broken';
   readonly problems: readonly LayerProblem[];
   /** The last good configuration, which new pods are built from. If it is absent, new pods are refused. */
-  readonly fallback?: Usable | undefined;
+  readonly fallback?: UsableConfiguration | undefined;
   /** Sentences that say which values stand in for each broken layer (`Layers.fallbacks`). */
   readonly fallbacks?: readonly string[] | undefined;
 }
 
-export type Configuration = Usable | Broken;
+export type Configuration = UsableConfiguration | BrokenConfiguration;
 
 export interface NamespaceFacts {
   readonly labels: Readonly<Record<string, string>>;
@@ -193,5 +193,5 @@ export interface Observed extends ClusterState {
   readonly slot: RolloutSlot;
   readonly dryRun?: DryRunOutcome | undefined;
   readonly conflict: ConflictState;
-  readonly quarantineProgress?: Progress | undefined;
+  readonly quarantineProgress?: QuarantineProgress | undefined;
 }

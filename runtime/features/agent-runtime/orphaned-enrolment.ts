@@ -18,7 +18,7 @@ import { type WorkloadRow, workloadRows } from '../../workload/kinds.ts';
 import { declaredController } from '../../workload/owner.ts';
 import { ownerTargets } from '../../workload/owner-targets.ts';
 import { isInjected, podsOf } from '../../workload/pods.ts';
-import { closedBecause } from '../../workload/quarantine.ts';
+import { quarantineReasonOf } from '../../workload/quarantine.ts';
 import { isGated } from '../../workload/scheduling-gate.ts';
 import { strayNote } from '../../workload/stray.ts';
 import { namespaceOf, trigger } from '../../workload/trigger.ts';
@@ -108,7 +108,7 @@ async function orphanOf(
     reader.list(agentRuntimes, { namespace, index: { name: 'target', value } }).length > 0;
   if (!isEnrolled(workload) || targets.some(isNamed)) return undefined;
   const closable = [workload.ref, declaredController(object)];
-  if (closable.some((one) => closedBecause(reader, quarantine, { namespace, workload: one }))) return undefined;
+  if (closable.some((one) => quarantineReasonOf(reader, quarantine, { namespace, workload: one }))) return undefined;
   const now = await live.get(row.watch.kind, workload.key);
   if (now === undefined || !isEnrolled(workloadOf(row, now))) return undefined;
   const all = await live.list(kinds.agentRuntime, { namespace });

@@ -12,7 +12,7 @@ import type { LedgerReader } from '../../workload/sidecars/ledger-types.ts';
 import { keyOf } from '../../workload/trigger.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { DryRuns } from './dry-run/dry-runs.ts';
-import type { Asking } from './dry-run/read.ts';
+import type { DryRunClient } from './dry-run/read.ts';
 import { type ConflictState, type FieldConflicts, lastOtherManager } from './field-conflicts.ts';
 import { injectionOff } from './injection-off.ts';
 import type { ClusterState, Facts, Observed, PodObjects, RunningPods } from './observed.ts';
@@ -20,7 +20,7 @@ import { withMeshReplacement } from './older-capture.ts';
 import { isAnswerAwaited } from './propagation/pod-states.ts';
 import { podFactsWithStream } from './propagation/stream-facts.ts';
 import type { TrackProgress } from './quarantine/progress.ts';
-import { withReplacement } from './quarantine/replace.ts';
+import { withQuarantineReplacement } from './quarantine/replace.ts';
 import { readFirstPods } from './rollout/first-pods.ts';
 import type { GonePods } from './rollout/gone-pods.ts';
 import type { RolloutLimits, RolloutSlot, Rollouts } from './rollout/slots.ts';
@@ -50,14 +50,18 @@ export interface Tracked {
 }
 
 /**
- * `asking` makes the API requests that depend on the step: the dry run, the lookup of who reverted the operator's
+ * `client` makes the API requests that depend on the step: the dry run, the lookup of who reverted the operator's
  * fields, and the search for a new Deployment's first pods.
  */
-export async function track(cached: ClusterState & PodObjects, asking: Asking, tracker: Tracker): Promise<Tracked> {
-  const { live } = asking;
+export async function track(
+  cached: ClusterState & PodObjects,
+  client: DryRunClient,
+  tracker: Tracker,
+): Promise<Tracked> {
+  const { live } = client;
   const state = withPods(cached, tracker);
   const quarantineProgress = tracker.quarantines(state);
-  const step = withReplacement(withMeshReplacement(enrolmentStepOf(state), state), state, quarantineProgress);
+  const step = withQuarantineReplacement(withMeshReplacement(enrolmentStepOf(state), state), state, quarantineProgress);
   const key = keyOf(state.runtime);
   const workload = 'found' in state.target ? state.target.found : undefined;
   const isDeleted = state.runtime.metadata.deletionTimestamp !== undefined;
@@ -69,12 +73,12 @@ export async function track(cached: ClusterState & PodObjects, asking: Asking, t
   tracker.setPodsWithoutSidecars(key, needsSidecars ? uninjected : 0);
 
   const slot = isDeleted ? freeSlot(key, tracker) : trackSlot(key, step, state, tracker);
-  const isTurn = step.pace === 'now' || slot.kind === 'held';
-  const dryRun = await tracker.dryRuns.check(state, step, isTurn, asking);
+  const hasTurn = step.pace === 'now' || slot.kind === 'held';
+  const dryRun = await tracker.dryRuns.check(state, step, hasTurn, client);
   const isHeld = dryRun?.kind === 'held';
   const conflict = isDeleted
     ? forgetConflict(workload, tracker)
-    : await trackConflict(step, isTurn && !isHeld, live, tracker);
+    : await trackConflict(step, hasTurn && !isHeld, live, tracker);
   if ((isHeld || conflict.kind === 'paused') && slot.kind === 'held') freeSlot(key, tracker);
 
   const firstPods = needsSidecars ? await readFirstPods(step.owns, state.unseen, live) : [];

@@ -16,7 +16,7 @@ import type { AdmissionRequest, KubeObject, LiveReader, OwnerReference, Reader, 
 import { readIsEnrolled } from '../../workload/find.ts';
 import { declaredController, matches, type Owner, ownerOf } from '../../workload/owner.ts';
 import { firstRuntime } from '../../workload/precedence.ts';
-import { closedBecause, closesAnyIn } from '../../workload/quarantine.ts';
+import { closesAnyIn, quarantineReasonOf } from '../../workload/quarantine.ts';
 import {
   agentRuntimes,
   csiDrivers,
@@ -78,7 +78,7 @@ export async function gather(request: AdmissionRequest<Pod>, sources: Sources): 
     owner: podOwner(owner),
     runtime,
     isStray: runtime === undefined && (await readIsEnrolled(pod, podOwner(owner), namespace, sources.live)),
-    quarantine: closedBecause(reader, sources.quarantine, { namespace, runtime, workload: podOwner(owner) }),
+    quarantine: quarantineReasonOf(reader, sources.quarantine, { namespace, runtime, workload: podOwner(owner) }),
     csiDriver: driver !== undefined && csiRefusal === undefined,
     csiRefusal,
     // An install that does not watch the collector's namespace cannot know, and injects only for a collector that is named.

@@ -9,7 +9,7 @@ import { isEqualJson } from '../../encoding/json.ts';
 import { keyText } from '../../encoding/object-key.ts';
 import type { Clock, ObjectKey } from '../../engine/types.ts';
 import type { FollowedRuntime, FollowingPod, LedgerReader, ListedPod, TopicEntry } from './ledger-types.ts';
-import { afterAnswer, afterSend, afterWant, isDue, type Progress, stateOf } from './topic-progress.ts';
+import { afterAnswer, afterSend, afterWant, isDue, stateOf, type TopicProgress } from './topic-progress.ts';
 
 /** The wanted version of each topic, or undefined if nothing can be sent for it. */
 export type Versions = Readonly<Record<Topic, string | undefined>>;
@@ -49,7 +49,7 @@ type ByTopic<T> = Readonly<Partial<Record<Topic, T>>>;
 
 interface Row {
   readonly pod: ListedPod;
-  readonly progress: ByTopic<Progress>;
+  readonly progress: ByTopic<TopicProgress>;
 }
 
 export function createLedger(clock: Pick<Clock, 'now'>): Ledger {
@@ -59,7 +59,7 @@ export function createLedger(clock: Pick<Clock, 'now'>): Ledger {
   const sources = new Map<string, string>();
   let port: { readonly openedMs: number | undefined } | undefined;
 
-  const change = (uid: string, topic: Topic, step: (progress: Progress) => Progress): void => {
+  const change = (uid: string, topic: Topic, step: (progress: TopicProgress) => TopicProgress): void => {
     const row = rows.get(uid);
     const before = row?.progress[topic];
     if (row === undefined || before === undefined) return;
@@ -130,7 +130,7 @@ export function createLedger(clock: Pick<Clock, 'now'>): Ledger {
   };
 }
 
-function rowOf(pod: ListedPod, progress: ByTopic<Progress>, nowMs: number): Row {
+function rowOf(pod: ListedPod, progress: ByTopic<TopicProgress>, nowMs: number): Row {
   const entries = mapTopics(progress, (one, topic): TopicEntry => {
     const before = pod.topics[topic];
     const { state, fault } = stateOf(one);
@@ -173,7 +173,7 @@ function createRows(wake: (key: ObjectKey) => void) {
       count(before, -1);
       count(now, 1);
       const isSameStream = before !== undefined && now !== undefined && streamOf(before) === streamOf(now);
-      if (isSameStream && !hasNews(before, now) && (awaited.has(runtimeName(now)) || isEqualJson(before, now))) {
+      if (isSameStream && !isUrgentChange(before, now) && (awaited.has(runtimeName(now)) || isEqualJson(before, now))) {
         return;
       }
       for (const pod of isSameStream ? [now] : [before, now]) {
@@ -195,7 +195,7 @@ function isAwaited({ isConnected, topics: entries }: ListedPod): boolean {
  * Whether the pod's health changed or it has a new fault. Such a change is reported at once, without waiting for the
  * answers of other pods.
  */
-function hasNews(before: ListedPod, now: ListedPod): boolean {
+function isUrgentChange(before: ListedPod, now: ListedPod): boolean {
   if (!isEqualJson(before.failedChecks, now.failedChecks)) return true;
   return topics.some((topic) => {
     const [was, is] = [before.topics[topic], now.topics[topic]];

@@ -6,7 +6,7 @@
 import type { Answer } from '../../api/sidecar-stream.ts';
 import type { TopicEntry } from './ledger-types.ts';
 
-export interface Progress {
+export interface TopicProgress {
   readonly inForce: string;
   readonly wanted?: string | undefined;
   /** The version that was sent on this stream and has not been answered yet. */
@@ -20,14 +20,14 @@ export interface Progress {
   readonly last?: Answer | undefined;
 }
 
-export function stateOf({ inForce, wanted, isPending, last }: Progress): Pick<TopicEntry, 'state' | 'fault'> {
+export function stateOf({ inForce, wanted, isPending, last }: TopicProgress): Pick<TopicEntry, 'state' | 'fault'> {
   if (last !== undefined && last.version === wanted && last.outcome !== 'in-force') {
     return { state: last.outcome, fault: last.fault };
   }
   return { state: inForce === wanted && !isPending ? 'in-force' : 'behind' };
 }
 
-export function isDue(progress: Progress): boolean {
+export function isDue(progress: TopicProgress): boolean {
   return progress.wanted !== undefined && progress.underWay === undefined && stateOf(progress).state === 'behind';
 }
 
@@ -35,18 +35,18 @@ export function isDue(progress: Progress): boolean {
  * A refusal is forgotten once another version is wanted, so that the refused change is retried if somebody makes it
  * again.
  */
-export function afterWant(progress: Progress, wanted: string | undefined): Progress {
+export function afterWant(progress: TopicProgress, wanted: string | undefined): TopicProgress {
   const { last } = progress;
   const isOver = last?.outcome === 'refused' && wanted !== undefined && wanted !== last.version;
   return { ...progress, wanted, last: isOver ? undefined : last };
 }
 
-export function afterSend(progress: Progress): Progress {
+export function afterSend(progress: TopicProgress): TopicProgress {
   return { ...progress, underWay: progress.wanted, isPending: true, last: undefined };
 }
 
 /** If the answer is about an earlier document than the one in flight, it only updates the version in effect. */
-export function afterAnswer(progress: Progress, answer: Answer): Progress {
+export function afterAnswer(progress: TopicProgress, answer: Answer): TopicProgress {
   const inForce = answer.outcome === 'in-force' ? answer.version : answer.has;
   if (progress.underWay !== undefined && progress.underWay !== answer.version) return { ...progress, inForce };
   return { inForce, wanted: progress.wanted, isPending: answer.outcome === 'waiting', last: answer };

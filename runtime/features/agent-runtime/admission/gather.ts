@@ -13,7 +13,7 @@ import type { LayerReader } from '../../../config/read.ts';
 import type { AdmissionRequest, LiveReader, Reader, Watch } from '../../../engine/types.ts';
 import { rowOf } from '../../../workload/kinds.ts';
 import { firstRuntime } from '../../../workload/precedence.ts';
-import { closedBecause } from '../../../workload/quarantine.ts';
+import { quarantineReasonOf } from '../../../workload/quarantine.ts';
 import { csiDrivers, namespaces, runtimesTargeting } from '../../../workload/watches.ts';
 import { type Workload, workloadOf } from '../../../workload/workload.ts';
 import { configurationOf } from '../configuration.ts';
@@ -45,7 +45,7 @@ export async function gather(
     workload,
     before: oldObject === undefined ? undefined : workloadOf(row, oldObject),
     enrolledBy: runtime && enrolledBy(runtime, workload, { ...sources, namespace }),
-    quarantine: closedBecause(sources.reader, sources.quarantine, { namespace, runtime, workload: workload.ref }),
+    quarantine: quarantineReasonOf(sources.reader, sources.quarantine, { namespace, runtime, workload: workload.ref }),
   };
 }
 

@@ -11,15 +11,15 @@ import type { AdmissionDecision, KubeObject } from '../../../engine/types.ts';
 import {
   type Enrolment,
   enrolled,
+  enrolmentPatch,
   releaseEnrolment,
-  statement,
   takesManagedBy,
   withoutTemplateGate,
 } from '../../../workload/enrolment.ts';
 import { hasGatedTemplate } from '../../../workload/scheduling-gate.ts';
 import { strayNote } from '../../../workload/stray.ts';
 import { type Workload, workloadOf } from '../../../workload/workload.ts';
-import { wayAround } from './quarantine.ts';
+import { quarantineBypass } from './quarantine.ts';
 
 /** The reasons of a decision. They are metric labels, so the set must stay small. */
 export type Reason =
@@ -60,7 +60,7 @@ export function judge(request: WorkloadRequest): AdmissionDecision {
   const { workload, before, enrolledBy, quarantine } = request;
   if (quarantine === undefined) return judgeEnrolment(request);
   const closed = `${workload.ref.kind} ${workload.name} is in quarantine`;
-  const why = wayAround(workload, before, enrolledBy !== undefined);
+  const why = quarantineBypass(workload, before, enrolledBy !== undefined);
   if (why !== undefined) {
     const note = `${closed}, and ${why}. Wait until rossoctl release opens it. The reason of the quarantine: ${quarantine}`;
     return { kind: 'deny', reason: 'Quarantined', note };
@@ -95,7 +95,7 @@ function retained(workload: Workload, before: Workload | undefined, by: Enrolled
     kind: 'mutate',
     reason: 'Enrolled',
     note,
-    object: mergePatched(withStoredVerifiedLabel(workload, before), statement(workload.row, wanted)),
+    object: mergePatched(withStoredVerifiedLabel(workload, before), enrolmentPatch(workload.row, wanted)),
     warnings: [
       ...(corrected === undefined ? [] : [`the label ${labels.type} is ${wanted.type}, not ${corrected}: ${note}`]),
       ...(before === undefined && by.refusal !== undefined ? [by.refusal] : []),
@@ -158,7 +158,7 @@ function wantedOf(workload: Workload, before: Workload | undefined, { runtime, c
     return { type, configHash, managedBy };
   }
   const retained = { type: storedType, configHash: was.configHash, managedBy };
-  const object = mergePatched(workload.object, statement(workload.row, retained));
+  const object = mergePatched(workload.object, enrolmentPatch(workload.row, retained));
   const isRestart = !isDeepStrictEqual(workload.row.template(object), before.row.template(before.object));
   return isRestart && storedType === type ? { ...retained, configHash } : retained;
 }
@@ -194,7 +194,7 @@ function awaiting(workload: Workload, before: Workload | undefined): AdmissionDe
   const { type: label, configHash, complete } = enrolled(source);
   const type = agentTypes.find((each) => each === label);
   if (!complete || type === undefined || configHash === undefined) return undefined;
-  const kept = statement(workload.row, { type, configHash, managedBy: false });
+  const kept = enrolmentPatch(workload.row, { type, configHash, managedBy: false });
   return {
     kind: 'mutate',
     reason: 'NoAgentRuntime',

@@ -12,7 +12,11 @@ import type { Workload } from '../../../workload/workload.ts';
  * Returns a clause that says how the change would bypass the quarantine, or undefined if it would not. All other
  * changes are allowed, so that the agent can be fixed before it is released. `before` is undefined on CREATE.
  */
-export function wayAround(workload: Workload, before: Workload | undefined, hasRuntime: boolean): string | undefined {
+export function quarantineBypass(
+  workload: Workload,
+  before: Workload | undefined,
+  hasRuntime: boolean,
+): string | undefined {
   const templateOf = ({ row, object }: Workload) => row.template(object);
   // An export is restored with its enrolment, so the injection webhook refuses its pods until the AgentRuntime is back.
   const isRestored =

@@ -14,14 +14,14 @@ import type { Workload } from '../../../workload/workload.ts';
 import type { EnrolmentObstacle } from '../obstacles.ts';
 import { faultySetting } from '../propagation/fault.ts';
 import { outdatedAmong, type PodState } from '../propagation/pod-states.ts';
-import type { Current } from '../rollout/outdated.ts';
+import type { DesiredPod } from '../rollout/outdated.ts';
 import { newPodsMessage } from './pod-messages.ts';
 
 export interface PropagationInput {
   readonly workload: Workload;
   /** The states of the injected pods, sorted by name. */
   readonly states: readonly PodState[];
-  readonly current: Current | undefined;
+  readonly current: DesiredPod | undefined;
   /** The obstacle that keeps a change from reaching the pods, if there is one. */
   readonly heldBy: EnrolmentObstacle | undefined;
   /** The value of `status.configuredPods`, which is frozen during a rollout. */
@@ -44,21 +44,21 @@ export function configPropagated(input: PropagationInput): DesiredCondition | un
   const { previous, states, current } = input;
   const getsProxy = current === undefined ? previous !== undefined : hasProxy(current.settings);
   if (!getsProxy && !states.some(({ pod }) => pod.hasProxy)) return undefined;
-  const lack = rules.map((rule) => rule(input)).find((found) => found !== undefined);
+  const problem = rules.map((rule) => rule(input)).find((found) => found !== undefined);
   const unheard = having(input, 'unheard');
-  if (unheard.length === 0) return lack ?? inForce(input);
-  return standing(input, lack) ?? lack ?? propagating(unheard);
+  if (unheard.length === 0) return problem ?? inForce(input);
+  return keptAfterFailover(input, problem) ?? problem ?? propagating(unheard);
 }
 
 /**
  * Keeps the previous condition after a failover, until the pods have reconnected. A condition that is True is kept only
  * if it names the versions that are wanted now.
  */
-function standing({ previous, states, isEdited }: PropagationInput, lack: DesiredCondition | undefined) {
+function keptAfterFailover({ previous, states, isEdited }: PropagationInput, problem: DesiredCondition | undefined) {
   if (previous === undefined || isEdited) return undefined;
   // Advice to restart is never carried over, because it may no longer be safe.
-  if (lack !== undefined && previous.reason === 'NewPodsOnly') return undefined;
-  const isStillTrue = lack === undefined && namesVersions(previous, versionsOf(states));
+  if (problem !== undefined && previous.reason === 'NewPodsOnly') return undefined;
+  const isStillTrue = problem === undefined && namesVersions(previous, versionsOf(states));
   return previous.status === 'False' || isStillTrue ? previous : undefined;
 }
 
@@ -136,7 +136,7 @@ function otherChanges({ states, current }: PropagationInput): string {
 
 function behind(input: PropagationInput): DesiredCondition | undefined {
   const pods = having(input, 'behind');
-  return pods.length === 0 ? undefined : steady(propagating(pods), input);
+  return pods.length === 0 ? undefined : keptDuringRollout(propagating(pods), input);
 }
 
 function propagating(pods: readonly PodState[]): DesiredCondition {
@@ -147,17 +147,17 @@ function propagating(pods: readonly PodState[]): DesiredCondition {
 /** The reason `Disconnected` stays while pods are replaced by new ones that have not connected either. */
 function disconnected(input: PropagationInput): DesiredCondition | undefined {
   const pods = having(input, 'disconnected');
-  const isReached = input.states.some(({ pod }) => pod.entry?.isConnected);
-  const lasts = input.previous?.reason === 'Disconnected' && !isReached && having(input, 'starting').length > 0;
+  const isAnyConnected = input.states.some(({ pod }) => pod.entry?.isConnected);
+  const lasts = input.previous?.reason === 'Disconnected' && !isAnyConnected && having(input, 'starting').length > 0;
   if (pods.length === 0 && !lasts) return undefined;
-  const who = isReached
+  const who = isAnyConnected
     ? `The operator has no connection from ${named(pods)}`
     : 'No pod has a connection to the operator';
   const step = input.isListening
     ? `Let pods reach the operator's streamPort, by default TCP ${streamPort}. The log of envoy-proxy shows the error. If it shows none, set images.envoyProxy to the operator's release.`
     : "The operator's port for sidecars is turned off, or cannot be opened. If it cannot be opened, rossoctl doctor says so.";
   const message = `${who}. Without a connection, a running pod receives no changes. ${step}`;
-  return steady(condition('False', 'Disconnected', message), input);
+  return keptDuringRollout(condition('False', 'Disconnected', message), input);
 }
 
 /**
@@ -179,7 +179,7 @@ function needsNewPods({ states, workload, isRolling, hold }: PropagationInput): 
 }
 
 /** Keeps the previous message during a rollout, because the pod names in it would change with every replaced pod. */
-function steady(now: DesiredCondition, { previous, isRolling }: PropagationInput): DesiredCondition {
+function keptDuringRollout(now: DesiredCondition, { previous, isRolling }: PropagationInput): DesiredCondition {
   return isRolling && previous?.reason === now.reason ? previous : now;
 }
 

@@ -25,7 +25,7 @@ export function refused(
   const sentence = /[.!?…]$/.test(refusal) ? refusal : `${refusal}.`;
   return error(
     'PodsRefused',
-    `New pods of ${kind} ${name} are refused: ${sentence} ${nextStep(refusal, config)}. Kubernetes keeps retrying.${olderRun(unseen)}`,
+    `New pods of ${kind} ${name} are refused: ${sentence} ${nextStep(refusal, config)}. Kubernetes keeps retrying.${olderPodsNote(unseen)}`,
   );
 }
 
@@ -90,16 +90,16 @@ export function nextStep(refusal: string, config: PlatformConfig | undefined): s
 export function stalled(workload: Workload, { lacking }: PodCounts, unseen: number): EnrolmentObstacle {
   const { namespace, ref } = workload;
   const { kind, name } = lacking ?? ref;
-  const message = `${kind} ${name} is not creating new pods. Its events say why: kubectl describe ${kind.toLowerCase()} ${name} -n ${namespace}.${olderRun(unseen)}`;
+  const message = `${kind} ${name} is not creating new pods. Its events say why: kubectl describe ${kind.toLowerCase()} ${name} -n ${namespace}.${olderPodsNote(unseen)}`;
   return { reason: 'RolloutStalled', phase: 'Pending', message };
 }
 
-function olderRun(unseen: number): string {
+function olderPodsNote(unseen: number): string {
   return unseen > 0 ? ' Pods from before its enrolment keep running without sidecars.' : '';
 }
 
 /** The message for pods that predate the enrolment and are not being replaced. */
-export function ofOlderPods({ row, ref: { kind, name } }: Workload): string {
+export function olderPodsMessage({ row, ref: { kind, name } }: Workload): string {
   const why = row.restartsPods
     ? 'They stay while spec.paused is true, while updateStrategy requires deleting them by hand, or while a new pod does not become ready'
     : 'They end with their Job';
@@ -107,7 +107,7 @@ export function ofOlderPods({ row, ref: { kind, name } }: Workload): string {
 }
 
 /** The message for pods that another controller creates from the workload's template. */
-export function ofBorrowedTemplate({ ref: { kind, name } }: Workload, borrower: OwnerReference): string {
+export function borrowedTemplateMessage({ ref: { kind, name } }: Workload, borrower: OwnerReference): string {
   return `${borrower.kind} ${borrower.name} runs pods from the template of ${kind} ${name}. They get no sidecars, because a ${borrower.kind} cannot be enrolled. Run the agent with the ${kind} only.`;
 }
 
@@ -122,7 +122,7 @@ const settingsShown = 8;
 /**
  * Advises against a restart. `cause` consists of whole sentences, and `see` is a clause that says where to learn more.
  */
-export function notYet(cause: string, see?: string): string {
+export function adviseAgainstRestart(cause: string, see?: string): string {
   return `${cause} Do not restart them yet${see === undefined ? '' : `: ${see}`}.`;
 }
 

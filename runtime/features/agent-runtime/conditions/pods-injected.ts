@@ -8,9 +8,16 @@ import type { Workload } from '../../../workload/workload.ts';
 import type { Observed, PodFacts } from '../observed.ts';
 import { blockedBy, type EnrolmentObstacle } from '../obstacles.ts';
 import { outdatedAmong, type PodState } from '../propagation/pod-states.ts';
-import type { Current } from '../rollout/outdated.ts';
+import type { DesiredPod } from '../rollout/outdated.ts';
 import type { PodObstacle } from '../rollout/stuck-pods.ts';
-import { deletionAdvice, ofBorrowedTemplate, ofOlderPods, outdatedPods, refused, stalled } from './pod-messages.ts';
+import {
+  borrowedTemplateMessage,
+  deletionAdvice,
+  olderPodsMessage,
+  outdatedPods,
+  refused,
+  stalled,
+} from './pod-messages.ts';
 
 export interface InjectionSummary {
   readonly configuredPods: number;
@@ -29,7 +36,7 @@ export interface InjectionSummaryInput
   /** The hash on the template. */
   readonly hash: string | undefined;
   /** What a new pod would get; undefined while the configuration is unreadable. */
-  readonly current: Current | undefined;
+  readonly current: DesiredPod | undefined;
   readonly states: readonly PodState[];
   /** A configuration change is waiting for a rollout slot. */
   readonly isPending: boolean;
@@ -122,7 +129,8 @@ function injectionState(input: InjectionSummaryInput, isSettled: boolean): Desir
     const message = `New pods get no sidecars: ${off} Callers are not asked for a token.`;
     return condition('False', 'InjectionOff', message);
   }
-  if (borrower !== undefined) return condition('False', 'PodsWithoutSidecars', ofBorrowedTemplate(workload, borrower));
+  if (borrower !== undefined)
+    return condition('False', 'PodsWithoutSidecars', borrowedTemplateMessage(workload, borrower));
   const uninjected = pods.filter((pod) => !pod.isInjected && !pod.isGated);
   if (uninjected.length > 0) {
     const message = `Pods that run without sidecars: ${listed(uninjected)}. ${deletionAdvice(workload, uninjected.length, input.hold)}`;
@@ -141,7 +149,7 @@ function ofUnseen(input: InjectionSummaryInput, isSettled: boolean): DesiredCond
   const reported = previous.condition;
   const wasReported = reported?.reason === 'PodsWithoutSidecars';
   if (unseen > 0 && podObstacle?.kind === 'unseen' && (wasReported || hasLasted(podObstacle))) {
-    return condition('False', 'PodsWithoutSidecars', ofOlderPods(workload));
+    return condition('False', 'PodsWithoutSidecars', olderPodsMessage(workload));
   }
   const isAwaited = reported?.reason === 'PodsAwaited' && !isSettled;
   if (!isAwaited && unseen === 0 && (counts.wanted === 0 || pods.length > 0)) return undefined;
@@ -157,7 +165,7 @@ function stillTrue(input: InjectionSummaryInput, isSettled: boolean): DesiredCon
   } = input;
   if (reported?.reason === 'PodsOutdated') return ofInjected(input, isSettled);
   if (reported?.reason === 'PodsWithoutSidecars') {
-    return unseen > 0 ? condition('False', 'PodsWithoutSidecars', ofOlderPods(workload)) : undefined;
+    return unseen > 0 ? condition('False', 'PodsWithoutSidecars', olderPodsMessage(workload)) : undefined;
   }
   return reported?.status === 'True' ? reported : undefined;
 }

@@ -12,7 +12,7 @@ import { enrolled } from '../../../workload/enrolment.ts';
 import { stopCommand } from '../../../workload/stop-command.ts';
 import { injectionOff } from '../injection-off.ts';
 import type { Observed } from '../observed.ts';
-import type { PodState } from '../quarantine/pods.ts';
+import type { QuarantinePodState } from '../quarantine/pods.ts';
 import type { PodProgress } from '../quarantine/progress.ts';
 
 const condition = runtimeCondition('Quarantined');
@@ -33,15 +33,15 @@ function closing(observed: Observed, all: readonly PodProgress[], reason: string
   const pods = all.filter(({ state }) => state !== 'starting');
   const left = pods.filter(({ state }) => state !== 'confirmed');
   const count = `${quarantineCount(pods.length - left.length, pods.length, reason)}${restored(observed)}`;
-  const gap = gapOf(observed);
-  if (gap !== undefined) return condition('False', 'NotCaptured', `${count} ${gap}${scaleDown(observed)}`);
+  const gap = whyNotClosable(observed);
+  if (gap !== undefined) return condition('False', 'NotCaptured', `${count} ${gap}${stopAdvice(observed)}`);
   if (left.length === 0) return condition('True', 'Closed', `${count}${excludedPorts(observed)}`);
   // A pod without a name is known only from the workload's status, which can lag. It may be gone already, so it is
   // reported only once it is late.
   const uncaptured = left.filter(({ state, name, isLate }) => state === 'uncaptured' && (name !== '' || isLate));
   if (uncaptured.length > 0) {
     const which = `The traffic of ${listed(uncaptured)} can bypass the proxy.`;
-    return condition('False', 'NotCaptured', `${count} ${which}${scaleDown(observed)}`);
+    return condition('False', 'NotCaptured', `${count} ${which}${stopAdvice(observed)}`);
   }
   if (!left.some(({ isLate }) => isLate))
     return condition('False', 'Closing', `${count} Waiting for: ${listed(left)}.`);
@@ -49,7 +49,7 @@ function closing(observed: Observed, all: readonly PodProgress[], reason: string
   const created = having(left, 'created-closed');
   const sentences = [
     created.length === 0 ? '' : ` Started closed, but not confirmed: ${listed(created)}. ${reach}`,
-    open.length === 0 ? '' : ` May still be open: ${listed(open)}.${deletion(observed, open)}`,
+    open.length === 0 ? '' : ` May still be open: ${listed(open)}.${deletionAdvice(observed, open)}`,
   ];
   return condition('False', 'PodsSilent', `${count}${sentences.join('')}`);
 }
@@ -59,13 +59,15 @@ function opening(observed: Observed, pods: readonly PodProgress[]): readonly Des
   if (left.length === 0) return [];
   const count = `${pods.length - left.length} of ${pods.length} pods confirmed that they are open.`;
   const late = left.filter(({ isLate }) => isLate);
-  return [condition('Unknown', 'Opening', `${count} May still be closed: ${listed(left)}.${deletion(observed, late)}`)];
+  return [
+    condition('Unknown', 'Opening', `${count} May still be closed: ${listed(left)}.${deletionAdvice(observed, late)}`),
+  ];
 }
 
 const reach = `Let them reach port ${streamPort} of the operator, and check that images.envoyProxy matches the operator's release.`;
 
 /** Says why the operator cannot close the agent's pods at all, including future ones. */
-function gapOf(observed: Observed): string | undefined {
+function whyNotClosable(observed: Observed): string | undefined {
   const { target } = observed;
   if ('missing' in target) return undefined;
   if (!('found' in target)) return 'Its pods cannot be seen; condition TargetResolved says why.';
@@ -87,17 +89,17 @@ function excludedPorts({ target }: Observed): string {
   return set.length === 0 ? '' : ` The ports in ${set.join(' and ')} stay open.`;
 }
 
-function scaleDown({ target }: Observed): string {
+function stopAdvice({ target }: Observed): string {
   if (!('found' in target)) return '';
   return ` To be sure that it serves no calls, stop its pods: ${stopCommand(target.found.namespace, target.found.ref)}`;
 }
 
-const mostNames = 10;
+const maxNames = 10;
 
-const having = (pods: readonly PodProgress[], ...states: readonly PodState[]) =>
+const having = (pods: readonly PodProgress[], ...states: readonly QuarantinePodState[]) =>
   pods.filter(({ state }) => states.includes(state));
 
-const namesOf = (pods: readonly PodProgress[]) => pods.flatMap(({ name }) => name || []).slice(0, mostNames);
+const namesOf = (pods: readonly PodProgress[]) => pods.flatMap(({ name }) => name || []).slice(0, maxNames);
 
 function listed(pods: readonly PodProgress[]): string {
   const names = namesOf(pods);
@@ -106,7 +108,7 @@ function listed(pods: readonly PodProgress[]): string {
   return `${names.join(', ')}${andMore(more)}`;
 }
 
-function deletion({ runtime }: Observed, pods: readonly PodProgress[]): string {
+function deletionAdvice({ runtime }: Observed, pods: readonly PodProgress[]): string {
   const names = namesOf(pods).join(' ');
   return names && ` To end them now: kubectl -n ${runtime.metadata.namespace} delete pod ${names} --grace-period=1`;
 }

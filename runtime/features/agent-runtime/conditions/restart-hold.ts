@@ -13,15 +13,15 @@ import { injectionOff } from '../injection-off.ts';
 import type { EnrolmentObstacle } from '../obstacles.ts';
 import type { PodState } from '../propagation/pod-states.ts';
 import { clientConditions } from '../rollout/awaited-client.ts';
-import type { Current } from '../rollout/outdated.ts';
+import type { DesiredPod } from '../rollout/outdated.ts';
 import { severityOf } from './healthy.ts';
-import { notYet } from './pod-messages.ts';
+import { adviseAgainstRestart } from './pod-messages.ts';
 import { worstOfFacts } from './pods-ready.ts';
 
 export interface RestartFacts extends RestartChecked {
   readonly workload: Workload;
   /** What a new pod would get; undefined while the configuration is unreadable. */
-  readonly current: Current | undefined;
+  readonly current: DesiredPod | undefined;
   /** The states of the injected pods. */
   readonly states: readonly PodState[];
   /** What blocks the operator's own next step, if anything. */
@@ -54,7 +54,7 @@ export function restartHold(facts: RestartFacts): string | undefined {
 
 function quarantined({ quarantine }: RestartFacts): string | undefined {
   if (quarantine?.kind !== 'closed') return undefined;
-  return notYet(
+  return adviseAgainstRestart(
     'The agent is quarantined, and its pods may hold evidence.',
     'condition Quarantined says whether one has to be ended',
   );
@@ -62,7 +62,7 @@ function quarantined({ quarantine }: RestartFacts): string | undefined {
 
 function withoutWebhook({ webhookProblem }: RestartFacts): string | undefined {
   if (webhookProblem === undefined) return undefined;
-  return notYet('The API server cannot call the injection webhook.', 'rossoctl doctor says why');
+  return adviseAgainstRestart('The API server cannot call the injection webhook.', 'rossoctl doctor says why');
 }
 
 /**
@@ -74,9 +74,12 @@ const harmless: readonly string[] = ['ConfigInvalid', 'ConfigUnavailable', 'Targ
 function blockedStep({ blockedBy, dryRun, current }: RestartFacts): string | undefined {
   const see = 'condition Ready says why';
   const obstacle = dryRun?.kind === 'held' ? dryRun.obstacle : blockedBy;
-  if (obstacle?.reason === 'ClientAwaited') return notYet('New pods would have no OAuth client.', see);
+  if (obstacle?.reason === 'ClientAwaited') return adviseAgainstRestart('New pods would have no OAuth client.', see);
   if (current !== undefined && (obstacle === undefined || harmless.includes(obstacle.reason))) return undefined;
-  return notYet(obstacle?.phase === 'Pending' ? 'New pods may be refused.' : 'New pods would be refused.', see);
+  return adviseAgainstRestart(
+    obstacle?.phase === 'Pending' ? 'New pods may be refused.' : 'New pods would be refused.',
+    see,
+  );
 }
 
 function withoutIdentity(facts: RestartFacts): string | undefined {
@@ -86,38 +89,42 @@ function withoutIdentity(facts: RestartFacts): string | undefined {
   const pod = { metadata: { labels: workload.templateLabels } };
   const components = componentsOf(pod, effective, csiDriver);
   if (strictConflict({ pod, csiDriver, effective, components }) !== undefined) {
-    return notYet('New pods would be refused.', 'condition StrictMutualTLS says why');
+    return adviseAgainstRestart('New pods would be refused.', 'condition StrictMutualTLS says why');
   }
   const need = spiffeNeed(effective);
   const isMissing = !components.spiffe.inject || isFailing(facts, 'spiffe-identity', /spiffe\./);
   if (need === undefined || !isMissing) return undefined;
-  return notYet(`New pods would have no SPIFFE identity, which ${need} needs.`, 'see condition SpiffeReady');
+  return adviseAgainstRestart(
+    `New pods would have no SPIFFE identity, which ${need} needs.`,
+    'see condition SpiffeReady',
+  );
 }
 
 /** Detects refused pods from the workload's status, or else from a dry run. */
 function refused({ counts, podObstacle, restartCheck }: RestartFacts): string | undefined {
-  if (counts.refusal !== undefined) return notYet('New pods are refused.', 'condition PodsReady says why');
-  if (restartCheck?.objection !== undefined) return notYet(restartCheck.objection);
+  if (counts.refusal !== undefined)
+    return adviseAgainstRestart('New pods are refused.', 'condition PodsReady says why');
+  if (restartCheck?.objection !== undefined) return adviseAgainstRestart(restartCheck.objection);
   const isStalled = podObstacle?.kind === 'lacking' && podObstacle.lastedMs >= podObstacle.graceMs;
-  return isStalled ? notYet('No new pod is being created.', 'see condition PodsReady') : undefined;
+  return isStalled ? adviseAgainstRestart('No new pod is being created.', 'see condition PodsReady') : undefined;
 }
 
 function withoutClient(facts: RestartFacts): string | undefined {
   const client = clientConditions(facts, facts.workload).findLast(({ type }) => type === 'ClientRegistered');
   if (client?.reason === 'ProviderUnavailable') {
-    return notYet('The identity provider does not answer.', 'see condition ClientRegistered');
+    return adviseAgainstRestart('The identity provider does not answer.', 'see condition ClientRegistered');
   }
   if (client?.status !== 'False' || severityOf(client) === 'warning') return undefined;
   // New pods would accept calls for these audiences, which is better than running pods that have no client either.
   const hasAudiences = (facts.current?.configuration.effective.config.identity.allowedAudiences.length ?? 0) > 0;
   const tokens = conditionOf(facts.runtime.status, 'TokensReady')?.reason;
   if (hasAudiences && (tokens === 'OAuthClientMissing' || tokens === 'NoAudience')) return undefined;
-  return notYet('New pods would have no working OAuth client.', 'see condition ClientRegistered');
+  return adviseAgainstRestart('New pods would have no working OAuth client.', 'see condition ClientRegistered');
 }
 
 function withoutIssuer(facts: RestartFacts): string | undefined {
   if (!isFailing(facts, 'issuer-keys', /^identity\.(.*\.)?(provider|url|realm|issuer|jwksUrl|ca)$/)) return undefined;
-  return notYet("The sidecars cannot fetch the issuer's keys.", 'rossoctl doctor checks the issuer');
+  return adviseAgainstRestart("The sidecars cannot fetch the issuer's keys.", 'rossoctl doctor checks the issuer');
 }
 
 /**
@@ -137,12 +144,15 @@ function isFailing({ states }: RestartFacts, name: string, cures: RegExp): boole
  */
 function notInForce({ states }: RestartFacts): string | undefined {
   if (!states.some(({ blocked }) => blocked?.topic === 'settings')) return undefined;
-  return notYet('The current settings do not work in the running sidecars.', 'see condition ConfigPropagated');
+  return adviseAgainstRestart(
+    'The current settings do not work in the running sidecars.',
+    'see condition ConfigPropagated',
+  );
 }
 
 /** If a pod with the current settings is failing, the replacements of the other pods would fail too. */
 function failing({ states, now }: RestartFacts): string | undefined {
   const current = states.filter(({ outdated }) => outdated === undefined).map(({ pod }) => pod);
   if (worstOfFacts(current, now) === undefined) return undefined;
-  return notYet('A pod that has the current settings does not work.', 'see condition PodsReady');
+  return adviseAgainstRestart('A pod that has the current settings does not work.', 'see condition PodsReady');
 }

@@ -6,7 +6,7 @@ import type { Pod, PodTemplate } from '../../../api/kubernetes.ts';
 import { mergePatched } from '../../../encoding/merge-patch.ts';
 import type { Fields, models } from '../../../encoding/wire.ts';
 import type { KubeObject } from '../../../engine/types.ts';
-import { type Enrolment, statement } from '../../../workload/enrolment.ts';
+import { type Enrolment, enrolmentPatch } from '../../../workload/enrolment.ts';
 import type { Workload } from '../../../workload/workload.ts';
 
 /**
@@ -15,7 +15,7 @@ import type { Workload } from '../../../workload/workload.ts';
  */
 export function newPod(workload: Workload, enrolment: Enrolment): Pod {
   const { row, object, namespace, name, uid } = workload;
-  const template = row.template(mergePatched(object, statement(row, enrolment))) as PodTemplate;
+  const template = row.template(mergePatched(object, enrolmentPatch(row, enrolment))) as PodTemplate;
   const revision = enrolment.configHash.slice(0, 10);
   // The ReplicaSet does not exist yet, so the injection webhook finds the Deployment by the name and the template hash.
   const owner =

@@ -20,7 +20,7 @@ import { newPod } from './new-pod.ts';
 import { corrected, type PodUsage, usageOf, usageWith } from './pod-usage.ts';
 import { exceededQuota, type Replacement } from './quota.ts';
 
-export type Answer =
+export type DryRunResult =
   /** The pod passed admission. The caller must still check that the whole rollout fits the quotas. */
   | { readonly kind: 'admitted'; readonly quotas: readonly ResourceQuota[]; readonly replacement?: Replacement }
   | { readonly kind: 'refused'; readonly refusal: string }
@@ -32,13 +32,13 @@ export type Answer =
   /** This cluster does not allow the dry run. */
   | { readonly kind: 'unavailable'; readonly why: string };
 
-export interface Question {
+export interface DryRunRequest {
   readonly state: ClusterState;
   readonly workload: Workload;
   readonly enrolment: Enrolment;
 }
 
-export type Asking = Pick<ObserveContext, 'live' | 'dryRun'>;
+export type DryRunClient = Pick<ObserveContext, 'live' | 'dryRun'>;
 
 /**
  * Matches refusals that concern only the dry run and not real pods: the operator's roles are from an older release, or
@@ -46,8 +46,8 @@ export type Asking = Pick<ObserveContext, 'live' | 'dryRun'>;
  */
 const noDryRun = /^pods is forbidden: User "[^"]*" cannot create resource "pods"|" does not support dry run$/;
 
-export async function readAnswer(question: Question, { live, dryRun }: Asking): Promise<Answer> {
-  const { state, workload, enrolment } = question;
+export async function readDryRun(request: DryRunRequest, { live, dryRun }: DryRunClient): Promise<DryRunResult> {
+  const { state, workload, enrolment } = request;
   if (!state.hasServiceAccount) return { kind: 'early', awaited: `ServiceAccount ${workload.serviceAccount} exists` };
   // The cache keeps only a part of the template.
   const object = await live.get(workload.row.watch.kind, workload.key);
@@ -58,7 +58,7 @@ export async function readAnswer(question: Question, { live, dryRun }: Asking): 
     return { kind: 'early', awaited: `the API server completes a dry run of a new one (${plainText(failure, 300)})` };
   }
   if (refusal !== undefined) return readAfterRefusal(refusal, whole, state, live);
-  if (isOfOtherConfiguration(created, question)) {
+  if (isOfOtherConfiguration(created, request)) {
     return { kind: 'early', awaited: 'every replica of the operator has read the same configuration' };
   }
   const quotas = await readQuotas(workload.namespace, live);
@@ -78,7 +78,7 @@ async function readAfterRefusal(
   workload: Workload,
   state: ClusterState,
   live: LiveReader,
-): Promise<Answer> {
+): Promise<DryRunResult> {
   if (noDryRun.test(refusal)) return { kind: 'unavailable', why: refusal };
   const refused = { kind: 'refused', refusal } as const;
   const exceeded = exceededQuota(refusal);
@@ -92,7 +92,7 @@ async function readAfterRefusal(
 }
 
 /** Whether another replica of the operator injected the pod before that replica had seen the configuration change. */
-function isOfOtherConfiguration(created: Pod | undefined, { state, enrolment }: Question): boolean {
+function isOfOtherConfiguration(created: Pod | undefined, { state, enrolment }: DryRunRequest): boolean {
   const hash = created?.metadata.annotations?.[annotations.configHash];
   const { configuration } = state;
   return configuration.kind === 'usable' && ![undefined, enrolment.configHash, configuration.hash].includes(hash);

@@ -16,7 +16,7 @@ import { outdatedAmong, podStates } from '../propagation/pod-states.ts';
 import { currentOf } from '../rollout/outdated.ts';
 import type { Tracked } from '../track.ts';
 import { quotaRoom } from './quota.ts';
-import { type Answer, type Asking, type Question, readAnswer } from './read.ts';
+import { type DryRunClient, type DryRunRequest, type DryRunResult, readDryRun } from './read.ts';
 
 export interface RestartChecked extends Observed {
   /**
@@ -39,22 +39,22 @@ interface Known {
 
 /** Returns a function that adds `restartCheck` to an observation that needs it. */
 export function createRestartChecks(clock: { monotonicMs(): number; now(): Date }) {
-  const answers = createLru<Known>(capacity);
-  return async (tracked: Tracked, asking: Asking): Promise<Tracked> => {
+  const results = createLru<Known>(capacity);
+  return async (tracked: Tracked, client: DryRunClient): Promise<Tracked> => {
     const { observed } = tracked;
     const id = observed.runtime.metadata.uid ?? '';
-    const question = questionOf(tracked, clock.now());
-    if (question === undefined) {
-      answers.delete(id);
+    const request = requestOf(tracked, clock.now());
+    if (request === undefined) {
+      results.delete(id);
       return tracked;
     }
-    const inputs = inputsOf(question);
-    let known = answers.get(id);
+    const inputs = inputsOf(request);
+    let known = results.get(id);
     if (known?.inputs !== inputs || known.dueMs <= clock.monotonicMs()) {
-      const answer = await readAnswer(question, asking);
-      const dueMs = clock.monotonicMs() + (answer.kind === 'early' ? validMs.early : validMs.answered);
-      known = { inputs, objection: objectionOf(answer, observed), dueMs };
-      answers.set(id, known);
+      const result = await readDryRun(request, client);
+      const dueMs = clock.monotonicMs() + (result.kind === 'early' ? validMs.early : validMs.answered);
+      known = { inputs, objection: objectionOf(result, observed), dueMs };
+      results.set(id, known);
     }
     const restartCheck = { objection: known.objection, retryMs: known.dueMs - clock.monotonicMs() };
     const checked: RestartChecked = { ...observed, restartCheck };
@@ -63,10 +63,10 @@ export function createRestartChecks(clock: { monotonicMs(): number; now(): Date 
 }
 
 /** Returns undefined unless the status is about to advise a person to replace pods. */
-function questionOf(tracked: Tracked, now: Date): Question | undefined {
+function requestOf(tracked: Tracked, now: Date): DryRunRequest | undefined {
   const { observed: state, step } = tracked;
   const { owns: workload } = step;
-  if (workload === undefined || !workload.row.restartsPods || isPointless(state)) return undefined;
+  if (workload === undefined || !workload.row.restartsPods || isUnneeded(state)) return undefined;
   const { configHash } = enrolled(workload);
   if (configHash === undefined) return undefined;
   const hasBarePods = state.pods.some(({ isInjected, isGated }) => !isInjected && !isGated);
@@ -79,7 +79,7 @@ function questionOf(tracked: Tracked, now: Date): Question | undefined {
 }
 
 /** No dry run is needed if a restart is already known to be unsafe, or if the user has turned dry runs off. */
-function isPointless({ runtime: { metadata }, quarantine, webhookProblem, dryRun }: Observed): boolean {
+function isUnneeded({ runtime: { metadata }, quarantine, webhookProblem, dryRun }: Observed): boolean {
   const isSkipped =
     metadata.deletionTimestamp !== undefined || metadata.annotations?.[annotations.skipDryRun] === 'true';
   return isSkipped || quarantine?.kind === 'closed' || webhookProblem !== undefined || dryRun?.kind === 'held';
@@ -95,19 +95,19 @@ function isLeftToPerson({ observed: { runtime }, step }: Tracked): boolean {
   return isEdited || conditionOf(runtime.status, 'PodsInjected')?.reason === 'PodsOutdated';
 }
 
-function inputsOf({ state, workload }: Question): string {
+function inputsOf({ state, workload }: DryRunRequest): string {
   const { runtime, namespace, hasServiceAccount, hasCsiDriver, configuration } = state;
   const versions = [runtime, workload.object].map(({ metadata }) => [metadata.uid, metadata.generation]);
   return JSON.stringify([versions, inForce(configuration)?.hash, namespace.labels, hasServiceAccount, hasCsiDriver]);
 }
 
-function objectionOf(answer: Answer, { configuration }: Observed): string | undefined {
-  if (answer.kind === 'unavailable') return undefined;
-  if (answer.kind === 'early') return `Whether new pods are admitted is not known until ${answer.awaited}.`;
+function objectionOf(result: DryRunResult, { configuration }: Observed): string | undefined {
+  if (result.kind === 'unavailable') return undefined;
+  if (result.kind === 'early') return `Whether new pods are admitted is not known until ${result.awaited}.`;
   const refusal =
-    answer.kind === 'refused'
-      ? answer.refusal
-      : answer.replacement && quotaRoom(answer.quotas, answer.replacement, []).shortage;
+    result.kind === 'refused'
+      ? result.refusal
+      : result.replacement && quotaRoom(result.quotas, result.replacement, []).shortage;
   if (refusal === undefined) return undefined;
   // Drop the name of the dry run's pod, which does not exist and would only mislead.
   const quoted = plainText(refusal.replace(/^pods "[^"]*" is forbidden: /, ''), 400).replace(/\.$/, '');

@@ -8,7 +8,7 @@ import { kinds } from '../../../api/kinds.ts';
 import type { Job, Pod } from '../../../api/kubernetes.ts';
 import { annotations, labels } from '../../../api/names.ts';
 import type { MergePatch, ObjectRef, Plan } from '../../../engine/types.ts';
-import { enrolled, resumption, statement } from '../../../workload/enrolment.ts';
+import { enrolled, enrolmentPatch, resumption } from '../../../workload/enrolment.ts';
 import { gateRemoval } from '../../../workload/scheduling-gate.ts';
 import type { Workload } from '../../../workload/workload.ts';
 import type { Gated } from './observe.ts';
@@ -87,7 +87,7 @@ function enrolledTemplateOf(cronJob: Workload, run: Workload): MergePatch['body'
   const { type: label, configHash } = enrolled(cronJob);
   const type = agentTypes.find((each) => each === label);
   if (type === undefined || configHash === undefined) return undefined;
-  const { metadata: _, ...template } = statement(run.row, { type, configHash, managedBy: false });
+  const { metadata: _, ...template } = enrolmentPatch(run.row, { type, configHash, managedBy: false });
   return template;
 }
 

@@ -12,7 +12,7 @@ import { type Connection, connectionOf } from '../../../workload/sidecars/connec
 import type { TopicEntry } from '../../../workload/sidecars/ledger-types.ts';
 import { sidecarWaits } from '../../../workload/sidecars/waits.ts';
 import type { Observed, PodFacts } from '../observed.ts';
-import { type Current, outdatedSettings } from '../rollout/outdated.ts';
+import { type DesiredPod, outdatedSettings } from '../rollout/outdated.ts';
 
 export interface TopicState extends TopicEntry {
   readonly topic: Topic;
@@ -36,7 +36,7 @@ export interface PodState {
 
 export interface Compared extends Pick<Observed, 'pods' | 'portOpenedMs'> {
   /** Undefined while a layer is broken and has no fallback. */
-  readonly current: Current | undefined;
+  readonly current: DesiredPod | undefined;
   readonly now: Date;
 }
 
@@ -91,7 +91,7 @@ export function isAnswerAwaited(pod: PodFacts): boolean {
 }
 
 interface Context extends Pick<Compared, 'portOpenedMs'> {
-  readonly current: Current;
+  readonly current: DesiredPod;
   readonly nowMs: number;
   /** Some pod of the workload has an open stream. */
   readonly isAnyConnected: boolean;

@@ -7,7 +7,7 @@ import type { LedgerReader } from '../../../workload/sidecars/ledger-types.ts';
 import { inForce } from '../configuration.ts';
 import type { ClusterState, PodFacts } from '../observed.ts';
 import { podFacts } from '../pod-facts.ts';
-import { createdWith } from '../quarantine/pods.ts';
+import { initialQuarantineReason } from '../quarantine/pods.ts';
 
 export function podFactsWithStream(
   pod: Pod,
@@ -18,7 +18,7 @@ export function podFactsWithStream(
   const { follows } = facts;
   const entry = ledger?.of(pod.metadata.uid ?? '');
   const reason = quarantine?.kind === 'closed' ? quarantine.reason : undefined;
-  const known = { ...facts, entry, hasOtherQuarantine: createdWith(pod) !== reason };
+  const known = { ...facts, entry, hasOtherQuarantine: initialQuarantineReason(pod) !== reason };
   const used = inForce(configuration);
   if (follows === undefined || used === undefined) return known;
   const wanted = wantedSettings(used, pod, Math.min((entry ?? follows).level, sidecarLevel));

@@ -20,7 +20,7 @@ import type { LedgerReader, TopicEntry } from '../../../workload/sidecars/ledger
  * - `ending`: the pod is unconfirmed and is being deleted.
  * - `uncaptured`: the pod's traffic can bypass the proxy, so the sidecar cannot close it.
  */
-export type PodState = 'confirmed' | 'starting' | 'created-closed' | 'ending' | 'unconfirmed' | 'uncaptured';
+export type QuarantinePodState = 'confirmed' | 'starting' | 'created-closed' | 'ending' | 'unconfirmed' | 'uncaptured';
 
 export interface Evidence {
   readonly ledger: Pick<LedgerReader, 'of' | 'openedMs'>;
@@ -31,11 +31,11 @@ export interface Evidence {
   readonly previous: Condition | undefined;
 }
 
-export function closingState(pod: Pod, reason: string, { ledger, previous }: Evidence): PodState {
+export function closingState(pod: Pod, reason: string, { ledger, previous }: Evidence): QuarantinePodState {
   if (!containerOf(pod, containers.envoyProxy) || !containerOf(pod, containers.proxyInit)) return 'uncaptured';
   const connection = quarantineConnection(pod, ledger);
   if ('topic' in connection) return fromReport(pod, connection.topic, { reason });
-  const isCreatedClosed = createdWith(pod) === reason;
+  const isCreatedClosed = initialQuarantineReason(pod) === reason;
   if (isCreatedClosed && isPending(pod)) return 'starting';
   // A sidecar saves its quarantine, and only an operator can lift it. So a pod that confirmed to an earlier leader is
   // still closed.
@@ -44,13 +44,13 @@ export function closingState(pod: Pod, reason: string, { ledger, previous }: Evi
   return isCreatedClosed ? 'created-closed' : unconfirmed(pod);
 }
 
-export function openingState(pod: Pod, { ledger, previous }: Evidence): PodState {
+export function openingState(pod: Pod, { ledger, previous }: Evidence): QuarantinePodState {
   const connection = quarantineConnection(pod, ledger);
   if ('topic' in connection) return fromReport(pod, connection.topic, null);
-  if (createdWith(pod) !== undefined) return isPending(pod) ? 'starting' : unconfirmed(pod);
-  const couldBeTold = pod.metadata.annotations?.[annotations.follows] !== undefined;
+  if (initialQuarantineReason(pod) !== undefined) return isPending(pod) ? 'starting' : unconfirmed(pod);
+  const takesLiveChanges = pod.metadata.annotations?.[annotations.follows] !== undefined;
   const released = previous?.reason === 'Opening' ? previous : undefined;
-  return couldBeTold && predatesRecords(pod, connection, released) ? unconfirmed(pod) : 'confirmed';
+  return takesLiveChanges && predatesRecords(pod, connection, released) ? unconfirmed(pod) : 'confirmed';
 }
 
 /** While the port is closed, the ledger knows nothing, so every pod counts as older than the leader. */
@@ -59,7 +59,7 @@ function quarantineConnection(pod: Pod, ledger: Evidence['ledger']): Connection 
   return connectionOf('quarantine', { entry, createdMs: createdMs(pod), portOpenedMs: ledger.openedMs() ?? Infinity });
 }
 
-function fromReport(pod: Pod, topic: TopicEntry, wanted: TopicBodies['quarantine']): PodState {
+function fromReport(pod: Pod, topic: TopicEntry, wanted: TopicBodies['quarantine']): QuarantinePodState {
   return topic.state === 'in-force' && topic.inForce === versionOf(wanted) ? 'confirmed' : unconfirmed(pod);
 }
 
@@ -72,7 +72,7 @@ function predatesRecords(pod: Pod, connection: Connection, condition: Condition 
   return connection.kind === 'predates-leader' && createdMs(pod) < changedMs;
 }
 
-const unconfirmed = ({ metadata }: Pod): PodState =>
+const unconfirmed = ({ metadata }: Pod): QuarantinePodState =>
   metadata.deletionTimestamp === undefined ? 'unconfirmed' : 'ending';
 
 const isPending = ({ status }: Pod): boolean => status?.phase === 'Pending';
@@ -83,7 +83,7 @@ const createdMs = ({ metadata }: Pod): number => Date.parse(metadata.creationTim
  * Returns the quarantine reason that the injection webhook gave the pod, if any. It is an environment variable because,
  * unlike an annotation, a variable cannot be changed on an existing pod.
  */
-export function createdWith(pod: Pod): string | undefined {
+export function initialQuarantineReason(pod: Pod): string | undefined {
   const proxy = containerOf(pod, containers.envoyProxy);
   return proxy?.env?.find(({ name }) => name === quarantineVariable)?.value?.replaceAll('$$', () => '$');
 }

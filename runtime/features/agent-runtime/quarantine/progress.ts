@@ -5,17 +5,17 @@ import { conditionOf } from '../../../api/conditions.ts';
 import type { Pod } from '../../../api/kubernetes.ts';
 import type { Quarantine } from '../../../workload/quarantine.ts';
 import { sidecarWaits } from '../../../workload/sidecars/waits.ts';
-import { closingState, type Evidence, openingState, type PodState } from './pods.ts';
+import { closingState, type Evidence, openingState, type QuarantinePodState } from './pods.ts';
 
 export interface PodProgress {
   /** Empty for a pod from before the enrolment, which is known only from the count in the workload's status. */
   readonly name: string;
-  readonly state: PodState;
+  readonly state: QuarantinePodState;
   /** The pod has not confirmed in time. */
   readonly isLate: boolean;
 }
 
-export interface Progress {
+export interface QuarantineProgress {
   /** The reason of the quarantine. Undefined while the agent is being released. */
   readonly reason: string | undefined;
   readonly pods: readonly PodProgress[];
@@ -36,7 +36,7 @@ export interface QuarantineFacts {
  * Returns undefined if the agent is neither quarantined nor being released, and while the quarantine list cannot be
  * read.
  */
-export type TrackProgress = (facts: QuarantineFacts) => Progress | undefined;
+export type TrackProgress = (facts: QuarantineFacts) => QuarantineProgress | undefined;
 
 /** The tracker remembers when it began to wait for each pod. `nowMs` must be the same clock as the ledger's. */
 export function createProgressTracker(given: Evidence['ledger'] | undefined, nowMs: () => number): TrackProgress {

@@ -38,14 +38,14 @@ interface Wanted {
  * The list remembers this many released quarantines, because `kubectl rollout undo` or an export can bring an old
  * record back.
  */
-const mostReleased = 500;
+const maxReleased = 500;
 /**
  * Restored entries may fill only half of the ConfigMap, because any owner of a workload can write a record. The other
  * half stays free for `rossoctl quarantine`.
  */
-const mostListBytes = 512 * 1024;
+const maxListBytes = 512 * 1024;
 /** Keeps the annotation of the list within the size that Kubernetes allows. */
-const mostRecords = 5_000;
+const maxRecords = 5_000;
 
 const { name } = configMaps.quarantine;
 
@@ -65,7 +65,7 @@ export function decideRecords({ namespace, list, workloads }: Records): Plan {
   }
   const having = (fate: string) => closed.filter(({ record }) => fateOf(record, list) === fate);
   const lost = fitting(having('lost'), list);
-  const held = heldAfter(list, having('listed').slice(0, mostRecords), lost);
+  const held = heldAfter(list, having('listed').slice(0, maxRecords), lost);
   const data = Object.fromEntries(
     lost.map(({ workload, record }) => [record.key, entryText(record.reason, workload.ref)]),
   );
@@ -78,9 +78,9 @@ type Closed = Wanted & { readonly record: QuarantineRecord };
 /** Returns as many of the lost entries as fit into the list. */
 function fitting(lost: readonly Closed[], { data = {} }: ConfigMap): readonly Closed[] {
   let bytes = Buffer.byteLength(JSON.stringify(data));
-  return lost.slice(0, mostRecords).filter(({ record, workload }) => {
+  return lost.slice(0, maxRecords).filter(({ record, workload }) => {
     bytes += Buffer.byteLength(record.key + entryText(record.reason, workload.ref));
-    return bytes <= mostListBytes;
+    return bytes <= maxListBytes;
   });
 }
 
@@ -91,7 +91,7 @@ function heldAfter(list: ConfigMap, listed: readonly Closed[], lost: readonly Cl
   for (const id of idsOf(listed)) held.set(id, held.get(id) ?? 'listed');
   for (const id of idsOf(lost)) held.set(id, 'restored');
   const inUse = new Set(idsOf([...listed, ...lost]));
-  for (const id of [...held.keys()].filter((each) => !inUse.has(each)).slice(0, -mostReleased)) held.delete(id);
+  for (const id of [...held.keys()].filter((each) => !inUse.has(each)).slice(0, -maxReleased)) held.delete(id);
   return held;
 }
 

@@ -7,14 +7,18 @@ import type { Workload } from '../../../workload/workload.ts';
 import { injectionOff } from '../injection-off.ts';
 import type { Facts } from '../observed.ts';
 import type { EnrolmentStep } from '../step.ts';
-import type { Progress } from './progress.ts';
+import type { QuarantineProgress } from './progress.ts';
 
 /**
  * If a pod is late, gives the step a hash that is unique to this quarantine or release, so that the pods are replaced
  * exactly once. The restart does not wait for a rollout slot. The hash stays on the template until a configuration
  * change restarts the pods again.
  */
-export function withReplacement(step: EnrolmentStep, facts: Facts, progress: Progress | undefined): EnrolmentStep {
+export function withQuarantineReplacement(
+  step: EnrolmentStep,
+  facts: Facts,
+  progress: QuarantineProgress | undefined,
+): EnrolmentStep {
   const { owns: workload } = step;
   if (progress === undefined || workload === undefined || !workload.row.restartsPods) return step;
   if (!enrolled(workload).complete || !hasLatePod(facts, workload, progress)) return step;
@@ -35,7 +39,7 @@ export function withReplacement(step: EnrolmentStep, facts: Facts, progress: Pro
  * Whether a late pod can be fixed by replacing it. That includes a pod that was created without sidecars while the
  * platform was absent, because its replacement would start closed.
  */
-function hasLatePod(facts: Facts, workload: Workload, { pods }: Progress): boolean {
+function hasLatePod(facts: Facts, workload: Workload, { pods }: QuarantineProgress): boolean {
   const isBare = (name: string) =>
     facts.pods?.some((pod) => pod.name === name && !pod.isInjected && !pod.isGated) === true &&
     injectionOff(facts, workload) === undefined;
@@ -48,7 +52,7 @@ function hasLatePod(facts: Facts, workload: Workload, { pods }: Progress): boole
  * Returns the text that the hash is made from. It includes the time of the stored condition, because two quarantines
  * may have the same reason. Returns undefined until that condition is stored.
  */
-function causeOf({ runtime }: Facts, { reason }: Progress): string | undefined {
+function causeOf({ runtime }: Facts, { reason }: QuarantineProgress): string | undefined {
   const condition = conditionOf(runtime.status, 'Quarantined');
   if (condition?.status !== (reason === undefined ? 'Unknown' : 'False')) return undefined;
   return `${reason === undefined ? 'release' : `quarantine ${reason}`} ${condition.lastTransitionTime}`;

@@ -21,7 +21,7 @@ import { hasGatedTemplate } from '../../../workload/scheduling-gate.ts';
 import type { Workload } from '../../../workload/workload.ts';
 import { inForce } from '../configuration.ts';
 import { injectionOff } from '../injection-off.ts';
-import type { Facts, Usable } from '../observed.ts';
+import type { Facts, UsableConfiguration } from '../observed.ts';
 import type { EnrolmentObstacle } from '../obstacles.ts';
 
 /** Returns the obstacle for a step that restarts pods with `settings`, or undefined if the step may go ahead. */
@@ -70,7 +70,7 @@ export function clientConditions(facts: Facts, workload: Workload | undefined): 
   ];
 }
 
-function lacksClient(facts: Facts, workload: Workload, used: Usable): boolean {
+function lacksClient(facts: Facts, workload: Workload, used: UsableConfiguration): boolean {
   const { config } = used.effective;
   const registrar = registrarFor(used.registrars, config, workload.namespace);
   if (registrar === undefined) return false;
@@ -111,7 +111,7 @@ export function unservedRealm(
  * Whether new pods depend on a client that the operator registers. They do not if they register themselves or need no
  * client.
  */
-function awaitsOperator(facts: Facts, workload: Workload, { effective }: Usable): boolean {
+function awaitsOperator(facts: Facts, workload: Workload, { effective }: UsableConfiguration): boolean {
   const { config } = effective;
   if (!config.oauthClients.await) return false;
   const components = componentsOf({ metadata: { labels: workload.templateLabels } }, effective, true);
@@ -132,7 +132,7 @@ const clientSettings = ['identity.url', 'identity.realm', 'identity.clientAuth',
 function changesClient(
   { runtime: { status } }: Facts,
   workload: Workload,
-  used: Usable,
+  used: UsableConfiguration,
   settings: PodSettings | undefined,
 ): boolean {
   const had = status?.identity?.clientFor;

@@ -44,7 +44,7 @@ function hasServed({ metadata, status }: Deployment): boolean {
 /** Kubernetes first writes a new Deployment's `Available` condition within this time. */
 const firstWrittenMs = 10_000;
 
-export function withdrawalOf({ metadata }: ReplicaSet): MergePatch {
+export function scaleToZero({ metadata }: ReplicaSet): MergePatch {
   const { namespace, name = '', uid } = metadata;
   return {
     target: { kind: kinds.replicaSet, namespace, name, uid },

@@ -12,11 +12,11 @@ import type { Effective } from '../../../config/layers.ts';
 import { connectionOf } from '../../../workload/sidecars/connection.ts';
 import { sidecarWaits } from '../../../workload/sidecars/waits.ts';
 import type { Workload } from '../../../workload/workload.ts';
-import type { Facts, PodFacts, Usable } from '../observed.ts';
+import type { Facts, PodFacts, UsableConfiguration } from '../observed.ts';
 
 /** What a new pod would be built from. */
 interface NewPod {
-  readonly configuration: Usable;
+  readonly configuration: UsableConfiguration;
   readonly settings: PodSettings;
 }
 
@@ -49,7 +49,7 @@ function staying(pods: readonly PodFacts[], { rollout }: Workload): readonly Pod
 }
 
 /** Whether the pod was created from this configuration and has reported no other to this leader. */
-function isBuiltFrom({ hash, entry, wanted }: PodFacts, configuration: Usable): boolean {
+function isBuiltFrom({ hash, entry, wanted }: PodFacts, configuration: UsableConfiguration): boolean {
   const inForce = entry?.topics.settings?.inForce;
   return hash === configuration.hash && (inForce === undefined || inForce === wanted?.version);
 }

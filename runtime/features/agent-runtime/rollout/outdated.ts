@@ -12,19 +12,19 @@ import { settingsOfPod } from '../../../config/injection/sidecar-variables.ts';
 import type { Workload } from '../../../workload/workload.ts';
 import { inForce } from '../configuration.ts';
 import { injectionOff } from '../injection-off.ts';
-import type { Facts, PodFacts, Usable } from '../observed.ts';
+import type { Facts, PodFacts, UsableConfiguration } from '../observed.ts';
 
 /** The desired state that running pods are compared with. */
-export interface Current {
+export interface DesiredPod {
   /** The settings that a new pod would get. */
   readonly settings: PodSettings;
-  readonly configuration: Usable;
+  readonly configuration: UsableConfiguration;
   /** The hash on the template. */
   readonly hash: string;
 }
 
 /** Returns undefined while a layer is broken and has no fallback, so that new pods are refused. */
-export function currentOf(facts: Facts, workload: Workload, hash: string): Current | undefined {
+export function currentOf(facts: Facts, workload: Workload, hash: string): DesiredPod | undefined {
   const used = inForce(facts.configuration);
   return used && { settings: newPodSettings(facts, used, workload), configuration: used, hash };
 }
@@ -33,7 +33,7 @@ export function currentOf(facts: Facts, workload: Workload, hash: string): Curre
  * Returns the names of the settings that differ, or undefined if the pod is current. An empty list means that the pod's
  * hash is outdated but the settings are unknown.
  */
-export function outdatedSettings(pod: PodFacts, now: Current): readonly string[] | undefined {
+export function outdatedSettings(pod: PodFacts, now: DesiredPod): readonly string[] | undefined {
   if (pod.settings !== undefined) return someOf(differingSettings(pod.settings, now.settings));
   const { configuration, hash } = now;
   const isOlder = pod.hash !== undefined && pod.hash !== hash && pod.hash !== configuration.hash;
@@ -49,7 +49,7 @@ function someOf(names: readonly string[]): readonly string[] | undefined {
  * literals in the pod's environment. The other variables usually refer to the namespace's ConfigMap, whose values stay
  * the same as long as the hash does.
  */
-function differingVariables({ variables, hash }: PodFacts, { settings, configuration }: Current): readonly string[] {
+function differingVariables({ variables, hash }: PodFacts, { settings, configuration }: DesiredPod): readonly string[] {
   const { shared, effective } = configuration;
   const { config, origins } = effective;
   if (variables['MTLS_MODE'] === undefined) return [];
@@ -70,7 +70,7 @@ function differingVariables({ variables, hash }: PodFacts, { settings, configura
 }
 
 /** The settings that the webhook would record on a new pod of the workload. */
-export function newPodSettings(facts: Facts, { effective }: Usable, workload: Workload): PodSettings {
+export function newPodSettings(facts: Facts, { effective }: UsableConfiguration, workload: Workload): PodSettings {
   if (injectionOff(facts, workload) !== undefined) return noSidecars;
   const pod = { metadata: { labels: workload.templateLabels } };
   return podSettings(effective, componentsOf(pod, effective, facts.hasCsiDriver));

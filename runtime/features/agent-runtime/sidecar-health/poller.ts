@@ -102,14 +102,14 @@ export function createSidecars(poller: Poller, now: () => Date, ledger?: Pick<Le
    * Whether the pod can be polled at the slow rate. A pod that reports on an open stream is polled only for its ports,
    * so an outage that affects all pods causes no extra polls.
    */
-  function isCalm(uid: string, pod: Pod): boolean {
+  function canPollSlowly(uid: string, pod: Pod): boolean {
     const state = poller.of(uid);
     const polled = healthIn(state);
     const isStreamed = streamed(uid) !== undefined;
     if (isStreamed && ledger?.of(uid)?.isConnected !== true) return false;
     if (polled?.kind !== 'reported') return polled === undefined;
-    const isWell = isStreamed || polled.failedChecks.length === 0;
-    return isWell && state?.failure === undefined && !isStillToListen(polled, pod);
+    const isHealthy = isStreamed || polled.failedChecks.length === 0;
+    return isHealthy && state?.failure === undefined && !isStillToListen(polled, pod);
   }
 
   return {
@@ -119,7 +119,7 @@ export function createSidecars(poller: Poller, now: () => Date, ledger?: Pick<Le
       if (endpoint === undefined) return undefined;
       const isNew = now().getTime() - Date.parse(creationTimestamp) < newMs;
       const healthyMs = periodMs.healthy * Math.max(1, Math.ceil(ready.size / maxPodsPerPeriod));
-      const everyMs = isCalm(uid, pod) ? healthyMs : periodMs.unhealthy;
+      const everyMs = canPollSlowly(uid, pod) ? healthyMs : periodMs.unhealthy;
       const timing = { periodMs: everyMs, lostAfterMs: validPeriods * everyMs, isNew, firstMs };
       poller.keep(uid, key, { endpoints: [endpoint], ...timing });
       followReadiness(uid, pod);

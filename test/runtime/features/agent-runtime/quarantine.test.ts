@@ -11,7 +11,7 @@ import { decide } from '../../../../runtime/features/agent-runtime/decide.ts';
 import type { Observed } from '../../../../runtime/features/agent-runtime/observed.ts';
 import { podFacts } from '../../../../runtime/features/agent-runtime/pod-facts.ts';
 import { createProgressTracker } from '../../../../runtime/features/agent-runtime/quarantine/progress.ts';
-import { withReplacement } from '../../../../runtime/features/agent-runtime/quarantine/replace.ts';
+import { withQuarantineReplacement } from '../../../../runtime/features/agent-runtime/quarantine/replace.ts';
 import { enrolmentStepOf } from '../../../../runtime/features/agent-runtime/step.ts';
 import { enrolled } from '../../../../runtime/workload/enrolment.ts';
 import { keepPod } from '../../../../runtime/workload/keep-pod.ts';
@@ -57,7 +57,7 @@ function story(pods: readonly Pod[], shape: WorkloadShape = {}, over: Partial<Ob
       atMs += laterMs;
       const quarantineProgress = tracker({ ...state, quarantine, existingPods: this.pods });
       const seen = { ...state, quarantine, quarantineProgress };
-      const step = withReplacement(enrolmentStepOf(seen), seen, quarantineProgress);
+      const step = withQuarantineReplacement(enrolmentStepOf(seen), seen, quarantineProgress);
       const plan = decide(seen, step, new Date(atMs));
       state = after(state, {
         ...plan,

@@ -13,7 +13,7 @@ import type { Kind } from '../../../../../runtime/engine/types.ts';
 import { nextStep } from '../../../../../runtime/features/agent-runtime/conditions/pod-messages.ts';
 import { createDryRuns } from '../../../../../runtime/features/agent-runtime/dry-run/dry-runs.ts';
 import { newPod } from '../../../../../runtime/features/agent-runtime/dry-run/new-pod.ts';
-import type { Asking } from '../../../../../runtime/features/agent-runtime/dry-run/read.ts';
+import type { DryRunClient } from '../../../../../runtime/features/agent-runtime/dry-run/read.ts';
 import type { Observed } from '../../../../../runtime/features/agent-runtime/observed.ts';
 import { enrolmentStepOf } from '../../../../../runtime/features/agent-runtime/step.ts';
 import { ownerOf } from '../../../../../runtime/workload/owner.ts';
@@ -51,7 +51,7 @@ function controller(answer: object, lists: Readonly<Record<string, readonly obje
   const check = (state: Observed, isTurn = true) => {
     const get = async () => ('found' in state.target ? state.target.found.object : undefined);
     const live = { get, list: async ({ plural }: Kind) => lists[plural] ?? [] };
-    const asking = { live, dryRun: async () => ((world.asked += 1), answer) } as unknown as Asking;
+    const asking = { live, dryRun: async () => ((world.asked += 1), answer) } as unknown as DryRunClient;
     return dryRuns.check(state, enrolmentStepOf(state), isTurn, asking);
   };
   return { world, check };
