@@ -21,14 +21,13 @@ import { checkEnvoyVersion } from './envoy/process.ts';
 import { relayStatistics } from './envoy/statistics.ts';
 import { superviseEnvoy } from './envoy/supervisor.ts';
 import { serveProcessor } from './ext-proc/server.ts';
-import { settingsHandler } from './live/apply.ts';
 import { followOperator } from './live/client.ts';
 import { savedIn } from './live/files.ts';
 import { keyStoreIn } from './live/key-store.ts';
-import { gatedRules, quarantineHandler } from './live/quarantine.ts';
+import { gatedRules } from './live/quarantine.ts';
 import { closedRules } from './live/refusals.ts';
-import { type PodState, quarantineAtStart, settingsAtStart } from './live/start.ts';
 import type { TopicHandlers } from './live/topic.ts';
+import { createHandlers, type PodState, restoreState } from './live/topics.ts';
 import { envoyHeapMiB } from './memory.ts';
 import { askApplication } from './probes/client.ts';
 import { readListeningPorts, readLoopbackPorts } from './probes/read.ts';
@@ -65,7 +64,7 @@ export interface RunningProxy extends Running {
 export async function startProxy(env: Environment, host: ProxyHost): Promise<RunningProxy> {
   const { log, output } = host;
   const saved = savedIn(workDirectory(env), log);
-  const state: PodState = { inForce: settingsAtStart(env, saved, log), quarantine: quarantineAtStart(env, saved) };
+  const state = restoreState(env, saved, log);
   // Only for what no document changes.
   const { settings } = state.inForce;
   await checkEnvoyVersion(settings.envoy);
@@ -95,8 +94,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   const heard = { onAccess: accessLines(output, metrics), ends: processor.ends };
   const envoy = await superviseEnvoy({ ...parts, ...heard, intent, identity, admin, folder, binary: settings.envoy });
   const handlers = {
-    quarantine: quarantineHandler({ ...parts, state, envoy, saved }),
-    settings: settingsHandler({ ...parts, state, env, traffic, envoy, identity, saved }),
+    ...createHandlers({ ...parts, state, env, traffic, envoy, identity, saved }),
     issuerKeys: traffic.offerKeys,
   };
   health.ready('envoy', () => envoy.failure);

@@ -1,7 +1,7 @@
 /** Keeps a new pod from being ready until it can serve calls, so that it does not take the place of a pod that can. */
 
 import type { Check, Health } from '../process/health.ts';
-import type { PodState } from './live/start.ts';
+import type { PodState } from './live/topics.ts';
 import { type Identity, readyLine } from './spiffe/identity.ts';
 import type { Traffic } from './traffic.ts';
 

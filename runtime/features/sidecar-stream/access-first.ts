@@ -4,7 +4,7 @@ import type { Answer, TopicBodies } from '../../api/sidecar-stream.ts';
 import { accessPart } from '../../config/injection/access-settings.ts';
 import { lineOf } from '../../encoding/line-stream.ts';
 import type { Ledger } from '../../workload/sidecars/ledger.ts';
-import type { Follower } from './follower.ts';
+import type { Follower } from './fan-out.ts';
 
 /** One for each stream. */
 export interface AccessFirst {

@@ -4,11 +4,11 @@ import type { Clock, LeaderTask, Live, Metrics, ServeStreams, TaskContext, Watch
 import { workloadRows } from '../../workload/kinds.ts';
 import type { Ledger } from '../../workload/sidecars/ledger.ts';
 import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../../workload/watches.ts';
-import { createFanOut } from './fan-out.ts';
-import type { Follower } from './follower.ts';
+import { createFanOut, type Follower } from './fan-out.ts';
 import { createFollowers, type FollowersOptions } from './followers.ts';
 import { createMarks } from './marks.ts';
 import { type Observing, observe } from './observe.ts';
+import { inputsOfAllTopics } from './topics.ts';
 import { subscribeAll } from './triggers.ts';
 
 export interface ControlOptions extends Observing, Pick<FollowersOptions, 'onReport'> {
@@ -22,9 +22,9 @@ export interface ControlOptions extends Observing, Pick<FollowersOptions, 'onRep
 
 /** The port opens only when the cache holds all that an earlier holder can have sent, so no pod goes back to an older version. */
 export function createControl(options: ControlOptions): LeaderTask {
-  const { platform, gates, defaults, quarantine } = options.watches;
-  const optional = [quarantine as Watch, ...workloadRows.map(({ watch }) => watch)];
-  const reads = [enrolledPods, enrolledReplicaSets, platform, gates, defaults, ...optional] as readonly Watch[];
+  const inputs = inputsOfAllTopics(options.watches);
+  const required = inputs.filter(({ isOptional }) => isOptional !== true).map(({ watch }) => watch);
+  const optional = [...inputs.filter(({ isOptional }) => isOptional), ...workloadRows].map(({ watch }) => watch);
   const propagation = options.metrics.histogram<'topic'>({
     name: 'rossoctl_propagation_seconds',
     help: 'Time from the moment the operator saw a change to its confirmation by a pod, for each pod.',
@@ -33,7 +33,7 @@ export function createControl(options: ControlOptions): LeaderTask {
   });
   return {
     name: 'sidecar-streams',
-    reads: [agentRuntimes as Watch, ...reads],
+    reads: [agentRuntimes, enrolledPods, enrolledReplicaSets, ...required, ...optional] as readonly Watch[],
     optional,
     start: (context) => start(options, context, (topic, seconds) => propagation.observe({ topic }, seconds)),
   };

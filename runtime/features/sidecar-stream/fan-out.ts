@@ -2,10 +2,20 @@
 
 import { type Answer, type HandedKeys, type Topic, topics } from '../../api/sidecar-stream.ts';
 import { lineOf, longestLine } from '../../encoding/line-stream.ts';
-import type { Clock, Stream } from '../../engine/types.ts';
+import type { Clock, Stream, StreamPod } from '../../engine/types.ts';
 import type { Ledger } from '../../workload/sidecars/ledger.ts';
-import type { Follower } from './follower.ts';
-import type { FetchedKeys, WantedDocument } from './observe.ts';
+import type { FetchedKeys, Observed } from './observe.ts';
+import { topicTable, type WantedDocument } from './topics.ts';
+
+/** A pod that has connected to this holder of the Lease. It is kept without its stream until the pod is gone. */
+export interface Follower extends StreamPod {
+  readonly level: number;
+  readonly takesKeys?: boolean | undefined;
+  stream: Stream | undefined;
+  observed: Observed;
+  /** For each topic that a change has not reached yet: the monotonic time at which the change was seen. */
+  readonly changedMs: Partial<Record<Topic, number>>;
+}
 
 export interface FanOutOptions {
   readonly ledger: Pick<Ledger, 'isDue' | 'sent' | 'refuse' | 'answer'>;
@@ -50,7 +60,7 @@ export function createFanOut({ ledger, clock, isLeading }: FanOutOptions): FanOu
   let isPlanned = false;
   const handed = new WeakMap<Stream, FetchedKeys>();
 
-  const hasRoom = ({ topic, due }: Lane): boolean => due.size > 0 && (topic === 'quarantine' || taken < places);
+  const hasRoom = ({ topic, due }: Lane): boolean => due.size > 0 && (topicTable[topic].isUrgent || taken < places);
 
   function soon(): void {
     if (isPlanned || !lanes.some(hasRoom)) return;

@@ -4,11 +4,10 @@ import { readHealth } from '../../api/sidecar-health.ts';
 import { readAnswer, readHello } from '../../api/sidecar-messages.ts';
 import { type Hello, type Topic, topics } from '../../api/sidecar-stream.ts';
 import type { Clock, Stream, StreamHandler, StreamListener, StreamPod } from '../../engine/types.ts';
-import type { Ledger } from '../../workload/sidecars/ledger.ts';
+import type { Ledger, Versions } from '../../workload/sidecars/ledger.ts';
 import { keyOf } from '../../workload/trigger.ts';
 import { type AccessFirst, createAccessFirst } from './access-first.ts';
-import type { FanOut } from './fan-out.ts';
-import type { Follower } from './follower.ts';
+import type { FanOut, Follower } from './fan-out.ts';
 import type { Observed, observe } from './observe.ts';
 
 export interface FollowersOptions {
@@ -116,6 +115,6 @@ function runtimeOf({ runtime }: Observed) {
   return { ...keyOf(runtime), generation: runtime.metadata.generation };
 }
 
-function versionsOf({ documents }: Observed) {
-  return { quarantine: documents.quarantine?.version, settings: documents.settings?.version };
+function versionsOf({ documents }: Observed): Versions {
+  return Object.fromEntries(topics.map((topic) => [topic, documents[topic]?.version])) as Versions;
 }

@@ -4,15 +4,7 @@ import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { Pod } from '../../api/kubernetes.ts';
 import { known } from '../../api/readable.ts';
-import {
-  type Hello,
-  keySourceOf,
-  sidecarLevel,
-  type Topic,
-  type TopicBodies,
-  versionOf,
-} from '../../api/sidecar-stream.ts';
-import { settingsToSend } from '../../config/injection/access-settings.ts';
+import { type Hello, keySourceOf, sidecarLevel, type Topic, topics } from '../../api/sidecar-stream.ts';
 import { jwksUrlSetting } from '../../config/injection/sidecar-variables.ts';
 import { runtimeConfig } from '../../config/merge-cache.ts';
 import type { ConfigWatches, LayerReader } from '../../config/read.ts';
@@ -20,8 +12,8 @@ import type { Live, Reader, StreamPod } from '../../engine/types.ts';
 import { rowOf } from '../../workload/kinds.ts';
 import { matches, ownerOf } from '../../workload/owner.ts';
 import { firstRuntime } from '../../workload/precedence.ts';
-import { quarantineOf } from '../../workload/quarantine.ts';
 import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../../workload/watches.ts';
+import { topicTable, type WantedDocument } from './topics.ts';
 
 export interface Observing {
   readonly layers: LayerReader;
@@ -38,11 +30,6 @@ export interface FetchedKeys {
   readonly fetchedMs: number;
 }
 
-export interface WantedDocument {
-  readonly version: string;
-  readonly body: TopicBodies[Topic];
-}
-
 export interface Observed {
   readonly runtime: AgentRuntime;
   /** Undefined: nothing may be sent, and the pod keeps what it has. */
@@ -53,8 +40,6 @@ export interface Observed {
 
 /** Between a CronJob and its pods. */
 export const jobs = [rowOf(kinds.job)?.watch].filter((watch) => watch !== undefined);
-
-const open: WantedDocument = { version: versionOf(null), body: null };
 
 /** Nothing that the pod has said chooses the workload. A terminating pod counts, since it must still be closed by a quarantine. */
 export function observe(
@@ -67,15 +52,19 @@ export function observe(
     return { why: `pod ${namespace}/${name} is not known as a pod of an enrolled workload` };
   const runtime = known(() => runtimeOf(pod, reader));
   if (runtime === undefined) return { why: `no AgentRuntime targets the workload of pod ${namespace}/${name}` };
-  const of = { pod, level: Math.min(level, sidecarLevel) };
-  const settings = known(() => settingsToSend(by.layers.lastGood(reader, namespace), runtime, of));
+  const context = {
+    pod,
+    level: Math.min(level, sidecarLevel),
+    runtime,
+    reader,
+    layers: by.layers,
+    watches: by.watches,
+  };
+  const documents = Object.fromEntries(topics.map((topic) => [topic, topicTable[topic].document(context)]));
   return {
     runtime,
     keys: takesKeys === true ? known(() => keysOf(runtime, reader, by)) : undefined,
-    documents: {
-      quarantine: quarantineDocument(reader, by.watches, runtime),
-      settings,
-    },
+    documents: documents as Observed['documents'],
   };
 }
 
@@ -96,11 +85,4 @@ function keysOf(runtime: AgentRuntime, reader: Reader, { layers, issuerKeys }: O
   if ('message' in effective) return undefined;
   const { config } = effective;
   return issuerKeys?.current.get(keySourceOf(jwksUrlSetting.value(config), config.identity.ca));
-}
-
-function quarantineDocument(reader: Reader, watches: ConfigWatches, runtime: AgentRuntime): WantedDocument | undefined {
-  const quarantine = quarantineOf(reader, watches.quarantine, runtime);
-  if (quarantine.kind !== 'closed') return quarantine.kind === 'open' ? open : undefined;
-  const body = { reason: quarantine.reason };
-  return { version: versionOf(body), body };
 }

@@ -1,17 +1,17 @@
 /** Maps each change in the cache to the following pods whose documents may differ because of it. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
-import type { ConfigMap, Pod } from '../../api/kubernetes.ts';
+import type { Pod } from '../../api/kubernetes.ts';
 import { annotations } from '../../api/names.ts';
 import type { ConfigWatches } from '../../config/read.ts';
-import type { Change, TaskContext, Watch } from '../../engine/types.ts';
+import type { Change, TaskContext } from '../../engine/types.ts';
 import { controllerUid } from '../../workload/owner.ts';
-import { runtimesConcerned } from '../../workload/quarantine.ts';
-import { isNewData, isSame, namespaceOf, versionsOf } from '../../workload/trigger.ts';
+import { isSame, namespaceOf, versionsOf } from '../../workload/trigger.ts';
 import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../../workload/watches.ts';
-import type { Follower } from './follower.ts';
+import type { Follower } from './fan-out.ts';
 import type { Followers } from './followers.ts';
 import { jobs } from './observe.ts';
+import { inputsOfAllTopics, type RuntimeSelector, type TopicInput } from './topics.ts';
 
 export interface TriggerOptions {
   readonly watches: ConfigWatches;
@@ -26,21 +26,15 @@ export function subscribeAll(context: TaskContext, options: TriggerOptions): rea
   const { reader, subscribe } = context;
   const { watches, followers, mark, onSource } = options;
 
-  const ofConfigMap = (watch: Watch<ConfigMap>, concerned: (change: Change<ConfigMap>) => readonly Follower[]) =>
-    subscribe(watch, (change) => {
-      const { namespace, name } = (change.now ?? change.old)?.metadata ?? {};
-      const marked = isNewData(change) ? concerned(change) : [];
-      onSource(`${namespace}/${name}`, change.now?.metadata.resourceVersion);
-      mark(marked);
+  const subscribeInput = (input: TopicInput): (() => void) =>
+    subscribe(input.watch, (change) => {
+      const affected = selectFollowers(followers, input.affected(change, reader));
+      if (input.watch.kind.kind === 'ConfigMap') {
+        const { namespace, name } = (change.now ?? change.old)?.metadata ?? {};
+        onSource(`${namespace}/${name}`, change.now?.metadata.resourceVersion);
+      }
+      mark(affected);
     });
-
-  const closedOrOpened = (change: Change<ConfigMap>): readonly Follower[] =>
-    [...Map.groupBy(runtimesConcerned(change, reader), ({ namespace = '' }) => namespace)].flatMap(
-      ([namespace, keys]) => {
-        const names = new Set<string | undefined>(keys.map(({ name }) => name));
-        return followers.in(namespace).filter(({ observed }) => names.has(observed.runtime.metadata.name));
-      },
-    );
 
   const markAny = (concerned: readonly Follower[]): void => {
     if (concerned.length > 0) mark(concerned);
@@ -53,10 +47,7 @@ export function subscribeAll(context: TaskContext, options: TriggerOptions): rea
   };
 
   return [
-    ofConfigMap(watches.platform, () => followers.in()),
-    ofConfigMap(watches.gates, () => followers.in()),
-    ofConfigMap(watches.defaults, (change) => followers.in(namespaceOf(change))),
-    ofConfigMap(watches.quarantine, closedOrOpened),
+    ...inputsOfAllTopics(watches).map(subscribeInput),
     subscribe(agentRuntimes, (change) => {
       if (isSame(change, runtimeFields)) return;
       // A sibling with the same target may now take precedence.
@@ -74,6 +65,16 @@ export function subscribeAll(context: TaskContext, options: TriggerOptions): rea
     // A watch that becomes readable and has no objects reports no change.
     context.onWatchState(() => markAny(followers.in())),
   ];
+}
+
+function selectFollowers(followers: Pick<Followers, 'in'>, selectors: readonly RuntimeSelector[]): readonly Follower[] {
+  return [...Map.groupBy(selectors, ({ namespace }) => namespace)].flatMap(([namespace, group]) => {
+    const names = new Set(group.map(({ name }) => name));
+    const candidates = followers.in(namespace);
+    return names.has(undefined)
+      ? candidates
+      : candidates.filter(({ observed }) => names.has(observed.runtime.metadata.name));
+  });
 }
 
 function runtimeFields({ metadata, status }: AgentRuntime): unknown {

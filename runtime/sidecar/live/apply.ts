@@ -11,11 +11,11 @@ import type { PreparedRules, Traffic } from '../traffic.ts';
 import { createAttempts, type Trial } from './attempts.ts';
 import { needingIdentity, readDocument, type Variables } from './document.ts';
 import type { Saved } from './files.ts';
-import type { PodState } from './start.ts';
+import { type SettingsState, settingsFile } from './start.ts';
 import type { TopicHandler } from './topic.ts';
 
 export interface SettingsParts {
-  readonly state: Pick<PodState, 'inForce'>;
+  readonly state: SettingsState;
   readonly env: Environment;
   readonly traffic: Pick<Traffic, 'prepare'>;
   readonly envoy: Pick<Supervisor, 'configure' | 'settled'>;
@@ -59,7 +59,7 @@ export function settingsHandler(parts: SettingsParts): TopicHandler<Variables> {
     const changed = Object.keys(document).filter((name) => document[name] !== state.inForce.variables[name]);
     const kept = { version: versionOf(document), variables: { ...state.inForce.variables, ...document } };
     state.inForce = { ...kept, settings };
-    saved.write('settings', kept);
+    saved.write(settingsFile, kept);
     log.info('settings are in force', { version: kept.version, changed });
   }
 

@@ -1,19 +1,25 @@
 /** Saves the issuer's keys in use, for a container that restarts while the issuer is down. */
 
+import { Type } from 'typebox';
 import type { Clock } from '../../process/clock.ts';
 import type { KeyStore } from '../traffic.ts';
 import type { Saved } from './files.ts';
+
+const keysFile = {
+  name: 'issuer-keys',
+  schema: Type.Object({ source: Type.String(), keySet: Type.String(), fetchedMs: Type.Number() }),
+};
 
 /** The monotonic clock begins anew with the process, so the file has the time of the wall clock. */
 export function keyStoreIn(saved: Saved, clock: Pick<Clock, 'now'>): KeyStore {
   return {
     read: () => {
-      const kept = saved.read('issuer-keys');
+      const kept = saved.read(keysFile);
       if (typeof kept !== 'object') return undefined;
       const { source, keySet, fetchedMs } = kept;
       return { source, keySet, ageMs: clock.now().getTime() - fetchedMs };
     },
     write: ({ source, keySet, ageMs }) =>
-      saved.write('issuer-keys', { source, keySet, fetchedMs: clock.now().getTime() - ageMs }),
+      saved.write(keysFile, { source, keySet, fetchedMs: clock.now().getTime() - ageMs }),
   };
 }

@@ -1,21 +1,36 @@
 /** Closes and opens the agent as the operator says. */
 
-import { type Outcome, type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
+import { Type } from 'typebox';
+import { type Outcome, quarantineVariable, type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
 import type { Clock } from '../../process/clock.ts';
 import type { Log } from '../../process/types.ts';
 import type { Decide, Direction } from '../decision.ts';
+import type { Environment } from '../environment.ts';
 import type { Supervisor } from '../envoy/supervisor.ts';
 import { createAttempts, type Trial } from './attempts.ts';
 import type { Saved } from './files.ts';
-import type { PodState } from './start.ts';
 import type { TopicHandler } from './topic.ts';
 
+export interface QuarantineState {
+  quarantine: TopicBodies['quarantine'];
+}
+
 export interface QuarantineParts {
-  readonly state: Pick<PodState, 'quarantine'>;
+  readonly state: QuarantineState;
   readonly envoy: Pick<Supervisor, 'setClosed' | 'settled'>;
   readonly saved: Saved;
   readonly clock: Clock;
   readonly log: Log;
+}
+
+export const quarantineFile = { name: 'quarantine', schema: Type.Object({ reason: Type.Optional(Type.String()) }) };
+
+/** A record that cannot be read closes the agent, until the operator says otherwise. */
+export function quarantineAtStart(env: Environment, saved: Saved): TopicBodies['quarantine'] {
+  const kept = saved.read(quarantineFile);
+  if (kept === 'unreadable') return { reason: 'the saved state of the quarantine cannot be read' };
+  const reason = kept === 'none' ? env[quarantineVariable] || undefined : kept.reason;
+  return reason === undefined ? null : { reason };
 }
 
 /** Without any Envoy nothing passes either, so a successor that starts slowly delays the answer no longer than this. */
@@ -37,7 +52,7 @@ export function quarantineHandler(parts: QuarantineParts): TopicHandler<TopicBod
     version: () => versionOf(state.quarantine),
     offer: (quarantine, answer) => {
       state.quarantine = quarantine;
-      saved.write('quarantine', quarantine ?? {});
+      saved.write(quarantineFile, quarantine ?? {});
       envoy.setClosed(quarantine !== null);
       if (quarantine === null) log.info('the agent is open');
       else log.warn('the agent is in quarantine', { reason: quarantine.reason });
@@ -49,7 +64,7 @@ export function quarantineHandler(parts: QuarantineParts): TopicHandler<TopicBod
 
 /** The rules that the processor asks: `open` or `closed`, by the state of the moment. */
 export function gatedRules(
-  state: QuarantineParts['state'],
+  state: QuarantineState,
   { open, closed }: Readonly<Record<'open' | 'closed', Readonly<Record<Direction, Decide>>>>,
 ): Readonly<Record<Direction, Decide>> {
   const rules = () => (state.quarantine === null ? open : closed);

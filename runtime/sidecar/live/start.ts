@@ -1,6 +1,7 @@
 /** What is in force when the container starts: what its predecessor saved, else the environment. */
 
-import { quarantineVariable, type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
+import { Type } from 'typebox';
+import { versionOf } from '../../api/sidecar-stream.ts';
 import { documentOfEnvironment } from '../../config/injection/settings-document.ts';
 import { sidecarVariables } from '../../config/injection/sidecar-variables.ts';
 import type { Log } from '../../process/types.ts';
@@ -9,10 +10,8 @@ import { type ProxySettings, proxySettings } from '../settings.ts';
 import { readDocument, type Variables } from './document.ts';
 import type { Saved } from './files.ts';
 
-/** What runs. The handler of each topic alone writes its member. */
-export interface PodState {
+export interface SettingsState {
   inForce: InForce;
-  quarantine: TopicBodies['quarantine'];
 }
 
 interface InForce {
@@ -22,12 +21,17 @@ interface InForce {
   readonly settings: ProxySettings;
 }
 
+export const settingsFile = {
+  name: 'settings',
+  schema: Type.Object({ version: Type.String(), variables: Type.Record(Type.String(), Type.String()) }),
+};
+
 /**
  * The kubelet resolves references to the ConfigMap again for each container. So a pod that follows an operator saves all of them
  * at its first start, also those that are not live. Throws `SIDECAR_SETTINGS_INVALID`.
  */
 export function settingsAtStart(env: Environment, saved: Saved, log: Log): InForce {
-  const kept = saved.read('settings');
+  const kept = saved.read(settingsFile);
   if (typeof kept === 'object') {
     const reading = readDocument({ ...env, ...kept.variables }, {});
     if ('settings' in reading) return { ...kept, settings: reading.settings };
@@ -37,14 +41,6 @@ export function settingsAtStart(env: Environment, saved: Saved, log: Log): InFor
   const document = documentOfEnvironment(env);
   const referenced = Object.fromEntries(sidecarVariables.map(({ name }) => [name, env[name] ?? '']));
   const state = { version: versionOf(document), variables: { ...referenced, ...document } };
-  if (settings.operator !== undefined) saved.write('settings', state);
+  if (settings.operator !== undefined) saved.write(settingsFile, state);
   return { ...state, settings };
-}
-
-/** A record that cannot be read closes the agent, until the operator says otherwise. */
-export function quarantineAtStart(env: Environment, saved: Saved): TopicBodies['quarantine'] {
-  const kept = saved.read('quarantine');
-  if (kept === 'unreadable') return { reason: 'the saved state of the quarantine cannot be read' };
-  const reason = kept === 'none' ? env[quarantineVariable] || undefined : kept.reason;
-  return reason === undefined ? null : { reason };
 }

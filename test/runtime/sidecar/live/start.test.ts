@@ -3,7 +3,8 @@ import { mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { savedIn } from '../../../../runtime/sidecar/live/files.ts';
-import { quarantineAtStart, settingsAtStart } from '../../../../runtime/sidecar/live/start.ts';
+import { quarantineAtStart, quarantineFile } from '../../../../runtime/sidecar/live/quarantine.ts';
+import { settingsAtStart } from '../../../../runtime/sidecar/live/start.ts';
 import { telemetry, tempDir } from '../../process/fixtures.ts';
 import { environment, withSpiffe } from './fixtures.ts';
 
@@ -47,9 +48,9 @@ test('a record of the quarantine that cannot be read closes the agent', (t) => {
 test('what cannot be saved is reported until it is', (t) => {
   const { saved, file } = pod(t);
   mkdirSync(file('quarantine.json'));
-  saved.write('quarantine', { reason: 'leaks' });
+  saved.write(quarantineFile, { reason: 'leaks' });
   assert.match(saved.problem() ?? '', /quarantine\.json cannot be written/);
   rmdirSync(file('quarantine.json'));
-  saved.write('quarantine', { reason: 'leaks' });
+  saved.write(quarantineFile, { reason: 'leaks' });
   assert.deepEqual([saved.problem(), quarantineAtStart({}, saved)], [undefined, { reason: 'leaks' }]);
 });
