@@ -128,6 +128,40 @@ test('every file imports only what its folder may', () => {
   assert.deepEqual(wrong, []);
 });
 
+/** The parts of `runtime/sidecar/`, lowest layer first. A part may import only from the layers before its own. */
+const sidecarLayers: readonly (readonly string[])[] = [
+  ['decision.ts', 'error-forms.ts', 'health-checks.ts', 'json-setting.ts', 'memory.ts', 'grpc'],
+  ['environment.ts', 'running.ts', 'facts', 'probes', 'spiffe'],
+  ['telemetry-settings.ts', 'capture', 'envoy'],
+  ['outbound'],
+  ['inbound'],
+  ['settings.ts'],
+  ['trace'],
+  ['rules.ts', 'ext-proc'],
+  ['traffic.ts'],
+  ['audit'],
+  ['live'],
+  ['readiness.ts'],
+  ['helper.ts', 'proxy.ts', 'registrar.ts'],
+  ['main.ts'],
+];
+
+test('the parts of the sidecar import only from lower layers', () => {
+  const partOf = (file: string) => file.split('/')[2] ?? '';
+  const layerOf = (file: string) => sidecarLayers.findIndex((layer) => layer.includes(partOf(file)));
+  const files = sources.filter((file) => within(file, 'runtime/sidecar'));
+  assert.deepEqual(
+    files.filter((file) => layerOf(file) < 0),
+    [],
+  );
+  const upward = files
+    .flatMap(imports)
+    .filter(
+      ({ from, to }) => within(to, 'runtime/sidecar') && partOf(to) !== partOf(from) && layerOf(to) >= layerOf(from),
+    );
+  assert.deepEqual(upward, []);
+});
+
 test('there are no import cycles', () => {
   const edges = new Map(sources.map((file) => [file, imports(file).map(({ to }) => to)]));
   const state = new Map<string, 'open' | 'done'>();

@@ -99,6 +99,19 @@ export interface CallRefusal {
 
 export type Decision = Pass | CallRefusal;
 
+/** A decision that has been sent to Envoy, with its request and the ids of that request. */
+export interface Decided {
+  readonly head: RequestHead;
+  readonly decision: Decision;
+  readonly requestId: string;
+  readonly traceId: string | undefined;
+}
+
+export const requestIdHeader = 'x-request-id';
+
+/** Longer request ids are truncated, by the sidecar as well as in Envoy's access log and in Envoy's own responses. */
+export const requestIdLength = 64;
+
 /** Open paths, probes, the resource's metadata and calls to the platform's collector are counted, but have no audit line and no span. */
 export function isQuiet({ reason }: Decision): boolean {
   return reason === 'bypass' || reason === 'collector' || reason === 'resource-metadata';

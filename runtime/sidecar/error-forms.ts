@@ -1,6 +1,6 @@
 /** The JSON of a refusal. Some SDKs show an error only in their own protocol's form, so their requests get that form. */
 
-import type { JsonObject } from './envoy/names.ts';
+import type { JsonObject } from '@bufbuild/protobuf';
 
 export interface ErrorFacts {
   readonly status: number;

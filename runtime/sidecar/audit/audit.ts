@@ -1,16 +1,21 @@
 /** Records each decision: as an audit line, and in the report to the operator. */
 
+import type { Activity } from '../../api/activity.ts';
 import type { Health } from '../../process/health.ts';
-import { isQuiet } from '../decision.ts';
+import { type Decided, isQuiet } from '../decision.ts';
 import type { CallEnd } from '../envoy/call-ends.ts';
-import type { Decided } from '../ext-proc/respond.ts';
-import type { Reports } from '../live/reports.ts';
 import type { ProxySettings } from '../settings.ts';
 import type { Traffic } from '../traffic.ts';
 import { entryOf } from './line.ts';
 import { createRecent } from './recent.ts';
 import { createTally } from './report.ts';
 import { createWriter, type WriterOptions } from './writer.ts';
+
+export interface Reports {
+  current(): Activity;
+  /** Tells of a refusal, a failure or the end of a fault. Returns how to stop listening. */
+  onNews(listener: () => void): () => void;
+}
 
 export interface AuditOptions extends Omit<WriterOptions, 'settings'> {
   /** Those in force. */

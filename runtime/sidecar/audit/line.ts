@@ -4,8 +4,7 @@ import type { AuditLine } from '../../api/activity.ts';
 import type { AuditSection } from '../../config/schema/telemetry.ts';
 import { authorityOf } from '../../encoding/authority.ts';
 import { plainText } from '../../encoding/plain-text.ts';
-import { callerOf, type RequestHead, type User } from '../decision.ts';
-import type { Decided } from '../ext-proc/respond.ts';
+import { callerOf, type Decided, type RequestHead, type User } from '../decision.ts';
 import { mcpOf } from '../facts/mcp.ts';
 import { cleanText, hostOf, pathOf } from '../facts/text.ts';
 

@@ -1,7 +1,6 @@
 /** Tells whether a caller without a valid token could have caused one of the agent's own calls, by calling an open path. */
 
-import type { RequestHead } from '../decision.ts';
-import type { Decided } from '../ext-proc/respond.ts';
+import type { Decided, RequestHead } from '../decision.ts';
 import type { Probe } from '../inbound/bypass.ts';
 
 export interface OpenCalls {

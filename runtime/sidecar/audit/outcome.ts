@@ -2,9 +2,8 @@
 
 import type { CallFailure } from '../../api/recent-calls.ts';
 import { plainText } from '../../encoding/plain-text.ts';
-import type { CallRefusal, RequestHead } from '../decision.ts';
+import type { CallRefusal, Decided, RequestHead } from '../decision.ts';
 import type { CallEnd } from '../envoy/call-ends.ts';
-import type { Decided } from '../ext-proc/respond.ts';
 
 /** `ignored`: the call says nothing about the health of either side. */
 export type CallOutcome = 'succeeded' | 'ignored' | CallFailure;

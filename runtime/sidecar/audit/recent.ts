@@ -2,9 +2,8 @@
 
 import type { RecentCalls } from '../../api/recent-calls.ts';
 import type { Clock } from '../../process/clock.ts';
-import { isQuiet, type RequestHead } from '../decision.ts';
+import { type Decided, isQuiet, type RequestHead } from '../decision.ts';
 import type { CallEnd } from '../envoy/call-ends.ts';
-import type { Decided } from '../ext-proc/respond.ts';
 import type { ProxySettings } from '../settings.ts';
 import { targetHostOf } from './line.ts';
 import { createOpenCalls, hasValidToken } from './open-calls.ts';

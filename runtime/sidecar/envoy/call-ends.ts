@@ -28,6 +28,15 @@ export interface CallEnds {
   allEnded(): void;
 }
 
+/** Waits for the end of one call. Exactly one of its methods is called, once, and none may throw. */
+export interface Follower {
+  ended(end: CallEnd): void;
+  /** Envoy's process ended during the call. */
+  cut(): void;
+  /** The end was not told in time, and the call is forgotten. */
+  lost(): void;
+}
+
 /** No level of Envoy's own log is called so. */
 const prefix = 'call ';
 

@@ -1,7 +1,6 @@
 /** Where Envoy connects to: original destinations in both directions, and our own program. */
 
-import { callLimits } from '../ext-proc/calls.ts';
-import { type Intent, isReadyForMtls, limitsOf, seconds } from './intent.ts';
+import { callLimits, type Intent, isReadyForMtls, limitsOf, seconds } from './intent.ts';
 import { clusters, type JsonObject, metadata, type Named, type Sockets } from './names.ts';
 import type { TlsIdentity } from './secrets.ts';
 import { outboundTls } from './tls.ts';

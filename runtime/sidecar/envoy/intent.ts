@@ -96,3 +96,13 @@ export function limitsOf({ limits = {} }: Pick<Intent, 'limits'>): Limits {
 export function seconds(count: number): string {
   return `${count}s`;
 }
+
+/** Limits on one gRPC connection from Envoy to the external processor. */
+export const callLimits = {
+  /** Open calls of a connection. Envoy opens another connection for more. */
+  calls: 1_024,
+  /** Far above Envoy's limit on request headers. */
+  messageBytes: 1024 * 1024,
+  /** Incomplete messages and unsent answers of a connection together. A call beyond it fails alone. */
+  heldBytes: 16 * 1024 * 1024,
+} as const;

@@ -1,8 +1,7 @@
 /** Envoy's local replies, formatted as JSON like our refusals so that callers do not mistake them for the application's. */
 
-import type { Direction } from '../decision.ts';
+import { type Direction, requestIdHeader, requestIdLength } from '../decision.ts';
 import { type ErrorForm, errorBody, errorForms } from '../error-forms.ts';
-import { requestIdHeader, requestIdLength } from '../trace/stamp.ts';
 import { type Intent, limitsOf } from './intent.ts';
 import { extension, type JsonObject, metadata } from './names.ts';
 

@@ -1,5 +1,6 @@
 /** The gRPC calls of one connection: each takes one message, and sends one answer as the peer's windows allow. */
 
+import { callLimits } from '../envoy/intent.ts';
 import { frame, frameFlags, frameTypes, maxPayload, protocolError, uint32 } from './frames.ts';
 
 /** Ends a call with a message in Latin 1, or with the gRPC status of a failure. Does nothing once the call is gone. */
@@ -10,15 +11,6 @@ export type Respond = (message: Buffer, end: EndCall) => (() => void) | undefine
 
 /** gRPC's status codes. */
 export const grpcStatus = { invalidArgument: 3, resourceExhausted: 8, internal: 13 } as const;
-
-export const callLimits = {
-  /** Open calls of a connection. Envoy opens another connection for more. */
-  calls: 1_024,
-  /** Far above Envoy's limit on request headers. */
-  messageBytes: 1024 * 1024,
-  /** Incomplete messages and unsent answers of a connection together. A call beyond it fails alone. */
-  heldBytes: 16 * 1024 * 1024,
-} as const;
 
 interface Call {
   readonly stream: number;

@@ -1,6 +1,7 @@
 /** The server's side of an HTTP/2 connection that carries one gRPC method. Request headers are skipped, so no HPACK is decoded. */
 
-import { callLimits, createCalls, type Respond } from './calls.ts';
+import { callLimits } from '../envoy/intent.ts';
+import { createCalls, type Respond } from './calls.ts';
 import {
   createFrameReader,
   type Frame,

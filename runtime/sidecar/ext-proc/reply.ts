@@ -1,10 +1,10 @@
 /** Writes a decision as `envoy.service.ext_proc.v3.ProcessingResponse`. */
 
-import type { CallRefusal, Decision, Pass } from '../decision.ts';
+import { type CallRefusal, type Decision, type Pass, requestIdHeader } from '../decision.ts';
 import { defaultLimits } from '../envoy/intent.ts';
 import { metadata } from '../envoy/names.ts';
 import { errorBody, errorFormFor } from '../error-forms.ts';
-import { requestIdHeader, type Stamp, stampSize } from '../trace/stamp.ts';
+import { type Stamp, stampSize } from '../trace/stamp.ts';
 import { endpointText, type Headers } from './headers.ts';
 import { nested, scalar } from './protobuf.ts';
 

@@ -3,8 +3,8 @@
 import type { Clock } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import { createRandomIds } from '../../process/random-ids.ts';
-import type { Decision, Direction, RequestHead } from '../decision.ts';
-import type { CallEnd } from '../envoy/call-ends.ts';
+import type { Decided, Decision, Direction, RequestHead } from '../decision.ts';
+import type { CallEnd, Follower } from '../envoy/call-ends.ts';
 import { type Stamp, untraced } from '../trace/stamp.ts';
 import { type EndCall, grpcStatus, type Respond } from './calls.ts';
 import { type CapacityOptions, createCapacity } from './capacity.ts';
@@ -12,15 +12,7 @@ import { createDecider, type DecideOptions, decideAtOnce } from './decide.ts';
 import { type Question, questionOf } from './headers.ts';
 import { processorMeter } from './metrics.ts';
 import { fitOf, reply, tooLarge } from './reply.ts';
-import { createUnderWay, type Follower, type UnderWay } from './under-way.ts';
-
-/** A decision as Envoy got it, with the ids of its request. */
-export interface Decided {
-  readonly head: RequestHead;
-  readonly decision: Decision;
-  readonly requestId: string;
-  readonly traceId: string | undefined;
-}
+import { createUnderWay, type UnderWay } from './under-way.ts';
 
 export interface ResponderOptions extends DecideOptions {
   /** Per direction. Beyond it, only synchronous decisions are made. */

@@ -1,15 +1,6 @@
 /** Keeps the calls that were forwarded until Envoy tells their end, under a key that only the processor and Envoy know. */
 
-import type { CallEnd, CallEnds } from '../envoy/call-ends.ts';
-
-/** Waits for the end of one call. Exactly one of its methods is called, once, and none may throw. */
-export interface Follower {
-  ended(end: CallEnd): void;
-  /** Envoy's process ended during the call. */
-  cut(): void;
-  /** The end was not told in time, and the call is forgotten. */
-  lost(): void;
-}
+import type { CallEnds, Follower } from '../envoy/call-ends.ts';
 
 export interface UnderWay extends CallEnds {
   /** `bytes` is the size of the request's headers, which the follower may keep in memory. Returns the key for Envoy. */

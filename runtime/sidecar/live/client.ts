@@ -15,11 +15,12 @@ import { sentenceOf } from '../../process/errors.ts';
 import type { Health } from '../../process/health.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import type { Log } from '../../process/types.ts';
+import type { Reports } from '../audit/audit.ts';
 import { openFinder, openPortFinder } from '../outbound/find.ts';
 import { createDocuments, type Documents } from './documents.ts';
 import { type Finders, type Place, placesOf } from './find.ts';
 import { createHealthSender, type SendHealth } from './health.ts';
-import { type Reports, sendReports } from './reports.ts';
+import { sendReports } from './reports.ts';
 import { createRetries, type Ending } from './retries.ts';
 import type { TopicHandlers } from './topic.ts';
 

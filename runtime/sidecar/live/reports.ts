@@ -1,13 +1,7 @@
 /** When the sidecar sends its report to the operator. */
 
-import type { Activity } from '../../api/activity.ts';
 import type { Clock } from '../../process/clock.ts';
-
-export interface Reports {
-  current(): Activity;
-  /** Tells of a refusal, a failure or the end of a fault. Returns how to stop listening. */
-  onNews(listener: () => void): () => void;
-}
+import type { Reports } from '../audit/audit.ts';
 
 const everyMs = 30_000;
 /** A fault also ends without a call, by new settings or by its age, so the report is checked more often while it has one. */

@@ -1,8 +1,8 @@
 /** The ids that a decided request is known by, and the headers that carry them on. */
 
 import type { RandomIds } from '../../process/random-ids.ts';
-import type { RequestHead } from '../decision.ts';
-import type { Follower } from '../ext-proc/under-way.ts';
+import { type RequestHead, requestIdHeader, requestIdLength } from '../decision.ts';
+import type { Follower } from '../envoy/call-ends.ts';
 import { copyOf } from '../facts/text.ts';
 
 export interface Stamp {
@@ -17,16 +17,11 @@ export interface Stamp {
   readonly follower?: Follower | undefined;
 }
 
-export const requestIdHeader = 'x-request-id';
-
 /**
  * Carries the context from one sidecar to the next, in the format of `traceparent`. No application behind a sidecar sees it, and no
  * SDK reads it, so our sampling and our spans have no effect on an application's own tracing.
  */
 export const sidecarContextHeader = 'x-rossoctl-trace';
-
-/** Envoy's access log and its own answers cut an id at the same length. */
-export const requestIdLength = 64;
 
 /** The most that a stamp adds to the headers of a request: a context and `x-request-id`. */
 export const stampSize = { count: 2, bytes: 160 } as const;

@@ -4,8 +4,8 @@ import type { Clock } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import type { RandomIds } from '../../process/random-ids.ts';
 import type { Log } from '../../process/types.ts';
-import { type Decision, isQuiet, type RequestHead } from '../decision.ts';
-import type { Follower } from '../ext-proc/under-way.ts';
+import { type Decision, isQuiet, type RequestHead, requestIdHeader } from '../decision.ts';
+import type { Follower } from '../envoy/call-ends.ts';
 import type { ProxySettings } from '../settings.ts';
 import { type ApplicationExports, watchApplicationExports } from './application-exports.ts';
 import { type Described, described } from './attributes.ts';
@@ -13,7 +13,7 @@ import { createCauses, type Join, joins } from './causes.ts';
 import { isOff, sampled } from './sampling.ts';
 import type { SpanSink } from './sink.ts';
 import { cutSpans, type Draft, endedSpans, refusedSpans, type Span } from './span.ts';
-import { requestIdHeader, type Stamp, sentRequestId, sidecarContextHeader, untraced } from './stamp.ts';
+import { type Stamp, sentRequestId, sidecarContextHeader, untraced } from './stamp.ts';
 import { contextOf, type SpanContext, traceparentOf } from './traceparent.ts';
 
 export interface TracerOptions {

@@ -7,7 +7,8 @@ import { Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { callLimits, type EndCall, type Respond } from '../../../../runtime/sidecar/ext-proc/calls.ts';
+import { callLimits } from '../../../../runtime/sidecar/envoy/intent.ts';
+import type { EndCall, Respond } from '../../../../runtime/sidecar/ext-proc/calls.ts';
 import { createConnection } from '../../../../runtime/sidecar/ext-proc/connection.ts';
 import { bigEndian, frameOf, preface, prefixed } from './fixtures.ts';
 

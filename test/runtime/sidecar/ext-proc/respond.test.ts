@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Decide } from '../../../../runtime/sidecar/decision.ts';
-import { createResponder, type Decided } from '../../../../runtime/sidecar/ext-proc/respond.ts';
+import type { Decide, Decided } from '../../../../runtime/sidecar/decision.ts';
+import { createResponder } from '../../../../runtime/sidecar/ext-proc/respond.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { telemetry } from '../../process/fixtures.ts';
 import { requestBytes } from './fixtures.ts';
