@@ -46,7 +46,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   'runtime/fleet/page': ['runtime/api'],
   'runtime/diagnosis': [...shared, 'runtime/features', 'runtime/sidecar'],
-  'runtime/fleet': [...shared, 'runtime/diagnosis', 'runtime/engine'],
+  'runtime/fleet': [...shared, 'runtime/process/token-bucket.ts', 'runtime/diagnosis', 'runtime/engine'],
   'runtime/permissions.ts': ['runtime'],
   'runtime/cli': ['runtime'],
   'runtime/cli/commands.ts': ['runtime', 'stacks/commands/help.ts'],

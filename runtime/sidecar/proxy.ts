@@ -3,7 +3,6 @@
 import { release } from '../api/release.ts';
 import { liveVariables } from '../config/injection/sidecar-variables.ts';
 import { systemClock } from '../process/clock.ts';
-import type { Health } from '../process/health.ts';
 import type { Metrics } from '../process/metrics.ts';
 import type { Output } from '../process/output.ts';
 import { createRandomIds } from '../process/random-ids.ts';
@@ -21,6 +20,7 @@ import { checkEnvoyVersion } from './envoy/process.ts';
 import { relayStatistics } from './envoy/statistics.ts';
 import { superviseEnvoy } from './envoy/supervisor.ts';
 import { serveProcessor } from './ext-proc/server.ts';
+import type { SidecarHealth } from './health-checks.ts';
 import { followOperator } from './live/client.ts';
 import { savedIn } from './live/files.ts';
 import { keyStoreIn } from './live/key-store.ts';
@@ -151,7 +151,7 @@ function intentOf({ inForce, quarantine }: PodState, { ipv6, memoryBytes }: Prox
   };
 }
 
-function checkIdentity(health: Health, identity: Identity, state: PodState): void {
+function checkIdentity(health: SidecarHealth, identity: Identity, state: PodState): void {
   const isNeeded = () => state.inForce.settings.mtls === 'strict';
   health.degraded('spiffe-identity', () => degradedLine(identity.state));
   health.ready('spiffe-identity', () => (isNeeded() ? readyLine(identity.state) : undefined));

@@ -1,6 +1,7 @@
 /** Keeps a new pod from being ready until it can serve calls, so that it does not take the place of a pod that can. */
 
-import type { Check, Health } from '../process/health.ts';
+import type { Check } from '../process/health.ts';
+import type { SidecarHealth } from './health-checks.ts';
 import type { PodState } from './live/topics.ts';
 import { type Identity, readyLine } from './spiffe/identity.ts';
 import type { Traffic } from './traffic.ts';
@@ -9,7 +10,7 @@ import type { Traffic } from './traffic.ts';
 export const servingChecks = ['issuer-keys', 'oauth-client', 'client-identity'] as const;
 
 export interface ReadinessParts {
-  readonly health: Health;
+  readonly health: SidecarHealth;
   readonly state: PodState;
   readonly traffic: Pick<Traffic, 'needs'>;
   /** Undefined: the pod has no SPIFFE identity. */

@@ -1,8 +1,9 @@
 /** The lifecycle and status server shared by the long-running roles. */
 
-import { createHealth, type Health } from '../process/health.ts';
+import { createHealth } from '../process/health.ts';
 import { createMetrics, type Metrics } from '../process/metrics.ts';
 import { type StatusServerOptions, serveStatus } from '../process/status-server.ts';
+import type { SidecarHealth } from './health-checks.ts';
 
 /** A role that has been started. */
 export interface Running {
@@ -16,7 +17,7 @@ export interface Running {
 
 /** Health and metrics. Opened first and closed last, so that a stopping role can report it. */
 export interface Status {
-  readonly health: Health;
+  readonly health: SidecarHealth;
   readonly metrics: Metrics;
   /** Call once the role has registered its own checks; until then it is not ready. */
   begun(): void;
@@ -29,7 +30,7 @@ export async function openStatus(
   more: Pick<StatusServerOptions, 'healthOf' | 'details' | 'servingChecks'> = {},
 ): Promise<Status> {
   const metrics = createMetrics();
-  const health = createHealth();
+  const health: SidecarHealth = createHealth();
   // Without any check it would be ready, and the application would be started before its proxy.
   const begun = health.ready('starting', () => 'the program is starting');
   const server = await serveStatus({ port, health, metrics, metricsAgeMs: 1_000, ...more });

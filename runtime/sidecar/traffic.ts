@@ -1,9 +1,10 @@
 /** Holds the rules in force, reports their health, and replaces them while calls go on. */
 
 import type { HandedKeys } from '../api/sidecar-stream.ts';
-import type { Check, Health } from '../process/health.ts';
+import type { Check } from '../process/health.ts';
 import type { Decide, Direction } from './decision.ts';
 import { createClockSkew } from './facts/clock-skew.ts';
+import type { SidecarHealth } from './health-checks.ts';
 import { maxKeyAgeMs } from './inbound/keeper.ts';
 import { createAddresses } from './outbound/addresses.ts';
 import { type Credentials, makerOf } from './outbound/credentials.ts';
@@ -14,7 +15,7 @@ import { clientIdOf, createRules, type RuleParts, type Rules } from './rules.ts'
 import type { ProxySettings } from './settings.ts';
 
 export interface TrafficParts extends Pick<RuleParts, 'clock' | 'log' | 'metrics' | 'identity'> {
-  readonly health: Health;
+  readonly health: SidecarHealth;
   /** Default: a restart of the container loses the keys. */
   readonly keyStore?: KeyStore;
 }
@@ -156,7 +157,7 @@ export function awaitedClient({ settings, keys }: Rules, { credentials }: RulePa
 }
 
 /** Returns the functions that remove the checks. */
-function report(rules: () => Rules, { health, metrics, credentials }: RuleParts & { readonly health: Health }) {
+function report(rules: () => Rules, { health, metrics, credentials }: RuleParts & { readonly health: SidecarHealth }) {
   const keeper = () => rules().keys.keeper;
   metrics.gauge({
     name: 'rossoctl_sidecar_jwks_age_seconds',

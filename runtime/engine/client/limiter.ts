@@ -1,12 +1,7 @@
 /** A token bucket that limits the request rate and allows bursts. */
 
 import type { Clock } from '../../process/clock.ts';
-
-export interface Rate {
-  readonly perSecond: number;
-  /** Capacity of the bucket. */
-  readonly burst: number;
-}
+import { fullBucket, msUntilToken, type Rate, takeTokens, tokensIn } from '../../process/token-bucket.ts';
 
 export interface Limiter {
   /** Takes one token and returns how long its holder must wait before acting, in milliseconds. First come, first served. */
@@ -17,23 +12,18 @@ export interface Limiter {
 
 /** A bucket that starts full. */
 export function createLimiter(rate: Rate, clock: Clock): Limiter {
-  let tokens = rate.burst;
-  let filledAt = clock.monotonicMs();
-  const refill = (): void => {
-    const now = clock.monotonicMs();
-    tokens = Math.min(rate.burst, tokens + ((now - filledAt) * rate.perSecond) / 1000);
-    filledAt = now;
-  };
+  let bucket = fullBucket;
   return {
     reserve: () => {
-      refill();
-      tokens -= 1;
-      return tokens >= 0 ? 0 : (-tokens * 1000) / rate.perSecond;
+      const nowMs = clock.monotonicMs();
+      const waitMs = msUntilToken(bucket, rate, nowMs);
+      bucket = takeTokens(bucket, rate, nowMs);
+      return waitMs;
     },
     tryTake: () => {
-      refill();
-      if (tokens < 1) return false;
-      tokens -= 1;
+      const nowMs = clock.monotonicMs();
+      if (tokensIn(bucket, rate, nowMs) < 1) return false;
+      bucket = takeTokens(bucket, rate, nowMs);
       return true;
     },
   };

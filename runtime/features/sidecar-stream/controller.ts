@@ -1,6 +1,6 @@
 /** Tells running sidecars their settings and their quarantine, on the holder of the Lease. Wiring only. */
 
-import type { Clock, LeaderTask, Live, Metrics, ServeStreams, TaskContext, Watch } from '../../engine/types.ts';
+import type { Clock, LeaderTask, Live, Metrics, ServeStreams, TaskContext } from '../../engine/types.ts';
 import { workloadRows } from '../../workload/kinds.ts';
 import type { Ledger } from '../../workload/sidecars/ledger.ts';
 import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../../workload/watches.ts';
@@ -33,7 +33,7 @@ export function createControl(options: ControlOptions): LeaderTask {
   });
   return {
     name: 'sidecar-streams',
-    reads: [agentRuntimes, enrolledPods, enrolledReplicaSets, ...required, ...optional] as readonly Watch[],
+    reads: [agentRuntimes, enrolledPods, enrolledReplicaSets, ...required, ...optional],
     optional,
     start: (context) => start(options, context, (topic, seconds) => propagation.observe({ topic }, seconds)),
   };

@@ -3,6 +3,7 @@
 import { crc32 } from 'node:zlib';
 import type { AgentKey } from '../../api/fleet.ts';
 import type { StreamPod } from '../../engine/types.ts';
+import { type Bucket, fullBucket, type Rate, takeTokens, tokensIn } from '../../process/token-bucket.ts';
 import { AgentSums } from './agent-sums.ts';
 import { createRecentStore, type RecentStore } from './recent-store.ts';
 import { type Report, readReport } from './report.ts';
@@ -55,8 +56,8 @@ export interface SumsOptions {
 interface PodState extends HeardPod {
   /** Of its last report: the checksum of each count's key, then the count; likewise for each refusal, with 1. */
   readonly last: readonly number[];
-  /** A report that comes earlier is ignored. */
-  readonly dueMs: number;
+  /** Limits the pod's reports. A report that arrives while the bucket is empty is ignored. */
+  readonly bucket: Bucket;
 }
 
 interface Space {
@@ -65,7 +66,7 @@ interface Space {
 }
 
 /** Twice as much as a sidecar sends. Counts are cumulative, so the next report makes up for an ignored one. */
-const pace = { everyMs: 2_500, burst: 10 } as const;
+const reportRate: Rate = { perSecond: 1 / 2.5, burst: 10 };
 
 export function createSums(options: SumsOptions): Sums {
   const { mostBytes = { all: 3 * 1024 * 1024, agent: 96 * 1024 } } = options;
@@ -97,7 +98,7 @@ export function createSums(options: SumsOptions): Sums {
   return {
     hear: (from, body, { nowMs, openedMs, wallMs }) => {
       const before = pods.get(from.pod.uid);
-      const report = before !== undefined && nowMs < before.dueMs ? undefined : readReport(body);
+      const report = tokensIn(before?.bucket ?? fullBucket, reportRate, nowMs) < 1 ? undefined : readReport(body);
       if (report === undefined) return;
       const { startedMs, degraded, clockSkewMs } = report;
       // What a sidecar counted before this holder listened belongs to no minute, and an earlier holder has exported it.
@@ -106,8 +107,8 @@ export function createSums(options: SumsOptions): Sums {
       let last: readonly number[] = [];
       change(from.agent, nowMs, (sums) => void (last = addNews(sums, { from, report, known, atMs, wallMs }, options)));
       makeRoom(nowMs);
-      const dueMs = Math.max(before?.dueMs ?? -Infinity, nowMs - (pace.burst - 1) * pace.everyMs) + pace.everyMs;
-      pods.set(from.pod.uid, { pod: from.pod, startedMs, degraded, clockSkewMs, last, dueMs });
+      const bucket = takeTokens(before?.bucket ?? fullBucket, reportRate, nowMs);
+      pods.set(from.pod.uid, { pod: from.pod, startedMs, degraded, clockSkewMs, last, bucket });
       // Only the fleet's routes read them.
       if (options.keepsRefusals) recent.put(from.pod.uid, report.recent);
     },

@@ -2,18 +2,7 @@
 
 import { failed, type OperatorCheck, type Outcome, ok, unknown } from '../../api/checks.ts';
 import type { PlatformConfig } from '../../config/schema/platform.ts';
-
-/** How far a server's clock is ahead of ours, at least and at most. A slow answer widens it, so it never looks like skew. */
-export interface Offset {
-  readonly leastMs: number;
-  readonly mostMs: number;
-}
-
-/** `statedMs` is the time in an answer, cut to whole seconds. */
-export function offsetOf(statedMs: number | undefined, asked: Date, answered: Date): Offset | undefined {
-  if (statedMs === undefined || Number.isNaN(statedMs)) return undefined;
-  return { leastMs: statedMs - answered.getTime(), mostMs: statedMs + 1_000 - asked.getTime() };
-}
+import type { ClockOffset } from '../../process/clock-offset.ts';
 
 /** What tokens tolerate, but not less than can be measured. */
 export function toleratedSkewMs({ identity }: PlatformConfig): number {
@@ -29,14 +18,14 @@ const remedy = ({ identity }: PlatformConfig) =>
   `Tokens are refused as expired or not yet valid beyond identity.clockSkewSeconds (${identity.clockSkewSeconds}). Synchronize the clocks by NTP.`;
 
 export function issuerClock(
-  issuer: Offset | undefined,
-  apiServer: Offset | undefined,
+  issuer: ClockOffset | undefined,
+  apiServer: ClockOffset | undefined,
   config: PlatformConfig,
 ): Outcome {
   // Keycloak sends none, unless a proxy before it adds one.
   if (issuer === undefined) return ok("The issuer's clock is not compared: no answer of it had a Date header.");
   if (apiServer === undefined) return unknown('The API server has not told its time.');
-  const skewMs = Math.max(0, issuer.leastMs - apiServer.mostMs) + Math.min(0, issuer.mostMs - apiServer.leastMs);
+  const skewMs = Math.max(0, issuer.minMs - apiServer.maxMs) + Math.min(0, issuer.maxMs - apiServer.minMs);
   if (Math.abs(skewMs) <= toleratedSkewMs(config)) return ok("The issuer's clock agrees with the API server's.");
   return failed(
     `The clock of the issuer at ${config.identity.url} is ${skewText(skewMs)} the API server's. ${remedy(config)}`,

@@ -8,14 +8,14 @@ import { member } from '../../encoding/json.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { parseStrictJson } from '../../encoding/strict-json.ts';
 import { createIdpClient, type IdpAnswer, type NoAnswer } from '../../oauth/fetch.ts';
+import { type ClockOffset, offsetOf } from '../../process/clock-offset.ts';
 import { readKeySet } from '../../sidecar/inbound/jwks.ts';
-import { type Offset, offsetOf } from './clocks.ts';
 import type { Asking, Unresolved } from './names.ts';
 
 export interface IssuerFindings {
   readonly discovery: Outcome;
   readonly keys: Outcome;
-  readonly time: Offset | undefined;
+  readonly time: ClockOffset | undefined;
 }
 
 /** The keys are asked where sidecars ask, never at an address that the document names. */

@@ -4,7 +4,7 @@ import type { Fields, models } from '../../encoding/wire.ts';
 import type { Client } from '../../engine/client/client.ts';
 import type { Kind, KubeObject } from '../../engine/types.ts';
 import type { Clock } from '../../process/clock.ts';
-import { type Offset, offsetOf } from './clocks.ts';
+import { type ClockOffset, offsetOf } from '../../process/clock-offset.ts';
 
 type SelfSubjectReview = KubeObject & Fields<models.V1SelfSubjectReview, 'status'>;
 
@@ -19,7 +19,7 @@ export async function reviewSelf(
   client: Client,
   clock: Pick<Clock, 'now'>,
   signal: AbortSignal,
-): Promise<{ readonly account: string; readonly time: Offset | undefined }> {
+): Promise<{ readonly account: string; readonly time: ClockOffset | undefined }> {
   const { apiVersion, kind } = reviews;
   const asked = clock.now();
   const { metadata, status } = await client.create(reviews, { apiVersion, kind, metadata: {} }, { signal });

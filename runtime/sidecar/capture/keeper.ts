@@ -7,8 +7,8 @@ import path from 'node:path';
 import { captureChecks } from '../../api/capture-checks.ts';
 import { type Clock, pause } from '../../process/clock.ts';
 import { errorCode } from '../../process/errors.ts';
-import type { Health } from '../../process/health.ts';
 import type { Log } from '../../process/types.ts';
+import type { SidecarHealth } from '../health-checks.ts';
 import { refusalLists } from './matches.ts';
 
 export interface CaptureWatch {
@@ -22,7 +22,7 @@ export interface CaptureWatch {
 }
 
 interface Parts {
-  readonly health: Pick<Health, 'ready' | 'degraded'>;
+  readonly health: Pick<SidecarHealth, 'ready' | 'degraded'>;
   readonly clock: Clock;
   readonly log: Log;
 }

@@ -5,6 +5,7 @@ import { parseStrictJson } from '../../encoding/strict-json.ts';
 import { unverifiedClaims } from '../../oauth/bearer.ts';
 import type { IdpAnswer, IdpClient } from '../../oauth/fetch.ts';
 import type { Clock } from '../../process/clock.ts';
+import { type ClockOffset, offsetOf } from '../../process/clock-offset.ts';
 
 export interface ClockSkew {
   /** The same client, whose answers from `url` are looked at. */
@@ -20,10 +21,11 @@ export function createClockSkew(clock: Clock): ClockSkew {
     watched: (client, url) => ({
       close: () => client.close(),
       ask: async (request) => {
-        const askedMs = clock.now().getTime();
+        const asked = clock.now();
         const answer = await client.ask(request);
         const toldMs = request.url === url && answer.kind === 'answer' ? timeOf(answer) : undefined;
-        if (toldMs !== undefined) skewMs = leastSkew(toldMs, askedMs, clock.now().getTime());
+        const offset = offsetOf(toldMs, asked, clock.now());
+        if (offset !== undefined) skewMs = smallestSkewMs(offset);
         return answer;
       },
     }),
@@ -36,12 +38,12 @@ function timeOf({ dateMs, body }: IdpAnswer): number | undefined {
   const parsed = parseStrictJson(body, { bytes: 65_536, depth: 8 });
   const token = 'value' in parsed ? member(parsed.value, 'access_token') : undefined;
   const issuedAt = typeof token === 'string' ? unverifiedClaims(token)?.['iat'] : undefined;
-  return typeof issuedAt === 'number' ? issuedAt * 1000 : undefined;
+  return typeof issuedAt === 'number' ? Math.floor(issuedAt) * 1000 : undefined;
 }
 
-/** The issuer read its clock between question and answer, so a slow answer is no skew. */
-function leastSkew(toldMs: number, askedMs: number, answeredMs: number): number {
-  const second = (ms: number): number => Math.floor(ms / 1000) * 1000;
-  const told = second(toldMs);
-  return told - Math.min(Math.max(told, second(askedMs)), second(answeredMs));
+/** Returns the smallest difference between the whole seconds of the two clocks that the offset allows. */
+function smallestSkewMs({ minMs, maxMs }: ClockOffset): number {
+  const aheadSeconds = Math.max(0, Math.ceil(minMs / 1000));
+  const behindSeconds = Math.max(0, 1 - Math.ceil(maxMs / 1000));
+  return (aheadSeconds - behindSeconds) * 1000;
 }

@@ -12,10 +12,10 @@ import { createLineParser } from '../../encoding/json-lines.ts';
 import { heartbeat, lineOf, lineProtocol, longestLine } from '../../encoding/line-stream.ts';
 import { type Clock, pause } from '../../process/clock.ts';
 import { sentenceOf } from '../../process/errors.ts';
-import type { Health } from '../../process/health.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import type { Log } from '../../process/types.ts';
 import type { Reports } from '../audit/audit.ts';
+import type { SidecarHealth } from '../health-checks.ts';
 import { openFinder, openPortFinder } from '../outbound/find.ts';
 import { createDocuments, type Documents } from './documents.ts';
 import { type Finders, type Place, placesOf } from './find.ts';
@@ -36,7 +36,7 @@ export interface FollowOptions {
   readonly log: Log;
   readonly metrics: Metrics;
   /** Without `readyz` no health report is sent. */
-  readonly health: Pick<Health, 'degraded'> & Partial<Pick<Health, 'readyz'>>;
+  readonly health: Pick<SidecarHealth, 'degraded'> & Partial<Pick<SidecarHealth, 'readyz'>>;
   /** Default: the pod's resolver files as they are now. */
   readonly finders?: Finders | undefined;
 }

@@ -3,6 +3,7 @@
 import { type FailedCheck, healthTopic, readFailedChecks } from '../../api/sidecar-health.ts';
 import type { Clock } from '../../process/clock.ts';
 import type { HealthReport } from '../../process/health.ts';
+import { fullBucket, type Rate, takeTokens, tokensIn } from '../../process/token-bucket.ts';
 
 /** Sends the report on one stream, first at once and then whenever it has changed. Returns how to stop. */
 export type SendHealth = (send: (line: string) => void) => () => void;
@@ -12,7 +13,7 @@ const lookMs = 500;
 /** Identity, keys and credentials normally arrive within seconds. Until then their absence is no trouble. */
 const startingMs = 15_000;
 /** Each report causes a reconcile, so a check that flaps is reported only every five seconds. */
-const pace = { burst: 5, refillMs: 5_000 };
+const rate: Rate = { perSecond: 1 / 5, burst: 5 };
 /** If the same checks fail and only their sentences keep changing, they are reported this far apart. */
 const rewordedMs = 30_000;
 
@@ -21,8 +22,7 @@ export function createHealthSender(read: () => HealthReport, clock: Clock): Send
   const isStarting = watchStart(readFailedChecks(read()) ?? [], clock);
   return (send) => {
     let sent: { readonly names: string; readonly text: string } | undefined;
-    /** When the whole burst is available again. */
-    let refilledMs = -Infinity;
+    let bucket = fullBucket;
     let rewordedAtMs = -Infinity;
     let cancel = (): void => {};
 
@@ -35,10 +35,10 @@ export function createHealthSender(read: () => HealthReport, clock: Clock): Send
       const names = failed.map(({ check, isBlocking }) => `${check} ${isBlocking}`).join();
       const isReworded = names === sent?.names;
       if (isReworded && nowMs < rewordedAtMs + rewordedMs) return;
-      if (nowMs < refilledMs - (pace.burst - 1) * pace.refillMs) return;
+      if (tokensIn(bucket, rate, nowMs) < 1) return;
       send(`${JSON.stringify({ topic: healthTopic, health })}\n`);
       sent = { names, text };
-      refilledMs = Math.max(refilledMs, nowMs) + pace.refillMs;
+      bucket = takeTokens(bucket, rate, nowMs);
       rewordedAtMs = isReworded ? nowMs : -Infinity;
     }
 

@@ -1,20 +1,22 @@
 /** When the sidecar sends its report to the operator. */
 
 import type { Clock } from '../../process/clock.ts';
+import { fullBucket, msUntilToken, type Rate, takeTokens } from '../../process/token-bucket.ts';
 import type { Reports } from '../audit/audit.ts';
 
 const everyMs = 30_000;
 /** A fault also ends without a call, by new settings or by its age, so the report is checked more often while it has one. */
 const whileFailingMs = 5_000;
-/** News is reported at once, but at least a second after the last report, and in a flood every five seconds. */
-const early = { apartMs: 1_000, burst: 5, refillMs: 5_000 };
+/** A refusal or failure is reported early, but at least this long after the previous report. */
+const minIntervalMs = 1_000;
+/** During a flood of refusals, a report is sent every five seconds. */
+const earlyRate: Rate = { perSecond: 1 / 5, burst: 5 };
 
 /** Sends one now, and then whenever it has changed. Returns how to stop, for the end of the stream. */
 export function sendReports(reports: Reports, clock: Clock, send: (line: string) => void): () => void {
   let sent = '';
   let sentMs = 0;
-  /** When the whole burst is available again. */
-  let refilledMs = 0;
+  let bucket = fullBucket;
   let isHurried = false;
   let cancel = (): void => {};
 
@@ -25,7 +27,7 @@ export function sendReports(reports: Reports, clock: Clock, send: (line: string)
       send(line);
       sent = line;
       sentMs = clock.monotonicMs();
-      refilledMs = Math.max(refilledMs, sentMs) + early.refillMs;
+      bucket = takeTokens(bucket, earlyRate, sentMs);
     }
     isHurried = false;
     const isFailing = current.recent?.some(({ fault }) => fault?.isCurrent) === true;
@@ -36,8 +38,8 @@ export function sendReports(reports: Reports, clock: Clock, send: (line: string)
     if (isHurried) return;
     isHurried = true;
     cancel();
-    const atMs = Math.max(sentMs + early.apartMs, refilledMs - (early.burst - 1) * early.refillMs);
-    cancel = clock.after(atMs - clock.monotonicMs(), report);
+    const nowMs = clock.monotonicMs();
+    cancel = clock.after(Math.max(sentMs + minIntervalMs - nowMs, msUntilToken(bucket, earlyRate, nowMs)), report);
   });
   report();
   return () => {

@@ -3,9 +3,9 @@
 import { delayMs } from '../../process/back-off.ts';
 import { type Clock, pause, systemClock } from '../../process/clock.ts';
 import { sentenceOf } from '../../process/errors.ts';
-import type { Health } from '../../process/health.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import type { Log } from '../../process/types.ts';
+import type { SidecarHealth } from '../health-checks.ts';
 import { createWorkloadApi } from './client.ts';
 import { clearSvidFiles, endOfSvidFiles, type SvidFiles, writeSvidFiles } from './files.ts';
 import { degradedLine, type Identity, type IdentityState, readyLine } from './identity.ts';
@@ -27,7 +27,7 @@ export interface SpiffeHelperSettings {
 export interface HelperParts {
   readonly log: Log;
   readonly metrics: Metrics;
-  readonly health: Health;
+  readonly health: SidecarHealth;
   /** Default: the machine's. */
   readonly clock?: Clock;
 }

@@ -2,6 +2,7 @@
 
 import { pause } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
+import { fullBucket, takeTokens, tokensIn } from '../../process/token-bucket.ts';
 import type { ProxySettings } from '../settings.ts';
 import { type Described, resourceOf } from './attributes.ts';
 import { type Export, type ExportOptions, type SpanResult, spanResults, startExport } from './keeper.ts';
@@ -30,8 +31,7 @@ const closingMs = 2_000;
 export function createSpanSink(options: SinkOptions): SpanSink {
   const { settings, clock } = options;
   const count = spanCounter(options.metrics);
-  /** A token bucket that holds a second's worth. */
-  const budget = { spans: Number.POSITIVE_INFINITY, atMs: 0 };
+  let budget = fullBucket;
   let current: { readonly endpoint: string | undefined; readonly protocol: string; readonly to: Export } | undefined;
 
   /** Follows the settings. What waits for the collector before is still sent there. */
@@ -47,12 +47,12 @@ export function createSpanSink(options: SinkOptions): SpanSink {
   }
 
   function isWithinLimit(spans: number): boolean {
-    const { maxSpansPerSecond: most } = settings().trace;
+    const { maxSpansPerSecond: perSecond } = settings().trace;
+    // The bucket holds the spans of one second, and always enough for one call.
+    const rate = { perSecond, burst: Math.max(perSecond, spans) };
     const nowMs = clock.monotonicMs();
-    budget.spans = Math.min(Math.max(most, spans), budget.spans + ((nowMs - budget.atMs) * most) / 1000);
-    budget.atMs = nowMs;
-    if (budget.spans < spans) return false;
-    budget.spans -= spans;
+    if (tokensIn(budget, rate, nowMs) < spans) return false;
+    budget = takeTokens(budget, rate, nowMs, spans);
     return true;
   }
 

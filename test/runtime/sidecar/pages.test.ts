@@ -10,6 +10,7 @@ import { violationsOf } from '../../../runtime/config/check.ts';
 import { portExclusions } from '../../../runtime/config/injection/port-exclusions.ts';
 import { isProblem, parseConfig } from '../../../runtime/config/parse-layer.ts';
 import { type FailureKind, failureOf } from '../../../runtime/sidecar/capture/failure.ts';
+import { degradedChecks, readinessChecks } from '../../../runtime/sidecar/health-checks.ts';
 import { namespaceSource } from '../config/layer-values.ts';
 import { containerOf, injectedPod } from '../features/injection/fixtures.ts';
 
@@ -50,14 +51,10 @@ test('each error message of proxy-init is documented', () => {
 });
 
 test('each readiness check is documented, and each line that makes it not ready or degraded', () => {
-  const sources = ['proxy', 'traffic', 'spiffe/helper'].map((file) => read(`runtime/sidecar/${file}.ts`)).join('\n');
-  const checks = [...sources.matchAll(/health\.(?:ready|degraded)\('([a-z-]+)'/g)].map(([, name = '']) => name);
-  assert.ok(checks.length >= 8);
-  const documented = part('## Readiness checks') + part('## Degraded checks');
-  assert.deepEqual(
-    checks.filter((name) => !documented.includes(`\`${name}\``)),
-    [],
-  );
+  const undocumented = (heading: string, checks: readonly string[]) =>
+    checks.filter((name) => !part(heading).includes(`\`${name}\``));
+  assert.deepEqual(undocumented('## Readiness checks', readinessChecks), []);
+  assert.deepEqual(undocumented('## Degraded checks', degradedChecks), []);
 });
 
 const examples = [...sidecar.matchAll(/^```yaml\n([\s\S]*?)^```/gm)].map(([, text = '']) => text);
