@@ -25,5 +25,5 @@ Exit code: 0 they are equal, 1 they differ or a layer cannot be used, 2 wrong us
     { name: 'gates', value: 'FILE', help: "the operator's mounted feature-gates.yaml" },
     ...clusterFlags,
   ],
-  load: () => import('../config.ts'),
+  load: () => import('./run.ts'),
 };

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { chmodSync } from 'node:fs';
 import { dirname } from 'node:path';
 import test from 'node:test';
-import { fetchThroughKubectl } from '../../../../runtime/cli/sidecars/port-forward.ts';
-import { scratch } from '../scratch.ts';
+import { fetchThroughKubectl } from '../../../runtime/cli/config/port-forward.ts';
+import { scratch } from '../../runtime/cli/scratch.ts';
 
 test('the runtime class of a sandboxed pod is named as the likely cause', async () => {
   const kubectl = scratch().file('kubectl', '#!/bin/sh\necho "connection refused" >&2\nexit 1\n');

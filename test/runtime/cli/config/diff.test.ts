@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { diffLines, parseSettingsPage, settingsDiff } from '../../../../runtime/cli/sidecars/diff.ts';
+import { diffLines, parseSettingsPage, settingsDiff } from '../../../../runtime/cli/config/diff.ts';
 import { wantedSettingsIn } from '../../../../runtime/config/injection/wanted-settings.ts';
 import type { Layers } from '../../../../runtime/config/layers.ts';
 import { pod as podOf } from '../../diagnosis/objects.ts';

@@ -1,27 +1,27 @@
 /** `rossoctl config diff POD`: compares the settings in force in a sidecar with those that the cluster wants for it. */
 
-import type { AgentRuntime } from '../api/agent-runtime.ts';
-import { kinds } from '../api/kinds.ts';
-import type { Pod } from '../api/kubernetes.ts';
-import { annotations, containers, labels } from '../api/names.ts';
-import { containerOf } from '../config/injection/components.ts';
-import { parseFollows } from '../config/injection/follows.ts';
-import { keyText } from '../encoding/object-key.ts';
-import { plainText } from '../encoding/plain-text.ts';
-import { liveReader } from '../engine/client/client.ts';
-import type { Kind, LiveReader } from '../engine/types.ts';
-import { runtimeOf } from '../features/injection/gather.ts';
-import { declaredController, ownerOf } from '../workload/owner.ts';
-import { type Arguments, namespaceOf } from './arguments.ts';
-import { CliError, exitCodes } from './cli-error.ts';
-import { readPlatformConfigMaps } from './cluster/configuration.ts';
-import { unreadable, withApi } from './cluster/connection.ts';
-import { formOf, textIn } from './cluster/report-flags.ts';
-import type { Terminal } from './command.ts';
-import { clusterFlagsOf, layersByNamespace } from './offline/offline-snapshot.ts';
-import { withProgress } from './progress.ts';
-import { diffLines, parseSettingsPage, settingsDiff } from './sidecars/diff.ts';
-import { fetchThroughKubectl } from './sidecars/port-forward.ts';
+import type { AgentRuntime } from '../../api/agent-runtime.ts';
+import { kinds } from '../../api/kinds.ts';
+import type { Pod } from '../../api/kubernetes.ts';
+import { annotations, containers, labels } from '../../api/names.ts';
+import { containerOf } from '../../config/injection/components.ts';
+import { parseFollows } from '../../config/injection/follows.ts';
+import { keyText } from '../../encoding/object-key.ts';
+import { plainText } from '../../encoding/plain-text.ts';
+import { liveReader } from '../../engine/client/client.ts';
+import type { Kind, LiveReader } from '../../engine/types.ts';
+import { runtimeOf } from '../../features/injection/gather.ts';
+import { declaredController, ownerOf } from '../../workload/owner.ts';
+import { type Arguments, namespaceOf } from '../arguments.ts';
+import { CliError, exitCodes } from '../cli-error.ts';
+import { readPlatformConfigMaps } from '../cluster/configuration.ts';
+import { unreadable, withApi } from '../cluster/connection.ts';
+import { formOf, textIn } from '../cluster/report-flags.ts';
+import type { Terminal } from '../command.ts';
+import { clusterFlagsOf, layersByNamespace } from '../offline/offline-snapshot.ts';
+import { withProgress } from '../progress.ts';
+import { diffLines, parseSettingsPage, settingsDiff } from './diff.ts';
+import { fetchThroughKubectl } from './port-forward.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const key = { namespace: namespaceOf(given), name: podNameOf(given) };
