@@ -30,3 +30,13 @@ export function versionsInForce(versions: readonly string[]): string {
 export function namesVersions({ message }: HasMessage, versions: readonly string[]): boolean {
   return versions.every((version) => message.includes(version));
 }
+
+/** How the condition `PodsReady` begins when it describes one pod. `pulumi up` reads it to tell new pods from replaced ones. */
+export function podMessageStart(pod: string): string {
+  return `Pod ${pod}:`;
+}
+
+/** Whether the condition `PodsReady` describes this pod. */
+export function isAboutPod({ message }: HasMessage, pod: string): boolean {
+  return message.includes(podMessageStart(pod));
+}

@@ -1,5 +1,6 @@
 /** Tells the pods that will not start without a person from those that are only slow. */
 
+import { isAboutPod } from '../../runtime/api/frozen-messages.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { sentence } from '../../runtime/features/agent-runtime/conditions/pods-ready.ts';
 import { errorUntilMs, nameOf, type PodTrouble, troublesOf } from '../../runtime/workload/readiness/pod-trouble.ts';
@@ -35,9 +36,9 @@ export function podFaults(sight: Sight, now: Date): readonly Fault[] {
 
 /** Only the operator knows the ports on which a pod listens. It may still report a pod that this update replaces. */
 function wrongPort({ troubles, pods = [] }: Sight): readonly Fault[] {
-  const unready = pods.filter((pod) => troublesOf(pod).length > 0).map(({ metadata }) => metadata.name);
+  const unready = pods.filter((pod) => troublesOf(pod).length > 0).map(({ metadata }) => metadata.name ?? '');
   return troubles
-    .filter(({ reason, message }) => reason === 'WrongPort' && unready.some((name) => message.includes(` ${name}:`)))
+    .filter((trouble) => trouble.reason === 'WrongPort' && unready.some((name) => isAboutPod(trouble, name)))
     .map((trouble) => ({ ...trouble, patienceMs: 10_000 }));
 }
 
@@ -45,8 +46,7 @@ function wrongPort({ troubles, pods = [] }: Sight): readonly Fault[] {
 function faultOf({ troubles }: Sight, pod: Pod, trouble: PodTrouble, patienceMs: number): Fault {
   const { reason, why } = trouble;
   const name = pod.metadata.name ?? '';
-  const isSame = ({ message }: { readonly message: string }) => message.includes(name) && message.includes(why);
-  const shown = troubles.find((each) => each.reason === reason && isSame(each));
+  const shown = troubles.find((each) => each.reason === reason && isAboutPod(each, name) && each.message.includes(why));
   return { type: 'PodsReady', reason, message: shown?.message ?? sentence({ pod: name, trouble }), patienceMs };
 }
 

@@ -3,8 +3,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import {
+  isAboutPod,
   isAboutQuarantine,
   namesVersions,
+  podMessageStart,
   quarantineCount,
   versionsInForce,
 } from '../../runtime/api/frozen-messages.ts';
@@ -22,4 +24,10 @@ test('the condition ConfigPropagated names its versions in the words of 29d074e8
   assert.equal(versionsInForce(['0a1b2c3d', '4e5f6a7b']), message);
   assert.equal(namesVersions({ message }, ['4e5f6a7b', '0a1b2c3d']), true);
   assert.equal(namesVersions({ message }, ['0a1b2c3d', 'ffffffff']), false);
+});
+
+test('the condition PodsReady names its pod in the words of 584bb29c', () => {
+  assert.equal(podMessageStart('weather-1'), 'Pod weather-1:');
+  assert.equal(isAboutPod({ message: 'Pod weather-1: no node takes it.' }, 'weather-1'), true);
+  assert.equal(isAboutPod({ message: 'Pod weather-10: no node takes it.' }, 'weather-1'), false);
 });

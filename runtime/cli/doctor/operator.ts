@@ -10,7 +10,7 @@ import { layersOf } from '../../config/namespace-layers.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { objectPath } from '../../engine/client/paths.ts';
 import { ApiError } from '../../engine/errors.ts';
-import { sentence, worstOfPods } from '../../features/agent-runtime/conditions/pods-ready.ts';
+import { recentCrashOfPods, sentence, worstOfPods } from '../../features/agent-runtime/conditions/pods-ready.ts';
 import { crdObstacle } from '../../operator/install/installation-obstacles.ts';
 import type { HealthReport } from '../../process/health.ts';
 import { isReady, isRunning } from '../../workload/pods.ts';
@@ -43,7 +43,8 @@ export async function operatorReady(cluster: Cluster): Promise<Outcome> {
   }
   const ready = pods.filter(isReady).length;
   const counted = `${ready} of ${pods.length} pods are ready.`;
-  const found = worstOfPods(pods, new Date());
+  const now = new Date();
+  const found = worstOfPods(pods, now) ?? recentCrashOfPods(pods, now);
   if (found === undefined && ready === pods.length) return ok(counted);
   const why =
     unschedulable(pods) ??

@@ -54,6 +54,24 @@ test('an operator that no node takes is reported at once, and its webhook is not
   assert.match(out, /^failed +webhook-reachable .*No pod of the operator is ready\.$/m);
 });
 
+test('an operator that serves again after repeated crashes is still a warning', async (t) => {
+  const ago = (seconds: number) => new Date(Date.now() - seconds * 1_000).toISOString();
+  const container = {
+    name: 'operator',
+    ready: true,
+    restartCount: 4,
+    state: { running: { startedAt: ago(90) } },
+    lastState: { terminated: { exitCode: 137, reason: 'OOMKilled', startedAt: ago(400), finishedAt: ago(100) } },
+  };
+  const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }], containerStatuses: [container] };
+  const crashed: typeof answers = {
+    ...answers,
+    '/api/v1/namespaces/rossoctl-system/pods': [200, listOf([{ ...replica, status }])],
+  };
+  const run = await fakeCluster(t, (path) => crashed[path] ?? [403, { kind: 'Status', reason: 'Forbidden' }]);
+  assert.match((await run('doctor')).out, /^warning +operator-ready +1 of 1 pods are ready\. Pod newer: .*OOMKilled/m);
+});
+
 const versions: readonly (readonly [server: string, kubelets: readonly string[], says: RegExp])[] = [
   ['v1.29.15-gke.100', [], /^failed .*Upgrade the cluster to 1\.30/],
   ['v1.30.0', ['v1.29.0'], /^ok/],

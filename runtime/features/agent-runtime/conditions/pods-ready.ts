@@ -1,6 +1,7 @@
 /** The `PodsReady` condition: whether the target's pods are ready and, if not, the most severe cause. */
 
 import { type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
+import { podMessageStart } from '../../../api/frozen-messages.ts';
 import type { Pod } from '../../../api/kubernetes.ts';
 import { bySeverity, errorUntilMs, type PodTrouble, troublesOf } from '../../../workload/readiness/pod-trouble.ts';
 import { type StartingPod, withTimeToStart } from '../../../workload/readiness/slow-start.ts';
@@ -41,11 +42,10 @@ export function readiness(input: ReadinessInput): Readiness {
   const all = troubledOf(pods.map(explained));
   const lasting = all.filter(({ trouble: { untilMs = Infinity } }) => untilMs > atMs);
   const mostSevere = worst(all, now);
-  const [recovered] = lasting.filter(({ trouble }) => errorUntilMs(trouble) <= atMs).sort(byTrouble);
   const changes = lasting.flatMap(({ trouble }) => [trouble.fromMs, errorUntilMs(trouble), trouble.untilMs ?? 0]);
   const next = Math.min(...changes.filter((ms) => ms > atMs));
   return {
-    condition: readyState(input, mostSevere, recovered),
+    condition: readyState(input, mostSevere, recentCrash(all, now)),
     afterMs: Number.isFinite(next) ? next - atMs : undefined,
   };
 }
@@ -61,14 +61,22 @@ export function worstOfFacts(pods: readonly NamedPod[], now: Date): Troubled | u
 
 /** The most severe trouble in the status of these pods. */
 export function worstOfPods(pods: readonly Pod[], now: Date): Troubled | undefined {
-  const facts = pods.map((pod) => ({
+  return worstOfFacts(factsOf(pods), now);
+}
+
+/** Finds a container that is serving again after a crash loop, but has not run long enough to count as recovered. */
+export function recentCrashOfPods(pods: readonly Pod[], now: Date): Troubled | undefined {
+  return recentCrash(troubledOf(factsOf(pods)), now);
+}
+
+function factsOf(pods: readonly Pod[]): readonly NamedPod[] {
+  return pods.map((pod) => ({
     name: pod.metadata.name ?? '',
     createdAt: pod.metadata.creationTimestamp ?? '',
     revision: revisionOf(pod),
     readyMs: readyMsOf(pod),
     troubles: troublesOf(pod),
   }));
-  return worstOfFacts(facts, now);
 }
 
 function troubledOf(pods: readonly NamedPod[]): readonly Troubled[] {
@@ -79,6 +87,11 @@ function troubledOf(pods: readonly NamedPod[]): readonly Troubled[] {
 function worst(all: readonly Troubled[], now: Date): Troubled | undefined {
   const atMs = now.getTime();
   return all.filter(({ trouble }) => trouble.fromMs <= atMs && atMs < errorUntilMs(trouble)).sort(byTrouble)[0];
+}
+
+function recentCrash(all: readonly Troubled[], now: Date): Troubled | undefined {
+  const atMs = now.getTime();
+  return all.filter(({ trouble }) => errorUntilMs(trouble) <= atMs && atMs < (trouble.untilMs ?? 0)).sort(byTrouble)[0];
 }
 
 function byTrouble(a: Troubled, b: Troubled): number {
@@ -115,7 +128,7 @@ function isReady({ troubles }: PodFacts): boolean {
 
 /** Before Kubernetes 1.32 the kubelet alternates between the pull error and a bare back-off. The message with the cause is retained. */
 export function sentence({ pod, trouble: { what, why, step } }: Troubled, previous?: DesiredCondition): string {
-  const head = `Pod ${pod}: ${what}`;
+  const head = `${podMessageStart(pod)} ${what}`;
   if (why === '' && previous?.message.startsWith(`${head}: `) === true) return previous.message;
   return `${head}${why === '' ? '' : `: ${why}`}.${step === '' ? '' : ` ${step}`}`;
 }
