@@ -62,7 +62,9 @@ test('a federated client with the workload’s identity is adopted under its own
 
   await realm.change('weather', { attributes: { 'jwt.credential.sub': 'somebody else' } });
   await it.start();
-  await eventually(async () => tokenFrom(it.issuer, await it.accountAuth('weather')));
+  await eventually(async () => {
+    await tokenFrom(it.issuer, await it.accountAuth('weather'));
+  });
   assert.equal(await realm.find(subject), undefined);
 });
 

@@ -111,7 +111,9 @@ test('an agent that loses its sidecar keeps its service account, and a tool that
   await it.untilRegistered('weather');
   assert.equal(await it.files('weather'), undefined);
   await setLabel(null);
-  await eventually(async () => tokenFrom(it.issuer, await it.secretAuth('weather')));
+  await eventually(async () => {
+    await tokenFrom(it.issuer, await it.secretAuth('weather'));
+  });
   await setLabel('disabled');
   await it.until('weather', 'PodsInjected', 'False InjectionOff');
   await it.resync();

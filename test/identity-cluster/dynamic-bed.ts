@@ -71,9 +71,9 @@ export async function dynamic(t: TestContext, namespace: string, count: number, 
     },
     /** Lets back-offs pass until `check` holds. */
     retrying: (check: () => Promise<unknown>) =>
-      eventually(() => {
+      eventually(async () => {
         it.clock.skip(30_000);
-        return check();
+        return (await check()) !== false;
       }),
     untilSays: (name: string, wanted: string, pattern: RegExp) =>
       eventually(async () => assert.match(await it.until(name, 'ClientRegistered', wanted), pattern)),

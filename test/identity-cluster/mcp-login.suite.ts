@@ -163,7 +163,7 @@ test('MCP clients log in with the client of prepare-realm and the scopes of the 
     await keycloak.admin.createClient(realm.name, { id: 'mcp-older', defaultScopes: ['agent-mcp-vault-aud'] });
     await it.configure({ registrar: { userClients: ['mcp-older'], loginClients: ['rossoctl-mcp'] } });
     await eventually(async () =>
-      (await realm.client('mcp-older')).defaultClientScopes?.includes('agent-mcp-weather-aud'),
+      ((await realm.client('mcp-older')).defaultClientScopes ?? []).includes('agent-mcp-weather-aud'),
     );
     for (const toolLogin of [true, false]) {
       await it.edit('vault', { spec: { identity: { toolLogin } } });

@@ -89,9 +89,9 @@ test('before the install, a user with a password prepares an empty realm and see
   const argv = [...commandLine(empty), '--admin-user=newcomer', '--apply', '--admin-password-file'];
   assertUsageError(await cli([...argv, '-'], 'wrong \n'), /user newcomer .* cannot log in: .* ends with a blank/);
   await makeAdmin(`/users/${(await list('/realms/master/users?username=newcomer'))[0]?.['id']}`);
-  await eventually(() =>
-    transport.request({ method: 'GET', path: '/api/v1/namespaces/kube-public/serviceaccounts/default' }),
-  );
+  await eventually(async () => {
+    await transport.request({ method: 'GET', path: '/api/v1/namespaces/kube-public/serviceaccounts/default' });
+  });
 
   const result = await cli([...argv, saved]);
   assert.deepEqual(configOf(result), {

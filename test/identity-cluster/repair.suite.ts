@@ -37,7 +37,9 @@ test('a refused client is created again, a second fault is found too, and the po
   const auth = await it.secretAuth('weather');
   await remove(id);
   await report(it, 'weather', 'OAuthClientRefused');
-  await eventually(() => tokenFrom(it.issuer, auth));
+  await eventually(async () => {
+    await tokenFrom(it.issuer, auth);
+  });
   await it.untilSettled();
 
   const { secret } = await keycloak.admin.renewSecret(realm.name, id);

@@ -48,7 +48,9 @@ test('before an install an administrator may go on, without a warning that SPIRE
 
 test('an account without rights may not install; what it may not look at is unknown, which is no success', async () => {
   let token = '';
-  await eventually(async () => (token = await tokenOf(bed.transport, { namespace: 'default', name: 'default' })));
+  await eventually(async () => {
+    token = await tokenOf(bed.transport, { namespace: 'default', name: 'default' });
+  });
   const kubeconfig = bed.kubeconfigOf(token);
   const early = await cli(['doctor', '--before-install', '--kubeconfig', kubeconfig]);
   assert.equal(early.code, 1);

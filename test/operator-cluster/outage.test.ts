@@ -28,7 +28,7 @@ const bed = await startOutageBed('outage');
 after(() => bed.stop());
 const { client } = bed;
 
-/** `ROSSOCTL_TEST_LONG=1`: the two minutes and the two thousand of the requirement, instead of what shows the same in seconds. */
+/** `ROSSOCTL_TEST_LONG=1` runs these tests at full size: an outage of two minutes and a burst of 2,000 AgentRuntimes. */
 const isLong = process.env['ROSSOCTL_TEST_LONG'] === '1';
 const burst = isLong ? 2_000 : 80;
 

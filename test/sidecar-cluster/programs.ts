@@ -89,7 +89,8 @@ export function slowAgent(seconds: number): string {
 
 /**
  * Calls each URL of the JSON object CALLS with its token five times a second, keeping its connections, and prints each result as a line of
- * JSON. While it is stalled it cannot see that an idle connection was closed, so then, and only then, it repeats a call that found one so.
+ * JSON. While the machine stalls it, it cannot notice that an idle connection was closed. Only then does it repeat a call whose connection
+ * was reset, and the line of that call names the error in `repeatedAfter`.
  */
 export const steadyCaller = `
 let [tickMs, stallEndMs] = [Date.now(), 0];
@@ -101,13 +102,15 @@ for (const [url, token] of Object.entries(JSON.parse(process.env.CALLS))) {
   setInterval(() => {
     tick();
     const atMs = tickMs;
-    const print = (result) => console.log(JSON.stringify({ url, atMs, ...result }));
+    let repeatedAfter;
+    const print = (result) => console.log(JSON.stringify({ url, atMs, repeatedAfter, ...result }));
     const call = () => fetch(url, { headers: token ? { authorization: 'Bearer ' + token } : {} });
     call()
       .catch((error) => {
         tick();
-        if (stallEndMs >= atMs && /UND_ERR_SOCKET|ECONNRESET|EPIPE/.test(error.cause?.code)) return call();
-        throw error;
+        if (stallEndMs < atMs || !/UND_ERR_SOCKET|ECONNRESET|EPIPE/.test(error.cause?.code)) throw error;
+        repeatedAfter = error.cause.code;
+        return call();
       })
       .then(async (answer) => print({ status: answer.status, body: (await answer.text()).slice(0, 40) }))
       .catch((error) => print({ error: String(error.cause?.code ?? error) }));

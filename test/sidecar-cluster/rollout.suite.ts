@@ -111,7 +111,10 @@ export function rolloutSuite(node: () => SidecarNode): void {
       [],
     );
     assert.deepEqual([made[0]?.body, made.at(-1)?.body], ['1', '2']);
-    t.diagnostic(`${made.length} calls`);
+    // A repeat could hide a call that the rollout lost, so only the few that a stalled caller explains are allowed.
+    const repeated = made.filter(({ repeatedAfter }) => repeatedAfter !== undefined);
+    t.diagnostic(`${made.length} calls, of which these were repeated: ${JSON.stringify(repeated)}`);
+    assert.ok(repeated.length <= 3, `${repeated.length} calls were repeated`);
   });
 
   test('a stream outlasts the default sleep in a pod with drainSeconds, which starts beside a Service named application', async (t) => {

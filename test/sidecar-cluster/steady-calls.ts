@@ -7,7 +7,7 @@ import type { Answer, SidecarBed } from './bed.ts';
 import { deployment } from './objects.ts';
 import { steadyCaller } from './programs.ts';
 
-export type Call = Answer & { readonly url: string; readonly atMs: number };
+export type Call = Answer & { readonly url: string; readonly atMs: number; readonly repeatedAfter?: string };
 
 /** `tokens` by URL. Without a CPU request, a busy node stalls the pod for seconds. */
 export function callerOf(namespace: string, tokens: Readonly<Record<string, string>>): Written {

@@ -43,7 +43,7 @@ export type LivePod = Awaited<ReturnType<typeof startLivePod>>;
 
 const keys = { a: await testKey('a'), b: await testKey('b') };
 export type Realm = keyof typeof keys;
-export const keySetOf = (realm: Realm): string => jwksOf(keys[realm]);
+export const keySetOf = (realm: Realm): string => jwksOf(keys[realm]).toString();
 export const issuerOf = (realm: Realm): string => `https://login.example/realms/${realm}`;
 
 export function tokenOf(realm: Realm, claims: Readonly<Record<string, unknown>> = {}): Promise<string> {

@@ -55,8 +55,8 @@ suite('publishing', () => {
       spiffeConfigMap: 'spire-bundle-document',
     };
     spire = await startSpire({ name: 'publishing', publish });
-    await eventually(() => textOf('spire-bundle', 'bundle.crt'));
-    await eventually(() => textOf('spire-bundle-document', 'bundle.spiffe'));
+    await eventually(async () => (await textOf('spire-bundle', 'bundle.crt')) !== '');
+    await eventually(async () => (await textOf('spire-bundle-document', 'bundle.spiffe')) !== '');
   });
   after(async () => {
     await spire.stop();

@@ -146,8 +146,14 @@ export function createManagerOn(
 /** How long tests wait for what comes at once on a quiet machine, so that a starved one passes too. */
 export const waitTimeoutMs = 120_000;
 
+/**
+ * A check asserts and returns nothing, always returns a boolean, or is a request that returns an object once it succeeds.
+ * Any other result is a type error, because a missing value, 0 or an empty string would count as success.
+ */
+type CheckResult<R> = [Awaited<R>] extends [void] ? R : [Awaited<R>] extends [boolean | object] ? R : never;
+
 /** Polls with back-off until `check` neither throws nor returns false. Only a check that began after the deadline fails the wait. */
-export async function eventually(check: () => unknown, withinMs = waitTimeoutMs): Promise<void> {
+export async function eventually<R>(check: () => R & CheckResult<R>, withinMs = waitTimeoutMs): Promise<void> {
   const began = performance.now();
   for (;;) {
     const waitedMs = performance.now() - began;

@@ -167,7 +167,7 @@ for (const watch of modes) {
         ['rossoctl-quarantine'],
         ['rossoctl-feature-gates', 'rossoctl-platform-config'],
         ['rossoctl-resources', 'rossoctl-resources-status'],
-      ].find(([first]) => resourceNames?.includes(first));
+      ].find(([first = '']) => resourceNames?.includes(first));
       const read = verbs.includes('update') ? ['rossoctl-client-removal'] : listed;
       const names = isWritten && !resourceNames?.includes('rossoctl-quarantine') ? [kept] : read;
       assert.deepEqual(resourceNames, names);

@@ -94,7 +94,9 @@ export async function startBed() {
         const items = objects.filter(({ apiVersion }) => !apiVersion.startsWith('agent.rossoctl.dev/'));
         const file = path.join(node.folder, 'install.json');
         writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
-        await eventually(() => node.kubectl('apply', '--server-side', '--force-conflicts', '-f', file));
+        await eventually(async () => {
+          await node.kubectl('apply', '--server-side', '--force-conflicts', '-f', file);
+        });
       },
       apply: (objects: readonly Written[]) => applyAll(node.client, objects),
       /** Runs a test's body, and prints what the cluster says if it fails. */

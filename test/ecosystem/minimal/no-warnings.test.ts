@@ -52,7 +52,9 @@ describe('a minimal install', { skip: !canRunNode() && 'a node needs root on Lin
     await provideStorage(node.name);
     const file = path.join(node.folder, 'app.yaml');
     writeFileSync(file, streamOf(manifestsOf(app)));
-    await eventually(() => node.kubectl('apply', '--server-side', '-f', file), 300_000);
+    await eventually(async () => {
+      await node.kubectl('apply', '--server-side', '-f', file);
+    }, 300_000);
     const { code, out, err } = await rossoctl('status', '--wait', '10m');
     assert.equal(code, 0, out + err);
   });
