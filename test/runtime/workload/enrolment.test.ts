@@ -1,4 +1,4 @@
-/** What enrolment writes and release takes away, judged on whole objects. */
+/** Tests the patches that add and remove an enrolment, by applying them to whole objects. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -11,7 +11,7 @@ import { merged, object, type WorkloadFacts, workload } from './workloads.ts';
 const configHash = 'a'.repeat(64);
 const facts = { type: 'agent', configHash, managedBy: true } as const;
 
-/** What a user has on a workload before it is enrolled, some of it under our own prefix. */
+/** Labels and annotations that a user set before the enrolment. Some of them use the operator's prefix. */
 const foreign: WorkloadFacts = {
   metadata: {
     labels: { app: 'weather-agent', 'rossoctl.io/inject': 'enabled' },

@@ -1,4 +1,4 @@
-/** From a targetRef to its workload. */
+/** Tests how a `targetRef` is resolved to its workload. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

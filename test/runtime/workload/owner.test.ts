@@ -1,4 +1,4 @@
-/** From a pod that is being created to the workload it belongs to. */
+/** Tests how the workload of a pod is found while the pod is being created. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,4 @@
-/** Which Pod Security levels refuse what is injected. */
+/** Tests which Pod Security levels reject the injected containers. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

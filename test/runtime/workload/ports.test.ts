@@ -1,4 +1,4 @@
-/** Which of several ports a card is served on, and where a Service's port leads on a pod. */
+/** Tests which of several ports is chosen for the card, and how a Service's port is resolved on a pod. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

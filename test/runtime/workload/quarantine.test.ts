@@ -1,4 +1,4 @@
-/** Whom the list closes, and whom a change of it concerns. */
+/** Tests which agents the quarantine list closes, and which agents a change to the list affects. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

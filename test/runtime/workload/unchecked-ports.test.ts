@@ -7,7 +7,7 @@ import { bypassMessage } from '../../../runtime/workload/unchecked-ports.ts';
 const podWith = (...ports: readonly object[]) => ({ spec: { containers: [{ name: 'agent', ports }] } }) as never;
 const usual = podWith({ name: 'web', containerPort: 8080 });
 
-/** Its ports by name, each with its target. */
+/** Builds a Service from a map of port names to target ports. */
 function service(targets: Readonly<Record<string, number | string>>, more: object = {}) {
   const ports = Object.entries(targets).map(([name, targetPort], at) => ({ name, port: 8080 + at, targetPort }));
   return { apiVersion: 'v1', kind: 'Service', metadata: { name: 'weather' }, spec: { ports, ...more } };

@@ -1,4 +1,7 @@
-/** A small cluster for tests of look-ups: a Deployment with its ReplicaSet, a CronJob's Job, pods of either. */
+/**
+ * A small cluster for tests of cache lookups. It has a Deployment with its ReplicaSet, a CronJob with its Job, and pods
+ * of both.
+ */
 
 import type { KubeObject, Watch } from '../../../../runtime/engine/types.ts';
 import { workloadRows } from '../../../../runtime/workload/kinds.ts';

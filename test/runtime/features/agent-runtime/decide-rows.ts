@@ -1,4 +1,6 @@
-/** Runs the decision tables: each row once, and again after its plan is applied. */
+/**
+ * Runs the tables of the `decide-*.test.ts` files. Each row is decided once, and again after its plan has been applied.
+ */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

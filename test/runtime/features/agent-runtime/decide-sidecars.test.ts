@@ -1,4 +1,7 @@
-/** Conditions from sidecar health reports: full messages, and never True without a report from a pod. */
+/**
+ * Tests the conditions that come from the sidecars' health reports. It checks whole messages, and that no condition is
+ * True before a pod has reported.
+ */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -26,7 +29,7 @@ const noEntry = 'no SPIFFE identity yet: the SPIRE agent knows no entry for this
 const withdrawn = noEntry.replace(/^[^:]+/, 'the SPIFFE identity spiffe://x was withdrawn at 2026-06-01T00:00:00Z');
 const reach = 'Check the SPIRE agent on the pod’s node, and the setting spiffe.socketPath.';
 const noKeys = "no token can be checked: the issuer's keys were never fetched: http://k refuses connections";
-/** In the sidecar's own words, so that rewording them fails here. */
+/** This message comes from the sidecar's own code, so that a rewording there makes this test fail. */
 const awaitedKeys =
   createKeeper({
     url: 'http://k',

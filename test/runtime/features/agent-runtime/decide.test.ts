@@ -1,4 +1,4 @@
-/** Observed → Plan: the cases that do not fit the decision tables. */
+/** Tests of `decide` that do not fit the tables in the `decide-*.test.ts` files. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -90,7 +90,7 @@ export function workload(shape: WorkloadShape = {}): Workload {
   return workloadOf(row, object as KubeObject);
 }
 
-/** As our own apply leaves it. */
+/** Returns a workload as the operator's apply leaves it. */
 export function enrolledWorkload(shape: WorkloadShape = {}): Workload {
   return workload({
     hash,
@@ -130,7 +130,7 @@ export function runtime(shape: RuntimeShape = {}): AgentRuntime {
   };
 }
 
-/** An AgentRuntime where no pod is ever injected. */
+/** An AgentRuntime in a namespace that is never injected. */
 export function inKubeSystem(shape: RuntimeShape = {}): AgentRuntime {
   const made = runtime(shape);
   return { ...made, metadata: { ...made.metadata, namespace: 'kube-system' } };
@@ -204,7 +204,7 @@ export function planOf(state: Observed, at = now): Plan<AgentRuntimeStatus> {
   return decide(state, enrolmentStepOf(state), at);
 }
 
-/** What the API server would hold after the plan: the observation to be made next. */
+/** Applies a plan as the API server would, and returns what the next reconcile would observe. */
 export function after(before: Observed, plan: Plan<AgentRuntimeStatus>): Observed {
   const target = plan.apply?.find(
     ({ kind }) => 'found' in before.target && kind === before.target.found.row.watch.kind,

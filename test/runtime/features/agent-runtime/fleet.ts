@@ -1,4 +1,7 @@
-/** One enrolled Deployment whose pods talk to the real ledger, and the passes of the controller over it. */
+/**
+ * A test bed with one enrolled Deployment. Its simulated sidecars report to the real ledger, and `pass` runs one
+ * reconcile.
+ */
 
 import assert from 'node:assert/strict';
 import type { AgentRuntimeSpec, AgentRuntimeStatus } from '../../../../runtime/api/agent-runtime.ts';
@@ -23,7 +26,7 @@ import { edited } from './settled.ts';
 const key = { namespace: 'team1', name: 'weather' };
 const open = versionOf(null);
 
-/** Two pods that follow and have what is wanted. */
+/** Returns a test bed with two connected pods that have the current settings. */
 export function following() {
   const fleet = createFleet();
   for (const name of ['a', 'b']) fleet.add(name).connect();
@@ -43,7 +46,7 @@ export function createFleet(first: Layers = noLayers) {
   const pods = new Map<string, ReturnType<typeof sidecar>>();
   const objects = () => [...pods.values()].map(({ object }) => object);
 
-  /** Plays the pod and its stream. */
+  /** Simulates a pod's sidecar and its stream. */
   function sidecar(object: Pod) {
     const { uid = '' } = object.metadata;
     const wanted = () => ({ quarantine, settings: podFactsWithStream(object, state, undefined).wanted?.version });
@@ -56,7 +59,7 @@ export function createFleet(first: Layers = noLayers) {
         ledger.sent(uid, topic);
       }
     };
-    /** Puts what was sent in force, without telling yet. */
+    /** Applies the version that was sent, without confirming it yet. */
     const apply = (topic: Topic = 'settings') => void (has[topic] = sent[topic] ?? has[topic]);
     const self = {
       object,
@@ -105,7 +108,7 @@ export function createFleet(first: Layers = noLayers) {
       state = { ...state, configuration: configurationOf(next, state.runtime, lastGood) };
       tell();
     },
-    /** With `isSent: false` the cache has the edit, and the stream not yet. */
+    /** With `isSent: false`, the edit has reached the cache but not yet the stream. */
     edit: (spec: Partial<AgentRuntimeSpec>, { isSent = true } = {}) => {
       state = edited(state, spec, layers);
       if (isSent) tell();
@@ -123,7 +126,7 @@ export function createFleet(first: Layers = noLayers) {
       ledger.close();
       ledger.open();
     },
-    /** One pass, this much later. */
+    /** Advances the clock by `laterMs` and runs one reconcile. */
     pass: (laterMs = 0) => {
       nowMs += laterMs;
       const sidecar = { kind: 'reported', failedChecks: [], listening: [] } as const;

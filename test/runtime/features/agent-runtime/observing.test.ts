@@ -1,4 +1,7 @@
-/** Look-ups of the enrolment controller: pods by owner, and what wakes it besides objects. */
+/**
+ * Tests how the enrolment controller finds pods by their owners, and which sources other than watched objects trigger
+ * it.
+ */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

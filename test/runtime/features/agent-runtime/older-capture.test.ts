@@ -1,4 +1,7 @@
-/** What `TrafficCaptured` says of running pods, and which pods are replaced when their namespace joins Istio's ambient mesh. */
+/**
+ * Tests how `TrafficCaptured` reports running pods, and which pods are replaced when their namespace joins Istio's
+ * ambient mesh.
+ */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,4 +1,4 @@
-/** The operator's CA in the ConfigMap that pods mount it from. */
+/** Tests that the operator's CA is written to the ConfigMap that pods mount. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

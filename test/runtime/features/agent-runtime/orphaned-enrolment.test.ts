@@ -1,4 +1,4 @@
-/** Workloads that are marked as enrolled: which have no AgentRuntime, and what is removed from those. */
+/** Tests which enrolled workloads count as having no AgentRuntime, and which fields are removed from them. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

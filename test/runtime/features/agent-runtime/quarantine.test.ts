@@ -1,4 +1,4 @@
-/** What the status says while an agent is closed and opened, and when its pods are replaced. */
+/** Tests the status while an agent is quarantined and released, and when its pods are replaced. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -32,7 +32,7 @@ function pod(name: string, of: Pod = injectedPod(), { phase = 'Running', ...meta
 
 const createdClosed = injectedPod({ quarantine: reason });
 
-/** One AgentRuntime, reconciled again and again by a holder whose port has been open for a minute. */
+/** Simulates repeated reconciles of one AgentRuntime by a leader whose port has been open for a minute. */
 function story(pods: readonly Pod[], shape: WorkloadShape = {}, over: Partial<Observed> = {}) {
   let atMs = now.getTime();
   let openedMs = atMs - 60_000;
@@ -136,7 +136,7 @@ test('a pod that was created closed and is silent is no proof, and is replaced o
   assert.equal(agent.pass(open).said, undefined);
 });
 
-test('a new holder of the Lease believes that pods stay closed, and not that they have opened', () => {
+test('a new leader believes that pods stay closed, and not that they have opened', () => {
   const agent = story([pod('a')]);
   agent.says('a', { reason });
   agent.pass(closed);
@@ -148,7 +148,7 @@ test('a new holder of the Lease believes that pods stay closed, and not that the
   assert.notEqual(agent.pass(open, 5_000).hash, hash);
 });
 
-test('a new holder gives pods fifteen seconds to find it, and takes no earlier quarantine for this one', () => {
+test('a new leader gives pods fifteen seconds to find it, and takes no earlier quarantine for this one', () => {
   const agent = story([pod('a')]);
   agent.says('a', { reason: 'earlier' });
   agent.pass({ kind: 'closed', reason: 'earlier' });

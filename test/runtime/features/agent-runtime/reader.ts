@@ -1,4 +1,4 @@
-/** A cache with fixed contents. */
+/** Fake cache readers with fixed contents, for the tests of the enrolment controller. */
 
 import type { KubeObject, Reader, Watch, Where } from '../../../../runtime/engine/types.ts';
 

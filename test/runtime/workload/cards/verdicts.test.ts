@@ -1,4 +1,4 @@
-/** Shared verdicts: who is notified, and that they are dropped on stop. */
+/** Tests who is notified when a card's verdict changes, and that all verdicts are dropped when the source stops. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,7 @@
-/** The ledger beside models of sidecars, with messages that are delayed, cross each other and are lost with their stream. */
+/**
+ * Tests the ledger against simulated sidecars, whose messages are delayed, cross each other or are lost with their
+ * stream.
+ */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -19,7 +22,10 @@ function connect(ledger: Ledger, uid: string, has: string, wanted: string | unde
   ledger.connect({ namespace: 'team1', name: uid, uid }, hello, runtime, versions(wanted));
 }
 
-/** Pods that have `a` and are connected. `wakes` says how often the AgentRuntime was woken since it was last asked. */
+/**
+ * Builds a ledger with connected pods that have version `a`. `wakes` returns how often the AgentRuntime was woken since
+ * the last call.
+ */
 function following(...uids: readonly string[]) {
   const clock = fakeClock();
   const ledger = createLedger(clock);
@@ -121,7 +127,7 @@ test('the port counts as open for a controller that starts before the first atte
   assert.deepEqual([ledger.openedMs(), ledger.list()], [undefined, []]);
 });
 
-/** One sidecar, the wire to it, and a holder that sends whatever is due. */
+/** Simulates one sidecar, its connection, and a leader that sends every document that is due. */
 function simulation() {
   const ledger = createLedger(fakeClock());
   const pod: { has: string; trying?: string | undefined } = { has: 'a' };

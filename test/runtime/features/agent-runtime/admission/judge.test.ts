@@ -1,4 +1,7 @@
-/** A created or changed workload is enrolled for its AgentRuntime, released, or left for the admission policy to refuse. */
+/**
+ * Tests the workload webhook's decision. It enrols a workload, removes its enrolment, or leaves it for the admission
+ * policy to reject.
+ */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,6 @@
-/** A new AgentRuntime is stored with the finalizer, wherever the controller can remove it again. */
+/**
+ * Tests that a new AgentRuntime gets the finalizer, but only in namespaces where the controller can remove it again.
+ */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -23,7 +25,7 @@ interface Row {
   readonly given?: readonly string[];
   readonly reader?: Reader;
   readonly operation?: AdmissionRequest['operation'];
-  /** Undefined: it is stored as it came. */
+  /** The finalizers that are stored, or undefined if the webhook leaves the object unchanged. */
   readonly stored?: readonly string[];
 }
 

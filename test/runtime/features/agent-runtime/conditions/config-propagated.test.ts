@@ -1,4 +1,7 @@
-/** `ConfigPropagated`, and what `PodsInjected`, `Healthy` and the page of sidecars say beside it, with the real ledger. */
+/**
+ * Tests the condition `ConfigPropagated` with the real ledger, and checks that `PodsInjected`, `Healthy` and the
+ * `/sidecars` page agree with it.
+ */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

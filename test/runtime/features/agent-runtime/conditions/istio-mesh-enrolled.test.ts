@@ -1,4 +1,4 @@
-/** What `IstioMeshEnrolled` says of a Namespace's labels, and what that does to `Healthy`. */
+/** Tests how the condition `IstioMeshEnrolled` follows a Namespace's labels, and how it affects `Healthy`. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

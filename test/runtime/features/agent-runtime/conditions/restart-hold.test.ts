@@ -1,4 +1,7 @@
-/** No condition or event advises a restart or the deletion of a pod while new pods could not work, and an outage is announced. */
+/**
+ * Tests that no condition or event advises restarting or deleting a pod while new pods would not work, and that the
+ * advice warns of any downtime.
+ */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -23,7 +26,7 @@ const injected = (name: string, spec = {}): PodFacts => ({
 const edit = { mtlsMode: 'strict' } as const;
 const bare = (name: string) => pod(name, { isInjected: false });
 
-/** The advice is in the stored status already, so that a message that is carried over fails too. */
+/** The stored status already contains the advice, so the test also fails if an old message is carried over. */
 const advised = (pods: readonly PodFacts[], workload: WorkloadShape = {}) =>
   reconciled(edited(settled({ workload, pods }), edit));
 

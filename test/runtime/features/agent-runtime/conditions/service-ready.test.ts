@@ -17,7 +17,7 @@ const running: Pod = {
   spec: { containers: [{ name: 'agent', ports: [{ name: 'web', containerPort: 8080 }] }] },
 };
 
-/** Its ports by name, each with its target. */
+/** Builds a Service from a map of port names to target ports. */
 function service(targets: Readonly<Record<string, number | string>>, selector = workload.templateLabels): Service {
   const ports = Object.entries(targets).map(([name, targetPort], at) => ({ name, port: 80 + at, targetPort }));
   return { apiVersion: 'v1', kind: 'Service', metadata: { name: workload.name }, spec: { selector, ports } };

@@ -1,3 +1,5 @@
+/** Tests the condition `TokensReady`. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { tokensReady } from '../../../../../runtime/features/agent-runtime/conditions/tokens-ready.ts';

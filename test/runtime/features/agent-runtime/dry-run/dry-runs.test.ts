@@ -1,4 +1,4 @@
-/** When a new pod is tried, what it looks like, and what each answer does to the step. */
+/** Tests when a dry run is made, which pod it submits, and how each result affects the step. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

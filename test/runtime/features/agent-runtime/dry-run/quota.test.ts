@@ -1,4 +1,4 @@
-/** What a rollout needs of a ResourceQuota. */
+/** Tests how much room a rollout needs in a ResourceQuota. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,4 +1,7 @@
-/** What a pod is taken to have: never a version that it lacks, neither in the condition nor on the page of sidecars. */
+/**
+ * Tests that neither the condition `ConfigPropagated` nor the `/sidecars` page ever credits a pod with a version that
+ * it lacks.
+ */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

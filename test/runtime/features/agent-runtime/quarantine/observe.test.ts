@@ -1,4 +1,4 @@
-/** Which changes wake an AgentRuntime for its quarantine. */
+/** Tests which changes trigger a reconcile of an AgentRuntime because of its quarantine. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

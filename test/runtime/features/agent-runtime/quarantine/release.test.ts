@@ -1,4 +1,4 @@
-/** Whether a closed workload loses its enrolment. */
+/** Tests whether a quarantined workload loses its enrolment. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,7 @@
-/** Which changes restart pods, with pods as the webhook injects them and the cache keeps them. */
+/**
+ * Tests which configuration changes restart pods. The pods are built by the real injection webhook and stripped down as
+ * in the cache.
+ */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -32,13 +35,13 @@ const nowMs = now.getTime();
 const ago = (seconds: number): number => nowMs - seconds * 1000;
 
 interface PodShape {
-  /** What it was injected with. Default: no settings. */
+  /** The settings that the pod was injected with. By default there are none. */
   readonly born?: SnapshotParts;
-  /** In seconds, as the next two. Default: an hour. */
+  /** The pod's age in seconds. The default is an hour. */
   readonly age?: number;
-  /** Null: it is not ready. Default: its age. */
+  /** For how many seconds the pod has been ready, or null if it is not. The default is its age. */
   readonly readyFor?: number | null;
-  /** Default: it has a stream. */
+  /** How many seconds ago the pod lost its stream. By default it is connected. */
   readonly lostFor?: number | 'never connected';
   readonly hasConfirmed?: boolean;
   readonly level?: number;
@@ -49,7 +52,7 @@ interface Situation {
   readonly config?: PartialConfig;
   readonly gates?: Partial<FeatureGates>;
   readonly spec?: Partial<AgentRuntimeSpec>;
-  /** Default: one that follows. */
+  /** The default is one connected pod. */
   readonly pods?: readonly PodShape[];
   readonly workload?: WorkloadShape;
   /** The reason of `ConfigPropagated`. */
@@ -65,7 +68,7 @@ const silent: PodShape = { lostFor: 'never connected' };
 const { url, realm } = compiledDefaults.identity;
 const registered = { oauthClients: { registrars: [{ url, realm }] } };
 
-/** An enrolment that had settled without any settings, and then the change. */
+/** Builds an enrolment that had settled with the default settings, and then applies the situation's change. */
 function stateOf({ config, gates, spec = {}, pods = [{}], workload = {}, said, more }: Situation): Observed {
   const before = observed({ target: { found: enrolledWorkload({ hash: first, ...workload }) } });
   const { conditions = [], ...settled } = planOf(before).status ?? {};
@@ -112,11 +115,11 @@ function hashAfter(state: Observed): string | undefined {
   return 'found' in target ? enrolled(target.found).configHash : undefined;
 }
 
-const newHolder = { portOpenedMs: ago(5) };
+const newLeader = { portOpenedMs: ago(5) };
 const replaced = { ...older, facts: { revision: 'before' } };
 const trouble = { reason: 'NotScheduled', what: '', why: '', step: '', fromMs: 0 } as const;
 
-/** A number: nothing is written, and the pass is repeated after so many seconds. */
+/** If `expected` is a number, nothing is written and the reconcile is repeated after that many seconds. */
 const rows: readonly (readonly [sentence: string, situation: Situation, expected: 'kept' | 'restarted' | number])[] = [
   ['the operator is upgraded', { pods: [older] }, 'kept'],
   ['the first change after that', { config: live, pods: [older] }, 'restarted'],
@@ -158,16 +161,16 @@ const rows: readonly (readonly [sentence: string, situation: Situation, expected
   ['a stream that was lost two minutes ago', { config: live, pods: [{}, { lostFor: 120 }] }, 'restarted'],
   ['the same after the pod confirmed', { config: live, pods: [{ lostFor: 900, hasConfirmed: true }] }, 'kept'],
 
-  ['a new holder, where pods had been told', { config: live, pods: [silent], said: 'InForce', more: newHolder }, 115],
-  ['a new holder, where they had not', { config: live, pods: [silent], said: 'Disconnected', more: newHolder }, 10],
-  ['a new holder, where nothing is known', { config: live, pods: [silent], more: newHolder }, 10],
+  ['a new leader, where pods had been told', { config: live, pods: [silent], said: 'InForce', more: newLeader }, 115],
+  ['a new leader, where they had not', { config: live, pods: [silent], said: 'Disconnected', more: newLeader }, 10],
+  ['a new leader, where nothing is known', { config: live, pods: [silent], more: newLeader }, 10],
   [
-    'a new holder does not wait for older sidecars',
-    { config: live, pods: [{}, older], said: 'InForce', more: newHolder },
+    'a new leader does not wait for older sidecars',
+    { config: live, pods: [{}, older], said: 'InForce', more: newLeader },
     'restarted',
   ],
   [
-    'nor for a pod that knew no other holder',
+    'nor for a pod that knew no other leader',
     { config: live, pods: [{ ...silent, age: 20 }], said: 'InForce', more: { portOpenedMs: ago(30) } },
     'restarted',
   ],

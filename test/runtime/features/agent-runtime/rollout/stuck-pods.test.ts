@@ -1,4 +1,4 @@
-/** Obstacles of unwatched pods: their kinds, their duration and the bound on their cache. */
+/** Tests how a stuck rollout is classified, how its duration is tracked, and that the timers' memory is bounded. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -27,7 +27,9 @@ import { gates, proxySidecar, restricted } from '../situations.ts';
 const agent = { name: 'agent', image: 'example.test/x:1' };
 const volume = (name: string, more: object = { emptyDir: {} }) => ({ volumes: [{ name, ...more }] });
 
-/** The mistake, the part of the template that causes it, the reason, and a word of the remedy. */
+/**
+ * Each row has the mistake, the part of the template that causes it, the expected reason, and a fragment of the advice.
+ */
 const rows: readonly (readonly [what: string, shape: WorkloadShape, reason: string, says: RegExp])[] = [
   ['host network', { podSpec: { hostNetwork: true } }, 'HostNetworkConflict', /authBridgeMode: proxy-sidecar/],
   [
@@ -74,7 +76,7 @@ const rows: readonly (readonly [what: string, shape: WorkloadShape, reason: stri
   ],
 ];
 
-/** As the cache has it. */
+/** Returns the workload as it is cached. */
 function kept({ row, object }: Workload): Workload {
   return workloadOf(row, row.watch.keep?.(object) ?? object);
 }

@@ -37,7 +37,7 @@ function bed(answer: () => FetchResult) {
   return { clock, ledger, poller, sidecars, stop, asked: () => asked.splice(0), woken: () => woken.splice(0) };
 }
 
-/** As the cache keeps it. */
+/** Returns a pod as it is cached. */
 function pod(createdAt: Date, { ready = true, port = 15_125, podIP = '10.0.0.1' } = {}): Pod {
   const ports = [
     { name: 'rossoctl-in', containerPort: 15_124 },
