@@ -6,8 +6,8 @@ import { install } from '../runtime/api/names.ts';
 import type { Arguments } from '../runtime/cli/arguments.ts';
 import { CliError } from '../runtime/cli/cli-error.ts';
 import { type Api, ifForbidden, withApi } from '../runtime/cli/cluster/connection.ts';
-import { notLooked } from '../runtime/cli/doctor/check.ts';
-import { installRights, kubernetesVersion } from '../runtime/cli/doctor/cluster.ts';
+import { findingForError } from '../runtime/cli/doctor/check.ts';
+import { installPermissions, kubernetesVersion } from '../runtime/cli/doctor/cluster.ts';
 import { storageProblem } from '../runtime/cli/keycloak/storage.ts';
 import { liveReader } from '../runtime/engine/client/client.ts';
 import { ApiError, ApiUnreachable } from '../runtime/engine/errors.ts';
@@ -48,8 +48,8 @@ async function problemsOf(api: Api, platform: PlatformSettings): Promise<readonl
   // Whoever only updates an install may lack the right to create its objects.
   const isInstalled =
     (await reader.get(kinds.deployment, { namespace, name }).catch(ifForbidden(undefined))) !== undefined;
-  const checks = [kubernetesVersion(cluster), ...(isInstalled ? [] : [installRights(cluster)])];
-  const findings = await Promise.all(checks.map((check) => check.catch(notLooked)));
+  const checks = [kubernetesVersion(cluster), ...(isInstalled ? [] : [installPermissions(cluster)])];
+  const findings = await Promise.all(checks.map((check) => check.catch(findingForError)));
   const keycloak = keycloakOf(platform);
   const claim = { namespace, className: keycloak?.storage?.className };
   const storage = keycloak?.form === 'development' ? await storageProblem(reader, claim) : undefined;

@@ -41,7 +41,7 @@ async function dispatch([first, ...rest]: readonly string[], terminal: Terminal)
     terminal.out(`${version()}\n`);
     return exitCodes.ok;
   }
-  const command = found(first);
+  const command = findCommand(first);
   const given = parseFlags(rest, command.flags);
   if (given.switches.has('help')) return help(command.name, terminal);
   refuseOldNode();
@@ -55,7 +55,7 @@ function refuseOldNode(): void {
   throw new CliError(`the command line needs Node 22.19 or newer (this is ${process.versions.node})`);
 }
 
-function found(name: string): Command {
+function findCommand(name: string): Command {
   const command = commands.find((each) => each.name === name);
   if (command !== undefined) return command;
   if (name === 'install' || name === 'upgrade') throw new CliError(`rossoctl has no command ${name}; ${installing}`);
@@ -71,7 +71,7 @@ const installing =
 /** Prints help for a command, or for a condition, reason or error code. */
 async function help(name: string | undefined, terminal: Terminal): Promise<number> {
   const isCommand = name === undefined || /^[a-z]/.test(name);
-  terminal.out(isCommand ? (name === undefined ? overview() : helpOf(found(name))) : await meaningOf(name));
+  terminal.out(isCommand ? (name === undefined ? overview() : helpOf(findCommand(name))) : await meaningOf(name));
   return exitCodes.ok;
 }
 

@@ -53,28 +53,28 @@ export interface Streams {
 export function terminalOn(streams: Streams): Required<Terminal> {
   const { stdout, stderr, env } = streams;
   const isRewritten = stderr.isTTY === true && env['TERM'] !== 'dumb';
-  const progress = isRewritten ? rewritten(stderr) : appended(stderr);
+  const progress = isRewritten ? progressInPlace(stderr) : progressAsLines(stderr);
   const write = (output: Output, text: string): void => {
     if (isRewritten) progress(undefined);
     output.write(text);
   };
   return {
     // A rewritten line would erase what the user is typing, or a prompt of the program that feeds the pipe.
-    stdin: { [Symbol.asyncIterator]: () => awaited(streams.stdin, appended(stderr)) },
+    stdin: { [Symbol.asyncIterator]: () => readWithProgress(streams.stdin, progressAsLines(stderr)) },
     out: (text) => write(stdout, text),
     err: (line) => write(stderr, `${line}\n`),
     progress,
   };
 }
 
-type Show = Required<Terminal>['progress'];
+type ShowProgress = Required<Terminal>['progress'];
 
-function rewritten(stderr: Output): Show {
+function progressInPlace(stderr: Output): ShowProgress {
   let isShown = false;
   return (line) => {
     if (line === undefined && !isShown) return;
     isShown = line !== undefined;
-    stderr.write(`\r\u001b[K${fitted(line ?? '', (stderr.columns || 80) - 1)}`);
+    stderr.write(`\r\u001b[K${fitToWidth(line ?? '', (stderr.columns || 80) - 1)}`);
   };
 }
 
@@ -82,13 +82,13 @@ function rewritten(stderr: Output): Show {
  * Shortens the line to the terminal's width, because a wrapped line cannot be erased. The elapsed time at its end is
  * kept.
  */
-function fitted(line: string, width: number): string {
+function fitToWidth(line: string, width: number): string {
   if (line.length <= width) return line;
   const time = line.slice(line.lastIndexOf(' … '));
   return `${line.slice(0, Math.max(0, width - time.length))}${time}`.slice(0, width);
 }
 
-function appended(stderr: Output): Show {
+function progressAsLines(stderr: Output): ShowProgress {
   let seconds = 0;
   return (line) => {
     if (line !== undefined && seconds % secondsBetweenLines === 0) stderr.write(`${line}\n`);
@@ -96,7 +96,7 @@ function appended(stderr: Output): Show {
   };
 }
 
-async function* awaited(stdin: Streams['stdin'], progress: Show): AsyncGenerator<Uint8Array> {
+async function* readWithProgress(stdin: Streams['stdin'], progress: ShowProgress): AsyncGenerator<Uint8Array> {
   const begun = Promise.withResolvers<void>();
   void withProgress({ progress }, 'waiting for standard input', begun.promise);
   try {

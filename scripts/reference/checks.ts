@@ -18,7 +18,7 @@ export function checksPage(): string {
       own.map((row) => [
         code(row.id),
         row.source === 'operator' ? 'operator' : 'you',
-        `${row.looksAt}${when(row)}`,
+        `${row.description}${when(row)}`,
         row.remedy,
       ]),
     ),
@@ -26,7 +26,7 @@ export function checksPage(): string {
   return pageText({ title: 'Checks', intro, parts });
 }
 
-function when({ look, lookBeforeInstall }: Row): string {
-  if (lookBeforeInstall === undefined) return '';
-  return ` ${look === undefined ? 'Only' : 'Also'} with \`--before-install\`.`;
+function when({ run, runBeforeInstall }: Row): string {
+  if (runBeforeInstall === undefined) return '';
+  return ` ${run === undefined ? 'Only' : 'Also'} with \`--before-install\`.`;
 }

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import path from 'node:path';
-import { columns } from '../../runtime/cli/status/screen.ts';
+import { columns } from '../../runtime/cli/columns.ts';
 
 interface Sample {
   readonly program: string;

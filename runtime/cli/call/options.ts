@@ -28,7 +28,7 @@ export interface CallRequest {
 }
 
 /** The request is passed to the pod in a Secret, and a Secret holds at most 1 MiB. */
-export const mostBodyBytes = 512 * 1024;
+export const maxBodyBytes = 512 * 1024;
 const httpToken = /^[!#$%&'*+.^`|~\w-]+$/;
 
 /** Throws `CliError` for an invalid argument or an unreadable body. */
@@ -65,8 +65,8 @@ async function readBody(given: Arguments, { stdin }: Terminal): Promise<string |
   const [text, file] = [valueOf(given, 'data'), valueOf(given, 'data-file')];
   if (text !== undefined && file !== undefined) throw new CliError('give --data or --data-file, not both');
   const body = file === undefined ? text : (await readInput(file, stdin)).text;
-  if (Buffer.byteLength(body ?? '') > mostBodyBytes)
-    throw new CliError(`the body is larger than ${mostBodyBytes / 1024} KiB; send it from a pod of your own`);
+  if (Buffer.byteLength(body ?? '') > maxBodyBytes)
+    throw new CliError(`the body is larger than ${maxBodyBytes / 1024} KiB; send it from a pod of your own`);
   return body;
 }
 

@@ -5,11 +5,11 @@
 import { callerPodLabels } from '../../api/bundled-keycloak.ts';
 import type { Pod, Secret } from '../../api/kubernetes.ts';
 import { restricted } from '../doctor/probe-objects.ts';
-import { type Order, program } from './program.ts';
+import { type CallInstructions, program } from './program.ts';
 import type { Target } from './target.ts';
 
 const mountPath = '/run/rossoctl-call';
-const orderFile = 'order.json';
+const instructionsFile = 'order.json';
 /** Extra lifetime of the pod, to allow for pulling the image and for a slow login. */
 const spareSeconds = 600;
 
@@ -20,14 +20,14 @@ const spareSeconds = 600;
 export function callerPod(
   name: string,
   { namespace, config }: Pick<Target, 'namespace' | 'config'>,
-  order: Order,
+  instructions: CallInstructions,
 ): Pod {
   const { envoyProxy: image, pullPolicy, pullSecrets } = config.images;
   const container = {
     name: 'call',
     image,
     imagePullPolicy: pullPolicy,
-    command: ['node', '-e', program, `${mountPath}/${orderFile}`],
+    command: ['node', '-e', program, `${mountPath}/${instructionsFile}`],
     resources: { requests: { cpu: '100m', memory: '64Mi' }, limits: { cpu: '1', memory: '128Mi' } },
     securityContext: { ...restricted, readOnlyRootFilesystem: true },
     volumeMounts: [{ name: 'order', mountPath, readOnly: true }],
@@ -40,16 +40,19 @@ export function callerPod(
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     restartPolicy: 'Never',
-    activeDeadlineSeconds: Math.ceil((order.patienceMs + order.timeoutMs) / 1000) + spareSeconds,
+    activeDeadlineSeconds: Math.ceil((instructions.patienceMs + instructions.timeoutMs) / 1000) + spareSeconds,
     terminationGracePeriodSeconds: 1,
   } as const;
   return { apiVersion: 'v1', kind: 'Pod', metadata: { namespace, name, labels: callerPodLabels }, spec };
 }
 
 /** The pod owns the Secret, so Kubernetes deletes both together. */
-export function orderSecret({ metadata: { namespace = '', name = '', uid = '' } }: Pod, order: Order): Secret {
+export function instructionsSecret(
+  { metadata: { namespace = '', name = '', uid = '' } }: Pod,
+  instructions: CallInstructions,
+): Secret {
   const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name, uid }];
-  const data = { [orderFile]: Buffer.from(JSON.stringify(order)).toString('base64') };
+  const data = { [instructionsFile]: Buffer.from(JSON.stringify(instructions)).toString('base64') };
   return {
     apiVersion: 'v1',
     kind: 'Secret',

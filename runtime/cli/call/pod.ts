@@ -15,8 +15,8 @@ import { selectorText } from '../../workload/selector.ts';
 import type { Api } from '../cluster/connection.ts';
 import { CallFailure } from './failure.ts';
 import type { CallOptions } from './options.ts';
-import { callerPod, orderSecret } from './pod-objects.ts';
-import { type Order, type Report, reportIn } from './program.ts';
+import { callerPod, instructionsSecret } from './pod-objects.ts';
+import { type CallInstructions, type PodReport, parseReport } from './program.ts';
 import type { Target } from './target.ts';
 
 export interface PodCall extends Api {
@@ -24,17 +24,17 @@ export interface PodCall extends Api {
   readonly options: CallOptions;
   /** Aborts the call. The pod is still deleted. */
   readonly signal: AbortSignal;
-  readonly onReport: (report: Report) => void;
+  readonly onReport: (report: PodReport) => void;
   /** Receives a message about each pod that could not be deleted. */
-  readonly onLeft: (line: string) => void;
+  readonly onLeftBehind: (line: string) => void;
 }
 
 /**
  * How long the pod retries. This gives a Service, a NetworkPolicy and a sidecar time to catch up, and is shorter than a
  * token's lifetime.
  */
-const patienceMs = { least: 10_000, most: 90_000 } as const;
-const startMs = 300_000;
+const patienceMs = { min: 10_000, max: 90_000 } as const;
+const startTimeoutMs = 300_000;
 const pollMs = 250;
 /** A finished pod older than this was left behind by a command that was killed. */
 const leftoverMs = 3_600_000;
@@ -44,22 +44,22 @@ const leftoverMs = 3_600_000;
  */
 export async function callFromPod(call: PodCall): Promise<void> {
   const { client, target, signal } = call;
-  const order = await orderOf(call);
+  const instructions = await instructionsOf(call);
   const name = `rossoctl-call-${randomBytes(4).toString('hex')}`;
   await removeLeftovers(call);
   signal.throwIfAborted();
   try {
     // The signal does not cancel this request, because a cancelled request may still create the pod.
-    const pod = await client.create(kinds.pod, callerPod(name, target, order));
-    await client.create(kinds.secret, orderSecret(pod, order));
+    const pod = await client.create(kinds.pod, callerPod(name, target, instructions));
+    await client.create(kinds.secret, instructionsSecret(pod, instructions));
     await untilStarted(name, call);
-    await follow(name, order.key, call);
+    await follow(name, instructions.key, call);
   } finally {
     await remove(name, call);
   }
 }
 
-async function orderOf({ client, target, options }: PodCall): Promise<Order> {
+async function instructionsOf({ client, target, options }: PodCall): Promise<CallInstructions> {
   const {
     host,
     port,
@@ -82,13 +82,13 @@ async function orderOf({ client, target, options }: PodCall): Promise<Order> {
     ca: identity.ca,
     login: login.body,
     key: randomBytes(32).toString('base64'),
-    patienceMs: Math.max(patienceMs.least, Math.min(options.waitMs, patienceMs.most)),
+    patienceMs: Math.max(patienceMs.min, Math.min(options.waitMs, patienceMs.max)),
     timeoutMs: options.timeoutMs,
   };
 }
 
 async function untilStarted(name: string, { client, target: { namespace }, signal }: PodCall): Promise<void> {
-  const endMs = performance.now() + startMs;
+  const endMs = performance.now() + startTimeoutMs;
   for (;;) {
     const pod = await client.get(kinds.pod, { namespace, name }, { signal });
     if ((pod.status?.phase ?? 'Pending') !== 'Pending') return;
@@ -113,12 +113,12 @@ async function follow(name: string, key: string, call: PodCall): Promise<void> {
     target: { namespace },
   } = call;
   const path = `/api/v1/namespaces/${namespace}/pods/${name}/log`;
-  let [next, said] = [0, ''];
+  let [next, otherOutput] = [0, ''];
   for (let isLast = false; ; ) {
     const log = await transport.stream({ method: 'GET', path, query: { container: 'call', follow: 'true' }, signal });
     for await (const line of linesOf(log)) {
-      const found = reportIn(line, key);
-      if (found === undefined) said = `${said} ${line}`.slice(-400);
+      const found = parseReport(line, key);
+      if (found === undefined) otherOutput = `${otherOutput} ${line}`.slice(-400);
       if (found === undefined || found.index < next) continue;
       if (found.index > next)
         throw new CallFailure('part of the answer is lost, because it is too long for the log of a pod');
@@ -127,7 +127,7 @@ async function follow(name: string, key: string, call: PodCall): Promise<void> {
       if (found.report.kind === 'end') return;
       call.onReport(found.report);
     }
-    if (isLast) throw new CallFailure(`the calling pod has ended before the answer was complete.${said}`);
+    if (isLast) throw new CallFailure(`the calling pod has ended before the answer was complete.${otherOutput}`);
     await sleep(pollMs, undefined, { signal });
     isLast = hasEnded(await client.get(kinds.pod, { namespace, name }, { signal }));
   }
@@ -163,12 +163,12 @@ async function removeLeftovers(call: PodCall): Promise<void> {
   );
 }
 
-async function remove(name: string, { client, target: { namespace }, onLeft }: PodCall): Promise<void> {
+async function remove(name: string, { client, target: { namespace }, onLeftBehind }: PodCall): Promise<void> {
   try {
     await client.remove({ kind: kinds.pod, namespace, name });
   } catch (error) {
     if (!isNotFound(error))
-      onLeft(
+      onLeftBehind(
         `Pod ${namespace}/${name} is left: ${sentenceOf(error)}. Remove it: kubectl delete pod ${name} -n ${namespace}`,
       );
   }

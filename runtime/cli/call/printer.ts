@@ -2,10 +2,10 @@
 
 import { plainText } from '../../encoding/plain-text.ts';
 import type { Terminal } from '../command.ts';
-import type { Report } from './program.ts';
+import type { PodReport } from './program.ts';
 
 export interface Printer {
-  print(report: Report): void;
+  print(report: PodReport): void;
   end(): void;
   /** The HTTP status, or 0 before the response has begun. */
   status(): number;

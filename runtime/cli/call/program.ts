@@ -7,7 +7,7 @@ import { createDecipheriv } from 'node:crypto';
 import type { CallRequest } from './options.ts';
 
 /** The script's input, which is mounted from a Secret. */
-export interface Order extends CallRequest {
+export interface CallInstructions extends CallRequest {
   readonly host: string;
   readonly port: number;
   readonly tokenUrl: string;
@@ -22,7 +22,7 @@ export interface Order extends CallRequest {
   readonly timeoutMs: number;
 }
 
-export type Report =
+export type PodReport =
   | { readonly kind: 'waiting' | 'failed'; readonly why: string }
   | { readonly kind: 'head'; readonly status: number; readonly statusText: string; readonly headers: readonly string[] }
   /** `data` is in base64. */
@@ -36,12 +36,12 @@ export type Report =
 export const program = `
 const crypto = require('node:crypto'), tls = require('node:tls');
 const { text } = require('node:stream/consumers');
-const order = JSON.parse(require('node:fs').readFileSync(process.argv[1], 'utf8'));
+const instructions = JSON.parse(require('node:fs').readFileSync(process.argv[1], 'utf8'));
 process.on('SIGTERM', () => process.exit());
 let count = 0;
 function report(message) {
   const iv = crypto.randomBytes(12);
-  const cipher = crypto.createCipheriv('aes-256-gcm', Buffer.from(order.key, 'base64'), iv);
+  const cipher = crypto.createCipheriv('aes-256-gcm', Buffer.from(instructions.key, 'base64'), iv);
   const sealed = Buffer.concat([iv, cipher.update(JSON.stringify(message)), cipher.final(), cipher.getAuthTag()]);
   console.log('report', count++, sealed.toString('base64'));
 }
@@ -62,22 +62,22 @@ function send(who, protocol, options, body) {
 }
 const jsonOf = (body) => { try { return JSON.parse(body) ?? {}; } catch { return {}; } };
 async function logIn() {
-  const url = new URL(order.tokenUrl);
-  const trust = order.ca ? { ca: [...tls.rootCertificates, order.ca], allowPartialTrustChain: true } : {};
+  const url = new URL(instructions.tokenUrl);
+  const trust = instructions.ca ? { ca: [...tls.rootCertificates, instructions.ca], allowPartialTrustChain: true } : {};
   const headers = { 'content-type': 'application/x-www-form-urlencoded' };
   const options = { ...require('node:url').urlToHttpOptions(url), ...trust, method: 'POST', headers, signal: AbortSignal.timeout(60000) };
   const who = 'Keycloak at ' + url.origin;
-  const answer = await send(who, url.protocol.slice(0, -1), options, order.login).catch((error) => { throw failure(error.message, true); });
+  const answer = await send(who, url.protocol.slice(0, -1), options, instructions.login).catch((error) => { throw failure(error.message, true); });
   const granted = jsonOf(await text(answer));
   if (granted.access_token) return granted.access_token;
   throw failure([who + ' gives no token', answer.statusCode, granted.error, granted.error_description].filter(Boolean).join(': '), true);
 }
 async function call(token) {
-  const { host, port, method, path } = order;
-  const headers = { ...order.headers, authorization: 'Bearer ' + token };
-  const signal = AbortSignal.timeout(order.timeoutMs);
+  const { host, port, method, path } = instructions;
+  const headers = { ...instructions.headers, authorization: 'Bearer ' + token };
+  const signal = AbortSignal.timeout(instructions.timeoutMs);
   try {
-    const answer = await send(host + ':' + port, 'http', { host, port, method, path, headers, signal }, order.body);
+    const answer = await send(host + ':' + port, 'http', { host, port, method, path, headers, signal }, instructions.body);
     // The sidecar refuses in this way until it has the issuer's keys and its client ID. The agent has not seen the request then.
     const mayBeEarly = answer.statusCode === 503 && answer.headers['retry-after'] && Number(answer.headers['content-length']) < 4096;
     const held = mayBeEarly ? await text(answer) : undefined;
@@ -86,12 +86,12 @@ async function call(token) {
     report({ kind: 'head', status: answer.statusCode, statusText: answer.statusMessage, headers: answer.rawHeaders });
     for await (const piece of mayBeEarly ? [Buffer.from(held)] : answer) report({ kind: 'body', data: piece.toString('base64') });
   } catch (error) {
-    if (signal.aborted) throw failure('The answer took longer than ' + order.timeoutMs / 1000 + ' s; raise --timeout', false);
+    if (signal.aborted) throw failure('The answer took longer than ' + instructions.timeoutMs / 1000 + ' s; raise --timeout', false);
     throw 'mayRetry' in error ? error : failure('The answer was cut off: ' + error.message, false);
   }
 }
 async function main() {
-  const endMs = performance.now() + order.patienceMs;
+  const endMs = performance.now() + instructions.patienceMs;
   for (let token; ; ) {
     try {
       token ??= await logIn();
@@ -110,7 +110,10 @@ main();`;
  * Decrypts one line of the log. Returns undefined for a line that is not a complete report, such as an error message of
  * Node.
  */
-export function reportIn(line: string, key: string): { readonly index: number; readonly report: Report } | undefined {
+export function parseReport(
+  line: string,
+  key: string,
+): { readonly index: number; readonly report: PodReport } | undefined {
   const [, index, sealed = ''] = /^report (\d+) (\S+)$/.exec(line) ?? [];
   const bytes = Buffer.from(sealed, 'base64');
   try {
@@ -119,7 +122,7 @@ export function reportIn(line: string, key: string): { readonly index: number; r
     });
     decipher.setAuthTag(bytes.subarray(-16));
     const plain = Buffer.concat([decipher.update(bytes.subarray(12, -16)), decipher.final()]);
-    return { index: Number(index), report: JSON.parse(plain.toString()) as Report };
+    return { index: Number(index), report: JSON.parse(plain.toString()) as PodReport };
   } catch {
     return undefined;
   }

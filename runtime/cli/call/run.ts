@@ -10,6 +10,7 @@ import { CliError, exitCodes } from '../cli-error.ts';
 import { withApi } from '../cluster/connection.ts';
 import type { Terminal } from '../command.ts';
 import { withProgress } from '../progress.ts';
+import { withCleanupOnSignal } from '../signals.ts';
 import { CallFailure } from './failure.ts';
 import { readOptions } from './options.ts';
 import { callFromPod, type PodCall } from './pod.ts';
@@ -23,7 +24,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
       let doing = 'reading the cluster';
       const waiting = awaitTarget(api, options, (why) => (doing = `waiting for ${options.name}: ${why}`));
       const target = await withProgress(terminal, () => doing, waiting);
-      const status = await uninterrupted((signal) => printedCall({ ...api, target, options, signal }, terminal));
+      const status = await withCleanupOnSignal((signal) => printedCall({ ...api, target, options, signal }, terminal));
       return status < 400 ? exitCodes.ok : exitCodes.denied;
     });
   } catch (error) {
@@ -39,7 +40,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
  * Makes the call and returns its HTTP status. The progress line stops when the response begins, so that it cannot
  * overwrite the output.
  */
-async function printedCall(call: Omit<PodCall, 'onReport' | 'onLeft'>, terminal: Terminal): Promise<number> {
+async function printedCall(call: Omit<PodCall, 'onReport' | 'onLeftBehind'>, terminal: Terminal): Promise<number> {
   const { name, printsHead } = call.options;
   const printer = createPrinter(terminal, { printsHead, isScreen: process.stdout.isTTY });
   const begun = Promise.withResolvers<void>();
@@ -48,7 +49,7 @@ async function printedCall(call: Omit<PodCall, 'onReport' | 'onLeft'>, terminal:
   try {
     await callFromPod({
       ...call,
-      onLeft: (line) => terminal.err(line),
+      onLeftBehind: (line) => terminal.err(line),
       onReport: (report) => {
         if (report.kind === 'waiting') doing = `calling ${name} again: ${report.why}`;
         if (report.kind === 'head') {
@@ -64,19 +65,4 @@ async function printedCall(call: Omit<PodCall, 'onReport' | 'onLeft'>, terminal:
     printer.end();
   }
   return printer.status();
-}
-
-const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-
-/** A signal ends the process only once `work` has cleaned up. `npx` sends Ctrl-C twice, so a second one must not hurry it. */
-async function uninterrupted<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const interrupted = new AbortController();
-  const interrupt = (signal: NodeJS.Signals): void => interrupted.abort(signal);
-  for (const signal of signals) process.on(signal, interrupt);
-  try {
-    return await work(interrupted.signal);
-  } finally {
-    for (const signal of signals) process.off(signal, interrupt);
-    if (interrupted.signal.aborted) process.kill(process.pid, String(interrupted.signal.reason));
-  }
 }

@@ -5,7 +5,7 @@ import { isHeadless, offerOf } from '../../features/agent-card/endpoint/service-
 import { selects } from '../../workload/selector.ts';
 import { CliError } from '../cli-error.ts';
 import type { CallOptions } from './options.ts';
-import type { Hindrance } from './readiness.ts';
+import type { CallObstacle } from './readiness.ts';
 
 export interface Address {
   readonly host: string;
@@ -18,7 +18,7 @@ type Choice = Pick<CallOptions, 'name' | 'service' | 'port'>;
  * Considers only Services that select the agent's pods, so that the token cannot go to another workload. Throws
  * `CliError` if `--service` or `--port` does not fit.
  */
-export function addressOf(services: readonly Service[], pods: readonly Pod[], choice: Choice): Address | Hindrance {
+export function addressOf(services: readonly Service[], pods: readonly Pod[], choice: Choice): Address | CallObstacle {
   const own = services.filter(
     ({ spec: { selector = {} } = {} }) =>
       Object.keys(selector).length > 0 &&
@@ -26,7 +26,7 @@ export function addressOf(services: readonly Service[], pods: readonly Pod[], ch
   );
   const named = (name: string | undefined) => own.find(({ metadata }) => metadata.name === name);
   const usual = named(choice.name) ?? own.find((each) => !isHeadless(each)) ?? own[0];
-  if (usual === undefined) return { kind: 'doubtful', message: 'No Service selects its pods; create one.' };
+  if (usual === undefined) return { kind: 'suspect', message: 'No Service selects its pods; create one.' };
   const service = choice.service === undefined ? usual : named(choice.service);
   if (service === undefined)
     throw new CliError(

@@ -13,15 +13,15 @@ import { liveReader } from '../../engine/client/client.ts';
 import type { LiveReader } from '../../engine/types.ts';
 import { CliError } from '../cli-error.ts';
 import { readPlatformSettings } from '../cluster/configuration.ts';
-import { type Api, ifForbidden, unreadable } from '../cluster/connection.ts';
+import { type Api, asCliError, ifForbidden } from '../cluster/connection.ts';
 import { readOperators } from '../cluster/lease.ts';
 import { findOperatorNamespace } from '../cluster/operator-namespace.ts';
-import { listView, refuseUnknownNamespace } from '../cluster/status-read.ts';
+import { listView, requireNamespace } from '../cluster/status-read.ts';
 import { type KeycloakState, readKeycloakState } from '../keycloak/state.ts';
 import { CallFailure } from './failure.ts';
 import type { CallOptions } from './options.ts';
-import { agentHindrance, type Hindrance, podHindrance } from './readiness.ts';
-import { requireRights } from './rights.ts';
+import { requirePermissions } from './permissions.ts';
+import { agentObstacle, type CallObstacle, podObstacle } from './readiness.ts';
 import { type Address, addressOf } from './service.ts';
 
 export interface Target extends Address {
@@ -34,23 +34,23 @@ export interface Target extends Address {
 
 const pollMs = 1_000;
 /** How long a `suspect` obstacle may last. A status can lag behind the cluster by a few seconds. */
-const doubtMs = 10_000;
+const suspectGraceMs = 10_000;
 
 /**
  * Throws `CallFailure` if waiting cannot help or `--wait` expires, and `CliError` if the command cannot work with this
  * install.
  */
 export async function awaitTarget(api: Api, options: CallOptions, onWait: (why: string) => void): Promise<Target> {
-  const look = looker(api, options);
+  const findTarget = targetFinder(api, options);
   const endMs = performance.now() + options.waitMs;
-  let doubtSinceMs: number | undefined;
+  let suspectSinceMs: number | undefined;
   for (;;) {
-    const found = await look();
+    const found = await findTarget();
     if (!('kind' in found)) return found;
     const nowMs = performance.now();
-    doubtSinceMs = found.kind === 'doubtful' ? (doubtSinceMs ?? nowMs) : undefined;
+    suspectSinceMs = found.kind === 'suspect' ? (suspectSinceMs ?? nowMs) : undefined;
     const head = `${options.name} cannot be called`;
-    if (found.kind === 'lasting' || nowMs - (doubtSinceMs ?? nowMs) > doubtMs)
+    if (found.kind === 'permanent' || nowMs - (suspectSinceMs ?? nowMs) > suspectGraceMs)
       throw new CallFailure(`${head}. ${found.message}`);
     if (nowMs >= endMs) throw new CallFailure(`${head} yet, and the time of --wait is up. ${found.message}`);
     onWait(found.message);
@@ -58,12 +58,12 @@ export async function awaitTarget(api: Api, options: CallOptions, onWait: (why: 
   }
 }
 
-function looker(api: Api, options: CallOptions): () => Promise<Target | Hindrance> {
+function targetFinder(api: Api, options: CallOptions): () => Promise<Target | CallObstacle> {
   const reader = liveReader(api.client);
   let known: { readonly namespace: string | undefined; readonly install: Install | undefined } | undefined;
   return async () => {
     const runtimes = await reader.list(kinds.agentRuntime, { namespace: options.namespace }).catch((error: unknown) => {
-      throw unreadable(error, options.namespace);
+      throw asCliError(error, options.namespace);
     });
     const runtime = onlyOne(runtimes, options.name);
     const namespace = runtime?.metadata.namespace ?? options.namespace;
@@ -71,9 +71,9 @@ function looker(api: Api, options: CallOptions): () => Promise<Target | Hindranc
       known = { namespace, install: await installOf(api, options, namespace) };
     const { install } = known;
     const keycloak = install && (await readKeycloakState(reader, install.operatorNamespace));
-    if (keycloak?.state === 'stuck') return { kind: 'doubtful', message: keycloak.message };
+    if (keycloak?.state === 'stuck') return { kind: 'suspect', message: keycloak.message };
     if (runtime === undefined || install === undefined || keycloak === undefined)
-      return (await delivery(reader, install, options)) ?? absence(reader, runtimes, options);
+      return (await pendingCreation(reader, install, options)) ?? missingRuntime(reader, runtimes, options);
     return judge(reader, { runtime, install, keycloak }, options);
   };
 }
@@ -97,9 +97,9 @@ async function installOf(
   namespace: string | undefined,
 ): Promise<Install | undefined> {
   const reader = liveReader(client);
-  if (options.namespace !== undefined) await refuseUnknownNamespace(reader, options.namespace);
+  if (options.namespace !== undefined) await requireNamespace(reader, options.namespace);
   const operatorNamespace = options.operatorNamespace ?? (await findOperatorNamespace(client, namespace));
-  await requireRights(transport, operatorNamespace, namespace);
+  await requirePermissions(transport, operatorNamespace, namespace);
   if ((await readKeycloakState(reader, operatorNamespace)) === undefined) {
     if (namespace === undefined) return undefined;
     throw new CliError(
@@ -118,11 +118,11 @@ async function installOf(
  * Checks whether the AgentRuntime is yet to be created. If it was applied together with the platform, the operator
  * creates it after starting.
  */
-async function delivery(
+async function pendingCreation(
   reader: LiveReader,
   install: Install | undefined,
   { name, namespace }: CallOptions,
-): Promise<Hindrance | undefined> {
+): Promise<CallObstacle | undefined> {
   if (install === undefined) return undefined;
   const read = (configMap: { readonly name: string }) =>
     reader
@@ -134,26 +134,25 @@ async function delivery(
       each.kind === kinds.agentRuntime.kind && each.name === name && (namespace ?? each.namespace) === each.namespace,
   );
   if (found === undefined) return undefined;
-  if (found.refusal !== undefined)
-    return { kind: 'doubtful', message: `Its AgentRuntime is refused: ${found.refusal}` };
-  return { kind: 'passing', message: 'The operator has not created its AgentRuntime yet.' };
+  if (found.refusal !== undefined) return { kind: 'suspect', message: `Its AgentRuntime is refused: ${found.refusal}` };
+  return { kind: 'transient', message: 'The operator has not created its AgentRuntime yet.' };
 }
 
-async function absence(
+async function missingRuntime(
   reader: LiveReader,
   runtimes: readonly AgentRuntime[],
   { name, namespace }: CallOptions,
-): Promise<Hindrance> {
+): Promise<CallObstacle> {
   const where = namespace === undefined ? 'The cluster' : `Namespace ${namespace}`;
   const { absentOperators } = await readOperators(reader, new Date());
   if (absentOperators.length > 0)
-    return { kind: 'passing', message: `${where} has no AgentRuntime ${name} yet, and no operator runs.` };
+    return { kind: 'transient', message: `${where} has no AgentRuntime ${name} yet, and no operator runs.` };
   const close = suggestion(
     name,
     runtimes.map(({ metadata }) => metadata.name ?? ''),
   );
   const hint = close === undefined ? 'rossoctl status lists the agents.' : `did you mean ${close}?`;
-  return { kind: 'doubtful', message: `${where} has no AgentRuntime ${name}; ${hint}` };
+  return { kind: 'suspect', message: `${where} has no AgentRuntime ${name}; ${hint}` };
 }
 
 interface Seen {
@@ -166,17 +165,17 @@ async function judge(
   reader: LiveReader,
   { runtime, install, keycloak }: Seen,
   options: CallOptions,
-): Promise<Target | Hindrance> {
+): Promise<Target | CallObstacle> {
   const { namespace = '' } = runtime.metadata;
   const view = { ...(await listView({ reader, namespace })), runtimes: [runtime] };
   const [state] = agentStates(view, new Date());
-  if (state === undefined) return { kind: 'passing', message: 'Its state cannot be read yet.' };
-  const ofKeycloak: Hindrance | undefined =
-    keycloak.state === 'ready' ? undefined : { kind: 'passing', message: keycloak.message };
-  const hindrance = podHindrance(state) ?? ofKeycloak ?? agentHindrance(state, runtime);
-  if (hindrance !== undefined) {
+  if (state === undefined) return { kind: 'transient', message: 'Its state cannot be read yet.' };
+  const ofKeycloak: CallObstacle | undefined =
+    keycloak.state === 'ready' ? undefined : { kind: 'transient', message: keycloak.message };
+  const obstacle = podObstacle(state) ?? ofKeycloak ?? agentObstacle(state, runtime);
+  if (obstacle !== undefined) {
     const cause = keycloak.state === 'ready' && keycloak.message !== '' ? ` ${keycloak.message}` : '';
-    return { ...hindrance, message: `${hindrance.message}${cause}` };
+    return { ...obstacle, message: `${obstacle.message}${cause}` };
   }
   const services = await reader.list(kinds.service, { namespace });
   const address = addressOf(services, podsByRuntime(view).get(runtime) ?? [], options);

@@ -13,8 +13,8 @@ import { CliError } from '../cli-error.ts';
 import type { Terminal } from '../command.ts';
 import type { ClusterState } from '../offline/cluster-state.ts';
 import { withProgress } from '../progress.ts';
-import { unreadable, withApi } from './connection.ts';
-import { refuseUnknownNamespace } from './status-read.ts';
+import { asCliError, withApi } from './connection.ts';
+import { requireNamespace } from './status-read.ts';
 
 /** Reads the ConfigMaps of the platform's configuration and feature gates. A missing ConfigMap is left out. */
 export async function readPlatformConfigMaps(reader: LiveReader, namespace: string): Promise<readonly ConfigMap[]> {
@@ -46,10 +46,13 @@ export function readConfigured(given: Arguments, operatorNamespace: string, term
       reader.list(kinds.configMap, { namespace, labels: `${labels.defaults}=true` }),
     ]);
     const [runtimes, platform, defaults] = await withProgress(terminal, 'reading the cluster', reading);
-    if (namespace !== undefined && runtimes.length === 0) await refuseUnknownNamespace(reader, namespace);
-    return { agentRuntimes: named(runtimes, given.positionals, namespace), configMaps: [...platform, ...defaults] };
+    if (namespace !== undefined && runtimes.length === 0) await requireNamespace(reader, namespace);
+    return {
+      agentRuntimes: filterByName(runtimes, given.positionals, namespace),
+      configMaps: [...platform, ...defaults],
+    };
   }).catch((error: unknown) => {
-    throw unreadable(error, namespace);
+    throw asCliError(error, namespace);
   });
 }
 
@@ -57,7 +60,7 @@ export function readConfigured(given: Arguments, operatorNamespace: string, term
  * Returns the AgentRuntimes with the given names, or all of them if no name is given. Throws `CliError` for an unknown
  * name, unless it is in `awaited`, the names of workloads whose AgentRuntime does not exist yet.
  */
-export function named(
+export function filterByName(
   runtimes: readonly AgentRuntime[],
   names: readonly string[],
   namespace: string | undefined,

@@ -47,7 +47,7 @@ export async function connectionOf(given: Arguments): Promise<Connection> {
 }
 
 /** Converts an API or network failure to a `CliError` with advice. Other errors pass unchanged. */
-export function unreadable(error: unknown, namespace: string | undefined): unknown {
+export function asCliError(error: unknown, namespace: string | undefined): unknown {
   if (!(error instanceof Error) || !('code' in error)) return error;
   const { status, reason } = error as Error & { readonly status?: number; readonly reason?: string };
   if (status === 404)

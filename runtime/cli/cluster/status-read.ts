@@ -21,12 +21,12 @@ import { readOperators } from './lease.ts';
 import { withUnlabelledPods } from './unlabelled-pods.ts';
 
 /** Reads the current state of the cluster with one list request for each kind. */
-export function listView(where: Where): Promise<ClusterView> {
+export function listView(where: ViewSource): Promise<ClusterView> {
   const { reader, namespace } = where;
   return readView(({ kind, labels }) => reader.list(kind, { namespace, labels }), where);
 }
 
-const silence: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, child: () => silence };
+const silentLog: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {}, child: () => silentLog };
 
 /** Changes within this interval are shown together. */
 const settleMs = 200;
@@ -35,15 +35,15 @@ const settleMs = 200;
 export function watchView(client: Client, namespace: string | undefined) {
   const namespaces = namespace === undefined ? undefined : [namespace];
   const metrics = createMetrics({ process: false });
-  const cache = createCache({ client, clock: systemClock, log: silence, metrics, namespaces });
+  const cache = createCache({ client, clock: systemClock, log: silentLog, metrics, namespaces });
   let change = Promise.withResolvers<void>();
   // The first view starts the watches, so it must not wait for a change.
   change.resolve();
   const seen = new Set<Watch>();
-  const lists: Lists = async (watch) => {
+  const lists: ListWatch = async (watch) => {
     if (!seen.has(watch as Watch)) {
       seen.add(watch as Watch);
-      await known(cache, watch as Watch);
+      await syncedOrDenied(cache, watch as Watch);
       cache.subscribe(watch, () => change.resolve());
     }
     if (cache.isRefused(watch as Watch)) throw Object.assign(new Error('forbidden'), { status: 403 });
@@ -65,7 +65,7 @@ export function watchView(client: Client, namespace: string | undefined) {
 }
 
 /** Resolves once the watch has synced or the API server has denied it. */
-async function known(cache: Cache, watch: Watch): Promise<void> {
+async function syncedOrDenied(cache: Cache, watch: Watch): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   const stop = cache.onState(() => cache.isRefused(watch) && resolve());
   await Promise.race([cache.synced(watch), promise]);
@@ -73,16 +73,16 @@ async function known(cache: Cache, watch: Watch): Promise<void> {
 }
 
 /** Lists the objects of a watch. Rejects with `status: 403` if the user may not read them. */
-type Lists = <T extends KubeObject>(watch: Watch<T>) => Promise<readonly T[]>;
+type ListWatch = <T extends KubeObject>(watch: Watch<T>) => Promise<readonly T[]>;
 
-interface Where {
+interface ViewSource {
   readonly reader: LiveReader;
   readonly namespace: string | undefined;
 }
 
 const networkPolicies: Watch<NetworkPolicy> = { id: 'networkpolicies', kind: kinds.networkPolicy };
 
-async function readView(list: Lists, { reader, namespace }: Where): Promise<ClusterView> {
+async function readView(list: ListWatch, { reader, namespace }: ViewSource): Promise<ClusterView> {
   // `buildClusterView` is synchronous, so everything that it lists is loaded first.
   const loaded = new Map<string, readonly KubeObject[]>();
   const load = async <T extends KubeObject>(watch: Watch<T>): Promise<void> => {
@@ -96,7 +96,7 @@ async function readView(list: Lists, { reader, namespace }: Where): Promise<Clus
     loadIfAllowed(networkPolicies),
     loadIfAllowed(agentCards),
   ]);
-  if (namespace !== undefined && runtimes.length === 0) await refuseUnknownNamespace(reader, namespace);
+  if (namespace !== undefined && runtimes.length === 0) await requireNamespace(reader, namespace);
   const targeted = targetedKinds(runtimes);
   // A user who may not read one kind of workload still sees the others.
   await Promise.all(targeted.map(({ watch }) => loadIfAllowed(watch)));
@@ -112,7 +112,7 @@ async function readView(list: Lists, { reader, namespace }: Where): Promise<Clus
 }
 
 /** A missing namespace is probably a typo. The check is skipped if the user may not read namespaces. */
-export async function refuseUnknownNamespace(reader: LiveReader, name: string): Promise<void> {
+export async function requireNamespace(reader: LiveReader, name: string): Promise<void> {
   const found = await reader.get(kinds.namespace, { name }).catch(ifForbidden('unknown'));
   if (found === undefined) throw new CliError(`the cluster has no namespace ${name}; leave -n out to see all`);
 }

@@ -14,7 +14,7 @@ import { isInjected, isRunning } from '../../workload/pods.ts';
 import { strayNote } from '../../workload/stray.ts';
 
 /** The number of workloads that are checked. Each check costs a request. */
-const mostWorkloads = 20;
+const maxWorkloads = 20;
 
 /**
  * Reports each such workload as an error. If the view has no AgentRuntimes, its pods may not have been read, so they
@@ -37,7 +37,7 @@ export async function readStrays(
       const { kind, name } = owner;
       return [[`${namespace}/${kind}/${name}`, { pod, namespace, kind, name }] as const];
     });
-  const found = [...new Map(candidates).values()].slice(0, mostWorkloads).map(async ({ pod, namespace, ...owner }) => {
+  const found = [...new Map(candidates).values()].slice(0, maxWorkloads).map(async ({ pod, namespace, ...owner }) => {
     if (!(await readIsEnrolled(pod, owner, namespace, reader))) return [];
     const message = `In namespace ${namespace}, running pods keep their sidecars but get no changes: ${strayNote(namespace, owner)}`;
     return [{ namespace, name: owner.name, severity: 'error', message } as const];

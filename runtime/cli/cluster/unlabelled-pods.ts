@@ -15,7 +15,7 @@ import { workloadOf } from '../../workload/workload.ts';
  * Each workload costs one request. Beyond this limit, as when a whole fleet is being enrolled, the workloads' own
  * counts are trusted.
  */
-const mostWorkloads = 32;
+const maxWorkloads = 32;
 
 export async function withUnlabelledPods(view: ClusterView, reader: LiveReader): Promise<ClusterView> {
   const labelled = podsByRuntime(view);
@@ -25,12 +25,12 @@ export async function withUnlabelledPods(view: ClusterView, reader: LiveReader):
       return [`${runtime.metadata.namespace} ${kind} ${name}`, labelled.get(runtime)?.length ?? 0];
     }),
   );
-  const doubtful = view.workloads.flatMap((object) => {
+  const withMissingPods = view.workloads.flatMap((object) => {
     const row = rowOf(object);
     const count = seen.get(`${object.metadata.namespace} ${object.kind} ${object.metadata.name}`) ?? Infinity;
     return row !== undefined && row.pods(object).existing > count ? [workloadOf(row, object)] : [];
   });
-  const found = doubtful.slice(0, mostWorkloads).flatMap((workload) => {
+  const found = withMissingPods.slice(0, maxWorkloads).flatMap((workload) => {
     const { namespace, uid } = workload;
     const selector = selectorText(selectorOf(workload));
     if (selector === '') return [];

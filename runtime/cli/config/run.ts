@@ -15,22 +15,22 @@ import { declaredController, ownerOf } from '../../workload/owner.ts';
 import { type Arguments, namespaceOf } from '../arguments.ts';
 import { CliError, exitCodes } from '../cli-error.ts';
 import { readPlatformConfigMaps } from '../cluster/configuration.ts';
-import { unreadable, withApi } from '../cluster/connection.ts';
-import { formOf, textIn } from '../cluster/report-flags.ts';
+import { asCliError, withApi } from '../cluster/connection.ts';
+import { formatReport, outputFormatOf } from '../cluster/report-flags.ts';
 import type { Terminal } from '../command.ts';
-import { clusterFlagsOf, layersByNamespace } from '../offline/offline-snapshot.ts';
+import { layersByNamespace, offlineOptionsOf } from '../offline/offline-snapshot.ts';
 import { withProgress } from '../progress.ts';
 import { diffLines, parseSettingsPage, settingsDiff } from './diff.ts';
 import { fetchThroughKubectl } from './port-forward.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const key = { namespace: namespaceOf(given), name: podNameOf(given) };
-  const form = formOf(given);
-  const flags = await clusterFlagsOf(given, terminal);
+  const form = outputFormatOf(given);
+  const flags = await offlineOptionsOf(given, terminal);
   const { pod, sidecar, runtime, configMaps } = await withApi(given, ({ client }) =>
     withProgress(terminal, 'reading the cluster', readPod(liveReader(client), key, flags.operatorNamespace)),
   ).catch((error: unknown) => {
-    throw unreadable(error, key.namespace);
+    throw asCliError(error, key.namespace);
   });
   if (!configMaps.some(({ metadata }) => metadata.namespace === flags.operatorNamespace)) {
     terminal.err(
@@ -48,7 +48,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
     terminal.err(`Pod ${keyText(key)} keeps version ${running.version}: ${plainText(diff.why)}`);
     return exitCodes.denied;
   }
-  terminal.out(form === undefined ? `${diffLines(diff).join('\n')}\n` : textIn(form, diff));
+  terminal.out(form === undefined ? `${diffLines(diff).join('\n')}\n` : formatReport(form, diff));
   return diff.settings.some(({ isDifferent }) => isDifferent) ? exitCodes.denied : exitCodes.ok;
 }
 

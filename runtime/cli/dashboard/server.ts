@@ -12,14 +12,14 @@ import { portOf } from '../../process/listen.ts';
 
 type Headers = Readonly<Record<string, string | string[] | undefined>>;
 
-export interface Answer {
+export interface DashboardResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly body: Uint8Array | string;
 }
 
 /** Requests a path below `/fleet/`, including its query, from the operator. Rejects with a message for the user. */
-export type Ask = (path: string, headers: Readonly<Record<string, string>>) => Promise<Answer>;
+export type FetchFromOperator = (path: string, headers: Readonly<Record<string, string>>) => Promise<DashboardResponse>;
 
 export interface Dashboard {
   /** The address with a key that works any number of times. */
@@ -32,11 +32,11 @@ export interface Dashboard {
   close(): Promise<void>;
 }
 
-const passedUp = ['accept-encoding', 'if-none-match'];
-const passedDown = ['content-type', 'content-encoding', 'etag', 'vary'];
+const forwardedRequestHeaders = ['accept-encoding', 'if-none-match'];
+const forwardedResponseHeaders = ['content-type', 'content-encoding', 'etag', 'vary'];
 
 /** Rejects if the port is taken. */
-export async function serveDashboard(port: number, ask: Ask): Promise<Dashboard> {
+export async function serveDashboard(port: number, fetchFromOperator: FetchFromOperator): Promise<Dashboard> {
   const [key, singleUseKey, session] = [secret(), secret(), secret()];
   // Only digests are compared, so the timing of a comparison reveals nothing about a secret.
   const keys = new Set([digest(key), digest(singleUseKey)]);
@@ -50,7 +50,7 @@ export async function serveDashboard(port: number, ask: Ask): Promise<Dashboard>
   // Cookies are shared between ports, so each dashboard puts its port into the cookie's name.
   const cookie = `rossoctl-${portOf(server)}=${session}`;
 
-  async function answer(request: IncomingMessage): Promise<Answer> {
+  async function answer(request: IncomingMessage): Promise<DashboardResponse> {
     const url = URL.parse(request.url ?? '', origin);
     // This prevents DNS rebinding: another site can point its name at 127.0.0.1, but cannot send our name as the Host
     // header.
@@ -65,7 +65,9 @@ export async function serveDashboard(port: number, ask: Ask): Promise<Dashboard>
     }
     if (!request.headers.cookie?.split('; ').some((each) => digest(each) === digest(cookie)))
       return refusal(401, 'Open the address that rossoctl dashboard has printed, with its key.');
-    return isOfFleet(url.pathname) ? passOn(url, request, ask) : refusal(404, 'The dashboard has no such page.');
+    return isFleetPath(url.pathname)
+      ? forward(url, request, fetchFromOperator)
+      : refusal(404, 'The dashboard has no such page.');
   }
 
   return {
@@ -82,17 +84,21 @@ const digest = (text: string): string => hash('sha256', text);
  * Requests are forwarded with the user's credentials, so an escaped slash or a dot must not lead to another path of the
  * API server.
  */
-function isOfFleet(path: string): boolean {
+function isFleetPath(path: string): boolean {
   if (path === '/' || Object.hasOwn(pageFileTypes, path.slice(1))) return true;
   return /^\/api\/v1(\/(?!\.)([\w.~-]|%(2B|3A|3D|40))+)+$/.test(path);
 }
 
-async function passOn(url: URL, request: IncomingMessage, ask: Ask): Promise<Answer> {
+async function forward(
+  url: URL,
+  request: IncomingMessage,
+  fetchFromOperator: FetchFromOperator,
+): Promise<DashboardResponse> {
   const isApi = url.pathname.startsWith('/api/');
   try {
     const path = `${url.pathname.slice(1)}${isApi ? url.search : ''}`;
-    const answer = await ask(path, picked(request.headers, passedUp));
-    return { ...answer, headers: picked(answer.headers, passedDown) };
+    const answer = await fetchFromOperator(path, picked(request.headers, forwardedRequestHeaders));
+    return { ...answer, headers: picked(answer.headers, forwardedResponseHeaders) };
   } catch (error) {
     // The page retries API requests itself. If the page has not loaded yet, the Refresh header makes the browser retry.
     return refusal(502, sentenceOf(error), isApi ? {} : { refresh: '5' });
@@ -103,6 +109,6 @@ function picked(headers: Headers, names: readonly string[]): Record<string, stri
   return Object.fromEntries(names.flatMap((name) => (headers[name] ? [[name, String(headers[name])]] : [])));
 }
 
-function refusal(status: number, sentence: string, headers: Headers = {}): Answer {
+function refusal(status: number, sentence: string, headers: Headers = {}): DashboardResponse {
   return { status, headers: { 'content-type': 'text/plain; charset=utf-8', ...headers }, body: `${sentence}\n` };
 }

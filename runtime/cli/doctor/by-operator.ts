@@ -10,18 +10,18 @@ import { openFleet } from '../fleet/client.ts';
 import { type Check, type Cluster, type OperatorFindings, worstOf } from './check.ts';
 
 /** The operator's checks take at most 5.5 seconds. */
-const answerMs = 7_000;
+const timeoutMs = 7_000;
 
-type Place = Pick<Cluster, 'client' | 'transport' | 'namespace' | 'operatorNamespace'>;
+type OperatorAccess = Pick<Cluster, 'client' | 'transport' | 'namespace' | 'operatorNamespace'>;
 
-export async function askOperator(place: Place): Promise<OperatorFindings> {
-  const { namespace, operatorNamespace } = place;
+export async function askOperator(access: OperatorAccess): Promise<OperatorFindings> {
+  const { namespace, operatorNamespace } = access;
   try {
-    const fleet = await openFleet(place, { namespace, operatorNamespace });
-    const deadline = createDeadline(systemClock, undefined, answerMs);
+    const fleet = await openFleet(access, { namespace, operatorNamespace });
+    const deadline = createDeadline(systemClock, undefined, timeoutMs);
     const asking = fleet.json<ChecksAnswer<OperatorCheck>>('checks');
     const answer = await untilAborted(asking, deadline.signal).finally(() => deadline.end());
-    if (answer === undefined) return unasked(`no answer within ${answerMs / 1_000} s`, true);
+    if (answer === undefined) return unasked(`no answer within ${timeoutMs / 1_000} s`, true);
     if (!('value' in answer)) return unasked(answer.message, true);
     return {
       checks: answer.value.checks.filter((each) => (each.namespace ?? namespace) === (namespace ?? each.namespace)),
@@ -42,13 +42,13 @@ function unasked(why: string, isPending: boolean): OperatorFindings {
 }
 
 /** Limits the results that are quoted when a check fails in many namespaces. */
-const mostNamed = 3;
+const maxNamed = 3;
 
 export function byOperator(id: OperatorCheckId): Check {
   return async ({ operatorFindings }) => {
     const found = await operatorFindings();
     if ('unasked' in found) return found.unasked;
-    const own = found.checks.filter((each) => each.id === id).slice(0, mostNamed + 1);
+    const own = found.checks.filter((each) => each.id === id).slice(0, maxNamed + 1);
     return own.length === 0 ? unknown("Not checked: the operator's release does not make this check.") : worstOf(own);
   };
 }

@@ -41,7 +41,7 @@ export function worstOf(findings: readonly Finding[]): Finding {
 }
 
 /** Turns an API error or an unreachable API server into an `unknown` finding. Rethrows any other error. */
-export function notLooked(error: unknown): Finding {
+export function findingForError(error: unknown): Finding {
   if (error instanceof ApiUnreachable) return { ...unknown(error.message), isPending: true };
   if (!(error instanceof ApiError)) throw error;
   const denied = /cannot (\w+) resource "([^"]+)" in API group "[^"]*" (?:in the namespace "([^"]+)")?/.exec(

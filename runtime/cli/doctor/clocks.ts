@@ -9,10 +9,13 @@ import type { Lease } from '../../api/kubernetes.ts';
 import { skewText, toleratedSkewMs } from '../../operator/checks/clocks.ts';
 import { readPlatformSettings } from '../cluster/configuration.ts';
 import { byOperator } from './by-operator.ts';
-import { type Cluster, type Finding, notLooked, worstOf } from './check.ts';
+import { type Cluster, type Finding, findingForError, worstOf } from './check.ts';
 
 export async function clocks(cluster: Cluster): Promise<Finding> {
-  const [nodes, others] = await Promise.all([nodeClocks(cluster).catch(notLooked), byOperator('clocks')(cluster)]);
+  const [nodes, others] = await Promise.all([
+    nodeClocks(cluster).catch(findingForError),
+    byOperator('clocks')(cluster),
+  ]);
   return worstOf([nodes, others]);
 }
 

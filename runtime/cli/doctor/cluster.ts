@@ -53,7 +53,7 @@ export const installed = {
   },
 };
 
-export async function installRights({
+export async function installPermissions({
   client,
   operatorNamespace,
 }: Pick<Cluster, 'client' | 'operatorNamespace'>): Promise<Outcome> {

@@ -7,9 +7,9 @@ import { severityOf } from '../../features/agent-runtime/conditions/healthy.ts';
 import type { Finding } from './check.ts';
 
 /** A condition with `of`, the NAMESPACE/NAME of its AgentRuntime. */
-type Owned = Condition & { readonly of: string };
+type RuntimeCondition = Condition & { readonly of: string };
 
-export function conditionsOf(runtimes: readonly AgentRuntime[], types: readonly string[]): readonly Owned[] {
+export function conditionsOf(runtimes: readonly AgentRuntime[], types: readonly string[]): readonly RuntimeCondition[] {
   return runtimes.flatMap(({ metadata: { namespace, name }, status }) =>
     (status?.conditions ?? [])
       .filter(({ type }) => types.includes(type))
@@ -24,7 +24,7 @@ const bySeverity = { error: 'failed', warning: 'warning', waiting: 'unknown', no
  * Reports the most severe condition and how many others have the same reason. Returns undefined if no condition reports
  * a problem.
  */
-export function worstCondition(all: readonly Owned[]): Finding | undefined {
+export function worstCondition(all: readonly RuntimeCondition[]): Finding | undefined {
   const [worst] = worstFirst.flatMap((result) => all.filter((each) => resultOf(each) === result));
   if (worst === undefined) return undefined;
   const { of, reason, message } = worst;

@@ -45,13 +45,13 @@ async function misspeltLabels({ client, namespace }: Cluster): Promise<Outcome> 
 function mistakeOf({ namespace, name, labels: own = {}, annotations = {} }: ObjectMeta): readonly string[] {
   const it = `ConfigMap ${namespace}/${name}`;
   if (own[labels.defaults] === 'false') return [];
-  const [label, annotation] = [own, annotations].map((keys) => Object.keys(keys).find(isMeant));
+  const [label, annotation] = [own, annotations].map((keys) => Object.keys(keys).find(resemblesDefaultsLabel));
   if (label !== undefined) return [`${it} has the label ${label}: ${JSON.stringify(own[label])}`];
   return annotation === undefined ? [] : [`${it} has ${annotation} as an annotation`];
 }
 
 /** Whether the key looks like the defaults label with a typo or a wrong domain, such as `rossoctl.dev/defaults`. */
-function isMeant(key: string): boolean {
+function resemblesDefaultsLabel(key: string): boolean {
   return (
     /rossoctl.*[-./]defaults?$/i.test(key) ||
     (/^.?ro|ctl/i.test(key) && suggestion(key, [labels.defaults]) !== undefined)

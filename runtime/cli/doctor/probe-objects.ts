@@ -83,7 +83,7 @@ export function probePod(objects: ProbeObjects, server?: Pod): Pod {
 }
 
 /** Denies all ingress to the server pod. */
-export function closingPolicy(objects: ProbeObjects, server: Pod): NetworkPolicy {
+export function denyIngressPolicy(objects: ProbeObjects, server: Pod): NetworkPolicy {
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',

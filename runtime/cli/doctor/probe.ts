@@ -16,7 +16,7 @@ import { isReady } from '../../workload/pods.ts';
 import { selects } from '../../workload/selector.ts';
 import { readPlatformSettings } from '../cluster/configuration.ts';
 import type { Cluster } from './check.ts';
-import { closingPolicy, type ProbeObjects, probeLabels, probePod } from './probe-objects.ts';
+import { denyIngressPolicy, type ProbeObjects, probeLabels, probePod } from './probe-objects.ts';
 
 export interface Probe {
   readonly namespace: string;
@@ -26,7 +26,7 @@ export interface Probe {
   readonly signal: AbortSignal;
   readonly onStep: (doing: string) => void;
   /** Receives a message about each object that could not be deleted. */
-  readonly onLeft: (line: string) => void;
+  readonly onLeftBehind: (line: string) => void;
 }
 
 const limitsMs = { start: 120_000, change: 30_000 } as const;
@@ -49,33 +49,35 @@ export async function networkEnforced(cluster: Cluster, probe: Probe): Promise<O
       `NetworkPolicy ${namespace}/${other.metadata.name} would apply to the probe's pods too. Name a namespace without such a policy.`,
     );
   }
-  const made: ObjectRef[] = [];
+  const created: ObjectRef[] = [];
   // Each object is recorded before it is created, and the request is never cancelled, because a request that gets no
   // response may still create the object.
   const create = <T extends KubeObject>(kind: Kind<T>, object: T) => {
     probe.signal.throwIfAborted();
-    made.push({ kind, namespace, name: object.metadata.name ?? '' });
+    created.push({ kind, namespace, name: object.metadata.name ?? '' });
     return client.create(kind, object).catch((error: unknown) => {
-      if (error instanceof ApiError && error.status < 500) made.pop();
+      if (error instanceof ApiError && error.status < 500) created.pop();
       throw error;
     });
   };
   try {
-    return await tried({ ...cluster, create, objects, probe });
+    return await runProbe({ ...cluster, create, objects, probe });
   } finally {
     probe.onStep('removing the pods');
-    await Promise.all(made.map((ref) => client.remove(ref).catch((error: unknown) => reportLeft(ref, error, probe))));
+    await Promise.all(
+      created.map((ref) => client.remove(ref).catch((error: unknown) => reportLeftBehind(ref, error, probe))),
+    );
   }
 }
 
-function reportLeft({ kind, namespace, name }: ObjectRef, error: unknown, { onLeft }: Probe): void {
+function reportLeftBehind({ kind, namespace, name }: ObjectRef, error: unknown, { onLeftBehind }: Probe): void {
   if (isNotFound(error)) return;
-  onLeft(
+  onLeftBehind(
     `${kind.kind} ${namespace}/${name} is left: ${sentenceOf(error)}. Remove it: kubectl delete ${kind.plural} ${name} -n ${namespace}`,
   );
 }
 
-interface Trial extends Pick<Cluster, 'client'> {
+interface ProbeRun extends Pick<Cluster, 'client'> {
   readonly create: <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<T>;
   readonly objects: ProbeObjects;
   readonly probe: Probe;
@@ -85,51 +87,56 @@ interface Trial extends Pick<Cluster, 'client'> {
  * Runs the probe. The client pod is ready for as long as it can reach the server. The connection must also return once
  * the policy is deleted, to prove that the policy is what blocked it.
  */
-async function tried(trial: Trial): Promise<Outcome> {
-  const { client, create, objects, probe } = trial;
+async function runProbe(probeRun: ProbeRun): Promise<Outcome> {
+  const { client, create, objects, probe } = probeRun;
   probe.onStep('1 of 4: starting a server');
-  const server = await until(await create(kinds.pod, probePod(objects)), true, limitsMs.start, trial);
-  if (!isReady(server)) return unready(server, 'does not answer');
+  const server = await waitForReadiness(await create(kinds.pod, probePod(objects)), true, limitsMs.start, probeRun);
+  if (!isReady(server)) return notReadyFinding(server, 'does not answer');
   probe.onStep('2 of 4: starting a client');
-  const caller = await until(await create(kinds.pod, probePod(objects, server)), true, limitsMs.start, trial);
-  if (!isReady(caller)) return unready(caller, 'does not reach the other pod even without a policy');
+  const caller = await waitForReadiness(
+    await create(kinds.pod, probePod(objects, server)),
+    true,
+    limitsMs.start,
+    probeRun,
+  );
+  if (!isReady(caller)) return notReadyFinding(caller, 'does not reach the other pod even without a policy');
   probe.onStep('3 of 4: closing the server by a NetworkPolicy');
-  const policy = await create(kinds.networkPolicy, closingPolicy(objects, server));
-  if (isReady(await until(caller, false, limitsMs.change, trial))) {
+  const policy = await create(kinds.networkPolicy, denyIngressPolicy(objects, server));
+  if (isReady(await waitForReadiness(caller, false, limitsMs.change, probeRun))) {
     return failed(
       `A pod was still reached ${limitsMs.change / 1_000} s after a NetworkPolicy closed it. The network plug-in enforces no policies, so networkPolicies.enforce closes nothing. Turn on its enforcement, or use one that has it.`,
     );
   }
   probe.onStep('4 of 4: opening it again');
   await client.remove({ kind: kinds.networkPolicy, namespace: objects.namespace, name: policy.metadata.name ?? '' });
-  if (isReady(await until(caller, true, limitsMs.change, trial))) {
+  if (isReady(await waitForReadiness(caller, true, limitsMs.change, probeRun))) {
     return ok(`A NetworkPolicy closed a pod in namespace ${objects.namespace}, and its removal opened it.`);
   }
   return unknown('The connection ended, but did not come back without the policy. Try again.');
 }
 
 /** Returns the pod once its readiness equals `wanted`, it cannot start, or the time is up. */
-async function until(
+async function waitForReadiness(
   { metadata: { namespace, name = '' } }: Pod,
   wanted: boolean,
   limitMs: number,
-  { client, probe }: Trial,
+  { client, probe }: ProbeRun,
 ) {
   const endMs = systemClock.monotonicMs() + limitMs;
   for (;;) {
     const isLast = systemClock.monotonicMs() >= endMs;
     const pod = await client.get(kinds.pod, { namespace, name }, { signal: probe.signal });
-    if (isReady(pod) === wanted || isLast || isHopeless(pod)) return pod;
+    if (isReady(pod) === wanted || isLast || cannotStart(pod)) return pod;
     await pause(systemClock, pollMs, probe.signal);
   }
 }
 
-function isHopeless({ status }: Pod): boolean {
+function cannotStart({ status }: Pod): boolean {
   const reason = status?.containerStatuses?.[0]?.state?.waiting?.reason ?? '';
   return status?.phase === 'Failed' || /BackOff|Never|Invalid|ConfigError/.test(reason);
 }
 
-function unready({ spec, status }: Pod, ifRunning: string): Outcome {
+function notReadyFinding({ spec, status }: Pod, ifRunning: string): Outcome {
   const { running, waiting, terminated } = status?.containerStatuses?.[0]?.state ?? {};
   if (running !== undefined) return unknown(`The probe's pod ${ifRunning}.`);
   const cause = waiting ?? terminated;

@@ -10,13 +10,14 @@ import { liveReader } from '../../engine/client/client.ts';
 import { isNotFound } from '../../engine/errors.ts';
 import { type Arguments, givenNamespace, valueOf } from '../arguments.ts';
 import { CliError, exitCodes } from '../cli-error.ts';
-import { type Api, unreadable, withApi } from '../cluster/connection.ts';
+import { type Api, asCliError, withApi } from '../cluster/connection.ts';
 import { waitMsOf } from '../cluster/report-flags.ts';
 import type { Terminal } from '../command.ts';
 import { withProgress } from '../progress.ts';
+import { withCleanupOnSignal } from '../signals.ts';
 import { type PollInterval, polling, waitUntil } from '../wait.ts';
 import { askOperator } from './by-operator.ts';
-import { type Cluster, notLooked } from './check.ts';
+import { type Cluster, findingForError } from './check.ts';
 import { networkEnforced } from './probe.ts';
 import { type Checked, isOperatorAway, reportLines } from './report.ts';
 import { probeRow, rows } from './table.ts';
@@ -25,9 +26,9 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   const options = optionsOf(given);
   const checks = await withApi(given, async (api) => {
     const version = await withProgress(terminal, 'reaching the cluster', versionOf(api));
-    const look = () => clusterOf(api, version, options);
-    const found = await untilSound(look, options, terminal);
-    return options.probe === undefined ? found : [...found, await probed(look(), options.probe, terminal)];
+    const newRound = () => clusterOf(api, version, options);
+    const found = await checkUntilHealthy(newRound, options, terminal);
+    return options.probe === undefined ? found : [...found, await runProbe(newRound(), options.probe, terminal)];
   });
   if (given.switches.has('json')) {
     const shown = checks.map(({ id, group, result, message }) => ({ id, group, result, message }));
@@ -65,18 +66,18 @@ async function versionOf({ transport }: Api): Promise<string> {
     const answer = (await transport.request({ method: 'GET', path: '/version' })) as { readonly gitVersion?: string };
     return answer.gitVersion ?? '';
   } catch (error) {
-    throw unreadable(error, undefined);
+    throw asCliError(error, undefined);
   }
 }
 
 function clusterOf(api: Api, version: string, { namespace, operatorNamespace }: Options): Cluster {
-  const place = { ...api, reader: liveReader(api.client), version, namespace, operatorNamespace };
+  const base = { ...api, reader: liveReader(api.client), version, namespace, operatorNamespace };
   const runtimes = () =>
-    place.reader.list(kinds.agentRuntime, { namespace }).catch((error: unknown) => {
+    base.reader.list(kinds.agentRuntime, { namespace }).catch((error: unknown) => {
       if (isNotFound(error)) return [];
       throw error;
     });
-  return { ...place, runtimes: once(runtimes), operatorFindings: once(() => askOperator(place)) };
+  return { ...base, runtimes: once(runtimes), operatorFindings: once(() => askOperator(base)) };
 }
 
 function once<T>(read: () => Promise<T>): () => Promise<T> {
@@ -87,10 +88,14 @@ function once<T>(read: () => Promise<T>): () => Promise<T> {
 /** Each round lists objects, so the interval grows to limit the load on the API server. */
 const pollInterval: PollInterval = { firstMs: 1_000, maxMs: 10_000 };
 
-async function untilSound(look: () => Cluster, options: Options, terminal: Terminal): Promise<readonly Checked[]> {
+async function checkUntilHealthy(
+  newRound: () => Cluster,
+  options: Options,
+  terminal: Terminal,
+): Promise<readonly Checked[]> {
   const running = new Set<string>();
   let awaited: readonly string[] = [];
-  const runChecks = () => round(look(), options, running);
+  const runChecks = () => runAllChecks(newRound(), options, running);
   const rounds = waitUntil({
     first: runChecks(),
     next: polling(runChecks, pollInterval),
@@ -98,11 +103,11 @@ async function untilSound(look: () => Cluster, options: Options, terminal: Termi
     timeoutMs: options.waitMs,
     onWaiting: (checks) => (awaited = failedOrPending(checks)),
   });
-  const howFar = () =>
+  const progressText = () =>
     awaited.length > 0
       ? `waiting for ${awaited.join(', ')}`
       : `checking, ${running.size} left: ${[...running].join(', ')}`;
-  return withProgress(terminal, howFar, rounds);
+  return withProgress(terminal, progressText, rounds);
 }
 
 function failedOrPending(checks: readonly Checked[]): readonly string[] {
@@ -113,49 +118,39 @@ function failedOrPending(checks: readonly Checked[]): readonly string[] {
  * Runs all checks in parallel. `running` is kept up to date with the ids of the unfinished ones. If no operator is
  * running, results that depend on the operator become `unknown`, because they may be out of date.
  */
-async function round(
+async function runAllChecks(
   cluster: Cluster,
   { isBeforeInstall }: Options,
   running: Set<string>,
 ): Promise<readonly Checked[]> {
-  const looks = rows.map(async (row): Promise<readonly Checked[]> => {
-    const look = isBeforeInstall ? row.lookBeforeInstall : row.look;
-    if (look === undefined) return [];
+  const results = rows.map(async (row): Promise<readonly Checked[]> => {
+    const check = isBeforeInstall ? row.runBeforeInstall : row.run;
+    if (check === undefined) return [];
     running.add(row.id);
-    const finding = await look(cluster).catch(notLooked);
+    const finding = await check(cluster).catch(findingForError);
     running.delete(row.id);
     return [{ ...row, ...finding }];
   });
-  const checks = (await Promise.all(looks)).flat();
+  const checks = (await Promise.all(results)).flat();
   if (!isOperatorAway(checks)) return checks;
-  const unvouched = unknown('Not checked: no operator is at work.');
+  const notChecked = unknown('Not checked: no operator is at work.');
   return checks.map((check) => {
-    const isEffect = check.source === 'status' ? check.result === 'ok' : check.source === 'operator' && check.isPending;
-    return isEffect ? { ...check, ...unvouched } : check;
+    const dependsOnOperator =
+      check.source === 'status' ? check.result === 'ok' : check.source === 'operator' && check.isPending;
+    return dependsOnOperator ? { ...check, ...notChecked } : check;
   });
 }
 
-const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-
-/** A signal ends the process only once the probe has removed its objects. `npx` sends Ctrl-C twice, so a second one must not hurry it. */
-async function probed(cluster: Cluster, where: NonNullable<Options['probe']>, terminal: Terminal): Promise<Checked> {
-  const interrupted = new AbortController();
-  const interrupt = (signal: NodeJS.Signals) => interrupted.abort(signal);
-  for (const signal of signals) process.on(signal, interrupt);
-  let step = 'reading the cluster';
-  const probing = networkEnforced(cluster, {
-    ...where,
-    signal: interrupted.signal,
-    onStep: (doing) => (step = doing),
-    onLeft: (line) => terminal.err(line),
+function runProbe(cluster: Cluster, where: NonNullable<Options['probe']>, terminal: Terminal): Promise<Checked> {
+  return withCleanupOnSignal(async (signal) => {
+    let step = 'reading the cluster';
+    const probing = networkEnforced(cluster, {
+      ...where,
+      signal,
+      onStep: (doing) => (step = doing),
+      onLeftBehind: (line) => terminal.err(line),
+    });
+    const finding = await withProgress(terminal, () => `probing the network, ${step}`, probing.catch(findingForError));
+    return { ...probeRow, ...finding };
   });
-  try {
-    return {
-      ...probeRow,
-      ...(await withProgress(terminal, () => `probing the network, ${step}`, probing.catch(notLooked))),
-    };
-  } finally {
-    for (const signal of signals) process.off(signal, interrupt);
-    if (interrupted.signal.aborted) process.kill(process.pid, String(interrupted.signal.reason));
-  }
 }

@@ -50,13 +50,13 @@ export async function webhookReachable(cluster: Cluster): Promise<Outcome> {
  * The API server waits ten seconds for a webhook that a firewall blocks. After this shorter time, a failure that the
  * operator has already recorded is reported instead.
  */
-const patienceMs = 5_000;
+const earlyReportMs = 5_000;
 
 async function dryRun(namespace: string, cluster: Cluster): Promise<Outcome> {
   const trial = cluster.client.create(kinds.pod, trialPod(namespace), { dryRun: true, retries: 0 });
-  const patience = createDeadline(systemClock, undefined, patienceMs);
+  const deadline = createDeadline(systemClock, undefined, earlyReportMs);
   try {
-    if ((await untilAborted(trial, patience.signal).finally(() => patience.end())) === undefined) {
+    if ((await untilAborted(trial, deadline.signal).finally(() => deadline.end())) === undefined) {
       const reported = await reportedWebhookFailure(cluster.reader, cluster.operatorNamespace);
       if (reported !== undefined) return failed(reported.message);
     }

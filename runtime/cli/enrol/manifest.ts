@@ -13,7 +13,7 @@ import { type Arguments, valueOf } from '../arguments.ts';
 import { CliError } from '../cli-error.ts';
 
 /** The fields that were given as flags. */
-export type AskedSpec = Partial<Omit<AgentRuntimeSpec, 'targetRef'>>;
+export type RequestedSpec = Partial<Omit<AgentRuntimeSpec, 'targetRef'>>;
 
 const flagOf: Readonly<Record<string, string>> = {
   type: 'type',
@@ -23,11 +23,11 @@ const flagOf: Readonly<Record<string, string>> = {
 };
 
 /** Throws `CliError` for a value that the schema does not allow. */
-export function askedSpec(given: Arguments): AskedSpec {
+export function requestedSpec(given: Arguments): RequestedSpec {
   const identity = { callers: given.values.get('caller'), allowedAudiences: given.values.get('audience') };
-  const asked = overlaid({}, { type: valueOf(given, 'type'), authBridgeMode: valueOf(given, 'mode'), identity });
-  const [violation] = violationsOf(AgentRuntimeSpec, asked);
-  if (violation === undefined) return asked;
+  const requested = overlaid({}, { type: valueOf(given, 'type'), authBridgeMode: valueOf(given, 'mode'), identity });
+  const [violation] = violationsOf(AgentRuntimeSpec, requested);
+  if (violation === undefined) return requested;
   throw new CliError(`--${flagOf[violation.path.replace(/\[\d+\]$/, '')]}: ${violation.message}`);
 }
 
@@ -37,11 +37,11 @@ export function askedSpec(given: Arguments): AskedSpec {
  */
 export function newRuntime(
   { namespace, name, ref }: Workload,
-  asked: AskedSpec,
+  requested: RequestedSpec,
   others: readonly AgentRuntime[],
 ): AgentRuntime {
   const isTaken = others.some(({ metadata }) => metadata.name === name);
-  const { type = 'agent', ...rest } = asked;
+  const { type = 'agent', ...rest } = requested;
   return {
     apiVersion: kinds.agentRuntime.apiVersion,
     kind: kinds.agentRuntime.kind,
@@ -56,8 +56,8 @@ export function manifestOf({ apiVersion, kind, metadata: { name, namespace }, sp
 }
 
 /** Returns the flags whose values differ from the existing AgentRuntime. */
-export function differingFlags(asked: AskedSpec, { spec }: AgentRuntime): readonly string[] {
-  return leavesOf(asked as Section)
+export function differingFlags(requested: RequestedSpec, { spec }: AgentRuntime): readonly string[] {
+  return leavesOf(requested as Section)
     .filter(([path, value]) => !isDeepStrictEqual(value, member(spec, ...path.split('.'))))
     .map(([path]) => `--${flagOf[path]}`);
 }

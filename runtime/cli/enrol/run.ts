@@ -11,14 +11,14 @@ import { ApiError } from '../../engine/errors.ts';
 import { firstRuntime } from '../../workload/precedence.ts';
 import { type Arguments, givenNamespace, valueOf } from '../arguments.ts';
 import { CliError, exitCodes } from '../cli-error.ts';
-import { unreadable, withApi } from '../cluster/connection.ts';
+import { asCliError, withApi } from '../cluster/connection.ts';
 import { clusterFlags } from '../cluster/flags.ts';
 import { waitMsOf } from '../cluster/report-flags.ts';
 import type { Terminal } from '../command.ts';
 import { withProgress } from '../progress.ts';
 import { run as status } from '../status/run.ts';
 import { effectsOf, warningsOf } from './effects.ts';
-import { type AskedSpec, askedSpec, differingFlags, manifestOf, newRuntime } from './manifest.ts';
+import { differingFlags, manifestOf, newRuntime, type RequestedSpec, requestedSpec } from './manifest.ts';
 import { obstacleOf, problemsOf } from './problems.ts';
 import { readSituation, type Situation } from './read.ts';
 import { findWorkload, workloadNameOf } from './target.ts';
@@ -26,7 +26,7 @@ import { findWorkload, workloadNameOf } from './target.ts';
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const options = optionsOf(given);
   const runtime = await withApi(given, ({ client }) => enrol(client, options, terminal)).catch((error: unknown) => {
-    throw unreadable(error, options.name.namespace);
+    throw asCliError(error, options.name.namespace);
   });
   if (runtime === undefined) return exitCodes.denied;
   if (!options.applies) terminal.out(yamlText(manifestOf(runtime)));
@@ -40,7 +40,7 @@ function optionsOf(given: Arguments) {
   if (!applies && waitMs !== undefined) throw new CliError('--wait has no effect without --apply');
   return {
     name: workloadNameOf(given.positionals, givenNamespace(given)),
-    asked: askedSpec(given),
+    requested: requestedSpec(given),
     operatorNamespace: givenNamespace(given, 'operator-namespace'),
     isForced: given.switches.has('force'),
     applies,
@@ -56,18 +56,18 @@ async function enrol(client: Client, options: Options, terminal: Terminal): Prom
   const workload = await withProgress(terminal, 'looking for the workload', findWorkload(reader, options.name));
   const others = await reader.list(kinds.agentRuntime, { namespace: workload.namespace });
   const existing = firstRuntime(others.filter(({ spec }) => isSameTarget(spec.targetRef, workload.ref)));
-  if (existing !== undefined) return reused(existing, options.asked, terminal);
-  const runtime = newRuntime(workload, options.asked, others);
+  if (existing !== undefined) return reused(existing, options.requested, terminal);
+  const runtime = newRuntime(workload, options.requested, others);
   const reading = readSituation(client, { workload, runtime, others }, options.operatorNamespace);
   if (!report(await withProgress(terminal, 'checking', reading), options, terminal)) return undefined;
   return options.applies ? await create(client, runtime, terminal) : runtime;
 }
 
 /** An existing AgentRuntime is never changed, because it is probably managed in someone's manifests. */
-function reused(runtime: AgentRuntime, asked: AskedSpec, terminal: Terminal): AgentRuntime | undefined {
+function reused(runtime: AgentRuntime, requested: RequestedSpec, terminal: Terminal): AgentRuntime | undefined {
   const { metadata, spec } = runtime;
   const has = `${spec.targetRef.kind} ${spec.targetRef.name} already has the AgentRuntime ${keyText(metadata)}`;
-  const differing = differingFlags(asked, runtime);
+  const differing = differingFlags(requested, runtime);
   if (metadata.deletionTimestamp !== undefined) {
     terminal.err(`problem: ${has}, which is being deleted. Run the command again when it is gone.`);
   } else if (differing.length > 0) {

@@ -24,14 +24,19 @@ import type { Configured } from '../cluster/configuration.ts';
 import type { Terminal } from '../command.ts';
 import { inputDocuments } from '../input/files.ts';
 import { clusterState } from '../offline/cluster-state.ts';
-import { type ClusterFlags, clusterFlagsOf, layersByNamespace, offlineCluster } from '../offline/offline-snapshot.ts';
+import {
+  layersByNamespace,
+  type OfflineOptions,
+  offlineCluster,
+  offlineOptionsOf,
+} from '../offline/offline-snapshot.ts';
 import { idleObjects, passedOver, unusableTarget } from '../offline/references.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const namespace = namespaceOf(given);
-  const setting = await clusterFlagsOf(given, terminal);
-  const { agentRuntimes, configMaps: all } = await configured(given, setting, terminal);
-  const layers = layersByNamespace(all, setting);
+  const options = await offlineOptionsOf(given, terminal);
+  const { agentRuntimes, configMaps: all } = await configured(given, options, terminal);
+  const layers = layersByNamespace(all, options);
   const explained = agentRuntimes.map((runtime) => {
     const { namespace: at = namespace, name = '' } = runtime.metadata;
     return explain(`AgentRuntime ${at}/${name}`, layers(at), terminal, runtime);
@@ -41,11 +46,11 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
 }
 
 /** Reads the files or the cluster. Warns if the platform's ConfigMap is missing, because the values would be misleading. */
-async function configured(given: Arguments, setting: ClusterFlags, terminal: Terminal): Promise<Configured> {
-  const { operatorNamespace, configFile } = setting;
+async function configured(given: Arguments, options: OfflineOptions, terminal: Terminal): Promise<Configured> {
+  const { operatorNamespace, configFile } = options;
   const isOffline = given.values.has('filename');
   const found = isOffline
-    ? await fromFiles(given, setting, terminal)
+    ? await fromFiles(given, options, terminal)
     : await fromCluster(given, operatorNamespace, terminal);
   for (const { metadata, spec } of isOffline ? [] : found.agentRuntimes) {
     const why = unusableTarget(metadata.namespace ?? '', spec.targetRef, operatorNamespace);
@@ -65,10 +70,10 @@ const notInInput =
   'is not in the input, so that nothing is known of what a cluster sets there. To explain a cluster: rossoctl explain NAME -n NAMESPACE';
 const notInCluster = 'is not in the cluster; if the operator is elsewhere, give --operator-namespace';
 
-async function fromFiles(given: Arguments, setting: ClusterFlags, terminal: Terminal): Promise<Configured> {
+async function fromFiles(given: Arguments, options: OfflineOptions, terminal: Terminal): Promise<Configured> {
   const state = clusterState(await inputDocuments(given, terminal), namespaceOf(given));
-  for (const { line, isMeant } of passedOver(state)) if (isMeant) terminal.err(line);
-  for (const line of idleObjects(offlineCluster(state, setting), setting.operatorNamespace)) terminal.err(line);
+  for (const { line, isTargeted } of passedOver(state)) if (isTargeted) terminal.err(line);
+  for (const line of idleObjects(offlineCluster(state, options), options.operatorNamespace)) terminal.err(line);
   return state;
 }
 

@@ -11,15 +11,15 @@ import { CliError } from '../cli-error.ts';
 import type { Api } from '../cluster/connection.ts';
 import { type FleetChoice, type FleetClient, openFleet } from './client.ts';
 
-const answerMs = 7_000;
+const timeoutMs = 7_000;
 /**
  * How long a result is cached. The operator itself caches its response for two seconds, and a failure is unlikely to
  * clear soon.
  */
-const keptMs = { answer: 2_000, failure: 10_000 } as const;
+const cacheMs = { answer: 2_000, failure: 10_000 } as const;
 
 /** The agents' calls, or the reason why they could not be fetched. */
-type Asked = CallsAnswer['agents'] | string;
+type CallsResult = CallsAnswer['agents'] | string;
 
 /**
  * Returns a function that adds the calls to a view. If they cannot be fetched, it adds the reason to the view's
@@ -27,9 +27,9 @@ type Asked = CallsAnswer['agents'] | string;
  */
 export function callsReader(api: Api, choice: FleetChoice): (view: ClusterView) => Promise<ClusterView> {
   let fleet: FleetClient | undefined;
-  let kept: { readonly asked: Asked; readonly untilMs: number } | undefined;
+  let cached: { readonly result: CallsResult; readonly untilMs: number } | undefined;
 
-  async function ask(): Promise<Asked> {
+  async function ask(): Promise<CallsResult> {
     try {
       fleet ??= await openFleet(api, { ...choice, prefersPlatform: true });
       const answer = await fleet.json<CallsAnswer>(choice.namespace ? `calls?namespace=${choice.namespace}` : 'calls');
@@ -45,14 +45,14 @@ export function callsReader(api: Api, choice: FleetChoice): (view: ClusterView) 
 
   return async (view) => {
     if (view.runtimes.length === 0) return view;
-    if (kept === undefined || performance.now() >= kept.untilMs) {
-      const asked =
-        (await untilAborted(ask(), AbortSignal.timeout(answerMs))) ??
-        `the operator gives no answer within ${answerMs / 1_000} s`;
-      kept = { asked, untilMs: performance.now() + (typeof asked === 'string' ? keptMs.failure : keptMs.answer) };
+    if (cached === undefined || performance.now() >= cached.untilMs) {
+      const result =
+        (await untilAborted(ask(), AbortSignal.timeout(timeoutMs))) ??
+        `the operator gives no answer within ${timeoutMs / 1_000} s`;
+      cached = { result, untilMs: performance.now() + (typeof result === 'string' ? cacheMs.failure : cacheMs.answer) };
     }
-    const { asked } = kept;
-    if (typeof asked !== 'string') return { ...view, calls: asked };
-    return { ...view, unseen: [...(view.unseen ?? []), `Failing calls cannot be seen: ${asked}`] };
+    const { result } = cached;
+    if (typeof result !== 'string') return { ...view, calls: result };
+    return { ...view, unseen: [...(view.unseen ?? []), `Failing calls cannot be seen: ${result}`] };
   };
 }

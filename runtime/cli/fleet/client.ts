@@ -51,7 +51,7 @@ export async function openFleet(api: Api, choice: FleetChoice = {}): Promise<Fle
     return api.transport
       .proxied({ ...request, headers: { ...headers, [fleet.tokenHeader]: token.text } }, fleet.releaseHeader)
       .catch((error: unknown) => {
-        throw unreached(error, operatorNamespace);
+        throw describeFailure(error, operatorNamespace);
       });
   };
   const get: FleetClient['get'] = async (path, headers = {}) => {
@@ -77,7 +77,7 @@ function parsed<T>({ status, headers, body }: ProxiedAnswer): FleetAnswer<T> {
   return status === 200 ? { value: value as T } : (value as FleetError);
 }
 
-function unreached(error: unknown, namespace: string): unknown {
+function describeFailure(error: unknown, namespace: string): unknown {
   if (error instanceof ApiUnreachable)
     return new CliError(`the cluster gives no answer: ${error.message}`, { isTransient: true });
   if (!(error instanceof ApiError)) return error;

@@ -10,11 +10,11 @@ import { CliError, exitCodes } from '../cli-error.ts';
 import type { Terminal } from '../command.ts';
 import { inputDocuments } from '../input/files.ts';
 import { clusterState, type NamespacedObject } from '../offline/cluster-state.ts';
-import { clusterFlagsOf, type OfflineCluster, offlineCluster } from '../offline/offline-snapshot.ts';
+import { type OfflineCluster, offlineCluster, offlineOptionsOf } from '../offline/offline-snapshot.ts';
+import { summaryOf } from '../offline/other-objects.ts';
 import { idleObjects, passedOver } from '../offline/references.ts';
 import { type InjectionResult, injectionResultOf, subjectName } from '../offline/result.ts';
 import { enrolledAndInjected } from './enrol.ts';
-import { summaryOf } from './other-objects.ts';
 import { type Format, printed } from './print-objects.ts';
 import { reviewed } from './review.ts';
 import { type Subjects, subjectsOf } from './subjects.ts';
@@ -22,10 +22,10 @@ import { type Subjects, subjectsOf } from './subjects.ts';
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const format = formatOf(given);
   const namespace = namespaceOf(given);
-  const setting = await clusterFlagsOf(given, terminal);
+  const options = await offlineOptionsOf(given, terminal);
   const documents = await inputDocuments(given, terminal);
   const state = clusterState(documents, namespace);
-  const cluster = offlineCluster(state, setting);
+  const cluster = offlineCluster(state, options);
   const subjects = subjectsOf(cluster);
   const others = passedOver(state);
   const explain = given.switches.has('explain');
@@ -35,7 +35,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   }
   const outcomes = await outcomesOf(cluster, subjects, namespace);
   for (const outcome of outcomes) report(outcome, explain, terminal);
-  for (const line of idleObjects(cluster, setting.operatorNamespace)) terminal.err(line);
+  for (const line of idleObjects(cluster, options.operatorNamespace)) terminal.err(line);
   if (outcomes.length === 0) {
     throw new CliError(
       'nothing to inject: the input holds no Pod, no AdmissionReview and no workload of a supported kind',
@@ -45,18 +45,18 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   const allJson = documents.every(({ isJson }) => isJson);
   terminal.out(printed(objects, { format: format ?? (allJson ? 'json' : 'yaml'), asList: outcomes.length > 1 }));
   if (outcomes.some(({ denied }) => denied)) return exitCodes.denied;
-  const isIncomplete = outcomes.some(({ injected }) => !injected) || others.some(({ isMeant }) => isMeant);
+  const isIncomplete = outcomes.some(({ injected }) => !injected) || others.some(({ isTargeted }) => isTargeted);
   return isIncomplete && given.switches.has('exit-code') ? exitCodes.notInjected : exitCodes.ok;
 }
 
 /** If more objects than this are unrelated to pods, they are only counted, so that they do not bury the warnings. */
-const mostNamed = 3;
+const maxNamed = 3;
 
 function linesOf(others: ReturnType<typeof passedOver>, explain: boolean): readonly string[] {
-  const { plain = [], notable = [] } = Object.groupBy(others, ({ other, isMeant }) =>
-    other.makesPods || isMeant ? 'notable' : 'plain',
+  const { plain = [], notable = [] } = Object.groupBy(others, ({ other, isTargeted }) =>
+    other.makesPods || isTargeted ? 'notable' : 'plain',
   );
-  if (explain || plain.length <= mostNamed) return others.map(({ line }) => line);
+  if (explain || plain.length <= maxNamed) return others.map(({ line }) => line);
   return [summaryOf(plain.map(({ other }) => other)), ...notable.map(({ line }) => line)];
 }
 

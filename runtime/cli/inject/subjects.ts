@@ -39,7 +39,7 @@ export function subjectsOf(cluster: OfflineCluster): Subjects {
     const own = (podsByOwner.get(`${namespace}/${owner.name}`) ?? []).filter(
       (each) => target === undefined || matches(each.owner, target),
     );
-    // Pods from before the enrolment do not show what it will change.
+    // A pod from before the enrolment does not show its effect, so it does not replace its workload in the output.
     const shown = own.find(({ pod }) => !isTargeted || pod.object.metadata.labels?.[labels.type] !== undefined);
     return shown && `its ${titleOf(shown.pod)} is shown in its place`;
   }

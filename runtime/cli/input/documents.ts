@@ -47,7 +47,7 @@ function documentsIn({ file, text }: SourceText, warn: Warn | undefined): readon
       for (const each of warnings) warn?.(`${file}, line ${firstLine + each.line - 1}: warning: ${each.message}`);
       if (value === undefined || value === null) continue;
       const origin = `${file}, document ${number} (line ${firstLine + line - 1})`;
-      found.push(...unrolled(value, { origin, isJson: parsed.isJson }));
+      found.push(...expandList(value, { origin, isJson: parsed.isJson }));
     }
   }
   return found;
@@ -78,25 +78,28 @@ function hasContent(piece: string): boolean {
   return piece.split('\n').some((line) => /^\s*[^\s#%]/.test(line));
 }
 
-type Place = Pick<InputDocument, 'origin' | 'isJson'>;
+type DocumentOrigin = Pick<InputDocument, 'origin' | 'isJson'>;
 
 /**
  * Returns the object itself, or the items of a list. Items of a typed list such as `PodList` inherit their apiVersion
  * and kind from it.
  */
-function unrolled(value: unknown, place: Place): readonly InputDocument[] {
-  if (!isObject(value)) throw new CliError(`${place.origin} is no Kubernetes object: it is ${typeName(value)}`);
+function expandList(value: unknown, source: DocumentOrigin): readonly InputDocument[] {
+  if (!isObject(value)) throw new CliError(`${source.origin} is no Kubernetes object: it is ${typeName(value)}`);
   const { apiVersion, kind, items } = value;
-  if (!isName(kind)) throw notAnObject(place, 'kind', kind);
-  if (!isName(apiVersion)) throw notAnObject(place, 'apiVersion', apiVersion);
+  if (!isName(kind)) throw notAnObject(source, 'kind', kind);
+  if (!isName(apiVersion)) throw notAnObject(source, 'apiVersion', apiVersion);
   const isList = kind.endsWith('List') && 'items' in value;
-  if (!isList) return [{ ...place, apiVersion, kind, object: value }];
+  if (!isList) return [{ ...source, apiVersion, kind, object: value }];
   if (items !== null && items !== undefined && !Array.isArray(items)) {
-    throw new CliError(`${place.origin}: ${kind}: items must be a list, not ${shownValue(items)}`);
+    throw new CliError(`${source.origin}: ${kind}: items must be a list, not ${shownValue(items)}`);
   }
   const implied = kind === 'List' ? {} : { apiVersion, kind: kind.slice(0, -'List'.length) };
   return (items ?? []).flatMap((item: unknown, at) =>
-    unrolled(isObject(item) ? { ...implied, ...item } : item, { ...place, origin: `${place.origin}, item ${at + 1}` }),
+    expandList(isObject(item) ? { ...implied, ...item } : item, {
+      ...source,
+      origin: `${source.origin}, item ${at + 1}`,
+    }),
   );
 }
 
@@ -104,7 +107,7 @@ function isName(value: unknown): value is string {
   return typeof value === 'string' && value !== '';
 }
 
-function notAnObject({ origin }: Place, field: string, value: unknown): CliError {
+function notAnObject({ origin }: DocumentOrigin, field: string, value: unknown): CliError {
   const what =
     value === undefined || value === null || value === '' ? 'is missing' : `must be text, not ${shownValue(value)}`;
   return new CliError(`${origin} is no Kubernetes object: ${field} ${what}`);

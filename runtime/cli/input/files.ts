@@ -11,7 +11,7 @@ import type { Terminal } from '../command.ts';
 import { documentsOf, type InputDocument, type SourceText } from './documents.ts';
 
 /** The limit for one file. A dump of a cluster's pods is far smaller. */
-const mostMebibytes = 64;
+const maxMebibytes = 64;
 
 /**
  * Reads the documents of all files on the command line. Throws `CliError` if a file cannot be read or there are no
@@ -80,11 +80,11 @@ export async function readCardFile(file: string, terminal: Terminal): Promise<Ui
 }
 
 async function readBytes(file: string, stdin: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
-  const bounds = { maxBytes: mostMebibytes * 2 ** 20, maxPieces: Infinity };
+  const bounds = { maxBytes: maxMebibytes * 2 ** 20, maxPieces: Infinity };
   try {
     return await readBounded(file === '-' ? stdin : createReadStream(file), bounds);
   } catch (error) {
-    if (error instanceof BodyExceeds) throw new CliError(`${nameOf(file)} is larger than ${mostMebibytes} MiB`);
+    if (error instanceof BodyExceeds) throw new CliError(`${nameOf(file)} is larger than ${maxMebibytes} MiB`);
     throw new CliError(`${nameOf(file)} cannot be read: ${errorText(error, reading)}`);
   }
 }

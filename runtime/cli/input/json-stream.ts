@@ -9,7 +9,7 @@ export interface JsonStreamViolation extends ParseViolation {
 }
 
 /** This is deeper than any Kubernetes object, and far from exhausting the stack. */
-const mostDepth = 256;
+const maxDepth = 256;
 
 /**
  * Rejects invalid JSON, duplicate members, numbers beyond a double, deep nesting and trailing garbage. Integers beyond
@@ -40,7 +40,7 @@ export function jsonValues(text: string, firstLine: number): readonly ParsedValu
 
 function parsed(text: string): ReturnType<typeof parseStrictJson> {
   const bytes = Buffer.from(text);
-  return parseStrictJson(bytes, { bytes: bytes.length, depth: mostDepth });
+  return parseStrictJson(bytes, { bytes: bytes.length, depth: maxDepth });
 }
 
 function nextText(text: string, from: number): number {

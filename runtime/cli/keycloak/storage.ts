@@ -27,7 +27,7 @@ const classes: Kind = {
   namespaced: false,
 };
 
-const defaultMarks = [
+const defaultClassAnnotations = [
   'storageclass.kubernetes.io/is-default-class',
   'storageclass.beta.kubernetes.io/is-default-class',
 ];
@@ -72,12 +72,12 @@ async function classProblem(
     reader.list(classes, {}).catch(ifForbidden(undefined)),
     reader.list(volumes, {}).catch(ifForbidden([])),
   ]);
-  const isMeant = ({ metadata: { name, annotations = {} } }: KubeObject): boolean =>
-    className === undefined ? defaultMarks.some((mark) => annotations[mark] === 'true') : name === className;
+  const isWantedClass = ({ metadata: { name, annotations = {} } }: KubeObject): boolean =>
+    className === undefined ? defaultClassAnnotations.some((mark) => annotations[mark] === 'true') : name === className;
   // A volume that was provisioned manually needs no StorageClass object.
   const isFree = ({ spec, status }: Volume): boolean =>
     status?.phase === 'Available' && (spec?.storageClassName ?? '') === (className ?? '');
-  if (all === undefined || all.some(isMeant) || existing.some(isFree)) return undefined;
+  if (all === undefined || all.some(isWantedClass) || existing.some(isFree)) return undefined;
   const lacks = className === undefined ? 'no default StorageClass' : `no StorageClass ${className}`;
   const names = all.map(({ metadata }) => metadata.name).join(', ');
   const choose =

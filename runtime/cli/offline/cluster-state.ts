@@ -19,9 +19,9 @@ import type { Kind, KubeObject, ObjectMeta } from '../../engine/types.ts';
 import { metadataMalformation, textsMalformation, workloadMalformation } from '../../features/injection/shape.ts';
 import { workloadRows } from '../../workload/kinds.ts';
 import { CliError } from '../cli-error.ts';
-import { type OtherObject, otherObjectOf } from '../inject/other-objects.ts';
 import type { InputDocument } from '../input/documents.ts';
 import { textAt, withoutBigints } from '../input/parsed-value.ts';
+import { type OtherObject, otherObjectOf } from './other-objects.ts';
 import { subjectName } from './result.ts';
 
 /** An input object and its namespace, which is the default namespace if the object names none. */
@@ -213,7 +213,7 @@ function missingFields({ properties = {}, required = [] }: Node, value: unknown,
 }
 
 /** How many locations of a duplicate object the error lists. */
-const spelledOut = 5;
+const maxListedOrigins = 5;
 
 /** Throws `CliError` with the locations of the first duplicate object. Objects without a name are never duplicates. */
 function refuseDuplicates(documents: readonly InputDocument[], defaultNamespace: string): void {
@@ -224,8 +224,8 @@ function refuseDuplicates(documents: readonly InputDocument[], defaultNamespace:
     const [, duplicate] = copies;
     if (duplicate === undefined) continue;
     const origins = copies.map(({ origin }) => origin);
-    const more = origins.length - spelledOut;
-    const all = [...origins.slice(0, spelledOut), ...(more > 0 ? [`${more} more`] : [])].join('; ');
+    const more = origins.length - maxListedOrigins;
+    const all = [...origins.slice(0, maxListedOrigins), ...(more > 0 ? [`${more} more`] : [])].join('; ');
     throw new CliError(
       `${title(duplicate, defaultNamespace)} is in the input ${origins.length} times: ${all}. A cluster holds it once; remove all but one`,
     );

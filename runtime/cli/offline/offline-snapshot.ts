@@ -23,7 +23,7 @@ import { readInput } from '../input/files.ts';
 import type { ClusterState } from './cluster-state.ts';
 
 /** The properties of the simulated cluster, apart from its objects. */
-export interface ClusterFlags {
+export interface OfflineOptions {
   readonly operatorNamespace: string;
   readonly csiDriver: boolean;
   readonly nativeSidecars: boolean;
@@ -48,7 +48,7 @@ export type PodRequest = Pick<AdmissionRequest<Pod>, 'operation' | 'namespace' |
 /** Returns a function that builds the configuration layers of a namespace and caches them. */
 export function layersByNamespace(
   configMaps: readonly ConfigMap[],
-  flags: ClusterFlags,
+  flags: OfflineOptions,
 ): (namespace: string) => Layers {
   const known = new Map<string, Layers>();
   return (namespace) => {
@@ -58,9 +58,9 @@ export function layersByNamespace(
   };
 }
 
-export function offlineCluster(state: ClusterState, setting: ClusterFlags): OfflineCluster {
-  const { operatorNamespace, csiDriver, nativeSidecars } = setting;
-  const layers = layersByNamespace(state.configMaps, setting);
+export function offlineCluster(state: ClusterState, options: OfflineOptions): OfflineCluster {
+  const { operatorNamespace, csiDriver, nativeSidecars } = options;
+  const layers = layersByNamespace(state.configMaps, options);
   const hasDefaultCollector = state.others.some(
     ({ apiVersion, kind, namespace, name }) =>
       `${apiVersion} ${kind}` === 'v1 Service' &&
@@ -103,7 +103,7 @@ export function offlineCluster(state: ClusterState, setting: ClusterFlags): Offl
 }
 
 /** Throws `CliError` for an unreadable file or an invalid version. */
-export async function clusterFlagsOf(given: Arguments, terminal: Terminal): Promise<ClusterFlags> {
+export async function offlineOptionsOf(given: Arguments, terminal: Terminal): Promise<OfflineOptions> {
   return {
     operatorNamespace: givenNamespace(given, 'operator-namespace') ?? install.namespace,
     csiDriver: !given.switches.has('no-csi-driver'),

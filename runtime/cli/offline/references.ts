@@ -11,9 +11,9 @@ import { isGenerated } from '../../workload/cards/agent-cards.ts';
 import { rowOf, unsupportedTarget } from '../../workload/kinds.ts';
 import { matches } from '../../workload/owner.ts';
 import { firstRuntime, winnerOf } from '../../workload/precedence.ts';
-import { type OtherObject, whyPassedOver } from '../inject/other-objects.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { OfflineCluster } from './offline-snapshot.ts';
+import { type OtherObject, whyPassedOver } from './other-objects.ts';
 import { subjectName } from './result.ts';
 
 type Referrer = KubeObject & { readonly spec: { readonly targetRef: TargetRef } };
@@ -69,13 +69,13 @@ export function unusableTarget(namespace: string, target: TargetRef, operatorNam
 }
 
 /**
- * Describes each document that plays no part in injection. `isMeant` says that an AgentRuntime was meant to enrol its
+ * Describes each document that plays no part in injection. `isTargeted` says that an AgentRuntime was meant to enrol its
  * pods.
  */
 export function passedOver({ others, agentRuntimes }: ClusterState) {
   return others.map((other) => {
-    const isMeant = isMeantToBeEnrolled(other, agentRuntimes);
-    return { other, isMeant, line: whyPassedOver(other, isMeant) };
+    const isTargeted = isMeantToBeEnrolled(other, agentRuntimes);
+    return { other, isTargeted, line: whyPassedOver(other, isTargeted) };
   });
 }
 

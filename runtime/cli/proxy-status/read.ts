@@ -15,15 +15,15 @@ import { selectorText } from '../../workload/selector.ts';
 import type { Api } from '../cluster/connection.ts';
 
 /** `unavailable` may be temporary, as during a failover. `forbidden` names the permissions that the user lacks. */
-export type PageAnswer =
+export type PageResult =
   | { readonly page: SidecarsPage }
   | { readonly unavailable: string }
   | { readonly forbidden: string };
 
-export async function readSidecarsPage(api: Api, operatorNamespace: string, namespace?: string): Promise<PageAnswer> {
+export async function readSidecarsPage(api: Api, operatorNamespace: string, namespace?: string): Promise<PageResult> {
   try {
-    const holder = await findHolder(liveReader(api.client), operatorNamespace);
-    return 'unavailable' in holder ? holder : await fetchPage(api, holder, namespace);
+    const leader = await findLeader(liveReader(api.client), operatorNamespace);
+    return 'unavailable' in leader ? leader : await fetchPage(api, leader, namespace);
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 403) throw error;
     return {
@@ -33,7 +33,7 @@ export async function readSidecarsPage(api: Api, operatorNamespace: string, name
 }
 
 /** Without leader election there is no Lease, and the only replica is the leader. */
-async function findHolder(reader: LiveReader, namespace: string): Promise<Pod | { readonly unavailable: string }> {
+async function findLeader(reader: LiveReader, namespace: string): Promise<Pod | { readonly unavailable: string }> {
   const [lease, all] = await Promise.all([
     reader.get(kinds.lease, { namespace, name: install.lease }),
     reader.list(kinds.pod, { namespace, labels: selectorText({ matchLabels: operatorPodLabels }) }),
@@ -45,11 +45,11 @@ async function findHolder(reader: LiveReader, namespace: string): Promise<Pod | 
     };
   }
   const [name] = lease?.spec?.holderIdentity?.split('_') ?? [];
-  const holder = pods.find(({ metadata }) => metadata.name === name) ?? (pods.length === 1 ? pods[0] : undefined);
-  return holder ?? { unavailable: `no pod of the operator holds the Lease ${namespace}/${install.lease}` };
+  const leader = pods.find(({ metadata }) => metadata.name === name) ?? (pods.length === 1 ? pods[0] : undefined);
+  return leader ?? { unavailable: `no pod of the operator holds the Lease ${namespace}/${install.lease}` };
 }
 
-async function fetchPage({ transport }: Api, { metadata, spec }: Pod, namespace?: string): Promise<PageAnswer> {
+async function fetchPage({ transport }: Api, { metadata, spec }: Pod, namespace?: string): Promise<PageResult> {
   const { name = '' } = metadata;
   const port = spec.containers
     .flatMap(({ ports = [] }) => ports)

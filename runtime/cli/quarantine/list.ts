@@ -13,13 +13,13 @@ import { type Client, liveReader } from '../../engine/client/client.ts';
 import { ApiError } from '../../engine/errors.ts';
 import { type Arguments, givenNamespace, valueOf } from '../arguments.ts';
 import { CliError } from '../cli-error.ts';
-import { type Api, unreadable, withApi } from '../cluster/connection.ts';
+import { type Api, asCliError, withApi } from '../cluster/connection.ts';
 import { findOperatorNamespace } from '../cluster/operator-namespace.ts';
 import type { Terminal } from '../command.ts';
 import { withProgress } from '../progress.ts';
 
 /** The agent named on the command line, and what was read about it from the cluster. */
-export interface Found {
+export interface QuarantineContext {
   readonly client: Client;
   readonly namespace: string;
   readonly name: string;
@@ -34,14 +34,14 @@ export interface Found {
  * Reads the agent's namespace and the quarantine list, then calls `use`. Throws `CliError` for wrong usage and for API
  * errors. `ifFailed` returns advice that is appended to the error, unless the agent's name is simply unknown.
  */
-export async function withList(
+export async function withQuarantineList(
   given: Arguments,
   terminal: Terminal,
-  use: (found: Found) => Promise<number>,
+  use: (context: QuarantineContext) => Promise<number>,
   ifFailed?: (namespace: string, target: TargetRef | undefined) => string,
 ): Promise<number> {
-  const asked = askedOf(given);
-  const { namespace } = asked;
+  const parsed = parseArguments(given);
+  const { namespace } = parsed;
   const named = givenNamespace(given, 'operator-namespace');
   let doing = 'reading the cluster';
   let runtimes: readonly AgentRuntime[] | undefined;
@@ -50,14 +50,14 @@ export async function withList(
       runtimes = (await client.list(kinds.agentRuntime, { namespace })).items;
       const operatorNamespace = named ?? (await findOperatorNamespace(client, namespace));
       const entries = await readEntries(client, operatorNamespace);
-      doing = `waiting for the pods of ${namespace}/${asked.name}`;
-      return await use({ ...asked, client, operatorNamespace, runtimes, entries });
+      doing = `waiting for the pods of ${namespace}/${parsed.name}`;
+      return await use({ ...parsed, client, operatorNamespace, runtimes, entries });
     } catch (error) {
-      throw unreadable(error, namespace);
+      throw asCliError(error, namespace);
     }
   };
   return await withApi(given, (api) => withProgress(terminal, () => doing, find(api))).catch((error: unknown) => {
-    const target = runtimes?.find(({ metadata }) => metadata.name === asked.name)?.spec.targetRef;
+    const target = runtimes?.find(({ metadata }) => metadata.name === parsed.name)?.spec.targetRef;
     const isMisspelt = runtimes !== undefined && target === undefined;
     if (!(error instanceof CliError) || isMisspelt || ifFailed === undefined) throw error;
     throw new CliError(`${error.message.replace(/\.$/, '')}. ${ifFailed(namespace, target)}`);
@@ -68,7 +68,10 @@ export async function withList(
  * Sets or removes only the given keys, so that two people can edit the list at the same time. Returns the entries as
  * stored.
  */
-export async function patchList({ client, operatorNamespace }: Found, data: Readonly<Record<string, string | null>>) {
+export async function patchList(
+  { client, operatorNamespace }: QuarantineContext,
+  data: Readonly<Record<string, string | null>>,
+) {
   const binaryData = Object.fromEntries(Object.keys(data).map((key) => [key, null]));
   const target = { kind: kinds.configMap, namespace: operatorNamespace, name: configMaps.quarantine.name };
   // We use our own field manager, because Pulumi and Flux remove fields that belong to one named kubectl.
@@ -78,7 +81,7 @@ export async function patchList({ client, operatorNamespace }: Found, data: Read
   );
 }
 
-function askedOf(given: Arguments): Pick<Found, 'namespace' | 'name' | 'waitMs'> {
+function parseArguments(given: Arguments): Pick<QuarantineContext, 'namespace' | 'name' | 'waitMs'> {
   const [name, more] = given.positionals;
   if (!name) throw new CliError('name the AgentRuntime; rossoctl status lists them');
   if (more !== undefined) throw new CliError(`one agent at a time; ${JSON.stringify(more)} is one too many`);

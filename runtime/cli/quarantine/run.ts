@@ -12,37 +12,37 @@ import { plainText } from '../../encoding/plain-text.ts';
 import { type Arguments, required } from '../arguments.ts';
 import { CliError, exitCodes } from '../cli-error.ts';
 import type { Terminal } from '../command.ts';
-import { type Found, patchList, withList } from './list.ts';
-import { otherWay } from './other-way.ts';
+import { patchList, type QuarantineContext, withQuarantineList } from './list.ts';
+import { stopAdvice } from './stop-advice.ts';
 import { awaitPods } from './wait.ts';
 
 /** The operator truncates long reasons. This limit leaves room for the timestamp that is appended. */
-const longestReason = 250;
+const maxReasonLength = 250;
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
-  const said = plainText(required(given, 'reason', 'why the agent is closed'), longestReason);
-  if (said === '') throw new CliError('--reason is empty; say why the agent is closed');
-  return await withList(
+  const reasonText = plainText(required(given, 'reason', 'why the agent is closed'), maxReasonLength);
+  if (reasonText === '') throw new CliError('--reason is empty; say why the agent is closed');
+  return await withQuarantineList(
     given,
     terminal,
-    (found) => close(found, said, terminal),
-    (namespace, target) => `The agent is not known to be closed. ${otherWay(namespace, target).join(' ')}`,
+    (context) => quarantineAgent(context, reasonText, terminal),
+    (namespace, target) => `The agent is not known to be closed. ${stopAdvice(namespace, target).join(' ')}`,
   );
 }
 
-async function close(found: Found, said: string, terminal: Terminal): Promise<number> {
-  const agent = keyText(found);
-  const target = targetOf(found);
-  const { reason } = await putOnList(found, target, said);
+async function quarantineAgent(context: QuarantineContext, reasonText: string, terminal: Terminal): Promise<number> {
+  const agent = keyText(context);
+  const target = targetOf(context);
+  const { reason } = await putOnList(context, target, reasonText);
   terminal.err(`${agent} is on the list of closed agents`);
-  const { isConfirmed, line } = await awaitPods(found, terminal, {
+  const { isConfirmed, line } = await awaitPods(context, terminal, {
     meanwhile: 'the agent may still be open',
-    advice: otherWay(found.namespace, target),
+    advice: stopAdvice(context.namespace, target),
     read: (condition) => {
       if (condition === undefined || !isAboutQuarantine(condition, reason)) return undefined;
       const isFinal = condition.status === 'True' || condition.reason === 'NotCaptured';
-      const isHindered = condition.reason === 'PodsSilent';
-      return { line: condition.message, isHindered, ...(isFinal && { isConfirmed: condition.status === 'True' }) };
+      const isBlocked = condition.reason === 'PodsSilent';
+      return { line: condition.message, isBlocked, ...(isFinal && { isConfirmed: condition.status === 'True' }) };
     },
   });
   if (isConfirmed !== true) {
@@ -58,7 +58,7 @@ async function close(found: Found, said: string, terminal: Terminal): Promise<nu
   return exitCodes.ok;
 }
 
-function targetOf({ namespace, name, runtimes }: Found): TargetRef {
+function targetOf({ namespace, name, runtimes }: QuarantineContext): TargetRef {
   const target = runtimes.find(({ metadata }) => metadata.name === name)?.spec.targetRef;
   if (target !== undefined) return target;
   const similar = suggestion(
@@ -71,13 +71,14 @@ function targetOf({ namespace, name, runtimes }: Found): TargetRef {
 }
 
 /** Repeating the same command leaves the entry unchanged, so that no pod is updated or replaced twice. */
-async function putOnList(found: Found, target: TargetRef, said: string): Promise<QuarantineEntry> {
-  const { namespace, name, entries } = found;
+async function putOnList(context: QuarantineContext, target: TargetRef, reasonText: string): Promise<QuarantineEntry> {
+  const { namespace, name, entries } = context;
   const key = quarantineKey(namespace, name);
   const own = (all: readonly QuarantineEntry[]) => all.find((entry) => entry.key === key);
   const known = own(entries);
-  if (known?.reason.startsWith(`${said} (since `) && known.workload === `${target.kind}/${target.name}`) return known;
-  const stored = own(await patchList(found, { [key]: quarantineText(said, target, new Date()) }));
+  if (known?.reason.startsWith(`${reasonText} (since `) && known.workload === `${target.kind}/${target.name}`)
+    return known;
+  const stored = own(await patchList(context, { [key]: quarantineText(reasonText, target, new Date()) }));
   if (stored === undefined)
     throw new CliError(`the API server did not store the key ${key}; look for a mutating webhook`);
   return stored;

@@ -10,19 +10,19 @@ import { plainText } from '../../encoding/plain-text.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Terminal } from '../command.ts';
 import { changePrinter, type PollInterval, polling, waitUntil } from '../wait.ts';
-import type { Found } from './list.ts';
+import type { QuarantineContext } from './list.ts';
 
 /** The progress that one read of the condition shows. `isConfirmed` is undefined until the result is final. */
-export interface Reading {
+export interface PodsProgress {
   readonly isConfirmed?: boolean;
   readonly line: string;
   /** A known problem blocks the change, so waiting may not help. */
-  readonly isHindered?: boolean;
+  readonly isBlocked?: boolean;
 }
 
-export interface Waiting {
+export interface AwaitPodsOptions {
   /** Interprets the condition. Returns undefined if it does not yet reflect this command's change. */
-  readonly read: (condition: Condition | undefined) => Reading | undefined;
+  readonly read: (condition: Condition | undefined) => PodsProgress | undefined;
   /** The agent's state while no operator acts, such as `the agent may still be open`. */
   readonly meanwhile: string;
   /** Lines that are printed once, when the change is blocked, takes long, or ends without confirmation. */
@@ -31,22 +31,26 @@ export interface Waiting {
 
 const pollInterval: PollInterval = { firstMs: 200, maxMs: 200 };
 /** A running operator and its sidecars normally confirm a change sooner than this. */
-const patienceMs = 5_000;
+const slowAfterMs = 5_000;
 
 /**
  * Prints each new progress line except the final confirmation. A failed read is retried, because the list has already
  * been changed.
  */
-export async function awaitPods(found: Found, terminal: Terminal, waiting: Waiting): Promise<Reading> {
+export async function awaitPods(
+  context: QuarantineContext,
+  terminal: Terminal,
+  options: AwaitPodsOptions,
+): Promise<PodsProgress> {
   const startMs = performance.now();
-  const isLate = () => performance.now() - startMs >= patienceMs;
-  const read = async (): Promise<Reading> => {
-    const reading = await readOnce(found, waiting, isLate());
-    return { ...reading, line: plainText(reading.line) };
+  const isLate = () => performance.now() - startMs >= slowAfterMs;
+  const read = async (): Promise<PodsProgress> => {
+    const progress = await readOnce(context, options, isLate());
+    return { ...progress, line: plainText(progress.line) };
   };
   const printLine = changePrinter(terminal);
-  const unprintedAdvice = [...(waiting.advice ?? [])];
-  const report = ({ line }: Reading, withAdvice: boolean): void => {
+  const unprintedAdvice = [...(options.advice ?? [])];
+  const report = ({ line }: PodsProgress, withAdvice: boolean): void => {
     printLine(line);
     if (withAdvice) for (const each of unprintedAdvice.splice(0)) terminal.err(each);
   };
@@ -54,28 +58,32 @@ export async function awaitPods(found: Found, terminal: Terminal, waiting: Waiti
     first: read(),
     next: polling(read, pollInterval),
     isDone: ({ isConfirmed }) => isConfirmed !== undefined,
-    timeoutMs: found.waitMs,
-    onWaiting: (reading) => report(reading, reading.isHindered === true || isLate()),
+    timeoutMs: context.waitMs,
+    onWaiting: (progress) => report(progress, progress.isBlocked === true || isLate()),
   });
   if (last.isConfirmed !== true) report(last, true);
   return last;
 }
 
-async function readOnce(found: Found, { read, meanwhile }: Waiting, isLate: boolean): Promise<Reading> {
-  const { client, namespace, name, operatorNamespace } = found;
-  let reading: Reading | undefined;
+async function readOnce(
+  context: QuarantineContext,
+  { read, meanwhile }: AwaitPodsOptions,
+  isLate: boolean,
+): Promise<PodsProgress> {
+  const { client, namespace, name, operatorNamespace } = context;
+  let progress: PodsProgress | undefined;
   try {
     const { status } = await client.get(kinds.agentRuntime, { namespace, name }, { retries: 0 });
-    reading = read(conditionOf(status, 'Quarantined'));
+    progress = read(conditionOf(status, 'Quarantined'));
   } catch (error) {
-    return { line: `AgentRuntime ${namespace}/${name} cannot be read: ${sentenceOf(error)}`, isHindered: true };
+    return { line: `AgentRuntime ${namespace}/${name} cannot be read: ${sentenceOf(error)}`, isBlocked: true };
   }
-  if (reading?.isConfirmed !== undefined) return reading;
+  if (progress?.isConfirmed !== undefined) return progress;
   const next = 'The change takes effect when the operator is at work; rossoctl doctor says what it lacks.';
-  if (await isOperatorAbsent(found)) {
-    return { line: `No operator is at work in ${operatorNamespace}, so ${meanwhile}. ${next}`, isHindered: true };
+  if (await isOperatorAbsent(context)) {
+    return { line: `No operator is at work in ${operatorNamespace}, so ${meanwhile}. ${next}`, isBlocked: true };
   }
-  if (reading !== undefined) return reading;
+  if (progress !== undefined) return progress;
   if (!isLate) return { line: `waiting for the operator in ${operatorNamespace}` };
   return { line: `The operator in ${operatorNamespace} has not answered, so ${meanwhile}. ${next}` };
 }
@@ -84,7 +92,7 @@ async function readOnce(found: Found, { read, meanwhile }: Waiting, isLate: bool
  * Returns false if the user may not read the Lease or the Deployment. A wrong local clock can cause only a wrong
  * message, because the command keeps waiting.
  */
-async function isOperatorAbsent({ client, operatorNamespace: namespace }: Found): Promise<boolean> {
+async function isOperatorAbsent({ client, operatorNamespace: namespace }: QuarantineContext): Promise<boolean> {
   const unseen = () => undefined;
   const [lease, deployment] = await Promise.all([
     client.get(kinds.lease, { namespace, name: install.lease }, { retries: 0 }).catch(unseen),

@@ -8,14 +8,14 @@ import { entriesClosing } from '../../api/quarantine.ts';
 import type { Arguments } from '../arguments.ts';
 import { CliError, exitCodes } from '../cli-error.ts';
 import type { Terminal } from '../command.ts';
-import { type Found, patchList, withList } from '../quarantine/list.ts';
+import { patchList, type QuarantineContext, withQuarantineList } from '../quarantine/list.ts';
 import { awaitPods } from '../quarantine/wait.ts';
 
 export function run(given: Arguments, terminal: Terminal): Promise<number> {
-  return withList(given, terminal, async (found) => {
-    const { namespace, name, entries } = found;
+  return withQuarantineList(given, terminal, async (context) => {
+    const { namespace, name, entries } = context;
     const agent = `${namespace}/${name}`;
-    const runtime = runtimeOf(found);
+    const runtime = runtimeOf(context);
     const subjects = [name, runtime?.metadata.name].map((each) => ({
       runtime: each,
       workload: runtime?.spec.targetRef,
@@ -23,7 +23,7 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
     const keys = subjects
       .flatMap((subject) => entriesClosing(entries, { namespace, ...subject }))
       .map(({ key }) => key);
-    if (keys.length > 0) await patchList(found, Object.fromEntries(keys.map((key) => [key, null])));
+    if (keys.length > 0) await patchList(context, Object.fromEntries(keys.map((key) => [key, null])));
     else if (runtime === undefined)
       throw new CliError(`${agent} is neither an AgentRuntime nor on the list of closed agents`);
     terminal.err(`${agent} is ${keys.length > 0 ? 'off' : 'not on'} the list of closed agents`);
@@ -33,7 +33,7 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
       );
       return exitCodes.denied;
     }
-    const { isConfirmed } = await awaitPods({ ...found, name: runtime.metadata.name ?? '' }, terminal, {
+    const { isConfirmed } = await awaitPods({ ...context, name: runtime.metadata.name ?? '' }, terminal, {
       meanwhile: 'the agent may still be closed',
       read: (condition) => {
         if (condition === undefined) return { isConfirmed: true, line: '' };
@@ -49,7 +49,7 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
 /**
  * Returns the AgentRuntime with the given name or, if that is gone, the one that now targets the quarantined workload.
  */
-function runtimeOf({ namespace, name, runtimes, entries }: Found): AgentRuntime | undefined {
+function runtimeOf({ namespace, name, runtimes, entries }: QuarantineContext): AgentRuntime | undefined {
   const own = entriesClosing(entries, { namespace, runtime: name });
   return (
     runtimes.find(({ metadata }) => metadata.name === name) ??

@@ -43,16 +43,16 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
 
 /** Rejects an `--output` that names the key or the chain, which would be lost if it were overwritten. */
 async function refuseToOverwrite(output: string | undefined, inputs: Readonly<Record<string, string>>): Promise<void> {
-  const place = output === undefined ? undefined : await placeOf(output);
-  if (place === undefined) return;
+  const fileId = output === undefined ? undefined : await fileIdOf(output);
+  if (fileId === undefined) return;
   for (const [flag, file] of Object.entries(inputs)) {
-    if ((await placeOf(file)) !== place) continue;
+    if ((await fileIdOf(file)) !== fileId) continue;
     throw new CliError(`--output: ${output} is the file of --${flag}, which would be lost; name another`);
   }
 }
 
 /** Identifies a file by device and inode, so that links compare equal. Undefined if it does not exist. */
-async function placeOf(file: string): Promise<string | undefined> {
+async function fileIdOf(file: string): Promise<string | undefined> {
   const stats = await stat(file).catch(() => undefined);
   return stats && `${stats.dev}/${stats.ino}`;
 }
@@ -68,11 +68,11 @@ function textOf(card: JsonObject): string | undefined {
 }
 
 /** The largest card that the operator stores in a status. */
-const mostKept = 256 * 1024;
+const maxStoredBytes = 256 * 1024;
 
 function sizeWarning(card: JsonObject): readonly string[] {
-  if (Buffer.byteLength(JSON.stringify(card)) <= mostKept) return [];
-  return [`the card is larger than ${mostKept} bytes: the operator verifies it, but does not store it`];
+  if (Buffer.byteLength(JSON.stringify(card)) <= maxStoredBytes) return [];
+  return [`the card is larger than ${maxStoredBytes} bytes: the operator verifies it, but does not store it`];
 }
 
 function attempted(sign: () => Signed): Signed | SignError {

@@ -9,10 +9,16 @@ import { andMore } from '../../encoding/sentence.ts';
 import { liveReader } from '../../engine/client/client.ts';
 import type { Arguments } from '../arguments.ts';
 import { CliError, exitCodes } from '../cli-error.ts';
-import { named } from '../cluster/configuration.ts';
-import { unreadable, withApi } from '../cluster/connection.ts';
+import { filterByName } from '../cluster/configuration.ts';
+import { asCliError, withApi } from '../cluster/connection.ts';
 import { type ViewWithHeldBack, withHeldBack } from '../cluster/held-back-read.ts';
-import { type Form, formOf, selectedNamespace, textIn, waitMsOf } from '../cluster/report-flags.ts';
+import {
+  formatReport,
+  type OutputFormat,
+  outputFormatOf,
+  selectedNamespace,
+  waitMsOf,
+} from '../cluster/report-flags.ts';
 import { listView, watchView } from '../cluster/status-read.ts';
 import type { Terminal } from '../command.ts';
 import { callsReader } from '../fleet/calls.ts';
@@ -34,42 +40,42 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
     const watched = watchView(client, namespace);
     let last = first;
     const next = async (ms: number) => (last = snapshotOf(await completed(await watched.next(ms)), options));
-    const howFar = () =>
+    const progressText = () =>
       `waiting: ${last.agents.length - last.unhealthy.length} of ${last.agents.length} AgentRuntimes are healthy`;
     try {
       if (options.isWatching) return await showEach(first, next, options, terminal);
-      return await withProgress(terminal, howFar, waitFor(first, next, options, terminal));
+      return await withProgress(terminal, progressText, waitFor(first, next, options, terminal));
     } finally {
       await watched.stop();
     }
   }).catch((error: unknown) => {
-    throw unreadable(error, namespace);
+    throw asCliError(error, namespace);
   });
 }
 
 interface StatusOptions {
   readonly names: readonly string[];
   readonly namespace: string | undefined;
-  readonly form: Form | undefined;
+  readonly format: OutputFormat | undefined;
   readonly isWatching: boolean;
   readonly waitMs: number | undefined;
   /** Whether the exit code depends on the agents' health. */
-  readonly isJudged: boolean;
+  readonly checksHealth: boolean;
   /** States that give exit code 0. */
   readonly accepted: readonly AgentState['state'][];
 }
 
 function optionsOf(given: Arguments): StatusOptions {
   const { positionals: names, switches } = given;
-  const [namespace, form, waitMs] = [selectedNamespace(given), formOf(given), waitMsOf(given)];
+  const [namespace, format, waitMs] = [selectedNamespace(given), outputFormatOf(given), waitMsOf(given)];
   const isWatching = switches.has('watch');
   if (isWatching && waitMs !== undefined) throw new CliError('--watch goes on for ever, --wait ends; give one');
-  return { names, namespace, form, isWatching, waitMs, ...judgementOf(given) };
+  return { names, namespace, format, isWatching, waitMs, ...healthCriteriaOf(given) };
 }
 
-function judgementOf({ switches, values }: Arguments): Pick<StatusOptions, 'isJudged' | 'accepted'> {
-  if (switches.has('strict')) return { isJudged: true, accepted: ['ok'] };
-  return { isJudged: switches.has('exit-code') || values.has('wait'), accepted: ['ok', 'warning'] };
+function healthCriteriaOf({ switches, values }: Arguments): Pick<StatusOptions, 'checksHealth' | 'accepted'> {
+  if (switches.has('strict')) return { checksHealth: true, accepted: ['ok'] };
+  return { checksHealth: switches.has('exit-code') || values.has('wait'), accepted: ['ok', 'warning'] };
 }
 
 interface Snapshot {
@@ -90,7 +96,7 @@ function snapshotOf(view: ViewWithHeldBack, { names, namespace, accepted }: Stat
   const { absentOperators = [], unreachableOperators = [] } = view;
   const heldBack = view.heldBack.filter(({ name }) => names.length === 0 || names.includes(name));
   const awaited = heldBack.map(({ name }) => name);
-  const agents = agentStates({ ...view, runtimes: named(view.runtimes, names, namespace, awaited) }, now);
+  const agents = agentStates({ ...view, runtimes: filterByName(view.runtimes, names, namespace, awaited) }, now);
   // If there are no agents, every operator is relevant, because its failure may be the reason.
   const isRelevant = ({ namespaces }: AbsentOperator) =>
     namespaces.length === 0 || agents.length === 0 || agents.some((agent) => namespaces.includes(agent.namespace));
@@ -106,12 +112,12 @@ function snapshotOf(view: ViewWithHeldBack, { names, namespace, accepted }: Stat
   };
 }
 
-function print(snapshot: Snapshot, { form, isJudged }: StatusOptions, terminal: Terminal): number {
-  terminal.out(textOf(snapshot, form));
-  return isJudged && !isHealthy(snapshot) ? exitCodes.denied : exitCodes.ok;
+function print(snapshot: Snapshot, { format, checksHealth }: StatusOptions, terminal: Terminal): number {
+  terminal.out(textOf(snapshot, format));
+  return checksHealth && !isHealthy(snapshot) ? exitCodes.denied : exitCodes.ok;
 }
 
-function textOf(snapshot: Snapshot, form: StatusOptions['form']): string {
+function textOf(snapshot: Snapshot, format: StatusOptions['format']): string {
   const { agents, heldBack, unread, unseen, isOperatorAway: operatorAway, webhookFailures } = snapshot;
   const all = {
     agents,
@@ -121,7 +127,7 @@ function textOf(snapshot: Snapshot, form: StatusOptions['form']): string {
     ...(heldBack.length > 0 && { heldBack }),
     ...(unseen.length > 0 && { unseen }),
   };
-  return form === undefined ? `${screen(agents, snapshot).join('\n')}\n` : textIn(form, all);
+  return format === undefined ? `${screen(agents, snapshot).join('\n')}\n` : formatReport(format, all);
 }
 
 /**
@@ -134,7 +140,7 @@ function isHealthy({ agents, unhealthy, heldBack, isOperatorAway, webhookFailure
   );
 }
 
-type Next = (ms: number) => Promise<Snapshot>;
+type NextSnapshot = (ms: number) => Promise<Snapshot>;
 
 /**
  * The view is also refreshed without a change. States depend on time, such as a starting pod's minute of grace, and no
@@ -143,7 +149,12 @@ type Next = (ms: number) => Promise<Snapshot>;
 const refreshMs = 5_000;
 
 /** Waits until the agents are healthy or `--wait` expires, and reports on standard error what it is waiting for. */
-async function waitFor(first: Snapshot, next: Next, options: StatusOptions, terminal: Terminal): Promise<number> {
+async function waitFor(
+  first: Snapshot,
+  next: NextSnapshot,
+  options: StatusOptions,
+  terminal: Terminal,
+): Promise<number> {
   const report = changePrinter(terminal);
   const snapshot = await waitUntil({
     first,
@@ -167,11 +178,16 @@ function awaitedLine({ unhealthy, heldBack: [held], isOperatorAway, webhookFailu
 }
 
 /** Prints the status after each change until the process ends. On a terminal, each screen replaces the previous one. */
-async function showEach(first: Snapshot, next: Next, options: StatusOptions, terminal: Terminal): Promise<never> {
-  const isScreen = process.stdout.isTTY && options.form === undefined;
-  const between = options.form === 'yaml' ? '---\n' : '\n';
+async function showEach(
+  first: Snapshot,
+  next: NextSnapshot,
+  options: StatusOptions,
+  terminal: Terminal,
+): Promise<never> {
+  const isScreen = process.stdout.isTTY && options.format === undefined;
+  const between = options.format === 'yaml' ? '---\n' : '\n';
   for (let snapshot = first, shown = ''; ; snapshot = await next(refreshMs)) {
-    const text = textOf(snapshot, options.form);
+    const text = textOf(snapshot, options.format);
     if (text !== shown) terminal.out(isScreen ? `\u001b[H\u001b[J${text}` : shown === '' ? text : `${between}${text}`);
     shown = text;
   }

@@ -7,7 +7,8 @@ import { remedyParts } from '../../api/manual.ts';
 import { type AgentState, type PodNumbers, states, type Trouble } from '../../diagnosis/agent-state.ts';
 import { withoutMarkdown } from '../../diagnosis/meanings/meanings.ts';
 import { plainText } from '../../encoding/plain-text.ts';
-import { callRows } from '../cluster/calls-view.ts';
+import { columns } from '../columns.ts';
+import { callRows } from './calls-table.ts';
 
 /** Add new columns at the end, here and in `cellsOf`, because scripts rely on their positions. */
 const header = [
@@ -24,10 +25,10 @@ const header = [
   'STATE',
 ] as const;
 /** Beyond this many rows, only agents in error or waiting are listed. The others are counted. */
-const mostRows = 40;
+const maxRows = 40;
 const operatorAway =
   'No operator is at work: conditions may be out of date, and new pods of agents may be refused. See why: rossoctl doctor';
-const mostTroubleLength = 1_000;
+const maxTroubleLength = 1_000;
 
 export interface ScreenOptions {
   readonly unread: readonly string[];
@@ -50,21 +51,21 @@ export function screen(
   { unread, unseen = [], heldBack = [], isOperatorAway, webhookFailures = [], now }: ScreenOptions,
 ): readonly string[] {
   const failures = [...webhookFailures, ...heldBack.map(({ message }) => message)].map((message) =>
-    plainText(message, mostTroubleLength),
+    plainText(message, maxTroubleLength),
   );
   const away = isOperatorAway === true ? [operatorAway, ...failures] : failures;
   if (agents.length === 0) return [...away, 'There are no AgentRuntimes.'];
   const of = Map.groupBy(agents, ({ state }) => state);
   const sorted = states.flatMap((state) => of.get(state) ?? []);
   const count = (state: AgentState['state']) => of.get(state)?.length ?? 0;
-  const shown = sorted.slice(0, Math.max(mostRows, count('error') + count('waiting')));
+  const shown = sorted.slice(0, Math.max(maxRows, count('error') + count('waiting')));
   return [
     ...table(shown, now),
     ...moreLine(shown),
     ...hiddenLines(sorted.slice(shown.length)),
     ...callsTable(shown),
     ...hintLine(shown),
-    ...unseen.map((sentence) => plainText(sentence, mostTroubleLength)),
+    ...unseen.map((sentence) => plainText(sentence, maxTroubleLength)),
     ...unread.map((kind) => `${kind} cannot be read: BARE leaves out their pods from before the enrolment`),
     ...away,
     summary(agents),
@@ -79,7 +80,7 @@ function table(agents: readonly AgentState[], now: Date): readonly string[] {
   const hasClients = agents.some(({ clientId }) => clientId !== undefined);
   const rows = [header, ...agents.map(cellsOf)];
   const line = columns(rows);
-  const width = rows.reduce((most, cells) => Math.max(most, line(cells).length), 0);
+  const width = rows.reduce((max, cells) => Math.max(max, line(cells).length), 0);
   const row = (cells: readonly string[], clientId = '-') =>
     hasClients ? `${line(cells).padEnd(width)}  ${plainText(clientId, 300)}` : line(cells);
   return [
@@ -102,7 +103,7 @@ function readyText({ ready, wanted }: PodNumbers): string {
 
 function troubleLine({ severity, type, reason, message, since }: Trouble, now: Date): string {
   const named = type === undefined ? '' : `${type} (${reason})${durationText(since, now)}: `;
-  const line = plainText(`${named}${message}`, mostTroubleLength + 1);
+  const line = plainText(`${named}${message}`, maxTroubleLength + 1);
   return `  ${severity === 'note' ? '-' : '!'} ${line}`;
 }
 
@@ -111,7 +112,7 @@ function remedyLines({ remedy }: Trouble): readonly string[] {
   if (remedy === undefined) return [];
   const { text, paste } = remedyParts(remedy);
   const pasted = paste?.split('\n').map((line) => `      ${line.replaceAll(/\p{C}/gu, '')}`) ?? [];
-  return [`    To do: ${plainText(withoutMarkdown(text), mostTroubleLength)}`, ...pasted];
+  return [`    To do: ${plainText(withoutMarkdown(text), maxTroubleLength)}`, ...pasted];
 }
 
 function callsTable(agents: readonly AgentState[]): readonly string[] {
@@ -133,11 +134,11 @@ function durationText(since: string | undefined, now: Date): string {
 }
 
 function hiddenLines(hidden: readonly AgentState[]): readonly string[] {
-  const sound = hidden.filter(({ state }) => state === 'ok').length;
-  const warned = hidden.length - sound;
+  const healthy = hidden.filter(({ state }) => state === 'ok').length;
+  const warned = hidden.length - healthy;
   return [
     ...(warned > 0 ? [`… and ${warned} more with warnings`] : []),
-    ...(sound > 0 ? [`… and ${sound} more without trouble`] : []),
+    ...(healthy > 0 ? [`… and ${healthy} more without trouble`] : []),
   ];
 }
 
@@ -156,28 +157,11 @@ export function summary(agents: readonly AgentState[]): string {
 /** Shows only the first hint, however many agents have one. */
 function hintLine(shown: readonly AgentState[]): readonly string[] {
   const hint = shown.find((agent) => agent.hint !== undefined)?.hint;
-  return hint === undefined ? [] : [`Hint: ${plainText(hint, mostTroubleLength)}`];
+  return hint === undefined ? [] : [`Hint: ${plainText(hint, maxTroubleLength)}`];
 }
 
 /** Suggests `rossoctl help` with a reason that is on the screen. */
 function moreLine(shown: readonly AgentState[]): readonly string[] {
   const reason = shown.flatMap(({ troubles }) => troubles).find((trouble) => trouble.reason !== undefined)?.reason;
   return reason === undefined ? [] : [`What a reason means, and what to do: rossoctl help ${reason}`];
-}
-
-/**
- * Returns a function that formats a row with column widths that fit all of `rows`. Cells longer than `widest` are truncated, so that one
- * name cannot widen every row.
- */
-export function columns(rows: readonly (readonly string[])[], widest = 40): (cells: readonly string[]) => string {
-  const cut = (cell: string) => (cell.length <= widest ? cell : `${cell.slice(0, widest - 1)}…`);
-  const widths: number[] = [];
-  for (const cells of rows) {
-    for (const [at, cell] of cells.entries()) widths[at] = Math.max(widths[at] ?? 0, cut(cell).length);
-  }
-  return (cells) =>
-    cells
-      .map((cell, at) => cut(cell).padEnd(widths[at] ?? 0))
-      .join('  ')
-      .trimEnd();
 }

@@ -70,8 +70,8 @@ async function removeAll(uninstaller: Uninstaller, found: InstalledObjects, with
   }
   let left = found.resources.length;
   const removing = uninstaller.run(found, (count) => (left = count));
-  const howFar = () => `uninstalling: ${left} of ${found.resources.length} AgentRuntimes and AgentCards are left`;
-  return reportRemaining(await withProgress(terminal, howFar, removing), terminal);
+  const progressText = () => `uninstalling: ${left} of ${found.resources.length} AgentRuntimes and AgentCards are left`;
+  return reportRemaining(await withProgress(terminal, progressText, removing), terminal);
 }
 
 /** Warns that deleting this install's manifests can remove objects that other installs need. */

@@ -11,15 +11,15 @@ import { loginScopesOf } from '../../config/login-scopes.ts';
 import type { AgentState } from '../../diagnosis/agent-state.ts';
 import { agentStates } from '../../diagnosis/agent-states.ts';
 import { createBypass } from '../../sidecar/inbound/bypass.ts';
-import type { Asking } from './asking.ts';
 import { type Cluster, keyOf, readCluster, serviceOf } from './cluster.ts';
+import type { WhyContext } from './context.ts';
 import { findRefusals, type Refusals } from './refusals.ts';
 import { askOperator } from './sources.ts';
 import type { AgentName } from './subject.ts';
 import { uncheckedBecause } from './unchecked.ts';
 
 /** What a caller needs, according to the stored configuration. */
-export interface Needs {
+export interface CallerRequirements {
   readonly issuer: string;
   /**
    * A token needs one of these audiences. The agent's own client ID is listed only if the operator has registered that
@@ -34,35 +34,35 @@ export interface Needs {
   readonly isMtlsRequired: boolean;
 }
 
-export interface Addressed extends Refusals {
+export interface AgentReport extends Refusals {
   readonly agent: Omit<AgentState, 'troubles'> & { readonly troubles: readonly FleetTrouble[] };
   /** The agent was matched to the URL only by its own card, not by a Service or a pod. */
   readonly isByCard: boolean;
   /** `unknown` says why the configuration cannot be read. `unchecked` says why callers need no token at all. */
-  readonly needs: (Needs | { readonly unknown: string }) & { readonly unchecked?: string };
+  readonly needs: (CallerRequirements | { readonly unknown: string }) & { readonly unchecked?: string };
 }
 
 /**
  * Finds the agents at a URL. There are several if a Service selects the pods of several agents, or if a short name
  * matches in several namespaces.
  */
-export async function findAddress(asking: Asking, url: URL): Promise<readonly Addressed[]> {
+export async function findAddress(context: WhyContext, url: URL): Promise<readonly AgentReport[]> {
   // Without `.svc`, a host such as `example.com` may be a public name and not SERVICE.NAMESPACE.
   const namespace =
-    (url.hostname.includes('.svc') ? serviceOf(url.hostname)?.namespace : undefined) ?? asking.namespace;
-  const cluster = await readCluster(asking, namespace);
+    (url.hostname.includes('.svc') ? serviceOf(url.hostname)?.namespace : undefined) ?? context.namespace;
+  const cluster = await readCluster(context, namespace);
   const served = agentsAt(cluster, url.hostname, namespace);
   // An agent can put any URL into its card, so a match by Service takes precedence.
   const found = served.length > 0 ? served : agentsByCard(cluster, url.hostname, namespace);
-  return describeAll(asking, cluster, found, { url, isByCard: served.length === 0 });
+  return describeAll(context, cluster, found, { url, isByCard: served.length === 0 });
 }
 
 /**
  * Finds agents by the name of their AgentRuntime, then of their workload, then of their Service. `names` lists all
  * agents, for suggesting a similar name.
  */
-export async function findNamed(asking: Asking, { name, namespace = asking.namespace }: AgentName) {
-  const cluster = await readCluster(asking, namespace);
+export async function findNamed(context: WhyContext, { name, namespace = context.namespace }: AgentName) {
+  const cluster = await readCluster(context, namespace);
   const here = cluster.runtimes.filter((runtime) => isIn(namespace, runtime));
   const found = [
     here.filter(({ metadata }) => metadata.name === name),
@@ -70,7 +70,7 @@ export async function findNamed(asking: Asking, { name, namespace = asking.names
     agentsAt(cluster, name, namespace),
   ].find((runtimes) => runtimes.length > 0);
   return {
-    agents: await describeAll(asking, cluster, found ?? [], { url: undefined, isByCard: false }),
+    agents: await describeAll(context, cluster, found ?? [], { url: undefined, isByCard: false }),
     names: cluster.runtimes.map(keyOf),
   };
 }
@@ -90,7 +90,7 @@ function agentsAt(cluster: Cluster, host: string, namespace: string | undefined)
   const byPod = cluster.runtimes.filter((runtime) =>
     cluster.podsOf(runtime).some(({ status }) => status?.podIP === address),
   );
-  return [...new Set([...services.flatMap(cluster.behind), ...byPod])];
+  return [...new Set([...services.flatMap(cluster.agentsBehind), ...byPod])];
 }
 
 function agentsByCard(cluster: Cluster, host: string, namespace: string | undefined): readonly AgentRuntime[] {
@@ -106,26 +106,31 @@ function agentsByCard(cluster: Cluster, host: string, namespace: string | undefi
   );
 }
 
-interface Asked {
+interface Query {
   readonly url: URL | undefined;
   readonly isByCard: boolean;
 }
 
-async function describeAll(asking: Asking, cluster: Cluster, runtimes: readonly AgentRuntime[], asked: Asked) {
-  const all: Addressed[] = [];
+async function describeAll(context: WhyContext, cluster: Cluster, runtimes: readonly AgentRuntime[], query: Query) {
+  const all: AgentReport[] = [];
   for (const state of agentStates({ ...cluster.view, runtimes }, new Date())) {
     const { namespace, name } = state;
     const runtime = runtimes.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
     if (runtime === undefined) continue;
-    const there = { ...asking, namespace };
-    const reply = await askOperator<AgentAnswer>(there, `agents/${namespace}/${name}`);
+    const inNamespace = { ...context, namespace };
+    const reply = await askOperator<AgentAnswer>(inNamespace, `agents/${namespace}/${name}`);
     const answer = typeof reply === 'string' ? undefined : reply;
     // Only the operator knows whether calls succeed.
     const agent =
       answer === undefined ? state : { ...state, state: answer.agent.state, troubles: answer.agent.troubles };
-    const unchecked = uncheckedBecause(cluster, runtime, state, asked.url);
-    const needs = { ...needsOf(cluster, runtime, state, asked.url?.pathname), ...(unchecked && { unchecked }) };
-    all.push({ agent, isByCard: asked.isByCard, needs, ...(await findRefusals(there, cluster, runtime, answer)) });
+    const unchecked = uncheckedBecause(cluster, runtime, state, query.url);
+    const needs = { ...needsOf(cluster, runtime, state, query.url?.pathname), ...(unchecked && { unchecked }) };
+    all.push({
+      agent,
+      isByCard: query.isByCard,
+      needs,
+      ...(await findRefusals(inNamespace, cluster, runtime, answer)),
+    });
   }
   return all;
 }
@@ -135,7 +140,7 @@ function needsOf(
   runtime: AgentRuntime,
   agent: AgentState,
   path: string | undefined,
-): Addressed['needs'] {
+): AgentReport['needs'] {
   const effective = cluster.settingsOf(runtime);
   if ('message' in effective) return { unknown: effective.message };
   const { config } = effective;

@@ -22,7 +22,7 @@ import { ifForbidden } from '../cluster/connection.ts';
 import { findOperatorNamespace } from '../cluster/operator-namespace.ts';
 import { listView } from '../cluster/status-read.ts';
 import { withProgress } from '../progress.ts';
-import type { Asking } from './asking.ts';
+import type { WhyContext } from './context.ts';
 
 export interface Cluster extends RemedyView {
   readonly view: ClusterView;
@@ -31,23 +31,23 @@ export interface Cluster extends RemedyView {
   readonly services: readonly Service[];
   readonly podsOf: (runtime: AgentRuntime) => readonly Pod[];
   /** The agents whose pods the Service selects. */
-  readonly behind: (service: Service) => readonly AgentRuntime[];
+  readonly agentsBehind: (service: Service) => readonly AgentRuntime[];
   /** Returns the agent's effective configuration, or the reason why it is unknown. */
   readonly settingsOf: (runtime: AgentRuntime) => Effective | { readonly message: string };
 }
 
 /** Reads all namespaces, because callers can be anywhere. If that is forbidden, reads only the namespace `home`. */
-export function readCluster(asking: Asking, home: string | undefined): Promise<Cluster> {
-  const reading = read(asking, undefined, home).catch((error: unknown) => {
+export function readCluster(context: WhyContext, home: string | undefined): Promise<Cluster> {
+  const reading = read(context, undefined, home).catch((error: unknown) => {
     if (home === undefined) throw error;
-    return read(asking, ifForbidden(home)(error), home);
+    return read(context, ifForbidden(home)(error), home);
   });
-  return withProgress(asking.terminal, 'reading the cluster', reading);
+  return withProgress(context.terminal, 'reading the cluster', reading);
 }
 
-async function read(asking: Asking, namespace: string | undefined, home: string | undefined): Promise<Cluster> {
-  const reader = liveReader(asking.api.client);
-  const operatorNamespace = asking.operatorNamespace ?? (await findOperatorNamespace(asking.api.client, home));
+async function read(context: WhyContext, namespace: string | undefined, home: string | undefined): Promise<Cluster> {
+  const reader = liveReader(context.api.client);
+  const operatorNamespace = context.operatorNamespace ?? (await findOperatorNamespace(context.api.client, home));
   const [view, services, configMaps] = await Promise.all([
     listView({ reader, namespace }),
     reader.list(kinds.service, { namespace }).catch(ifForbidden([])),
@@ -80,10 +80,10 @@ function settingsReader(
 function serviceFinder(
   view: ClusterView,
   services: readonly Service[],
-): Pick<Cluster, 'podsOf' | 'behind' | 'agentAt'> {
+): Pick<Cluster, 'podsOf' | 'agentsBehind' | 'agentAt'> {
   const pods = podsByRuntime(view);
   const podsOf = (runtime: AgentRuntime): readonly Pod[] => pods.get(runtime) ?? [];
-  const behind = (service: Service): readonly AgentRuntime[] =>
+  const agentsBehind = (service: Service): readonly AgentRuntime[] =>
     view.runtimes.filter((runtime) => {
       if (runtime.metadata.namespace !== service.metadata.namespace) return false;
       if (podsOf(runtime).length === 0) return service.metadata.name === runtime.spec.targetRef.name;
@@ -92,10 +92,10 @@ function serviceFinder(
   const agentAt = (host: string, from: string): AgentKey | undefined => {
     const { name, namespace = from } = serviceOf(host) ?? {};
     const service = services.find(({ metadata }) => metadata.name === name && metadata.namespace === namespace);
-    const [first, second] = service === undefined ? [] : behind(service);
+    const [first, second] = service === undefined ? [] : agentsBehind(service);
     return first === undefined || second !== undefined ? undefined : keyOf(first);
   };
-  return { podsOf, behind, agentAt };
+  return { podsOf, agentsBehind, agentAt };
 }
 
 /** Parses NAME, NAME.NAMESPACE, or NAME.NAMESPACE.svc with any cluster domain. */

@@ -4,10 +4,10 @@ import type { AuditLine } from '../../api/activity.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { AgentAnswer, AgentKey, RefusalGroup, RefusalsAnswer } from '../../api/fleet.ts';
 import { keyText } from '../../encoding/object-key.ts';
-import type { Asking } from './asking.ts';
 import { bestRemedy, type Cluster, hostOf, keyOf } from './cluster.ts';
-import { reachOfLogs } from './log-reach.ts';
-import { askOperator, fewPods, searchLogs } from './sources.ts';
+import type { WhyContext } from './context.ts';
+import { logCoverage } from './log-coverage.ts';
+import { askOperator, maxPodsForFullSearch, searchLogs } from './sources.ts';
 import { merged, runtimeOfStep, type Step } from './steps.ts';
 
 /** A group of refusals of the same kind: their count, and the details of the newest one. */
@@ -43,19 +43,19 @@ export interface Refusals {
 
 /** Combines the logs with `answer`, the operator's report on the agent, if there is one. */
 export async function findRefusals(
-  asking: Asking,
+  context: WhyContext,
   cluster: Cluster,
   runtime: AgentRuntime,
   answer: AgentAnswer | undefined,
 ): Promise<Refusals> {
-  const sideOf = sideFinder(cluster, runtime);
-  const reported = answer === undefined ? [] : await reportedRefusals(asking, answer);
-  const { steps, gaps } = await readLogs(asking, cluster, runtime, answer !== undefined);
-  const logged = loggedRefusals(steps, cluster, sideOf);
-  const all = [...Map.groupBy([...logged, ...reported.filter((each) => sideOf(each) !== undefined)], kindOf).values()]
+  const listOf = listFinder(cluster, runtime);
+  const reported = answer === undefined ? [] : await reportedRefusals(context, answer);
+  const { steps, gaps } = await readLogs(context, cluster, runtime, answer !== undefined);
+  const logged = loggedRefusals(steps, cluster, listOf);
+  const all = [...Map.groupBy([...logged, ...reported.filter((each) => listOf(each) !== undefined)], kindOf).values()]
     .flatMap((same) => combined(same, cluster))
     .sort(newestFirst);
-  const of = (side: Side): readonly LastRefusal[] => all.filter((refusal) => sideOf(refusal) === side);
+  const of = (list: RefusalList): readonly LastRefusal[] => all.filter((refusal) => listOf(refusal) === list);
   const { onlyNamespace } = cluster;
   const unseen =
     onlyNamespace === undefined
@@ -64,14 +64,14 @@ export async function findRefusals(
   return { refusals: of('refusals'), ownCalls: of('ownCalls'), onTheWay: of('onTheWay'), gaps: [...gaps, ...unseen] };
 }
 
-type Side = Exclude<keyof Refusals, 'gaps'>;
-type SideOf = (refusal: LastRefusal) => Side | undefined;
+type RefusalList = Exclude<keyof Refusals, 'gaps'>;
+type ListOf = (refusal: LastRefusal) => RefusalList | undefined;
 
 /**
  * Returns a function that picks the list of `Refusals` in which a refusal belongs. It returns undefined for a refusal
  * that does not involve this agent.
  */
-function sideFinder(cluster: Cluster, runtime: AgentRuntime): SideOf {
+function listFinder(cluster: Cluster, runtime: AgentRuntime): ListOf {
   const own = keyText(keyOf(runtime));
   const { clientId, spiffeId } = runtime.status?.identity ?? {};
   return ({ by, direction, target, caller, answered }) => {
@@ -84,8 +84,8 @@ function sideFinder(cluster: Cluster, runtime: AgentRuntime): SideOf {
 }
 
 /** Older operators do not send `refusalsByOthers`, so the refusals of all agents are fetched from them instead. */
-async function reportedRefusals(asking: Asking, answer: AgentAnswer): Promise<readonly LastRefusal[]> {
-  const byOthers = answer.refusalsByOthers ?? (await allRefusals(asking));
+async function reportedRefusals(context: WhyContext, answer: AgentAnswer): Promise<readonly LastRefusal[]> {
+  const byOthers = answer.refusalsByOthers ?? (await allRefusals(context));
   const { namespace, name } = answer.agent;
   const others = byOthers.filter(({ agent }) => agent.namespace !== namespace || agent.name !== name);
   return [
@@ -101,8 +101,8 @@ function fromGroup(group: RefusalGroup, caller: string | undefined): LastRefusal
   return { by: keyText(agent), direction, reason, target, count, ...from, remedy, time: lastAt, ...newest };
 }
 
-async function allRefusals(asking: Asking): Promise<readonly RefusalGroup[]> {
-  const answer = await askOperator<RefusalsAnswer>(asking, 'refusals');
+async function allRefusals(context: WhyContext): Promise<readonly RefusalGroup[]> {
+  const answer = await askOperator<RefusalsAnswer>(context, 'refusals');
   return typeof answer === 'string' ? [] : answer.refusals;
 }
 
@@ -110,15 +110,15 @@ async function allRefusals(asking: Asking): Promise<readonly RefusalGroup[]> {
  * Refusals reach the operator a few seconds late, so the logs are read as well. With many pods, only this agent's logs
  * are read.
  */
-async function readLogs(asking: Asking, cluster: Cluster, runtime: AgentRuntime, isReported: boolean) {
+async function readLogs(context: WhyContext, cluster: Cluster, runtime: AgentRuntime, isReported: boolean) {
   const own = cluster.podsOf(runtime);
   const all = cluster.runtimes.flatMap(cluster.podsOf);
-  const isAll = asking.wantsLogs || all.length <= fewPods;
-  const pods = isAll ? all : isReported ? own.slice(0, fewPods) : own;
+  const isAll = context.wantsLogs || all.length <= maxPodsForFullSearch;
+  const pods = isAll ? all : isReported ? own.slice(0, maxPodsForFullSearch) : own;
   const isWanted = (line: string): boolean => /"decision":"refuse"|"rossoctl_|"status":40[13]\b/.test(line);
-  const { steps, read, failed } = await searchLogs(asking, pods, isWanted);
+  const { steps, read, failed } = await searchLogs(context, pods, isWanted);
   if (isReported) return { steps, gaps: [] };
-  const { rotation } = await reachOfLogs(asking, pods);
+  const { rotation } = await logCoverage(context, pods);
   const gaps = [
     ...(rotation === undefined ? [] : [rotation]),
     ...(failed > 0 ? [`The operator and ${failed} of ${read + failed} logs could not be read.`] : []),
@@ -127,16 +127,16 @@ async function readLogs(asking: Asking, cluster: Cluster, runtime: AgentRuntime,
   return { steps, gaps };
 }
 
-function loggedRefusals(steps: readonly Step[], cluster: Cluster, sideOf: SideOf): readonly LastRefusal[] {
+function loggedRefusals(steps: readonly Step[], cluster: Cluster, listOf: ListOf): readonly LastRefusal[] {
   const calls = merged(steps, []).flatMap((step) => {
     const refusal = refusalOf(step, cluster);
-    return refusal === undefined || sideOf(refusal) === undefined ? [] : [{ step, refusal }];
+    return refusal === undefined || listOf(refusal) === undefined ? [] : [{ step, refusal }];
   });
   // If the target's own refusal is already listed as a call of this agent, the matching 401 in the agent's log is a
   // duplicate.
   const explained = new Set(
     calls.flatMap(({ refusal }) =>
-      refusal.direction === 'inbound' && sideOf(refusal) === 'ownCalls' ? refusal.requestId : [],
+      refusal.direction === 'inbound' && listOf(refusal) === 'ownCalls' ? refusal.requestId : [],
     ),
   );
   const distinct = calls.filter(({ refusal }) => refusal.answered === undefined || !explained.has(refusal.requestId));

@@ -7,15 +7,15 @@ import { keyText } from '../../encoding/object-key.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { type Arguments, givenNamespace, valueOf } from '../arguments.ts';
 import { CliError, exitCodes } from '../cli-error.ts';
-import { ifForbidden, unreadable, withApi } from '../cluster/connection.ts';
-import { textIn } from '../cluster/report-flags.ts';
+import { asCliError, ifForbidden, withApi } from '../cluster/connection.ts';
+import { formatReport } from '../cluster/report-flags.ts';
 import type { Terminal } from '../command.ts';
 import { findAddress, findNamed } from './address.ts';
-import type { Asking } from './asking.ts';
-import { reachOfLogs } from './log-reach.ts';
+import type { WhyContext } from './context.ts';
+import { agentLines, requestLines } from './format.ts';
+import { logCoverage } from './log-coverage.ts';
 import { findRequest } from './request.ts';
-import { addressStory, requestStory } from './story.ts';
-import { type AgentName, subjectOf, type Word } from './subject.ts';
+import { type AgentName, type NameOrId, subjectOf } from './subject.ts';
 
 export function run(given: Arguments, terminal: Terminal): Promise<number> {
   const subject = subjectOf(given.positionals);
@@ -24,65 +24,70 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
   const sinceMs = parseDuration(since);
   if (!sinceMs) throw new CliError(`--since: ${JSON.stringify(since)} is no duration, such as 30m or 24h`);
   return withApi(given, async (api) => {
-    const asking = { ...where, api, terminal, sinceMs, wantsLogs: given.switches.has('logs') };
-    const told = await (subject instanceof URL ? ofAddress(asking, subject) : ofWord(asking, subject, given));
-    const isKnown = told.lines.length > 0;
-    if (given.switches.has('json')) terminal.out(textIn('json', told.json));
-    else if (isKnown) terminal.out(`${told.lines.join('\n')}\n`);
-    if (!isKnown) terminal.err(plainText(told.otherwise));
+    const context = { ...where, api, terminal, sinceMs, wantsLogs: given.switches.has('logs') };
+    const result = await (subject instanceof URL
+      ? explainUrl(context, subject)
+      : explainNameOrId(context, subject, given));
+    const isKnown = result.lines.length > 0;
+    if (given.switches.has('json')) terminal.out(formatReport('json', result.json));
+    else if (isKnown) terminal.out(`${result.lines.join('\n')}\n`);
+    if (!isKnown) terminal.err(plainText(result.emptyMessage));
     return isKnown ? exitCodes.ok : exitCodes.denied;
   }).catch((error: unknown) => {
-    throw unreadable(error, where.namespace);
+    throw asCliError(error, where.namespace);
   });
 }
 
-interface Told {
+interface WhyResult {
   readonly json: object;
   readonly lines: readonly string[];
   /** The message to print if `lines` is empty. */
-  readonly otherwise: string;
+  readonly emptyMessage: string;
 }
 
-async function ofRequest(asking: Asking, id: string, given: Arguments): Promise<Told> {
-  const request = await findRequest(asking, id);
+async function explainRequest(context: WhyContext, id: string, given: Arguments): Promise<WhyResult> {
+  const request = await findRequest(context, id);
   const { read, pods, ...json } = request;
   const searched = `${read} ${read === 1 ? 'pod' : 'pods'} of the last ${valueOf(given, 'since') ?? '1h'}`;
-  if (request.steps.length > 0) return { json, lines: requestStory(request), otherwise: '' };
-  const { oldest, rotation } = await reachOfLogs(asking, pods);
+  if (request.steps.length > 0) return { json, lines: requestLines(request), emptyMessage: '' };
+  const { oldest, rotation } = await logCoverage(context, pods);
   const sentences = [
     `Nothing is known of ${id} in the logs of ${searched}.`,
     oldest === undefined ? 'Look further back with --since.' : `The oldest log begins at ${oldest}.`,
     rotation,
     'If the pod is gone, search your log store for the id.',
   ];
-  return { json, lines: [], otherwise: sentences.filter((each) => each !== undefined).join(' ') };
+  return { json, lines: [], emptyMessage: sentences.filter((each) => each !== undefined).join(' ') };
 }
 
-async function ofAddress(asking: Asking, url: URL): Promise<Told> {
-  const agents = await findAddress(asking, url);
+async function explainUrl(context: WhyContext, url: URL): Promise<WhyResult> {
+  const agents = await findAddress(context, url);
   return {
     json: { agents },
-    lines: agents.flatMap((agent) => addressStory(url, agent)),
-    otherwise: `${url.host} is no Service, pod or card's URL of an agent. If a gateway serves it, ask for the Service behind it: rossoctl why http://SERVICE.NAMESPACE.svc`,
+    lines: agents.flatMap((agent) => agentLines(url, agent)),
+    emptyMessage: `${url.host} is no Service, pod or card's URL of an agent. If a gateway serves it, ask for the Service behind it: rossoctl why http://SERVICE.NAMESPACE.svc`,
   };
 }
 
 /** Tries the argument as an agent's name first, and then as an id. */
-async function ofWord(asking: Asking, { agent, id }: Word, given: Arguments): Promise<Told> {
-  if (agent === undefined) return ofRequest(asking, id ?? '', given);
-  const finding = findNamed(asking, agent);
+async function explainNameOrId(context: WhyContext, { agent, id }: NameOrId, given: Arguments): Promise<WhyResult> {
+  if (agent === undefined) return explainRequest(context, id ?? '', given);
+  const finding = findNamed(context, agent);
   // A user who may only read logs can still look for an id.
   const { agents = [], names = [] } =
     (await (id === undefined ? finding : finding.catch(ifForbidden(undefined)))) ?? {};
-  const told = {
+  const result = {
     json: { agents },
-    lines: agents.flatMap((each) => addressStory(undefined, each)),
-    otherwise: noAgent(agent, names),
+    lines: agents.flatMap((each) => agentLines(undefined, each)),
+    emptyMessage: noAgent(agent, names),
   };
-  if (agents.length > 0 || id === undefined) return told;
-  const request = await ofRequest(asking, id, given);
+  if (agents.length > 0 || id === undefined) return result;
+  const request = await explainRequest(context, id, given);
   // Ids contain digits, so a word without any was most likely meant as a name.
-  return { ...request, otherwise: /\d/.test(agent.name) ? `${request.otherwise} ${told.otherwise}` : told.otherwise };
+  return {
+    ...request,
+    emptyMessage: /\d/.test(agent.name) ? `${request.emptyMessage} ${result.emptyMessage}` : result.emptyMessage,
+  };
 }
 
 function noAgent({ namespace, name }: AgentName, all: readonly AgentKey[]): string {

@@ -13,26 +13,29 @@ import { ApiError } from '../../engine/errors.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import { openFleet } from '../fleet/client.ts';
 import { withProgress } from '../progress.ts';
-import type { Asking } from './asking.ts';
+import type { WhyContext } from './context.ts';
 import { type Step, stepsOf } from './steps.ts';
 
 /** Up to this many pods, the logs of all pods are read even when the operator has responded. */
-export const fewPods = 32;
+export const maxPodsForFullSearch = 32;
 
 /** Returns `unknown` if the operator reports "not found", and `unasked` if the request failed. */
-export async function askOperator<T extends object>(asking: Asking, route: string): Promise<T | 'unknown' | 'unasked'> {
-  const asked = openFleet(asking.api, asking).then((fleet) => fleet.json<T>(route));
-  const answer = await withProgress(asking.terminal, 'asking the operator', asked).catch((error: unknown) => ({
+export async function askOperator<T extends object>(
+  context: WhyContext,
+  route: string,
+): Promise<T | 'unknown' | 'unasked'> {
+  const asked = openFleet(context.api, context).then((fleet) => fleet.json<T>(route));
+  const answer = await withProgress(context.terminal, 'asking the operator', asked).catch((error: unknown) => ({
     error: 'unavailable',
     message: sentenceOf(error),
   }));
   if ('value' in answer) return answer.value;
   if (answer.error === 'not-found') return 'unknown';
-  asking.terminal.err(`warning: only logs are read, because ${plainText(answer.message.split('\n')[0] ?? '', 500)}`);
+  context.terminal.err(`warning: only logs are read, because ${plainText(answer.message.split('\n')[0] ?? '', 500)}`);
   return 'unasked';
 }
 
-const atOnce = 16;
+const maxConcurrentReads = 16;
 
 export interface Search {
   readonly steps: readonly Step[];
@@ -43,7 +46,7 @@ export interface Search {
 
 /** Reads the pods' logs and parses the lines that `isWanted` accepts. Pods whose proxy has not started are skipped. */
 export async function searchLogs(
-  asking: Asking,
+  context: WhyContext,
   pods: readonly Pod[],
   isWanted: (line: string) => boolean,
 ): Promise<Search> {
@@ -55,7 +58,7 @@ export async function searchLogs(
     for (let pod = waiting.pop(); pod !== undefined; pod = waiting.pop()) {
       const { namespace = '', name = '' } = pod.metadata;
       try {
-        const lines = await readLog(asking, pod, isWanted);
+        const lines = await readLog(context, pod, isWanted);
         found.push(stepsOf(lines, { namespace, pod: name, agent: `${namespace}/${workloadOf(pod) ?? name}` }));
       } catch (error) {
         failures.push(`${namespace}/${name}: ${sentenceOf(error)}`);
@@ -63,10 +66,10 @@ export async function searchLogs(
     }
   };
   const doing = () => `reading logs: ${found.length + failures.length} of ${total} pods`;
-  await withProgress(asking.terminal, doing, Promise.all(Array.from({ length: atOnce }, work)));
+  await withProgress(context.terminal, doing, Promise.all(Array.from({ length: maxConcurrentReads }, work)));
   if (failures.length > 0) {
     const first = plainText(failures.sort()[0] ?? '', 500);
-    asking.terminal.err(`warning: ${failures.length} of ${total} logs could not be read, such as that of ${first}`);
+    context.terminal.err(`warning: ${failures.length} of ${total} logs could not be read, such as that of ${first}`);
   }
   return { steps: found.flat(), read: found.length, failed: failures.length };
 }
@@ -86,7 +89,7 @@ function workloadOf(pod: Pod): string | undefined {
 /** This timeout keeps a stalled node from blocking the search. */
 const logDeadlineMs = 60_000;
 
-async function readLog({ api, sinceMs }: Asking, pod: Pod, isWanted: (line: string) => boolean): Promise<string[]> {
+async function readLog({ api, sinceMs }: WhyContext, pod: Pod, isWanted: (line: string) => boolean): Promise<string[]> {
   const path = `/api/v1/namespaces/${pod.metadata.namespace}/pods/${pod.metadata.name}/log`;
   const query = { container: containers.envoyProxy, sinceSeconds: String(Math.ceil(sinceMs / 1000)) };
   const lines: string[] = [];

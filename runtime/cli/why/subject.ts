@@ -12,13 +12,13 @@ export interface AgentName {
 }
 
 /** A word such as `orchestrator` can be both a name and an id. At least one of the fields is set. */
-export interface Word {
+export interface NameOrId {
   readonly agent?: AgentName | undefined;
   readonly id?: string | undefined;
 }
 
 /** Throws `CliError` if the text is not a URL, a name or an id. */
-export function subjectOf(words: readonly string[]): Word | URL {
+export function subjectOf(words: readonly string[]): NameOrId | URL {
   const pasted = words.join(' ');
   if (pasted === '') throw new CliError('give the name or URL of an agent, a request id or a trace id');
   const text = pasted.replace(/^[\s"']+|[\s"',]+$/g, '');

@@ -32,7 +32,7 @@ export function uncheckedBecause(
   }
   const called = url && pods.find(({ status }) => status?.podIP === url.hostname.replace(/^\[|\]$/g, ''));
   if (url !== undefined && called !== undefined) return uncheckedAtPod(called, portOf(url), settings.config);
-  const services = cluster.services.filter((service) => cluster.behind(service).includes(runtime));
+  const services = cluster.services.filter((service) => cluster.agentsBehind(service).includes(runtime));
   return uncheckedByService(pod, services, url, settings.config);
 }
 

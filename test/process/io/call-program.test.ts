@@ -8,7 +8,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import test, { type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { program, reportIn } from '../../../runtime/cli/call/program.ts';
+import { parseReport, program } from '../../../runtime/cli/call/program.ts';
 import { scratch } from '../../runtime/cli/scratch.ts';
 
 /** `answers` serve the agent's requests in turn. The first login is refused. */
@@ -30,7 +30,7 @@ async function reportsOf(t: TestContext, answers: RequestListener[]) {
   return stdout
     .trim()
     .split('\n')
-    .map((line) => reportIn(line, key)?.report ?? assert.fail(line));
+    .map((line) => parseReport(line, key)?.report ?? assert.fail(line));
 }
 
 const unavailable =

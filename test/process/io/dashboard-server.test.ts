@@ -6,12 +6,12 @@ import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { describe, type TestContext, test } from 'node:test';
 import { pageHeaders } from '../../../runtime/api/fleet-page.ts';
-import { type Ask, serveDashboard } from '../../../runtime/cli/dashboard/server.ts';
+import { type FetchFromOperator, serveDashboard } from '../../../runtime/cli/dashboard/server.ts';
 
-const fine: Ask = () => Promise.resolve({ status: 200, headers: {}, body: 'fine' });
+const fine: FetchFromOperator = () => Promise.resolve({ status: 200, headers: {}, body: 'fine' });
 
 async function start(t: TestContext, ask = fine) {
-  const asked: Parameters<Ask>[] = [];
+  const asked: Parameters<FetchFromOperator>[] = [];
   const dashboard = await serveDashboard(0, (...args) => {
     asked.push(args);
     return ask(...args);

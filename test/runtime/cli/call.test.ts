@@ -80,7 +80,7 @@ test('the Service with the agent’s name and its HTTP port are the default, and
 
 test('a token never goes to a Service that does not select the agent’s pods', () => {
   const foreign = [service('weather', { selector: { app: 'other' } }), service('alias', { selector: undefined })];
-  assert.deepEqual(choose(foreign), { kind: 'doubtful', message: 'No Service selects its pods; create one.' });
+  assert.deepEqual(choose(foreign), { kind: 'suspect', message: 'No Service selects its pods; create one.' });
   assert.throws(() => choose([...foreign, service('own')], { service: 'alias' }), /the Services of weather are own/);
 });
 

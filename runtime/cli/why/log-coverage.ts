@@ -5,23 +5,23 @@ import type { Pod } from '../../api/kubernetes.ts';
 import { containers } from '../../api/names.ts';
 import { kubeTime } from '../../encoding/time.ts';
 import { withProgress } from '../progress.ts';
-import type { Asking } from './asking.ts';
+import type { WhyContext } from './context.ts';
 
-export interface Reach {
+export interface LogCoverage {
   /** When the oldest log begins. Undefined if a longer `--since` could find more. */
   readonly oldest: string | undefined;
   /** A message that names the logs which were rotated during the requested period, if any are known. */
   readonly rotation: string | undefined;
 }
 
-const atOnce = 16;
+const maxConcurrentReads = 16;
 const deadlineMs = 10_000;
 /** The sidecar writes its first line within this time. A log that begins later has been rotated. */
 const firstLineMs = 120_000;
 
-export async function reachOfLogs(asking: Asking, pods: readonly Pod[]): Promise<Reach> {
-  const fromMs = Date.now() - asking.sinceMs;
-  const begins = await withProgress(asking.terminal, 'looking how far back the logs go', beginsOf(asking, pods));
+export async function logCoverage(context: WhyContext, pods: readonly Pod[]): Promise<LogCoverage> {
+  const fromMs = Date.now() - context.sinceMs;
+  const begins = await withProgress(context.terminal, 'looking how far back the logs go', beginsOf(context, pods));
   // If a container has restarted, its previous log is older than the one that was examined.
   const hasOlder =
     begins.length === 0 ||
@@ -40,12 +40,12 @@ export async function reachOfLogs(asking: Asking, pods: readonly Pod[]): Promise
   };
 }
 
-async function beginsOf(asking: Asking, pods: readonly Pod[]) {
+async function beginsOf(context: WhyContext, pods: readonly Pod[]) {
   const started = pods.filter((pod) => proxyOf(pod) !== undefined);
   const begins: { readonly pod: Pod; readonly beginMs: number | undefined }[] = [];
-  for (let at = 0; at < started.length; at += atOnce) {
-    const batch = started.slice(at, at + atOnce);
-    begins.push(...(await Promise.all(batch.map(async (pod) => ({ pod, beginMs: await beginOf(asking, pod) })))));
+  for (let at = 0; at < started.length; at += maxConcurrentReads) {
+    const batch = started.slice(at, at + maxConcurrentReads);
+    begins.push(...(await Promise.all(batch.map(async (pod) => ({ pod, beginMs: await beginOf(context, pod) })))));
   }
   return begins;
 }
@@ -54,7 +54,7 @@ async function beginsOf(asking: Asking, pods: readonly Pod[]) {
  * Returns the time of the log's first line. An empty log has just been rotated, so it begins now. Returns undefined if
  * the log cannot be read, which the search has already reported.
  */
-async function beginOf({ api }: Asking, { metadata }: Pod): Promise<number | undefined> {
+async function beginOf({ api }: WhyContext, { metadata }: Pod): Promise<number | undefined> {
   const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log`;
   const query = { container: containers.envoyProxy, timestamps: 'true', limitBytes: '64' };
   const head = await api.transport

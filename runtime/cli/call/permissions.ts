@@ -8,7 +8,7 @@ import { member } from '../../encoding/json.ts';
 import type { Transport } from '../../engine/client/transport.ts';
 import { CliError } from '../cli-error.ts';
 
-interface Right {
+interface Permission {
   readonly verb: string;
   readonly resource: string;
   readonly subresource?: string;
@@ -18,12 +18,12 @@ interface Right {
 
 const { caller } = bundledKeycloak;
 
-const ofCaller: readonly Right[] = [
+const tokenPermissions: readonly Permission[] = [
   { verb: 'create', resource: 'serviceaccounts', subresource: 'token', name: caller },
   { verb: 'get', resource: 'deployments', group: 'apps', name: bundledKeycloak.name },
 ];
 
-const besideAgent: readonly Right[] = [
+const podPermissions: readonly Permission[] = [
   ...['create', 'get', 'list', 'delete'].map((verb) => ({ verb, resource: 'pods' })),
   { verb: 'get', resource: 'pods', subresource: 'log' },
   { verb: 'create', resource: 'secrets' },
@@ -32,14 +32,14 @@ const besideAgent: readonly Right[] = [
 ];
 
 /** Throws `CliError` if a permission is missing. The agent's namespace is not checked while it is unknown. */
-export async function requireRights(
+export async function requirePermissions(
   transport: Transport,
   operatorNamespace: string,
   namespace: string | undefined,
 ): Promise<void> {
   const [forToken, forPod] = await Promise.all([
-    lacking(transport, ofCaller, operatorNamespace),
-    namespace === undefined ? '' : lacking(transport, besideAgent, namespace),
+    missingPermissions(transport, tokenPermissions, operatorNamespace),
+    namespace === undefined ? '' : missingPermissions(transport, podPermissions, namespace),
   ]);
   const problems = [
     forToken &&
@@ -50,21 +50,25 @@ export async function requireRights(
   if (problems.length > 0) throw new CliError(problems.join('; and '));
 }
 
-async function lacking(transport: Transport, rights: readonly Right[], namespace: string): Promise<string> {
+async function missingPermissions(
+  transport: Transport,
+  permissions: readonly Permission[],
+  namespace: string,
+): Promise<string> {
   const reviews = await Promise.all(
-    rights.map((right) =>
+    permissions.map((permission) =>
       transport.request({
         method: 'POST',
         path: '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews',
         body: {
           apiVersion: 'authorization.k8s.io/v1',
           kind: 'SelfSubjectAccessReview',
-          spec: { resourceAttributes: { ...right, namespace } },
+          spec: { resourceAttributes: { ...permission, namespace } },
         },
       }),
     ),
   );
-  return rights
+  return permissions
     .filter((_, index) => member(reviews[index], 'status', 'allowed') !== true)
     .map(
       ({ verb, resource, subresource, name }) =>

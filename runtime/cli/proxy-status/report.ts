@@ -16,17 +16,17 @@ import {
 } from '../../api/sidecars-page.ts';
 import { keyText } from '../../encoding/object-key.ts';
 import { plainText } from '../../encoding/plain-text.ts';
-import { columns } from '../status/screen.ts';
+import { columns } from '../columns.ts';
 
 /** The objects as they are in the API server now. */
-export interface Stored {
+export interface StoredObjects {
   readonly operatorNamespace: string;
   /** The AgentRuntimes that the user asked about. */
   readonly runtimes: readonly AgentRuntime[];
   readonly configMaps: readonly ConfigMap[];
 }
 
-export interface Proof {
+export interface SidecarsReport {
   /** True if there is an AgentRuntime, the operator has read every change, and every pod has the wanted version. */
   readonly isCurrent: boolean;
   /** The objects whose last change the operator has not read. */
@@ -39,7 +39,7 @@ export interface Proof {
   readonly notes: readonly string[];
 }
 
-export function proofOf(page: SidecarsPage, stored: Stored): Proof {
+export function buildReport(page: SidecarsPage, stored: StoredObjects): SidecarsReport {
   const reported = new Map(page.runtimes.map((each) => [each.uid, each]));
   const pairs = stored.runtimes.map((runtime) => ({ runtime, seen: reported.get(runtime.metadata.uid ?? '') }));
   const unread = [
@@ -69,7 +69,10 @@ function isCurrent({ obstacle, unenrolledPods, pods }: RuntimeSidecars): boolean
  * Lists the ConfigMaps that were created, changed or deleted since the operator read them. Namespace defaults count
  * only in the namespaces of the selected AgentRuntimes.
  */
-function unreadConfigMaps(page: SidecarsPage, { operatorNamespace, runtimes, configMaps }: Stored): readonly string[] {
+function unreadConfigMaps(
+  page: SidecarsPage,
+  { operatorNamespace, runtimes, configMaps }: StoredObjects,
+): readonly string[] {
   const relevant = new Set([operatorNamespace, ...runtimes.map(({ metadata }) => metadata.namespace)]);
   const versions = (all: readonly Partial<SidecarsPage['configMaps'][number]>[]) =>
     new Map(
@@ -101,7 +104,7 @@ function notesOn({ status }: AgentRuntime, seen: RuntimeSidecars): readonly stri
   ];
 }
 
-export function awaitedLine({ unread, runtimes }: Proof): string {
+export function awaitedLine({ unread, runtimes }: SidecarsReport): string {
   const andMore = ({ length }: readonly unknown[]) => (length > 1 ? ` and ${length - 1} more` : '');
   if (unread.length > 0) return `waiting for the operator to read ${unread[0]}${andMore(unread)}`;
   const rows = rowsOf(runtimes);
@@ -134,7 +137,7 @@ function summary(rows: readonly Row[]): string {
 
 const header = ['NAMESPACE', 'POD', 'AGENTRUNTIME', 'STATE', 'CURRENT', 'VERSION', 'WANTED', 'SINCE', 'SETTINGS'];
 
-export function proofLines({ runtimes, unread, notes }: Proof, now: Date): readonly string[] {
+export function reportLines({ runtimes, unread, notes }: SidecarsReport, now: Date): readonly string[] {
   if (runtimes.length === 0 && unread.length === 0) return ['There are no AgentRuntimes.'];
   const rows = rowsOf(runtimes);
   const table = rows.length === 0 ? [] : [header, ...rows.map((row) => cellsOf(row, now))];

@@ -8,7 +8,7 @@ import { isObject, member } from '../../encoding/json.ts';
 import { unsupportedTarget, workloadRows } from '../../workload/kinds.ts';
 import type { InputDocument } from '../input/documents.ts';
 import { textAt } from '../input/parsed-value.ts';
-import { subjectName } from '../offline/result.ts';
+import { subjectName } from './result.ts';
 
 export interface OtherObject extends TargetRef {
   readonly origin: string;
@@ -37,12 +37,12 @@ export function summaryOf(others: readonly OtherObject[]): string {
 }
 
 /**
- * Explains why the object is not printed. `isMeant` says that an AgentRuntime targets the object or the workload whose
+ * Explains why the object is not printed. `isTargeted` says that an AgentRuntime targets the object or the workload whose
  * template it copies.
  */
-export function whyPassedOver(other: OtherObject, isMeant: boolean): string {
+export function whyPassedOver(other: OtherObject, isTargeted: boolean): string {
   const { origin, apiVersion, kind, name, namespace, templateFrom } = other;
-  if (!other.makesPods && !isMeant) {
+  if (!other.makesPods && !isTargeted) {
     return `${origin}: ${[apiVersion, kind, name].join(' ').trim()} has no part in injection and is passed over`;
   }
   const start = `${subjectName(kind, namespace, other)}: not injected (TargetUnsupported)`;

@@ -6,28 +6,28 @@
 import { remedyParts } from '../../api/manual.ts';
 import { withoutMarkdown } from '../../diagnosis/meanings/meanings.ts';
 import { plainText } from '../../encoding/plain-text.ts';
-import { columns } from '../status/screen.ts';
-import type { Addressed } from './address.ts';
+import { columns } from '../columns.ts';
+import type { AgentReport } from './address.ts';
 import type { LastRefusal } from './refusals.ts';
-import type { Request } from './request.ts';
+import type { RequestHistory } from './request.ts';
 import type { Step } from './steps.ts';
 
 /** The output is limited because a caller may send the same id with every call. */
-const mostSteps = 100;
+const maxSteps = 100;
 
 /** The limit is high because a command that the user will paste must never be truncated. */
-const longestLine = 20_000;
+const maxLineLength = 20_000;
 
-const printable = (line: string): string => `${/^ */.exec(line)?.[0]}${plainText(line, longestLine)}`;
+const printable = (line: string): string => `${/^ */.exec(line)?.[0]}${plainText(line, maxLineLength)}`;
 
-export function requestStory({ steps, traceUrl }: Request): readonly string[] {
-  const shown = steps.slice(-mostSteps);
+export function requestLines({ steps, traceUrl }: RequestHistory): readonly string[] {
+  const shown = steps.slice(-maxSteps);
   const rows = shown.map((step) => cellsOf(step).map((cell) => plainText(cell)));
   const row = columns(rows, 90);
   const ids = (name: 'requestId' | 'traceId') => [...new Set(shown.flatMap(({ line }) => line[name] ?? []))];
   const lines = [
     `Request ${ids('requestId').join(', ')}, ${shown[0]?.line.time.slice(0, 10)} (UTC)`,
-    ...(steps.length > mostSteps ? [`The newest ${mostSteps} of ${steps.length} decisions:`] : []),
+    ...(steps.length > maxSteps ? [`The newest ${maxSteps} of ${steps.length} decisions:`] : []),
     ...shown.flatMap((step, at) => [row(rows[at] ?? []), ...adviceOf(step)]),
     ...(traceUrl === undefined ? ids('traceId') : [traceUrl]).slice(0, 3).map((trace) => `Trace ${trace}`),
   ];
@@ -73,8 +73,8 @@ function advice(indent: string, description: string | undefined, remedy: string 
 }
 
 /** Describes one agent. `url` is undefined if the user gave the agent's name. */
-export function addressStory(url: URL | undefined, addressed: Addressed): readonly string[] {
-  const { agent, isByCard, needs, refusals, ownCalls, onTheWay, gaps } = addressed;
+export function agentLines(url: URL | undefined, report: AgentReport): readonly string[] {
+  const { agent, isByCard, needs, refusals, ownCalls, onTheWay, gaps } = report;
   const { namespace, name, type, target, state, troubles } = agent;
   const workload = `${target.kind} ${target.name}`;
   const who =
@@ -112,7 +112,7 @@ export function addressStory(url: URL | undefined, addressed: Addressed): readon
   return lines.map(printable);
 }
 
-function needsLines(url: URL | undefined, needs: Addressed['needs'], isRegistered: boolean): readonly string[] {
+function needsLines(url: URL | undefined, needs: AgentReport['needs'], isRegistered: boolean): readonly string[] {
   if (needs.unchecked !== undefined) return [`Callers need no token: ${needs.unchecked}.`];
   if ('unknown' in needs) return [`What a caller needs is not known: ${needs.unknown}`];
   const open = [...(needs.isOpen ? ['GET'] : []), ...(needs.isOpenForPost ? ['POST'] : [])];
@@ -128,7 +128,7 @@ function needsLines(url: URL | undefined, needs: Addressed['needs'], isRegistere
   ];
 }
 
-const mostKinds = 10;
+const maxKinds = 10;
 
 function section(
   title: string,
@@ -136,13 +136,13 @@ function section(
   between: (refusal: LastRefusal) => string,
 ): readonly string[] {
   if (refusals.length === 0) return [];
-  const lines = refusals.slice(0, mostKinds).flatMap((refusal) => {
+  const lines = refusals.slice(0, maxKinds).flatMap((refusal) => {
     const { reason, answered, count, time, requestId, description, remedy } = refusal;
     const what = `${count} × ${answered === undefined ? reason : `answered ${answered}`}${between(refusal)}`;
     const facts = [what, time && `last at ${time}`, requestId && `request ${requestId}`];
     return [`  ${facts.filter(Boolean).join(', ')}`, ...advice('    ', description, remedy)];
   });
   const more =
-    refusals.length > mostKinds ? [`  and ${refusals.length - mostKinds} older kinds, which --json lists`] : [];
+    refusals.length > maxKinds ? [`  and ${refusals.length - maxKinds} older kinds, which --json lists`] : [];
   return [`${title}, the newest first:`, ...lines, ...more];
 }

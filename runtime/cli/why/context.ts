@@ -4,7 +4,7 @@ import type { Api } from '../cluster/connection.ts';
 import type { Terminal } from '../command.ts';
 import type { FleetChoice } from '../fleet/client.ts';
 
-export interface Asking extends FleetChoice {
+export interface WhyContext extends FleetChoice {
   readonly api: Api;
   readonly terminal: Terminal;
   readonly sinceMs: number;

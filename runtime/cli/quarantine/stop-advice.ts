@@ -15,7 +15,7 @@ const cautions: Readonly<Record<string, string>> = {
  * Returns lines for standard error. The command is alone on the last line, so that it is easy to copy. `target` is
  * undefined if the AgentRuntime could not be read.
  */
-export function otherWay(namespace: string, target: TargetRef | undefined): readonly string[] {
+export function stopAdvice(namespace: string, target: TargetRef | undefined): readonly string[] {
   const command = target && stopCommand(namespace, target);
   if (target === undefined || command === undefined) {
     return [

@@ -11,14 +11,14 @@ import { plainText } from '../../encoding/plain-text.ts';
 const header = ['FROM', 'TO', 'SUCCESS', 'CALLS/MIN', 'FAILED', 'REFUSED', 'P50', 'P95', 'P99'] as const;
 
 /** The number of targets listed for each agent when several agents are shown. Failing targets come first. */
-const mostTargets = 5;
+const maxTargets = 5;
 
 /** Returns the header and the rows, or an empty list if no agent had any calls. */
 export function callRows(agents: readonly AgentState[]): readonly (readonly string[])[] {
   const rows = agents.flatMap(({ namespace, name, calls }) => {
     const { inbound, targets = [] } = calls ?? {};
     const agent = `${namespace}/${name}`;
-    const shown = agents.length === 1 ? targets : targets.slice(0, mostTargets);
+    const shown = agents.length === 1 ? targets : targets.slice(0, maxTargets);
     return [
       ...(inbound === undefined ? [] : [['(callers)', agent, ...figuresOf(inbound)]]),
       ...shown.map((each) => [agent, plainText(each.target, 256), ...figuresOf(each)]),
