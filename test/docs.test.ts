@@ -53,7 +53,7 @@ test('every condition of an AgentRuntime is in the troubleshooting page', () => 
 
 test('every label and annotation that users see is documented', () => {
   const words = [...Object.values(labels), ...Object.values(annotations)];
-  assert.deepEqual(missing(words, read('docs/configuration.md')), []);
+  assert.deepEqual(missing(words, read('docs/reference/labels.md')), []);
 });
 
 test('the README names only npm scripts that exist', () => {

@@ -14,7 +14,7 @@ export function refusalsPage(): string {
       'A refusal is JSON with `error`, `error_description` and `request_id`; the description can be more specific than here. The reason appears in the',
       '[access log](sidecar.md#access-log), with underscores, and in `rossoctl_sidecar_decisions_total`. gRPC callers get `UNAUTHENTICATED` for 401,',
       '`PERMISSION_DENIED` for 403 and `UNAVAILABLE` for 503. For other responses, see [Proxy errors](sidecar.md#proxy-errors).',
-      'Some SDKs get [their own form](../troubleshooting.md#a-call-is-refused). `rossoctl why NAME` fills in the remedies with your own names.',
+      'Some SDKs get [their own form](client-errors.md). `rossoctl why NAME` fills in the remedies with your own names.',
     ].join('\n'),
     parts: [
       '## Inbound',

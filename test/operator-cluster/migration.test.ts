@@ -1,4 +1,4 @@
-/** What docs/upgrade.md promises: a cluster of the Go operator is taken over without losing an enrolment, one step after the other. */
+/** What docs/from-go-operator.md promises: a cluster of the Go operator is taken over without losing an enrolment, one step after the other. */
 
 import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';

@@ -15,7 +15,7 @@ export const dashboard: Command = {
 It reaches the operator through the API server, so nothing is exposed. The page only reads.
 
 The printed address has a key. Whoever has it and can reach this machine's loopback sees what you see, until the command ends.
-Over SSH, forward the port: ssh -L ${defaultPort}:127.0.0.1:${defaultPort} HOST. See docs/observability.md for the permissions that you need.
+Over SSH, forward the port: ssh -L ${defaultPort}:127.0.0.1:${defaultPort} HOST. See docs/fleet-page.md for the permissions that you need.
 
 Exit code: 0 you ended it, 2 wrong usage, the port is taken, or the operator cannot be asked.`,
   flags: [

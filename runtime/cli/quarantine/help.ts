@@ -26,7 +26,7 @@ export const quarantine: Command = {
   help: `Puts an AgentRuntime and its workload on the list of closed agents. Their sidecars refuse every call and end open connections.
 The pods keep running, and new ones start closed. If a pod has not confirmed after 5 seconds, the workload's pods are replaced.
 If no operator is at work, or pods do not confirm, standard error says so and names a command that stops the agent at once.
-Not closed: probes, excluded ports, UDP, calls inside the pod, and tokens that others hold. See docs/live-configuration.md.
+Not closed: probes, excluded ports, UDP, calls inside the pod, and tokens that others hold. See docs/quarantine.md.
 
 ${quarantinePermissions}
 

@@ -6,7 +6,7 @@ import type { ConditionMeanings } from './meanings.ts';
 export const quarantineMeanings: ConditionMeanings<Pick<typeof agentRuntimeReasons, 'Quarantined'>> = {
   Quarantined: {
     about:
-      'Whether every pod has confirmed that it is closed. Present from `rossoctl quarantine` until every pod is open again. [What that closes](../live-configuration.md#close-an-agent).',
+      'Whether every pod has confirmed that it is closed. Present from `rossoctl quarantine` until every pod is open again. [What that closes](../quarantine.md).',
     reasons: {
       Closed: 'Every pod refuses calls in both directions, and new ones start closed. `rossoctl release` opens it.',
       Closing: 'The pods that the message names have not answered yet. They have 5 seconds.',

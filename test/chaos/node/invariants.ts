@@ -53,7 +53,7 @@ const isExchangeRefused = ({ onward }: Call): boolean => onward?.status === 503 
 /** A Service does not tell its caller which pod it chose, so a limit of one pod covers the agent's calls while that pod is gone. */
 export const limits: readonly Limit[] = [
   {
-    page: 'live-configuration.md#close-an-agent',
+    page: 'quarantine.md#close-an-agent',
     says: 'A closed sidecar answers 403 `agent_closed` in both directions',
     explains: (call, span) =>
       span.what === 'quarantined' &&

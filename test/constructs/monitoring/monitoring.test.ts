@@ -85,7 +85,7 @@ test('the runbook has one entry for each alert, with its severity, its time and 
     const [, alert, severity = '', after = '0m'] = /^(\w+)\n\n(\w+), (?:after (\w+)|at once):/.exec(entry) ?? [];
     return [alert, severity.toLowerCase(), after, entry.match(/(?<=^- \*\*)[\w ]+/gm)];
   });
-  const parts = ['Users notice', 'Look at', 'Do', 'Over'];
+  const parts = ['Impact', 'Check', 'Fix', 'Resolved when'];
   assert.deepEqual(
     told,
     alerts.map((rule) => [rule.alert, rule.labels.severity, rule.for, parts]),
