@@ -1,5 +1,6 @@
 /** Limits concurrent requests, so that neither slow pods nor a crowded namespace delay the others. */
 
+import { createFairQueue } from '../encoding/fair-queue.ts';
 import type { Clock } from './types.ts';
 
 export interface Requester {
@@ -63,31 +64,26 @@ interface Slot {
 
 /** A semaphore that serves groups round-robin, and each group in order of arrival. */
 function createPool(size: number) {
-  const holders = new Set<() => void>();
-  const queues = new Map<string, Set<() => void>>();
-  const isFull = (): boolean => holders.size >= size;
+  // A slot is identified by the function that grants it.
+  const granted = new Set<() => void>();
+  const waiting = createFairQueue<() => void>();
+  const isFull = (): boolean => granted.size >= size;
 
   function grantFreeSlots(): void {
-    for (const [group, queue] of queues) {
-      if (isFull()) return;
-      const [grant] = queue;
-      queues.delete(group);
-      if (grant === undefined) continue;
-      queue.delete(grant);
-      if (queue.size > 0) queues.set(group, queue);
-      holders.add(grant);
+    for (let grant = waiting.peek(); grant !== undefined && !isFull(); grant = waiting.peek()) {
+      waiting.take(grant);
+      granted.add(grant);
       grant();
     }
   }
 
   function take(group: string): Slot {
     const { promise: ready, resolve: grant } = Promise.withResolvers<void>();
-    const queue = queues.get(group) ?? new Set();
-    queues.set(group, queue.add(grant));
+    waiting.add(group, grant);
     grantFreeSlots();
     const release = (): void => {
-      queue.delete(grant);
-      holders.delete(grant);
+      waiting.delete(grant);
+      granted.delete(grant);
       grant();
       grantFreeSlots();
     };

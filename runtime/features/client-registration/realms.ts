@@ -5,7 +5,8 @@ import { realmKey } from '../../config/schema/oauth-clients.ts';
 import { isEqualJson } from '../../encoding/json.ts';
 import { keyText } from '../../encoding/object-key.ts';
 import type { ObjectKey } from '../../engine/types.ts';
-import type { Connection, Realm } from './realm/realm.ts';
+import type { Connection } from './realm/context.ts';
+import type { Realm } from './realm/realm.ts';
 import type { Registration, Report, Served } from './registration.ts';
 
 export interface Realms {

@@ -1,58 +1,56 @@
-/** Replaces a client secret before a policy of the provider lets it expire. Only a secret that the provider generates gets a new date. */
+/**
+ * Decides when to renew a client secret that a policy of the provider lets expire. A rotation does not help here, because only a
+ * secret that the provider itself generates gets a new expiry date. `sync-client.ts` carries out the decision.
+ */
 
 import { annotations } from '../../../api/names.ts';
-import type { Clock, KubeEvent } from '../../../engine/types.ts';
-import { RegistrationFailure } from '../failure.ts';
+import type { KubeEvent } from '../../../engine/types.ts';
 import type { Expiry } from '../provider.ts';
 
-export interface ExpiringSecret {
+export interface ExpiryFacts {
   readonly clientId: string;
   readonly expiry: Expiry;
-  /** Who made the Secret, unless the operator did or may take it over. */
+  /** The wall-clock time, in epoch milliseconds. */
+  readonly nowMs: number;
+  /** What is left of the `cooldownMs` of the last renewal. */
+  readonly cooldownLeftMs: number;
+  /** The field manager that created the workload's Secret. Undefined if the operator created it or may take it over. */
   readonly maker: string | undefined;
-  /** Has the provider generate a secret, and writes that into the Secret. */
-  readonly renew: (isExpired: boolean) => Promise<void>;
 }
 
-export interface ExpiryOutcome {
-  readonly isRenewed?: true;
-  readonly note?: string;
-  /** When to look again. */
-  readonly afterMs?: number;
-}
+export type ExpiryStep =
+  /** Look again after `afterMs`. A `note` warns that the operator may not renew the secret. */
+  | { readonly kind: 'wait'; readonly afterMs: number; readonly note?: string }
+  /** The secret has expired, and the operator may not renew it. */
+  | { readonly kind: 'fail'; readonly message: string }
+  /**
+   * Renew the secret, record `event`, and do not renew it again for `cooldownMs`. If the provider's clock is far behind ours, every
+   * new secret looks old, and a second renewal would invalidate the secret that the pods still have.
+   */
+  | { readonly kind: 'renew'; readonly isExpired: boolean; readonly cooldownMs: number; readonly event: KubeEvent };
 
-const action = 'RegisterClient';
-/** Node's timers overflow after 24 days, and a resync comes long before. */
-const longestWaitMs = 86_400_000;
+const hourMs = 3_600_000;
+/** Node's timers overflow after 24 days, and a resync comes long before that. */
+const maxWaitMs = 24 * hourMs;
 
-/** Renews a secret in the last fifth of its life. Throws `SecretExpired` if it has expired and cannot be renewed. */
-export function createExpiryKeeper(clock: Clock, emit: (event: KubeEvent) => void) {
-  /** If the provider's clock is far behind, every new secret looks old. A second renewal would void the secret that pods still have. */
-  let notBeforeMs = -Infinity;
-
-  return async ({
-    clientId,
-    expiry: { issuedMs, expiresMs },
-    maker,
-    renew,
-  }: ExpiringSecret): Promise<ExpiryOutcome> => {
-    const [nowMs, fifthMs] = [clock.now().getTime(), (expiresMs - issuedMs) / 5];
-    const leftMs = Math.max(expiresMs - fifthMs - nowMs, notBeforeMs - clock.monotonicMs());
-    if (leftMs > 0) return { afterMs: Math.min(leftMs, longestWaitMs) };
-    const [isExpired, date] = [nowMs >= expiresMs, new Date(expiresMs).toISOString()];
-    if (maker !== undefined) {
-      const why = `The operator does not replace it, because ${maker} made the Secret and could put the old value back. The annotation ${annotations.rotateClientSecret} hands the Secret to the operator.`;
-      if (!isExpired) return { note: `Its secret expires at ${date}. ${why}` };
-      throw new RegistrationFailure('SecretExpired', `The secret of client ${clientId} expired at ${date}. ${why}`);
-    }
-    await renew(isExpired);
-    notBeforeMs = clock.monotonicMs() + Math.min(fifthMs, 3_600_000);
-    const note = `Client ${clientId} has a new secret, because the realm’s policy ${isExpired ? 'ended' : 'would have ended'} the old one at ${date}.`;
-    emit(
-      isExpired
-        ? { type: 'Warning', reason: 'SecretExpired', action, note }
-        : { type: 'Normal', reason: 'SecretRotated', action, note },
-    );
-    return { isRenewed: true };
-  };
+/** A secret is renewed in the last fifth of its lifetime. */
+export function expiryStep({ clientId, expiry, nowMs, cooldownLeftMs, maker }: ExpiryFacts): ExpiryStep {
+  const { issuedMs, expiresMs } = expiry;
+  const fifthMs = (expiresMs - issuedMs) / 5;
+  const leftMs = Math.max(expiresMs - fifthMs - nowMs, cooldownLeftMs);
+  if (leftMs > 0) return { kind: 'wait', afterMs: Math.min(leftMs, maxWaitMs) };
+  const isExpired = nowMs >= expiresMs;
+  const date = new Date(expiresMs).toISOString();
+  if (maker !== undefined) {
+    const why = `The operator does not replace it, because ${maker} made the Secret and could put the old value back. The annotation ${annotations.rotateClientSecret} hands the Secret to the operator.`;
+    return isExpired
+      ? { kind: 'fail', message: `The secret of client ${clientId} expired at ${date}. ${why}` }
+      : { kind: 'wait', afterMs: hourMs, note: `Its secret expires at ${date}. ${why}` };
+  }
+  const action = 'RegisterClient';
+  const note = `Client ${clientId} has a new secret, because the realm’s policy ${isExpired ? 'ended' : 'would have ended'} the old one at ${date}.`;
+  const event: KubeEvent = isExpired
+    ? { type: 'Warning', reason: 'SecretExpired', action, note }
+    : { type: 'Normal', reason: 'SecretRotated', action, note };
+  return { kind: 'renew', isExpired, cooldownMs: Math.min(fifthMs, hourMs), event };
 }

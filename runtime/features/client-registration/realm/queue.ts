@@ -1,163 +1,162 @@
-/** Runs a realm's jobs: a few at once, namespaces in turn, and none while the realm is paused after a failure. */
+/**
+ * Runs the jobs of one realm. A limited number run at once, and namespaces take turns. When a job fails for a reason that concerns
+ * the whole realm, the queue pauses with back-off, and then runs one job at a time until one succeeds.
+ */
 
 import { passingClientReasons } from '../../../api/conditions.ts';
+import { createFairQueue } from '../../../encoding/fair-queue.ts';
 import type { Clock } from '../../../engine/types.ts';
 import { type BackOff, delayMs } from '../../../process/back-off.ts';
 import type { RegistrationFailure } from '../failure.ts';
 
-/** Resolves to a failure that concerns the whole realm, if there is one. Never rejects. */
-type Outcome = Promise<RegistrationFailure | undefined>;
+/** Resolves to a failure that concerns the whole realm, if there is one. It never rejects. */
+export type JobResult = Promise<RegistrationFailure | undefined>;
 
 export interface Job {
   readonly namespace: string;
-  /** It takes a right away. So it goes first, and is tried once even during a pause, which another client may have caused. */
+  /** The job withdraws a permission. It goes first, and is tried once even during a pause, which another client may have caused. */
   readonly isUrgent?: boolean;
-  run(): Outcome;
 }
 
 export interface QueueOptions<J extends Job> {
+  /** The maximum number of jobs that run at once. */
   readonly limit: number;
   readonly clock: Clock;
   readonly random: () => number;
-  /** Work that must run alone before `next`, if there is any. */
-  readonly exclusive: (next: J | undefined) => (() => Outcome) | undefined;
+  readonly run: (job: J) => JobResult;
+  /** Returns work that must run before the job `next`, while no job is running. Returns undefined if there is none. */
+  readonly exclusive: (next: J | undefined) => (() => JobResult) | undefined;
   /** Called after each failure, and with undefined after the next success. */
   readonly onFailure: (failure: RegistrationFailure | undefined) => void;
 }
 
 export interface Queue<J extends Job> {
-  /** A job that fails for the realm stays queued. */
+  /** Queues a job. If it fails for the whole realm, it is queued again. */
   add(job: J): void;
-  /** For a job that has become urgent while it waits. */
+  /** Makes a waiting job urgent. */
   hurry(job: J): void;
-  /** Starts what may start. */
-  pump(): void;
+  /** Starts as much work as the limit and a pause allow. */
+  startJobs(): void;
   /** Ends a pause. */
   resume(): void;
-  /** Ends a pause, and makes the next one as short as the first. */
+  /** Ends a pause and resets the back-off. */
   restart(): void;
   stop(): void;
-  /** The jobs that wait. */
+  /** The number of waiting jobs. */
   readonly size: number;
-  /** All work that waits or runs. */
+  /** The number of waiting and running jobs, including exclusive work. */
   readonly pending: number;
+  /** The last failure of the realm. The next success clears it. */
   readonly failure: RegistrationFailure | undefined;
 }
 
-/** An outage costs about two requests a minute, and its end is noticed within 45 s. */
-const outage: BackOff = { baseMs: 1_000, capMs: 45_000, jitter: 0.3 };
-/** A person must act. */
-const refusal: BackOff = { baseMs: 30_000, capMs: 300_000, jitter: 0.1 };
+/** During an outage the operator sends about two requests a minute, and it notices the recovery within 45 seconds. */
+const outageBackOff: BackOff = { baseMs: 1_000, capMs: 45_000, jitter: 0.3 };
+/** Other failures last until a person acts, so they are retried less often. */
+const refusalBackOff: BackOff = { baseMs: 30_000, capMs: 300_000, jitter: 0.1 };
 
 export function createQueue<J extends Job>(options: QueueOptions<J>): Queue<J> {
   const { limit, clock, random, exclusive, onFailure } = options;
-  const waiting = new Map<string, Set<J>>();
+  const waiting = createFairQueue<J>();
+  /** The urgent ones among the waiting jobs. */
   const urgent = new Set<J>();
   let running = 0;
-  let size = 0;
-  let isBlocked = false;
+  let isExclusiveRunning = false;
   let isStopped = false;
-  let endPause: (() => void) | undefined;
+  /** Defined while the queue is paused. */
+  let cancelPause: (() => void) | undefined;
   let failure: RegistrationFailure | undefined;
-  let failures = 0;
+  let failuresInARow = 0;
 
   function enqueue(job: J): void {
-    const jobs = waiting.get(job.namespace) ?? new Set();
-    if (!jobs.has(job)) size += 1;
-    waiting.set(job.namespace, jobs.add(job));
+    waiting.add(job.namespace, job);
     if (job.isUrgent) urgent.add(job);
   }
 
-  /** Its namespace goes to the back. */
-  function dequeue(job: J): void {
-    const jobs = waiting.get(job.namespace);
-    jobs?.delete(job);
-    urgent.delete(job);
-    size -= 1;
-    waiting.delete(job.namespace);
-    if (jobs !== undefined && jobs.size > 0) waiting.set(job.namespace, jobs);
-  }
-
-  function hasRoom(): boolean {
-    if (isStopped || isBlocked) return false;
+  function canStart(): boolean {
+    if (isStopped || isExclusiveRunning) return false;
     if (urgent.size > 0 && !failure?.retryAfterMs) return running < limit;
-    // After a failure, one job alone finds out whether the realm works again.
-    return endPause === undefined && running < (failure ? 1 : limit);
+    // After a failure, a single job finds out whether the realm works again.
+    return cancelPause === undefined && running < (failure ? 1 : limit);
   }
 
-  function pump(): void {
-    while (hasRoom()) {
-      const next = urgent.values().next().value ?? waiting.values().next().value?.values().next().value;
-      const first = exclusive(next);
-      if (first !== undefined) return void (running === 0 && runAlone(first));
+  function startJobs(): void {
+    while (canStart()) {
+      const next = urgent.values().next().value ?? waiting.peek();
+      const work = exclusive(next);
+      if (work !== undefined) {
+        if (running === 0) void runExclusive(work);
+        return;
+      }
       if (next === undefined) return;
-      dequeue(next);
-      void run(next);
+      waiting.take(next);
+      urgent.delete(next);
+      void runJob(next);
     }
   }
 
-  async function runAlone(work: () => Outcome): Promise<void> {
-    isBlocked = true;
-    const outcome = await work();
-    isBlocked = false;
-    // The whole realm fails, so they wait like the others.
-    if (outcome !== undefined) urgent.clear();
-    settle(outcome);
+  async function runExclusive(work: () => JobResult): Promise<void> {
+    isExclusiveRunning = true;
+    const result = await work();
+    isExclusiveRunning = false;
+    // Otherwise the urgent jobs would make the failed work run again at once, despite the pause.
+    if (result !== undefined) urgent.clear();
+    onResult(result);
   }
 
-  async function run(job: J): Promise<void> {
+  async function runJob(job: J): Promise<void> {
     running += 1;
-    const outcome = await job.run();
-    if (outcome !== undefined) enqueue(job);
+    const result = await options.run(job);
+    if (result !== undefined) enqueue(job);
     running -= 1;
-    settle(outcome);
+    onResult(result);
   }
 
-  function settle(outcome: RegistrationFailure | undefined): void {
-    // Jobs that began before a pause neither prolong nor end it.
-    if (isStopped || endPause !== undefined) return pump();
-    const isNews = outcome !== undefined || failure !== undefined;
-    failure = outcome;
-    if (outcome !== undefined) {
-      const backOff = passingClientReasons.includes(outcome.reason) ? outage : refusal;
-      endPause = clock.after(Math.max(delayMs(backOff, failures, random), outcome.retryAfterMs), resume);
+  function onResult(result: RegistrationFailure | undefined): void {
+    // A job that finishes during a pause neither extends nor ends that pause.
+    if (isStopped || cancelPause !== undefined) return startJobs();
+    const isFailureOrRecovery = result !== undefined || failure !== undefined;
+    failure = result;
+    if (result !== undefined) {
+      const backOff = passingClientReasons.includes(result.reason) ? outageBackOff : refusalBackOff;
+      cancelPause = clock.after(Math.max(delayMs(backOff, failuresInARow, random), result.retryAfterMs), resume);
     }
-    failures = outcome === undefined ? 0 : failures + 1;
-    if (isNews) onFailure(failure);
-    pump();
+    failuresInARow = result === undefined ? 0 : failuresInARow + 1;
+    if (isFailureOrRecovery) onFailure(failure);
+    startJobs();
   }
 
   function resume(): void {
-    endPause?.();
-    endPause = undefined;
-    pump();
+    cancelPause?.();
+    cancelPause = undefined;
+    startJobs();
   }
 
   return {
     add: (job) => {
       enqueue(job);
-      // Later, so that what is added together is seen together.
-      queueMicrotask(pump);
+      // Starting later lets `exclusive` see all the jobs that are added together.
+      queueMicrotask(startJobs);
     },
     hurry: (job) => {
-      if (waiting.get(job.namespace)?.has(job)) urgent.add(job);
-      queueMicrotask(pump);
+      if (waiting.has(job)) urgent.add(job);
+      queueMicrotask(startJobs);
     },
-    pump,
+    startJobs,
     resume,
     restart: () => {
-      failures = 0;
+      failuresInARow = 0;
       resume();
     },
     stop: () => {
       isStopped = true;
-      endPause?.();
+      cancelPause?.();
     },
     get size() {
-      return size;
+      return waiting.size;
     },
     get pending() {
-      return size + running + Number(isBlocked);
+      return waiting.size + running + Number(isExclusiveRunning);
     },
     get failure() {
       return failure;

@@ -1,228 +1,189 @@
-/** Works off the registrations of one realm outside of reconciles, and wakes an AgentRuntime when there is news for it. */
+/**
+ * Keeps the OAuth clients of one realm up to date, outside of reconciles, so that a slow provider does not block the controller.
+ * The controller adds registrations and reads reports, and the realm wakes an AgentRuntime when its report may have changed.
+ *
+ * Start reading this folder here. `members.ts` merges registrations into desired clients, each client has an entry (`entry.ts`),
+ * `attempts.ts` puts entries into the queue (`queue.ts`), and `sync-client.ts` does the work for one of them. This file adds the
+ * work that concerns the whole realm: the periodic resync, unused clients (`orphans.ts`), and outages.
+ */
 
 import type { ClientRemoval } from '../../../api/client-removal.ts';
 import type { Registrar } from '../../../config/registrars.ts';
-import type { ObjectKey } from '../../../engine/types.ts';
 import { failureOf, type RegistrationFailure } from '../failure.ts';
-import type { ClientProvider, Listing, OwnClient } from '../provider.ts';
+import type { Listing } from '../provider.ts';
 import type { Registration, Report } from '../registration.ts';
+import { enqueue, enqueueChanged, enqueueCheck, runAttempt, wakeRuntimes } from './attempts.ts';
 import { createChecks } from './checks.ts';
-import { createEntry, type Entry, type EntryOptions } from './entry.ts';
+import type { Connection, RealmContext, RealmJob, RealmOptions } from './context.ts';
+import { type ClientState, isDue, newEntry, stateOf } from './entry.ts';
 import { createMembers } from './members.ts';
-import { createOrphans, type OrphansOptions } from './orphans.ts';
-import { createQueue, type Job, type Queue } from './queue.ts';
+import { createOrphans } from './orphans.ts';
+import { createQueue, type JobResult } from './queue.ts';
 import { removeUnused } from './remove-unused.ts';
-import { spreadMs } from './rotation.ts';
-
-/** A registrar's way to its provider. */
-export interface Connection {
-  readonly registrar: Registrar;
-  readonly provider: ClientProvider;
-  hasNewCredentials(): Promise<boolean>;
-  close(): void;
-}
-
-export interface RealmOptions
-  extends Pick<EntryOptions, 'secrets' | 'newSecret' | 'resyncMs' | 'random' | 'unfitPods'>,
-    Omit<OrphansOptions, 'members'> {
-  readonly requestsAtOnce: number;
-  readonly wake: (key: ObjectKey) => void;
-}
 
 export interface Realm {
   readonly registrar: Registrar;
-  /** Adds or updates a registration. `podsSecret`: what `remove` returned in its previous realm. */
+  /** Adds or updates a registration. If it has moved here from another realm, `podsSecret` is what `remove` returned there. */
   add(registration: Registration, podsSecret?: string): void;
-  /** Returns the secret that its pods have, if that is known. */
+  /** Returns the secret that the workload's pods have, if it is known. */
   remove(registration: Registration): string | undefined;
+  /** Returns the state of the registration's client. Each event, and each change of the Secret, is reported only once. */
   report(registration: Registration): Report | undefined;
-  /** For an uninstall. */
+  /** Removes all unused clients now, for an uninstall. */
   removeUnused(): Promise<readonly ClientRemoval[]>;
-  /** For a changed registrar. */
+  /** Replaces the connection after the registrar's settings have changed. */
   reconnect(connection: Connection): void;
-  /** Checks every client now, because the provider has just started or may have lost them. */
+  /** Checks every client now, because the provider has just started or may have lost its clients. */
   recheck(): void;
-  counts(): Readonly<Record<Entry['state'] | 'orphaned' | 'paused' | 'queued', number>>;
+  counts(): Readonly<Record<ClientState | 'orphaned' | 'paused' | 'queued', number>>;
   stop(): void;
 }
 
 const credentialsPollMs = 5_000;
-/** AgentRuntimes that a shared client's condition names. */
-const mostSharers = 4;
+/** The condition of a shared client names at most this many other AgentRuntimes. */
+const maxNamedSharers = 4;
 
-export function createRealm(first: Connection, options: RealmOptions): Realm {
+export function createRealm(connection: Connection, options: RealmOptions): Realm {
   const { clock, log, random } = options;
-  const members = createMembers();
-  const orphans = createOrphans({ ...options, members });
-  const entries = new Map<string, Entry>();
-  const checks = createChecks({ members, clock, random, check: (identity) => entries.get(identity)?.check() });
-  let connection = first;
-  let last: Pick<Listing, 'issuer' | 'requests'> | undefined;
+  const realm: RealmContext = {
+    ...options,
+    connection,
+    members: createMembers(),
+    entries: new Map(),
+    queue: createQueue({ limit: options.requestsAtOnce, clock, random, run, exclusive, onFailure }),
+    lastRotationSlotMs: 0,
+    isStopped: false,
+  };
+  const { members, entries, queue } = realm;
+  const orphans = createOrphans(realm);
+  const checks = createChecks({ members, clock, random, check: (identity) => enqueueCheck(realm, identity) });
+  let lastListing: Pick<Listing, 'issuer' | 'requests'> | undefined;
   let isResyncDue = true;
-  let nextRotationMs = 0;
-  let logged: string | undefined;
+  let loggedFailure: string | undefined;
   let cancelResync: (() => void) | undefined;
-  let cancelPoll: (() => void) | undefined;
-  let isStopped = false;
+  let cancelCredentialsPoll: (() => void) | undefined;
 
-  const queue: Queue<Entry | Job> = createQueue({ limit: options.requestsAtOnce, clock, random, exclusive, onFailure });
-  const wake = (identity: string) => members.of(identity).forEach(({ key }) => options.wake(key));
-  const after = (ms: number, fn: () => void) => (isStopped ? undefined : clock.after(ms, fn));
-  const reconsider = (identities: readonly string[]) => identities.forEach((each) => entries.get(each)?.reconsider());
+  const after = (ms: number, fn: () => void) => (realm.isStopped ? undefined : clock.after(ms, fn));
   const dropListings = () => entries.forEach((entry) => void (entry.listing = undefined));
 
-  function exclusive(next: Entry | Job | undefined) {
-    if (isResyncDue) return resync;
-    // One listing is cheaper than a look-up for each of many.
-    const isWorthIt = queue.failure === undefined && queue.size > 2 * (last?.requests ?? 0) + 8;
-    return isWorthIt && next !== undefined && 'listing' in next && next.listing === undefined ? list : undefined;
-  }
-
-  function onFailure(failure: RegistrationFailure | undefined): void {
-    cancelPoll?.();
-    const is = (...reasons: readonly string[]) => reasons.includes(failure?.reason ?? '');
-    if (is('LoginRefused', 'RealmNotServed')) pollCredentials();
-    // Keycloak may have lost its database, and with it every client.
-    if (is('LoginRefused', 'RealmMissing')) isResyncDue = true;
-    // A job that needs no request would end the pause without reason.
-    if (failure !== undefined) dropListings();
-    if (failure?.message === logged) return;
-    logged = failure?.message;
-    if (failure === undefined) log.info('OAuth clients are registered again');
-    else log[is('RealmNotServed') ? 'info' : 'warn']('OAuth clients wait', { reason: failure.message });
-    for (const identity of entries.keys()) wake(identity);
-  }
-
-  function pollCredentials(): void {
-    const { failure } = queue;
-    const goOn = (isNew: boolean) => queue.failure === failure && (isNew ? queue.resume() : pollCredentials());
-    cancelPoll = after(credentialsPollMs, () => void connection.hasNewCredentials().then(goOn));
-  }
-
-  /** Hands a listing to the entries that are due and were there before it began. */
-  async function list(use: (listing: Listing) => void = () => {}): Promise<RegistrationFailure | undefined> {
-    const { provider, registrar } = connection;
-    const before = [...entries.values()];
+  async function run(job: RealmJob): JobResult {
+    if (job.kind === 'client') return runAttempt(realm, job);
+    const { provider, registrar } = realm.connection;
+    if (job.kind === 'sweep') {
+      await orphans.sweep(job.clients, provider).catch((error: unknown) => {
+        log.warn('unused OAuth clients wait for the next resync', { reason: failureOf(error, registrar).message });
+      });
+      return undefined;
+    }
+    job.isUrgent = false;
     try {
-      const listing = await provider.list();
-      if (provider !== connection.provider) return undefined;
-      last = { issuer: listing.issuer, requests: listing.requests };
-      members.reset(listing);
-      use(listing);
-      for (const entry of before) if (entry.isDue) entry.listing = listing;
+      await orphans.revoke(job.client, provider);
       return undefined;
     } catch (error) {
-      return provider === connection.provider ? failureOf(error, registrar) : undefined;
+      const failure = failureOf(error, realm.connection.registrar);
+      // If only this client has failed, the next resync tries again.
+      return failure.scope === 'realm' ? failure : undefined;
     }
   }
 
-  function resync(): Promise<RegistrationFailure | undefined> {
+  /** Lists the realm before the next job if a resync is due, or if that takes far fewer requests than looking up each queued client. */
+  function exclusive(next: RealmJob | undefined): (() => JobResult) | undefined {
+    if (isResyncDue) return resync;
+    const isListingCheaper = queue.failure === undefined && queue.size > 2 * (lastListing?.requests ?? 0) + 8;
+    return isListingCheaper && next?.kind === 'client' && next.listing === undefined ? list : undefined;
+  }
+
+  /** Lists the realm's clients and gives the listing to the queued entries. An entry that was created meanwhile does not get it. */
+  async function list(onListed?: (listing: Listing) => void): JobResult {
+    const { provider, registrar } = realm.connection;
+    const before = [...entries.values()];
+    try {
+      const listing = await provider.list();
+      if (provider !== realm.connection.provider) return undefined;
+      lastListing = { issuer: listing.issuer, requests: listing.requests };
+      members.reset(listing);
+      onListed?.(listing);
+      for (const entry of before) if (isDue(entry)) entry.listing = listing;
+      return undefined;
+    } catch (error) {
+      return provider === realm.connection.provider ? failureOf(error, registrar) : undefined;
+    }
+  }
+
+  /** Queues every client and a sweep of the unused ones, and sets the timer for the next resync. */
+  function resync(): JobResult {
     return list(({ clients }) => {
       isResyncDue = false;
-      for (const entry of entries.values()) entry.enqueue();
-      queue.add({ namespace: '', run: () => sweep(clients) });
+      for (const entry of entries.values()) enqueue(realm, entry);
+      queue.add({ kind: 'sweep', namespace: '', clients });
       cancelResync?.();
       cancelResync = after(options.resyncMs, () => {
         isResyncDue = true;
-        queue.pump();
+        queue.startJobs();
       });
     });
   }
 
-  async function sweep(clients: readonly OwnClient[]): Promise<undefined> {
-    const { provider, registrar } = connection;
-    await orphans.sweep(clients, provider).catch((error: unknown) => {
-      log.warn('unused OAuth clients wait for the next resync', { reason: failureOf(error, registrar).message });
-    });
-    return undefined;
+  /** Called when the whole realm fails, and with undefined when it works again. */
+  function onFailure(failure: RegistrationFailure | undefined): void {
+    cancelCredentialsPoll?.();
+    const hasReason = (...reasons: readonly string[]) => reasons.includes(failure?.reason ?? '');
+    if (hasReason('LoginRefused', 'RealmNotServed')) pollCredentials();
+    // Keycloak may have lost its database, and with it every client.
+    if (hasReason('LoginRefused', 'RealmMissing')) isResyncDue = true;
+    // An attempt with a listing may succeed without any request, which would look as if the realm had recovered.
+    if (failure !== undefined) dropListings();
+    if (failure?.message === loggedFailure) return;
+    loggedFailure = failure?.message;
+    if (failure === undefined) log.info('OAuth clients are registered again');
+    else log[hasReason('RealmNotServed') ? 'info' : 'warn']('OAuth clients wait', { reason: failure.message });
+    for (const identity of entries.keys()) wakeRuntimes(realm, identity);
   }
 
-  /** Clients without a registration have no entry that would notice a withdrawn consent. */
+  /** Ends the queue's pause as soon as the registrar has new credentials. */
+  function pollCredentials(): void {
+    const { failure } = queue;
+    const onResult = (isNew: boolean): void => {
+      if (queue.failure !== failure) return;
+      if (isNew) queue.resume();
+      else pollCredentials();
+    };
+    cancelCredentialsPoll = after(credentialsPollMs, () => void realm.connection.hasNewCredentials().then(onResult));
+  }
+
+  /** An unused client has no entry, so nothing else would notice before the next resync that it may no longer call a workload. */
   function revokeFromUnused(): void {
-    for (const client of members.unused().filter((each) => members.revoked(each).length > 0)) {
-      const run = async () => {
-        job.isUrgent = false;
-        try {
-          await orphans.revoke(client, connection.provider);
-          return undefined;
-        } catch (error) {
-          const failure = failureOf(error, connection.registrar);
-          // Otherwise the next resync tries again.
-          return failure.scope === 'realm' ? failure : undefined;
-        }
-      };
-      const job = { namespace: '', isUrgent: true, run };
-      queue.add(job);
-    }
+    for (const client of members.unused().filter((each) => members.revoked(each).length > 0))
+      queue.add({ kind: 'revoke', namespace: '', isUrgent: true, client });
   }
 
-  const entryOptions: EntryOptions = {
-    ...options,
-    members,
-    connection: () => connection,
-    reserveRotation: () => (nextRotationMs = Math.max(clock.monotonicMs(), nextRotationMs + spreadMs)),
-    onDue: (entry) => queue.add(entry),
-    onUrgent: (entry) => queue.hurry(entry),
-    onDone: (entry, client) => {
-      const { identity } = entry;
-      if (members.of(identity).length === 0 && entries.delete(identity)) entry.stop();
-      reconsider([identity, ...(client === undefined ? [] : members.learn(client))]);
-      wake(identity);
-    },
-  };
-
-  const sharers = (identity: string) =>
-    members
-      .of(identity)
-      .slice(0, mostSharers + 1)
-      .map(({ key }) => key.name);
-
-  /** Applies a change of the members, and wakes those whose condition names others. */
-  function change(identity: string, apply: () => readonly string[]): void {
-    const before = sharers(identity);
-    reconsider(apply());
-    if (before.length > 0 && before.join() !== sharers(identity).join()) wake(identity);
-  }
-
-  queueMicrotask(() => queue.pump());
+  queueMicrotask(() => queue.startJobs());
   return {
     get registrar() {
-      return connection.registrar;
+      return realm.connection.registrar;
     },
     add: (registration, podsSecret) => {
       const { identity, key, revision } = registration;
-      const entry = entries.get(identity) ?? createEntry(registration, entryOptions);
+      const entry = entries.get(identity) ?? newEntry(registration);
       entries.set(identity, entry);
-      entry.secret ??= podsSecret;
+      entry.podsSecret ??= podsSecret;
       const before = members.of(identity).find((each) => each.key.name === key.name);
       orphans.spare(identity);
-      change(identity, () => members.add(registration));
-      if (before?.revision !== revision && entry.state === 'failed') entry.enqueue();
+      changeMembers(realm, identity, () => members.add(registration));
+      if (before?.revision !== revision && stateOf(entry) === 'failed') enqueue(realm, entry);
       if (before?.callers.some((caller) => !registration.callers.includes(caller))) revokeFromUnused();
       checks.follow(registration, before);
     },
     remove: (registration) => {
       checks.forget(registration);
-      change(registration.identity, () => members.remove(registration));
-      return entries.get(registration.identity)?.secret;
+      changeMembers(realm, registration.identity, () => members.remove(registration));
+      return entries.get(registration.identity)?.podsSecret;
     },
-    report: ({ identity, key, logsIn }) => {
-      const own = entries.get(identity)?.report();
-      if (own === undefined) return undefined;
-      return {
-        ...own,
-        client: logsIn && own.client?.logsIn === false ? undefined : own.client,
-        failure: own.failure ?? queue.failure,
-        sharedWith: sharers(identity)
-          .filter((name) => name !== key.name)
-          .slice(0, mostSharers),
-        issuer: last?.issuer,
-      };
-    },
-    removeUnused: () => removeUnused(connection, options),
+    report: (registration) => takeReport(realm, registration, lastListing?.issuer),
+    removeUnused: () => removeUnused(realm),
     reconnect: (next) => {
-      connection.close();
-      connection = next;
+      realm.connection.close();
+      realm.connection = next;
       dropListings();
       isResyncDue = true;
       queue.resume();
@@ -234,15 +195,58 @@ export function createRealm(first: Connection, options: RealmOptions): Realm {
     },
     counts: () => {
       const counts = { registered: 0, pending: 0, failed: 0 };
-      for (const { state } of entries.values()) counts[state] += 1;
+      for (const entry of entries.values()) counts[stateOf(entry)] += 1;
       return { ...counts, orphaned: orphans.count, queued: queue.pending, paused: Number(queue.failure !== undefined) };
     },
     stop: () => {
-      isStopped = true;
-      for (const part of [queue, checks, ...entries.values()]) part.stop();
+      realm.isStopped = true;
+      queue.stop();
+      checks.stop();
+      for (const entry of entries.values()) entry.cancelTimer?.();
       cancelResync?.();
-      cancelPoll?.();
-      connection.close();
+      cancelCredentialsPoll?.();
+      realm.connection.close();
     },
+  };
+}
+
+/**
+ * Adds or removes a registration with `apply`, and queues the affected clients. It also wakes the other AgentRuntimes of a shared
+ * client, because their condition names those that share it.
+ */
+function changeMembers(realm: RealmContext, identity: string, apply: () => readonly string[]): void {
+  const before = sharersOf(realm, identity);
+  enqueueChanged(realm, apply());
+  if (before.length > 0 && before.join() !== sharersOf(realm, identity).join()) wakeRuntimes(realm, identity);
+}
+
+/** Returns the names of the first AgentRuntimes that use a client. There is one extra, because each leaves itself out. */
+function sharersOf({ members }: RealmContext, identity: string): readonly string[] {
+  return members
+    .of(identity)
+    .slice(0, maxNamedSharers + 1)
+    .map(({ key }) => key.name);
+}
+
+function takeReport(
+  realm: RealmContext,
+  { identity, key, logsIn }: Registration,
+  issuer: string | undefined,
+): Report | undefined {
+  const entry = realm.entries.get(identity);
+  if (entry === undefined) return undefined;
+  const { client, failure, dueSinceMs, isSecretNew } = entry;
+  entry.isSecretNew = false;
+  return {
+    // A client that so far was only an audience is not ready for pods that must log in.
+    client: logsIn && client?.logsIn === false ? undefined : client,
+    failure: failure ?? realm.queue.failure,
+    waitingMs: dueSinceMs === undefined ? undefined : realm.clock.monotonicMs() - dueSinceMs,
+    sharedWith: sharersOf(realm, identity)
+      .filter((name) => name !== key.name)
+      .slice(0, maxNamedSharers),
+    issuer,
+    events: entry.events.splice(0),
+    isSecretNew,
   };
 }

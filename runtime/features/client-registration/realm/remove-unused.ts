@@ -1,16 +1,15 @@
 /** Removes all of a realm's unused clients at once, for an uninstall, and says what became of each. */
 
 import type { ClientRemoval } from '../../../api/client-removal.ts';
-import { type Registrar, whereOf } from '../../../config/registrars.ts';
+import { whereOf } from '../../../config/registrars.ts';
 import { failureOf } from '../failure.ts';
-import type { ClientProvider, OwnClient } from '../provider.ts';
-import type { OrphansOptions } from './orphans.ts';
+import type { OwnClient } from '../provider.ts';
+import type { RealmContext } from './context.ts';
 
 /** Ends at the first error, so a provider that is down costs one timeout. Never throws. */
-export async function removeUnused(
-  { provider, registrar }: { readonly provider: ClientProvider; readonly registrar: Registrar },
-  { releases, log }: Pick<OrphansOptions, 'releases' | 'log'>,
-): Promise<readonly ClientRemoval[]> {
+export async function removeUnused({ connection, releases, log }: RealmContext): Promise<readonly ClientRemoval[]> {
+  const { provider, registrar } = connection;
+
   async function remove(client: OwnClient): Promise<ClientRemoval> {
     const name = `client ${client.clientId} ${whereOf(registrar)}`;
     if (client.isRetained) return { outcome: 'kept', text: `${name}: oauthClients.deletion is retain` };

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { RegistrationFailure } from '../../../../runtime/features/client-registration/failure.ts';
-import { createQueue } from '../../../../runtime/features/client-registration/realm/queue.ts';
+import { createQueue, type Job, type JobResult } from '../../../../runtime/features/client-registration/realm/queue.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 
 const outage = new RegistrationFailure('ProviderUnavailable', 'It is down.', 'realm');
@@ -13,7 +13,14 @@ function bed(limit: number) {
   const clock = fakeClock();
   const state = { failure: undefined as RegistrationFailure | undefined, running: 0, most: 0 };
   const [begun, done] = [[] as string[], [] as string[]];
-  const queue = createQueue({ limit, clock, random: () => 0.999, exclusive: () => undefined, onFailure: () => {} });
+  const queue = createQueue<Job & { run(): JobResult }>({
+    limit,
+    clock,
+    random: () => 0.999,
+    run: (job) => job.run(),
+    exclusive: () => undefined,
+    onFailure: () => {},
+  });
   const add = (namespace: string, count: number) => {
     for (let i = 0; i < count; i += 1) {
       const run = async () => {
