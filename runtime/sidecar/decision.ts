@@ -1,6 +1,12 @@
-/** What the sidecar decides about one HTTP request: the values that pass between Envoy's processor and the inbound and outbound rules. */
+/**
+ * The types of a request and of the sidecar's decision about it. Envoy's external processor (`ext-proc/`) passes a
+ * `RequestHead` to the inbound or outbound rules, and they return a `Decision`.
+ */
 
-/** Which listener a request came in by. It is a fact of Envoy's configuration and never read from the request. */
+/**
+ * The listener on which a request arrived. It comes from Envoy's configuration and never from the request, so a caller
+ * cannot forge it.
+ */
 export type Direction = 'inbound' | 'outbound';
 
 export interface Endpoint {
@@ -9,57 +15,62 @@ export interface Endpoint {
   readonly port: number;
 }
 
-/** The head of one request: headers as they came, and what Envoy knows of the connection. */
+/** The headers of one request, and what Envoy knows about its connection. */
 export interface RequestHead {
   readonly direction: Direction;
   readonly method: string;
-  /** `:path` as sent, query included, after Envoy has normalised it. */
+  /** The `:path` header with its query, after Envoy has normalised it. */
   readonly path: string;
   /** `:authority` as sent. */
   readonly authority: string;
-  /** Every value of a header in the order they came; the name in lower case. Empty when there is none. */
+  /** Returns all values of a header in their original order, or an empty list. Give the name in lower case. */
   readonly values: (name: string) => readonly string[];
-  /** Where the connection was going before it was captured. */
+  /** The original destination of the connection, before it was redirected to the proxy. */
   readonly destination: Endpoint | undefined;
-  /** Inbound: the request came over mutual TLS. */
+  /** Whether an inbound request came over mutual TLS. */
   readonly isTls: boolean;
-  /** Inbound, over mutual TLS: the SPIFFE ID of the caller's certificate. */
+  /** The SPIFFE ID in the caller's certificate, for an inbound request over mutual TLS. */
   readonly peer?: string | undefined;
-  /** The request did not end with its headers. HTTP/2 need not announce a body in any header. */
+  /** Whether anything follows the headers. In HTTP/2 a request can have a body without any header that says so. */
   readonly hasBody: boolean;
 }
 
-/** Whom a token stands for. The texts are fit for a log. */
+/** The user and client that a token stands for. The strings are sanitized for logging. */
 export interface Bearer {
-  /** Undefined for a client's own token. */
+  /** Undefined for a token that a client got for itself. */
   readonly user: User | undefined;
-  /** Whom the token was issued to: `azp`, else `client_id`. */
+  /** The client that the token was issued to: `azp`, or else `client_id`. */
   readonly client: string | undefined;
 }
 
 export interface User {
-  /** `preferred_username`, else `sub`. */
+  /** The claim `preferred_username`, or else `sub`. */
   readonly name: string;
-  /** `sub`. */
+  /** The claim `sub`. */
   readonly id: string;
-  /** 16 hex digits of SHA-256 over issuer and `sub`. */
+  /** The first 16 hex digits of the SHA-256 of the issuer and `sub`. */
   readonly hash: string;
 }
 
-/** What the rules learnt on their way to a decision, for its audit line and its span. */
+/** What the rules found out while they decided, for the audit line and the span of the call. */
 export interface Facts {
-  /** Only of a token whose signature was checked: by this pod, or by the identity provider in an exchange. */
+  /**
+   * Set only if the token's signature was verified, either by this pod or by the identity provider during an exchange.
+   */
   readonly bearer?: Bearer | undefined;
-  /** SHA-256 of the caller's token, the same in and out; inbound only if it let the call in. It never leaves the process. */
+  /**
+   * The SHA-256 of the caller's token, by which outbound calls are matched with inbound ones. An inbound call has it
+   * only if the token was accepted. It never leaves the process.
+   */
   readonly tokenDigest?: string | undefined;
-  /** Outbound: the host pattern of the route that decided. */
+  /** The host pattern of the route that matched an outbound call. */
   readonly route?: string | undefined;
-  /** Outbound: the call waited for the identity provider. */
+  /** Set if an outbound call had to wait for a token from the identity provider. */
   readonly exchange?: Exchange | undefined;
 }
 
 export interface Exchange {
-  /** Monotonic. */
+  /** The monotonic time at which the wait began. */
   readonly begunMs: number;
   readonly tookMs: number;
   readonly outcome: 'token' | 'refused' | 'misconfigured' | 'unavailable';
@@ -68,31 +79,34 @@ export interface Exchange {
 /** Forwards the request with these changes. */
 export interface Pass {
   readonly kind: 'pass';
-  /** Why, as a metric label: one of a fixed set. */
+  /** Why the request passes. It is a metric label, so it must come from a fixed set. */
   readonly reason: string;
-  /** Headers that replace whatever was there; names in lower case. */
+  /** The headers to set or replace, with names in lower case. */
   readonly set?: Readonly<Record<string, string>>;
   readonly remove?: readonly string[];
-  /** Where Envoy sends it instead of the original destination. */
+  /** The address to which Envoy sends the request instead of its original destination. */
   readonly destination?: Endpoint;
-  /** Outbound: Envoy sends it by mutual TLS, or answers 503. Default false. */
+  /** Envoy must send this outbound request over mutual TLS, and responds with 503 if it cannot. Default: false. */
   readonly isMtls?: boolean;
-  /** The sidecar answers in the application's place, with status 200 and this JSON. */
+  /** If it is set, the request is not forwarded. The sidecar itself responds with status 200 and this JSON. */
   readonly answer?: { readonly body: object; readonly headers: Readonly<Record<string, string>> };
   readonly facts?: Facts;
 }
 
-/** Answers the request locally, without forwarding it. */
+/** Refuses the request with an error response, without forwarding it. */
 export interface CallRefusal {
   readonly kind: 'refuse';
   readonly reason: string;
   /** 4xx or 5xx. */
   readonly status: number;
-  /** OAuth error code (RFC 6750, section 3.1) or one of ours, in the body's `error`. */
+  /** The `error` in the response body: an OAuth error code (RFC 6750, section 3.1) or one of our own. */
   readonly error: string;
-  /** One sentence for the caller, in the body's `error_description`: what is wrong and what to do. Never a token, never a secret. */
+  /**
+   * The `error_description` in the response body, which tells the caller what is wrong and what to do. It must never
+   * contain a token or a secret.
+   */
   readonly description: string;
-  /** More response headers, such as `www-authenticate` and `retry-after`; names in lower case. */
+  /** Further response headers, such as `www-authenticate` and `retry-after`, with names in lower case. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly facts?: Facts;
 }
@@ -112,19 +126,24 @@ export const requestIdHeader = 'x-request-id';
 /** Longer request ids are truncated, by the sidecar as well as in Envoy's access log and in Envoy's own responses. */
 export const requestIdLength = 64;
 
-/** Open paths, probes, the resource's metadata and calls to the platform's collector are counted, but have no audit line and no span. */
+/**
+ * Returns true for calls that are counted in metrics but get no audit line and no span: open paths, probes, the OAuth
+ * resource metadata, and calls to the platform's trace collector.
+ */
 export function isQuiet({ reason }: Decision): boolean {
   return reason === 'bypass' || reason === 'collector' || reason === 'resource-metadata';
 }
 
-/** Who made an inbound call, by the best proof: its certificate, else its token. */
+/** Identifies the caller of an inbound call by its certificate, or else by the client in its token. */
 export function callerOf({ peer }: RequestHead, { facts }: Decision): string | undefined {
   return peer ?? facts?.bearer?.client;
 }
 
 /**
- * The rules of one direction. `signal` aborts with the request or its deadline. If it is already aborted, no work may start and
- * only a synchronous decision counts; a returned promise may reject. Rules that decide synchronously must not keep the signal:
- * the next request gets the same one.
+ * The rules of one direction. `signal` aborts when the request is cancelled or its deadline passes.
+ *
+ * If the signal is already aborted, the rules must not start any work. Only a synchronous decision is then used, and a
+ * returned promise may reject. Rules that decide synchronously must not keep the signal, because it is reused for the
+ * next request.
  */
 export type Decide = (head: RequestHead, signal: AbortSignal) => Decision | Promise<Decision>;

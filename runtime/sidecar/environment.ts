@@ -1,24 +1,29 @@
-/** Validates the sidecar's environment and reports all problems at once. */
+/**
+ * Reads and validates environment variables for `settings.ts`. It collects all problems and reports them in one error.
+ */
 
 import { CodedError } from '../process/errors.ts';
 import type { Setting } from './json-setting.ts';
 
-/** What `LOG_LEVEL` may be. */
+/** The valid values of `LOG_LEVEL`. */
 export const logLevels = ['debug', 'info', 'warn', 'error'] as const;
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Reads variables and remembers what is wrong with them; `done` throws when something is. */
+/**
+ * Each method records a problem instead of throwing, and `done` throws if there is any. An empty variable counts as
+ * unset.
+ */
 export interface Reader {
-  /** Empty text counts as not set. */
+  /** Without `otherwise`, the variable is required. */
   text(name: string, otherwise?: string): string;
   optional(name: string): string | undefined;
-  /** A whole number. */
+  /** Reads a whole number. Without `otherwise`, the variable is required. */
   number(name: string, range: { readonly least: number; readonly most: number; readonly otherwise?: number }): number;
   oneOf<const T extends string>(name: string, values: readonly T[], otherwise: T): T;
-  /** Parses the variable with `read`; undefined if that reports a problem. */
+  /** Parses the variable with `read`. Returns undefined if `read` reports a problem. */
   parsed<T>(name: string, read: (text: string | undefined) => Setting<T>): T | undefined;
-  /** `message` is a sentence that begins with the variable's name. */
+  /** Records a problem. `message` is a sentence that begins with the variable's name. */
   problem(variable: string, message: string): void;
   done(): void;
 }
@@ -38,7 +43,10 @@ export class SettingsInvalid extends CodedError {
   }
 }
 
-/** Kubernetes sets `NAME_PORT=tcp://ADDRESS:PORT` for a Service, also in pods from a template that an older release printed. */
+/**
+ * For each Service in the namespace, Kubernetes sets `NAME_PORT=tcp://ADDRESS:PORT`. That can collide with one of our
+ * variables in a pod whose template an older release printed, so such a value counts as unset.
+ */
 const isServiceLink = (name: string, text: string): boolean =>
   name.endsWith('_PORT') && /^(?:tcp|udp|sctp):\/\//.test(text);
 

@@ -1,4 +1,7 @@
-/** The JSON of a refusal. Some SDKs show an error only in their own protocol's form, so their requests get that form. */
+/**
+ * Builds the JSON body of a refusal. Some SDKs show an error's text only if the body has the format of their protocol,
+ * so their requests are recognised by their headers and get that format.
+ */
 
 import type { JsonObject } from '@bufbuild/protobuf';
 
@@ -10,15 +13,18 @@ export interface ErrorFacts {
 }
 
 export interface ErrorForm {
-  /** A request gets this form if each of these headers matches as a whole. Envoy reads the patterns too, so they keep to RE2. */
+  /**
+   * A request gets this form if every listed header matches its pattern in full. Envoy uses the patterns too, so they
+   * must be valid RE2.
+   */
   readonly headers: Readonly<Record<string, string>>;
-  /** The members that replace or join the usual ones. */
+  /** Returns the JSON members that are added to the default body or replace members of it. */
   readonly members: (facts: ErrorFacts) => JsonObject;
 }
 
 const messageOf = ({ description, requestId }: ErrorFacts): string => `${description} (request id ${requestId})`;
 
-/** The names of gRPC's codes for the statuses that the sidecar answers with. */
+/** The name of the gRPC status code for each HTTP status that the sidecar uses. */
 const statusNames: Readonly<Record<number, string>> = {
   400: 'INVALID_ARGUMENT',
   401: 'UNAUTHENTICATED',
@@ -28,8 +34,9 @@ const statusNames: Readonly<Record<number, string>> = {
 };
 
 /**
- * A2A 1.0, section 11.6. Only its clients send `A2A-Version`, so other programs keep the usual form on the same paths. The reason's
- * prefix keeps it apart from A2A's own, for which the Python SDK raises another class than `A2AClientError`, which programs catch.
+ * The error format of A2A 1.0 over REST (section 11.6). Only A2A clients send `A2A-Version`, so other programs get the
+ * default form on the same paths. The prefix `SIDECAR_` keeps our reasons apart from A2A's own. For those, the Python
+ * SDK raises other exceptions than `A2AClientError`, which is the one that programs catch.
  */
 const a2aRest: ErrorForm = {
   headers: {
@@ -54,8 +61,9 @@ const a2aRest: ErrorForm = {
 };
 
 /**
- * MCP's Python client reports every other body as "Server returned an error response", with this same code. It is known by its HTTP
- * library, because other MCP clients show or read the usual form. The sidecar reads no body, so the id of the call is null.
+ * A JSON-RPC error for MCP's Python client, which reports any other body only as "Server returned an error response",
+ * with this same code. The client is recognised by its HTTP library, because other MCP clients can handle the default
+ * form. The JSON-RPC `id` is null because the sidecar does not read request bodies.
  */
 const mcpPython: ErrorForm = {
   headers: { ':method': 'POST', accept: 'application/json, text/event-stream', 'user-agent': 'python-httpx2/.*' },
@@ -73,7 +81,7 @@ const matchers = errorForms.map((form) => ({
   patterns: Object.entries(form.headers).map(([name, pattern]) => [name, new RegExp(`^(?:${pattern})$`)] as const),
 }));
 
-/** Undefined: the request gets the usual form. */
+/** Returns undefined if the request gets the default form. */
 export function errorFormFor(headers: ReadonlyMap<string, readonly string[]>): ErrorForm | undefined {
   return matchers.find(({ patterns }) =>
     patterns.every(([name, pattern]) => pattern.test(headers.get(name)?.[0] ?? '')),

@@ -1,11 +1,14 @@
-/** The role `spiffe-helper`: the pod's identity as files, with health and metrics beside. */
+/**
+ * The program of the `spiffe-helper` container. It keeps the pod's SPIFFE identity in files for the application, and
+ * serves health and metrics.
+ */
 
 import type { Log } from '../process/types.ts';
 import { openStatus, type Running } from './running.ts';
 import type { HelperSettings } from './settings.ts';
 import { runSpiffeHelper } from './spiffe/helper.ts';
 
-/** Runs until it is stopped. The files stay: they are good until the identity ends. */
+/** Runs until it is stopped. The files are not removed then, because they are valid until the identity expires. */
 export async function startHelper(settings: HelperSettings, log: Log): Promise<Running> {
   const status = await openStatus(settings.healthPort);
   const ending = new AbortController();
@@ -13,7 +16,7 @@ export async function startHelper(settings: HelperSettings, log: Log): Promise<R
   const running = runSpiffeHelper({ ...spiffe, pod, directory, audiences }, { log, ...status }, ending.signal);
   status.begun();
   return {
-    // Never fails: it waits for an absent SPIRE agent.
+    // The helper never fails. If the SPIRE agent is unavailable, it waits.
     failed: new Promise(() => undefined),
     stop: async () => {
       ending.abort();

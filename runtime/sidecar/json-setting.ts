@@ -5,14 +5,14 @@ import { violationsOf } from '../config/check.ts';
 import type { Violation } from '../config/violation.ts';
 import { parseStrictJson } from '../encoding/strict-json.ts';
 
-/** The value, or what is wrong with it in one sentence that begins with the variable's name. */
+/** A parsed value, or a sentence that begins with the variable's name and says what is wrong. */
 export type Setting<T> = { readonly value: T } | { readonly problem: string };
 
-/** A variable cannot be larger on Linux. */
+/** Linux allows at most 128 KiB in one environment variable. */
 const limits = { bytes: 131_072, depth: 8 };
 const spelledOut = 3;
 
-/** Checks `schema`, then `rules`. An unset or blank variable yields `empty`. */
+/** Validates the value against `schema` and then against `rules`. An unset or blank variable yields `empty`. */
 export function readJsonSetting<T>(
   name: string,
   text: string | undefined,

@@ -1,4 +1,7 @@
-/** The sidecar's process: the role in, signals handled, one exit code out. */
+/**
+ * The entry point of all injected containers. The first argument selects the role. This file starts that role, handles
+ * signals and sets the exit code.
+ */
 
 import { existsSync } from 'node:fs';
 import { quarantineFlag } from '../api/sidecar-stream.ts';
@@ -22,7 +25,10 @@ All other settings are environment variables, which the operator's webhook sets.
 Exit codes: 0 ended as asked, 1 failed, 2 usage.
 `;
 
-/** Roles are imported lazily: proxy-init has 64 MiB and delays every pod start. */
+/**
+ * Each role is imported only when it runs, because proxy-init has a limit of 64 MiB and delays the start of every pod.
+ * A role returns an exit code if it has already finished.
+ */
 const roles: Readonly<Record<string, (log: Log, output: Output) => Promise<Running | number>>> = {
   'proxy-init': async (log) => {
     const { proxyInit } = await import('./capture/apply.ts');
@@ -65,7 +71,7 @@ async function main([role = '', ...words]: readonly string[]): Promise<void> {
   }
   const level = logLevels.find((known) => known === process.env['LOG_LEVEL']) ?? 'info';
   const output = openOutput();
-  // A synchronous log would hold up every call while nobody reads standard output.
+  // The proxy logs without blocking. A synchronous log would hold up every call while nothing reads standard output.
   const write = role === 'envoy-proxy' ? output.write : undefined;
   const log = createLog({ name: role, level, write });
   const program = handleSignals(log);

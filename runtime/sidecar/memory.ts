@@ -1,14 +1,23 @@
-/** Shares the container's memory: how much of it Envoy may allocate. */
+/**
+ * Computes how much of the container's memory Envoy may allocate. Envoy shares the container with the Node.js process
+ * that decides the calls.
+ */
 
 const mebibyte = 1024 * 1024;
 
-/** MiB of a container that has no limit. */
+/** The limit that is assumed for a container without one. */
 const unlimited = 1_024;
-/** Part that the processor's JavaScript heap may take: the flag `--max-old-space-size-percentage` of the image says the same. */
+/**
+ * The share of the limit for Node's JavaScript heap. It must match the flag `--max-old-space-size-percentage` in the
+ * image.
+ */
 export const processorPart = 0.3125;
-/** MiB outside the heaps: Envoy's and Node's code, and kernel socket memory, which is charged to the container. */
+/**
+ * The memory outside both heaps: the code of Envoy and Node, and the kernel's socket buffers, which are charged to the
+ * container.
+ */
 const programs = 150;
-/** MiB. With less Envoy refuses everything at once. */
+/** With a smaller heap, Envoy would reject every request from the start. */
 const least = 24;
 
 /** `limitBytes` comes from `process.constrainedMemory()`, where 0 or a huge value means no limit. */

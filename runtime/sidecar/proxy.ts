@@ -1,4 +1,7 @@
-/** The role `envoy-proxy`: Envoy and what serves it, started in order and ended in order. */
+/**
+ * The program of the `envoy-proxy` container. It wires up Envoy and everything that serves it (the rules, the SPIFFE
+ * identity, audit, tracing and the stream to the operator), and starts and stops them in the right order.
+ */
 
 import { release } from '../api/release.ts';
 import { liveVariables } from '../config/injection/sidecar-variables.ts';
@@ -44,28 +47,29 @@ import { openTraffic } from './traffic.ts';
 
 export interface ProxyHost {
   readonly log: Log;
-  /** For audit lines and the access log. */
+  /** Standard output, for audit lines and the access log. */
   readonly output: Output;
-  /** The pod may have IPv6 addresses. */
+  /** Whether the kernel supports IPv6. */
   readonly ipv6: boolean;
-  /** The container's limit, from `process.constrainedMemory()`. */
+  /** The container's memory limit, from `process.constrainedMemory()`. */
   readonly memoryBytes: number;
 }
 
 export interface RunningProxy extends Running {
-  /** What puts the operator's documents in force. */
+  /** The handlers that apply the operator's documents. */
   readonly handlers: TopicHandlers;
 }
 
 /**
- * Starts the processor and discovery before Envoy. The container has started once Envoy serves the latest configuration and, with
- * strict mutual TLS, has an identity. `readiness.ts` says what else it needs to be ready. Throws `SIDECAR_SETTINGS_INVALID`.
+ * Starts the external processor and the discovery server first, and then Envoy. The startup probe passes once Envoy
+ * serves the latest configuration and, with strict mutual TLS, the pod has an identity. `readiness.ts` adds further
+ * conditions for readiness. Throws `SIDECAR_SETTINGS_INVALID`.
  */
 export async function startProxy(env: Environment, host: ProxyHost): Promise<RunningProxy> {
   const { log, output } = host;
   const saved = savedIn(workDirectory(env), log);
   const state = restoreState(env, saved, log);
-  // Only for what no document changes.
+  // Use this snapshot only for settings that cannot change while the pod runs. Read the others from `state`.
   const { settings } = state.inForce;
   await checkEnvoyVersion(settings.envoy);
   const status = await openStatus(settings.healthPort, { ...aboutApplication(state), servingChecks });
@@ -114,7 +118,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
     stop: async () => {
       health.ready('stopping', () => 'the pod is ending');
       await envoy.stop(settings.drainMs);
-      // Only now, so that a quarantine reaches a pod that drains.
+      // The stream closes only after the drain, so that a quarantine still reaches a terminating pod.
       following?.stop();
       ending.abort();
       processor.close();
@@ -157,13 +161,16 @@ function checkIdentity(health: SidecarHealth, identity: Identity, state: PodStat
   health.ready('spiffe-identity', () => (isNeeded() ? readyLine(identity.state) : undefined));
 }
 
-/** No setting is a secret: the application can read this page. */
+/** The application can read this page, so no live variable may hold a secret. */
 function settingsPage({ inForce: { version, variables }, quarantine }: PodState) {
   const settings = Object.fromEntries(liveVariables.map((name) => [name, variables[name] ?? '']));
   return { version, settings, quarantine };
 }
 
-/** Adds the application's probes (for the kubelet) to the health port, and for the operator its ports and whether a secret can be rotated. */
+/**
+ * Adds two things to the health port. The kubelet can probe the application through it, and the operator can read which
+ * ports the application listens on and whether the client secret can be rotated.
+ */
 function aboutApplication(state: PodState): Pick<StatusServerOptions, 'healthOf' | 'details'> {
   const { applicationProbes: probes, pod, ports, healthPort } = state.inForce.settings;
   return {

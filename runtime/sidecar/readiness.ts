@@ -1,4 +1,7 @@
-/** Keeps a new pod from being ready until it can serve calls, so that it does not take the place of a pod that can. */
+/**
+ * Keeps a new pod unready until it has the keys, client and identity that it needs to serve calls. Otherwise a rollout
+ * would replace a working pod with one that refuses every call.
+ */
 
 import type { Check } from '../process/health.ts';
 import type { SidecarHealth } from './health-checks.ts';
@@ -6,20 +9,24 @@ import type { PodState } from './live/topics.ts';
 import { type Identity, readyLine } from './spiffe/identity.ts';
 import type { Traffic } from './traffic.ts';
 
-/** The startup probe leaves these out: the application starts, and a Job runs, while the identity provider is down. */
+/**
+ * The startup probe ignores these checks, so that the application starts, and a Job runs, even while the identity
+ * provider is down.
+ */
 export const servingChecks = ['issuer-keys', 'oauth-client', 'client-identity'] as const;
 
 export interface ReadinessParts {
   readonly health: SidecarHealth;
   readonly state: PodState;
   readonly traffic: Pick<Traffic, 'needs'>;
-  /** Undefined: the pod has no SPIFFE identity. */
+  /** Undefined if the pod has no SPIFFE identity. */
   readonly identity: Identity | undefined;
 }
 
 /**
- * Each check waits only for the first time. A later loss hits all pods of a workload alike, and taking them all out of their Service
- * would end the open paths and the answers that say what is wrong.
+ * Each check fails only until it has passed once. A later outage affects all pods of a workload alike. Removing them
+ * all from their Service would also cut off the paths that need no token, and the error responses that say what is
+ * wrong.
  */
 export function checkServing({ health, state, traffic, identity }: ReadinessParts): void {
   let hasHadIdentity = false;
@@ -32,6 +39,7 @@ export function checkServing({ health, state, traffic, identity }: ReadinessPart
       return isAwaited && identity !== undefined ? readyLine(identity.state) : undefined;
     },
   };
-  // A closed pod needs none of them, and must be able to replace one that is still open.
+  // A quarantined pod needs none of these things, and it must become ready to replace a pod that is not quarantined
+  // yet.
   for (const name of servingChecks) health.ready(name, () => (state.quarantine === null ? checks[name]() : undefined));
 }

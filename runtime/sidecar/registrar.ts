@@ -1,4 +1,7 @@
-/** The role `client-registration`: keeps the agent registered in Keycloak and its credentials in files. */
+/**
+ * The program of the `client-registration` container. It registers the agent as a client in Keycloak, writes the
+ * credentials to files, and repeats this every five minutes.
+ */
 
 import { createIdpClient } from '../oauth/fetch.ts';
 import { maxAdminBytes } from '../oauth/keycloak-admin.ts';
@@ -13,7 +16,10 @@ import type { Running } from './running.ts';
 import type { RegistrationSettings } from './settings.ts';
 
 const backOff = { baseMs: 1_000, capMs: 60_000, jitter: 0 };
-/** The longest delay until a secret changed in Keycloak reaches the files. */
+/**
+ * The interval between registrations, and so the longest time until a secret that was changed in Keycloak reaches the
+ * files.
+ */
 const againMs = 300_000;
 
 /** Runs until stopped. Retries while Keycloak or the admin credentials are unavailable, and logs each reason once. */
@@ -21,7 +27,8 @@ export async function startRegistrar(
   settings: RegistrationSettings,
   { log, clock = systemClock }: { readonly log: Log; readonly clock?: Clock },
 ): Promise<Running> {
-  // Reads /etc/hosts once, before the agent starts: the agent could edit it to receive the admin secret.
+  // The resolver reads /etc/hosts only once, before the agent starts. Otherwise the agent could edit the file and
+  // receive the admin secret.
   const idp = createIdpClient({
     connections: 1,
     maxBytes: maxAdminBytes,
@@ -56,7 +63,7 @@ export async function startRegistrar(
     if ('problem' in secret) return secret.problem;
     const isChanged = await writeCredentials(credentialsDir, { id: clientId, secret: secret.value });
     if (isChanged) log.info('the agent is registered', { client: clientId });
-    // Only a warning: inbound calls and client credentials work without token exchange.
+    // This is only a warning, because inbound calls and the client credentials grant work without token exchange.
     const reason = isServerChecked ? undefined : await exchangeProblem(registration);
     isServerChecked = true;
     if (reason !== undefined) log.warn('tokens cannot be exchanged', { reason });

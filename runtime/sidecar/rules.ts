@@ -1,4 +1,7 @@
-/** Wires up the inbound and outbound rules of one version of the settings, with their keys and caches. */
+/**
+ * Builds the inbound and outbound rules for one version of the settings, together with their key cache and token cache.
+ * `traffic.ts` calls it at startup and for each change of the settings.
+ */
 
 import { type HandedKeys, keySourceOf } from '../api/sidecar-stream.ts';
 import { compiledDefaults } from '../config/schema/platform.ts';
@@ -31,19 +34,19 @@ import type { ProxySettings } from './settings.ts';
 import { type Identity, readyLine } from './spiffe/identity.ts';
 import { withCollector } from './trace/collector.ts';
 
-/** What lasts as long as the pod. */
+/** The parts that all versions of the rules share, because they last as long as the process. */
 export interface RuleParts {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** Undefined: the pod has no SPIFFE identity. */
+  /** Undefined if the pod has no SPIFFE identity. */
   readonly identity: Identity | undefined;
-  /** Undefined: none are mounted. */
+  /** Undefined if no client credentials are mounted. */
   readonly credentials: LiveCredentials | undefined;
   readonly resolve: FindAddresses;
   readonly placeOf: PlaceOf;
   readonly skew: ClockSkew;
-  /** Hears of the keys of all rules, in force or not. */
+  /** Called when any version of the rules gets new keys, including a version that is not in effect. */
   readonly onKeys: (keys: HandedKeys) => void;
 }
 
@@ -52,17 +55,23 @@ export interface Rules extends Readonly<Record<Direction, Decide>> {
   readonly keys: IssuerKeys;
   readonly tokens: Tokens;
   readonly mismatch: IssuerMismatch;
-  /** Every issuer that was in force before in this process. */
+  /** The issuers of all earlier versions of the rules in this process. The agent may still hold their tokens. */
   readonly formerIssuers: readonly string[];
 }
 
-/** Keys and tokens have a client each, so that exchanges cannot crowd out the keys. */
+/**
+ * The issuer's keys and the token requests use separate HTTP clients, so that many exchanges cannot delay a fetch of
+ * keys.
+ */
 interface IssuerKeys {
-  /** Not started yet. */
+  /** The cache of the keys. The caller of `createRules` must start it. */
   readonly keeper: Keeper;
-  /** By `keySourceOf`. */
+  /** Identifies where the keys come from, as `keySourceOf` returns it. */
   readonly source: string;
-  /** No identity provider is installed: the address is the default one, and its name has never been found. */
+  /**
+   * Returns true if no identity provider seems to be installed: the URL is the default one, and its host name has never
+   * resolved.
+   */
   readonly isAbsent: () => boolean;
   close(): Promise<void>;
 }
@@ -70,16 +79,22 @@ interface IssuerKeys {
 interface Tokens {
   readonly tokenFor: TokenFor;
   readonly tasks: Tasks;
-  /** Why the identity provider refuses the pod's own credentials. */
+  /** Returns why the identity provider rejects the pod's own credentials, if it does. */
   readonly refusal: () => string | undefined;
-  /** Why it has just refused a token for a route. */
+  /** Returns why the identity provider recently refused a token for a route, if it did. */
   readonly targetRefusal: () => string | undefined;
-  /** These audiences may not be granted yet. */
+  /**
+   * Announces audiences that were just added to the routes, which the identity provider may not have granted to this
+   * client yet.
+   */
   readonly expect: (audiences: readonly string[]) => void;
   close(): Promise<void>;
 }
 
-/** Takes over from `before` whatever depends on unchanged settings alone. The memory of verified tokens is always new. */
+/**
+ * Reuses the keys and cached tokens of `before` if the settings that they depend on are unchanged. The cache of
+ * verified tokens always starts empty.
+ */
 export function createRules(settings: ProxySettings, parts: RuleParts, before?: Rules): Rules {
   const keptIfSame = (...names: readonly (keyof ProxySettings)[]): Rules | undefined =>
     names.every((name) => before?.settings[name] === settings[name]) ? before : undefined;
@@ -197,7 +212,10 @@ function outboundRules(
   return withCollector(decide, { endpoint: settings.trace.platformEndpoint, isExplicit, placeOf });
 }
 
-/** `CLIENT_ID`, else the id from the credentials file or, with `jwt-spiffe`, the SPIFFE ID. */
+/**
+ * Returns the pod's own client id: `CLIENT_ID` if it is set, or else the id in the credentials file, or else (with
+ * `jwt-spiffe`) the SPIFFE ID.
+ */
 export function clientIdOf(
   { clientAuth, clientId, pod, credentialsSecret }: ProxySettings,
   { credentials, identity }: RuleParts,

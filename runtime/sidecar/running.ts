@@ -1,4 +1,7 @@
-/** The lifecycle and status server shared by the long-running roles. */
+/**
+ * The lifecycle interface of the sidecar's long-running roles, and the server for health and metrics that the proxy and
+ * the SPIFFE helper open.
+ */
 
 import { createHealth } from '../process/health.ts';
 import { createMetrics, type Metrics } from '../process/metrics.ts';
@@ -9,29 +12,32 @@ import type { SidecarHealth } from './health-checks.ts';
 export interface Running {
   /** Resolves with the reason of a fatal failure. */
   readonly failed: Promise<string>;
-  /** Called when the pod starts terminating, while the application still runs. */
+  /** Called when the pod starts terminating, while the application is still running. */
   podEnds?(): void;
-  /** Lets what is under way finish, then ends everything. */
+  /** Lets work in progress finish, and then stops everything. */
   stop(): Promise<void>;
 }
 
-/** Health and metrics. Opened first and closed last, so that a stopping role can report it. */
+/**
+ * The server for health and metrics. A role opens it first and closes it last, so that it can report that it is
+ * starting or stopping.
+ */
 export interface Status {
   readonly health: SidecarHealth;
   readonly metrics: Metrics;
-  /** Call once the role has registered its own checks; until then it is not ready. */
+  /** Call this once the role has registered its own checks. Until then the container is not ready. */
   begun(): void;
   close(): Promise<void>;
 }
 
-/** Listens on the port where the kubelet and Prometheus ask. */
+/** Starts listening on the port that the kubelet probes and Prometheus scrapes. */
 export async function openStatus(
   port: number,
   more: Pick<StatusServerOptions, 'healthOf' | 'details' | 'servingChecks'> = {},
 ): Promise<Status> {
   const metrics = createMetrics();
   const health: SidecarHealth = createHealth();
-  // Without any check it would be ready, and the application would be started before its proxy.
+  // With no check at all the container would count as ready, and the application would start before its proxy.
   const begun = health.ready('starting', () => 'the program is starting');
   const server = await serveStatus({ port, health, metrics, metricsAgeMs: 1_000, ...more });
   return {

@@ -1,4 +1,7 @@
-/** The settings of the long-running roles, read from the environment that the webhook writes. */
+/**
+ * Parses and validates the environment variables of the sidecar's long-running roles into typed settings. The injection
+ * webhook writes these variables, and the operator can later change the live ones over the stream.
+ */
 
 import { type TSchema, Type } from 'typebox';
 import { authBridgeModes, LoginScopes, maxTaskMinutes, mtlsModes, OpenPostPaths } from '../api/agent-runtime.ts';
@@ -18,7 +21,7 @@ import { readApplicationProbes } from './probes/queries.ts';
 import { workloadApiSocket } from './spiffe/socket-path.ts';
 import { type TelemetrySettings, telemetrySettings } from './telemetry-settings.ts';
 
-/** The Workload API and the trust domain its identities must be of. */
+/** The socket of the SPIFFE Workload API, and the trust domain that the pod's identity must belong to. */
 export interface SpiffeSettings {
   readonly socketPath: string;
   readonly trustDomain: string | undefined;
@@ -34,82 +37,99 @@ export interface PodIdentity {
 
 export interface CommonSettings {
   readonly pod: PodIdentity;
-  /** Where the kubelet asks for health, and Prometheus for metrics. */
+  /** The port that the kubelet probes and Prometheus scrapes. */
   readonly healthPort: number;
 }
 
 export interface HelperSettings extends CommonSettings {
   readonly spiffe: SpiffeSettings;
   readonly directory: string;
-  /** Audiences of the JWT-SVID file; if empty, none is written. */
+  /** The audiences of the JWT-SVID file. If the list is empty, no such file is written. */
   readonly audiences: readonly string[];
 }
 
 export interface RegistrationSettings {
-  /** What the agent is called in Keycloak: `namespace/workload`. */
+  /** The id of the agent's client in Keycloak, as `namespace/workload`. */
   readonly clientId: string;
   readonly tokenUrl: string;
-  /** PEM of authorities that may vouch for the identity provider besides the public ones; empty: none. */
+  /** The PEM of extra CAs for the identity provider, besides the public ones. It may be empty. */
   readonly idpAuthorities: string;
-  /** Where its credentials are written. */
+  /** The directory into which the client's credentials are written. */
   readonly credentialsDir: string;
-  /** Holds credentials that may manage clients. */
+  /** The directory with the credentials that may manage clients. */
   readonly adminCredentialsDir: string;
 }
 
 export interface ProxySettings extends CommonSettings, TelemetrySettings {
-  /** Undefined: the pod has no SPIFFE identity. */
+  /** Undefined if the pod has no SPIFFE identity. */
   readonly spiffe: SpiffeSettings | undefined;
   readonly mtls: MtlsMode;
-  /** Undefined: the pod's traffic is captured. */
+  /**
+   * Set in `proxy-sidecar` mode, where the application uses the sidecar as an explicit proxy. Undefined if the pod's
+   * traffic is captured.
+   */
   readonly explicit: Explicit | undefined;
   readonly ports: { readonly inbound: number; readonly outbound: number; readonly admin: number };
-  /** Folder of the sockets, which no other container sees. */
+  /** The directory of the Unix sockets, which no other container can see. */
   readonly folder: string;
   /** Path of the Envoy binary. */
   readonly envoy: string;
   readonly accessLog: boolean;
-  /** Compared with `iss`; never contacted. */
+  /** The expected `iss` of tokens. */
   readonly issuer: string;
   readonly jwksUrl: string;
   readonly tokenUrl: string;
-  /** PEM of authorities that may vouch for the identity provider besides the public ones; empty: none. */
+  /** The PEM of extra CAs for the identity provider, besides the public ones. It may be empty. */
   readonly idpAuthorities: string;
-  /** Accepted besides the pod's own client id. */
+  /** The audiences that inbound tokens may have, besides the pod's own client id. */
   readonly audiences: readonly string[];
   readonly skewSeconds: number;
   readonly bypassPaths: readonly string[];
-  /** Where the pod serves its card, with the query; undefined: at the well-known paths. */
+  /** The path and query at which the pod serves its agent card. Undefined if it uses the well-known paths. */
   readonly cardPath: string | undefined;
   readonly allowsPreflights: boolean;
   /** The sidecar, not the application, answers the well-known path of RFC 9728. */
   readonly servesMetadata: boolean;
-  /** What a 401 tells clients to ask for. */
+  /** The scopes that a 401 response tells clients to request. */
   readonly loginScopes: readonly string[];
   /** Exact paths at which a POST needs no token. */
   readonly openPostPaths: readonly string[];
   readonly probes: readonly Probe[];
-  /** Probes that the sidecar runs for the kubelet. */
+  /** The probes that the sidecar runs against the application on behalf of the kubelet. */
   readonly applicationProbes: readonly ApplicationProbe[];
   readonly routes: readonly Route[];
-  /** What a caller's token is exchanged for where no route matches; undefined: such calls are refused. */
+  /**
+   * The target for which a caller's token is exchanged when no route matches. If it is undefined, such calls are
+   * refused.
+   */
   readonly fallback: TokenTarget | undefined;
-  /** How long after its last inbound call a caller's token can be passed on, even if it has expired. 0: until it expires. */
+  /**
+   * For how many minutes after its last inbound call the agent can use a caller's token, even an expired one. With 0,
+   * it can use the token until it expires.
+   */
   readonly taskMinutes: number;
   readonly clientAuth: ClientAuthMethod;
-  /** Of a client without a secret. It comes before the id in `credentialsDir` and the SPIFFE ID. */
+  /**
+   * The id of a client that has no secret. It takes precedence over the id in `credentialsDir` and over the SPIFFE ID.
+   */
   readonly clientId: string | undefined;
-  /** The ServiceAccount token for the identity provider; undefined: none is mounted. */
+  /** The file with the ServiceAccount token for the identity provider. Undefined if none is mounted. */
   readonly idpTokenFile: string | undefined;
-  /** Undefined: no credentials are mounted. */
+  /** Undefined if no client credentials are mounted. */
   readonly credentialsDir: string | undefined;
-  /** Name of the Secret that is mounted there; undefined: it is written by the container `client-registration`. */
+  /**
+   * The name of the Secret that is mounted at `credentialsDir`. Undefined if the `client-registration` container writes
+   * the files.
+   */
   readonly credentialsSecret: string | undefined;
-  /** Allowed destination ports for TCP that is neither TLS nor HTTP; undefined allows all. */
+  /** The allowed destination ports for TCP that is neither TLS nor HTTP. Undefined allows all ports. */
   readonly plainTcpPorts: readonly number[] | undefined;
-  /** How long a pod that ends lets requests finish, in milliseconds. */
+  /** How long a terminating pod waits for requests to finish. */
   readonly drainMs: number;
-  /** `HOST:PORT`, and the directory of token and CA. Undefined: the pod follows no operator. */
+  /**
+   * The operator's `HOST:PORT`, and the directory with the token and CA for it. Undefined if the pod does not connect
+   * to an operator.
+   */
   readonly operator: { readonly address: string; readonly directory: string } | undefined;
 }
 
@@ -121,7 +141,7 @@ const oauthMethods = {
 
 const ports = { least: 1, most: 65_535 };
 
-/** Of `envoy-proxy`. Throws `SIDECAR_SETTINGS_INVALID`. */
+/** Reads the settings of the `envoy-proxy` container. Throws `SIDECAR_SETTINGS_INVALID`. */
 export function proxySettings(env: Environment): ProxySettings {
   const read = readerOf(env);
   const issuer = read.text('ISSUER');
@@ -185,7 +205,10 @@ export function proxySettings(env: Environment): ProxySettings {
   return settings;
 }
 
-/** Whether the proxy authenticates with the mounted Secret, and so follows a rotation through `client-secret-next.txt`. */
+/**
+ * Returns whether the proxy authenticates with a mounted Secret. Only then does it follow a rotation through
+ * `client-secret-next.txt`.
+ */
 export function readsNextSecret({ clientAuth, credentialsSecret }: ProxySettings): boolean {
   return clientAuth === 'client_secret_basic' && credentialsSecret !== undefined;
 }
@@ -208,7 +231,7 @@ function explicitOf(read: Reader): Explicit | undefined {
   return mode === 'proxy-sidecar' ? { application, isOutbound } : undefined;
 }
 
-/** Required, because their defaults could allow more than intended. */
+/** These variables must be set, because a default could allow more than was intended. */
 const alwaysWritten = ['BYPASS_PATHS', 'ROUTES', 'PLAIN_TCP'];
 
 const absent = (name: string): string =>
@@ -221,13 +244,13 @@ function readAuthorities(text = ''): Setting<string> {
 
 const portList = Type.Array(Type.Integer({ minimum: 1, maximum: 65_535 }), { maxItems: 32 });
 
-/** `allow`, or a JSON list of ports. */
+/** Parses `allow` or a JSON list of ports. */
 function readPlainTcp(text: string | undefined): Setting<readonly number[] | undefined> {
   if (text === 'allow') return { value: undefined };
   return readJsonSetting<readonly number[]>('PLAIN_TCP', text, { schema: portList, empty: [] });
 }
 
-/** Of `spiffe-helper`. Throws `SIDECAR_SETTINGS_INVALID`. */
+/** Reads the settings of the `spiffe-helper` container. Throws `SIDECAR_SETTINGS_INVALID`. */
 export function helperSettings(env: Environment): HelperSettings {
   const read = readerOf(env);
   const spiffe = spiffeOf(read);
@@ -242,7 +265,7 @@ export function helperSettings(env: Environment): HelperSettings {
   return settings;
 }
 
-/** Of `client-registration`. Throws `SIDECAR_SETTINGS_INVALID`. */
+/** Reads the settings of the `client-registration` container. Throws `SIDECAR_SETTINGS_INVALID`. */
 export function registrationSettings(env: Environment): RegistrationSettings {
   const read = readerOf(env);
   read.oneOf('LOG_LEVEL', logLevels, 'info');
@@ -264,7 +287,7 @@ export function registrationSettings(env: Environment): RegistrationSettings {
 }
 
 function common(read: Reader): CommonSettings {
-  // Only validated here; `main.ts` has already applied it.
+  // `main.ts` has already applied the log level. It is read here only to report an invalid value.
   read.oneOf('LOG_LEVEL', logLevels, 'info');
   return {
     pod: {
@@ -292,14 +315,17 @@ function listIn(read: Reader, name: string, schema: TSchema): readonly string[] 
   return read.parsed(name, (text) => readJsonSetting<string[]>(name, text, { schema, empty: [] })) ?? [];
 }
 
-/** The configured scopes, or else the one that the operator has made for the workload. */
+/** Returns the configured scopes, or else the scope that the operator has registered for the workload. */
 function loginScopesOf(read: Reader): readonly string[] {
   const configured = listIn(read, 'INBOUND_LOGIN_SCOPES', LoginScopes);
   const registered = read.optional('INBOUND_REGISTERED_SCOPE');
   return configured.length > 0 || registered === undefined ? configured : [registered];
 }
 
-/** `JWT_AUDIENCES`; else the issuer, to whom the application may then prove itself without a secret (RFC 7523). */
+/**
+ * Returns `JWT_AUDIENCES`. The default is the issuer, so that the application can use the JWT to authenticate there
+ * without a secret (RFC 7523).
+ */
 function jwtAudiences(read: Reader): readonly string[] {
   const given = listIn(read, 'JWT_AUDIENCES', audienceList);
   const issuer = read.optional('ISSUER');

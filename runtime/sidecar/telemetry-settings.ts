@@ -1,4 +1,7 @@
-/** Reads what the proxy records about calls, and in whose name. */
+/**
+ * Reads the proxy's settings for tracing and audit from the environment, and the name of the workload that spans and
+ * audit lines are attributed to.
+ */
 
 import type { AuditSection } from '../config/schema/telemetry.ts';
 import { auditDefaults, auditedDecisions, perSecond, traceDefaults, userForms } from '../config/schema/telemetry.ts';
@@ -6,21 +9,24 @@ import type { Reader } from './environment.ts';
 
 /** The workload that the pod belongs to. */
 export interface AgentSettings {
-  /** The pod's own name in a template that an earlier release printed. */
+  /** If an older release printed the pod's template, this is the name of the pod itself. */
   readonly name: string;
-  /** Such as `Deployment`; undefined in such a template. */
+  /** For example `Deployment`. Undefined if an older release printed the template. */
   readonly kind: string | undefined;
   readonly type: 'agent' | 'tool';
 }
 
 export interface TraceSettings {
-  /** An http or https URL. Undefined: nothing is exported. */
+  /** The collector's http or https URL. If it is undefined, no spans are exported. */
   readonly endpoint: string | undefined;
-  /** The URL of the collector that the agent may always reach. Undefined: a namespace or AgentRuntime names its own. */
+  /**
+   * The URL of the collector that the agent may always reach. Undefined if tracing is off, or if a namespace or an
+   * AgentRuntime names its own collector.
+   */
   readonly platformEndpoint: string | undefined;
   readonly protocol: 'grpc' | 'http';
   readonly sampling: 'probabilistic' | 'always' | 'never';
-  /** Used by `probabilistic`. */
+  /** The share of traces that `probabilistic` sampling records, from 0 to 1. */
   readonly rate: number;
   readonly maxSpansPerSecond: number;
   readonly joinsByToken: boolean;
@@ -51,7 +57,10 @@ export function telemetrySettings(read: Reader): TelemetrySettings {
   };
 }
 
-/** Other webhooks may write `OTEL_*` too. As in OpenTelemetry's SDKs, a value that is not understood counts as not set. */
+/**
+ * Other webhooks may set `OTEL_*` variables too. As in OpenTelemetry's SDKs, an invalid value of one of them counts as
+ * unset.
+ */
 function traceSettings(read: Reader): TraceSettings {
   const urlIn = (name: string): string | undefined => {
     const text = read.optional(name) ?? '';

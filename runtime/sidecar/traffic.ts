@@ -1,4 +1,7 @@
-/** Holds the rules in force, reports their health, and replaces them while calls go on. */
+/**
+ * Holds the inbound and outbound rules that are in effect, and reports their health. When the settings change, it
+ * builds new rules beside the current ones and swaps them without interrupting calls.
+ */
 
 import type { HandedKeys } from '../api/sidecar-stream.ts';
 import type { Check } from '../process/health.ts';
@@ -16,45 +19,60 @@ import type { ProxySettings } from './settings.ts';
 
 export interface TrafficParts extends Pick<RuleParts, 'clock' | 'log' | 'metrics' | 'identity'> {
   readonly health: SidecarHealth;
-  /** Default: a restart of the container loses the keys. */
+  /** Without it, the issuer's keys are lost when the container restarts. */
   readonly keyStore?: KeyStore;
 }
 
-/** Holds the last keys that were in use. */
+/** Stores the issuer's latest keys across restarts of the container. */
 export interface KeyStore {
   read(): HandedKeys | undefined;
   write(keys: HandedKeys): void;
 }
 
 export interface Traffic extends Pick<RuleParts, 'resolve'> {
-  /** Always those in force. */
+  /** These functions always delegate to the rules that are in effect. */
   readonly rules: Readonly<Record<Direction, Decide>>;
-  /** The issuer's clock less the pod's, if it is known. */
+  /** Returns how far the issuer's clock is ahead of the pod's, if that is known. */
   readonly clockSkewMs: () => number | undefined;
-  /** What a new pod still lacks before it can accept a token. */
+  /** The readiness checks for what a new pod needs before it can accept a token. */
   readonly needs: Readonly<Record<'keys' | 'client', Check>>;
-  /** Passes over keys that are too old, or of any other source than the one in force. */
+  /**
+   * Takes keys from the operator. It ignores keys that are too old or that come from another source than the current
+   * one.
+   */
   readonly offerKeys: (keys: HandedKeys) => void;
-  /** Builds rules beside those in force. End one before preparing the next. */
+  /**
+   * Builds rules for new settings without putting them into effect. Call `end` on the result before preparing other
+   * rules.
+   */
   prepare(settings: ProxySettings): PreparedRules;
   close(): Promise<void>;
 }
 
 export interface PreparedRules {
-  /** Undefined: the keys in force are kept. Else call `once` before `swap`; it says why there are no keys. */
+  /**
+   * Undefined if the current keys are reused. Otherwise call `once` before `swap`. It fetches the keys, and returns the
+   * reason if that fails.
+   */
   readonly fetchKeys:
     | { readonly setting: 'JWKS_URL' | 'IDP_CA'; once(signal: AbortSignal): Promise<string | undefined> }
     | undefined;
-  /** From now on they decide in both directions. */
+  /** Puts the new rules into effect for both directions at once. */
   swap(): void;
-  /** Lets go of whichever rules are not in force. */
+  /** Releases the rules that are not in effect: the old ones after `swap`, and otherwise the new ones. */
   end(): void;
 }
 
-/** Longer than any decision, which may need the clients of the rules that it began with. */
+/**
+ * The HTTP clients of replaced rules stay open this long, because a decision that began before the swap may still need
+ * them. No decision takes longer.
+ */
 const retireMs = 10_000;
 
-/** Waits for neither the issuer's keys nor the credentials; health reports missing ones as degraded. */
+/**
+ * Does not wait for the issuer's keys or the client credentials. While they are missing, health checks report that as
+ * degraded.
+ */
 export async function openTraffic(settings: ProxySettings, given: TrafficParts): Promise<Traffic> {
   const { clock, health, keyStore } = given;
   const parts: RuleParts = { ...(await openParts(settings, given)), onKeys };
@@ -68,7 +86,8 @@ export async function openTraffic(settings: ProxySettings, given: TrafficParts):
     if (source === current.keys.source) current.keys.keeper.offer(keySet, ageMs);
   }
 
-  // Keys that are too old check no token, but they show that the pod has had some.
+  // Saved keys are used whatever their age. Expired keys verify no token, but they tell the readiness check that the
+  // pod has had keys before.
   const saved = keyStore?.read();
   if (saved !== undefined) offerKeys(saved);
   current.keys.keeper.start();
@@ -141,7 +160,10 @@ async function firstKeys({ keys: { keeper } }: Rules, signal: AbortSignal): Prom
   return keeper.outage() && `the issuer's keys cannot be fetched: ${keeper.lastFailure()}`;
 }
 
-/** Keys that have grown too old do not count as awaited. Nor do any in a pod that could accept no token with them either. */
+/**
+ * Returns a problem while the pod has never had the issuer's keys. It returns none if the keys have merely expired, if
+ * no identity provider is installed, or if the pod could not accept any token anyway.
+ */
 export function awaitedKeys({ settings, keys }: Rules, parts: RuleParts): string | undefined {
   if (keys.keeper.ageSeconds() !== undefined || keys.isAbsent()) return undefined;
   const hasAudience = settings.audiences.length > 0 || clientIdOf(settings, parts).kind === 'known';
@@ -149,14 +171,20 @@ export function awaitedKeys({ settings, keys }: Rules, parts: RuleParts): string
   return hasAudience && hasInbound ? keys.keeper.outage() : undefined;
 }
 
-/** A pod that registers itself learns its audience only from the identity provider. A Secret reaches old and new pods alike. */
+/**
+ * Returns a problem while a pod that registers itself has no client yet, because the client id is its only audience. A
+ * pod that mounts a Secret does not wait, because a missing Secret affects old and new pods alike.
+ */
 export function awaitedClient({ settings, keys }: Rules, { credentials }: RuleParts): string | undefined {
   const registersItself = settings.credentialsSecret === undefined;
   if (!registersItself || settings.audiences.length > 0 || keys.isAbsent()) return undefined;
   return missing(settings, credentials?.current);
 }
 
-/** Returns the functions that remove the checks. */
+/**
+ * Registers the gauge of the keys' age and the health checks of the rules. Returns the functions that remove the
+ * checks.
+ */
 function report(rules: () => Rules, { health, metrics, credentials }: RuleParts & { readonly health: SidecarHealth }) {
   const keeper = () => rules().keys.keeper;
   metrics.gauge({
@@ -173,7 +201,10 @@ function report(rules: () => Rules, { health, metrics, credentials }: RuleParts 
   ];
 }
 
-/** A client that proves itself with its SPIFFE identity needs no files. */
+/**
+ * Returns why the client credentials are missing, if the pod needs them. A client with `CLIENT_ID` or a SPIFFE identity
+ * needs no files.
+ */
 function missing({ clientAuth, clientId }: ProxySettings, credentials: Credentials | undefined): string | undefined {
   if (credentials?.kind !== 'missing' || clientId !== undefined) return undefined;
   return clientAuth === 'jwt-spiffe' && credentials.isAbsent === true ? undefined : credentials.why;

@@ -1,4 +1,8 @@
-/** The settings that say who may call an agent and whom it may call. They reach a running pod even if the others cannot. */
+/**
+ * Picks out the access settings, which say who may call an agent and whom it may call. They are sent to a running pod
+ * even when the rest of its configuration is invalid, so that an unrelated mistake cannot block the withdrawal of
+ * access.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
@@ -11,7 +15,10 @@ import { type WantedSettings, wantedSettings, wantedSettingsIn } from './wanted-
 type Document = Pick<WantedSettings, 'body' | 'version'>;
 type Recipient = Parameters<typeof wantedSettingsIn>[2];
 
-/** The access settings of a document that `isKept` accepts. Undefined if there are none. A sidecar leaves the other variables as they are. */
+/**
+ * Returns a document with only the access settings that `isKept` accepts, or undefined if there are none. A sidecar
+ * that gets it leaves its other variables unchanged.
+ */
 export function accessPart(
   whole: TopicBodies['settings'],
   isKept: (variable: string) => boolean = () => true,
@@ -22,8 +29,9 @@ export function accessPart(
 }
 
 /**
- * What a pod is sent, given the last good layers. If the AgentRuntime is invalid, that is the access settings alone. If a layer has no
- * last good values, it is only those of them that the AgentRuntime sets, since the layer might have set the others.
+ * Returns the document for a pod, which is normally all of its live settings. If the AgentRuntime is invalid, it has
+ * only the access settings. If a layer is invalid and has no last good values, it has only the access settings that the
+ * AgentRuntime itself sets, because that layer might have set the others.
  */
 export function settingsToSend(lastGood: Layers, runtime: AgentRuntime, to: Recipient): Document | undefined {
   const whole = wantedSettingsIn(lastGood, runtime, to);
@@ -39,7 +47,7 @@ export function settingsToSend(lastGood: Layers, runtime: AgentRuntime, to: Reci
   );
 }
 
-/** The fields of an AgentRuntime that set access settings. */
+/** Returns the fields of an AgentRuntime that set access settings. */
 export function accessFieldsOf({ spec }: AgentRuntime) {
   const { allowedAudiences, openPostPaths, taskMinutes } = spec.identity ?? {};
   return withoutUndefined({ allowedAudiences, openPostPaths, taskMinutes });

@@ -1,19 +1,25 @@
-/** The `/healthz` queries by which the sidecar probes the application for the kubelet. The webhook and the sidecar share this format. */
+/**
+ * Encodes a probe of the application as a query on the sidecar's `/healthz`. The webhook rewrites TCP and HTTPS probes
+ * to this form, and the sidecar parses it and probes the application on behalf of the kubelet.
+ */
 
 export interface ApplicationProbe {
-  /** `tcp` succeeds on connect. `https` succeeds on a status below 400 and does not verify the certificate. */
+  /**
+   * A `tcp` probe succeeds if it can connect. An `https` probe succeeds on a status below 400, and does not verify the
+   * certificate.
+   */
   readonly kind: 'tcp' | 'https';
   readonly port: number;
-  /** With its query; empty for `tcp`. */
+  /** The path with its query. It is empty for `tcp`. */
   readonly path: string;
 }
 
-/** Far more than a real pod has. */
+/** This is far more than any real pod has. */
 export const mostApplicationProbes = 64;
 
 /**
- * For example `/healthz?tcp=8080` or `/healthz?https=8443/live?deep=1`. An older sidecar answers with its own health, which equals
- * a TCP probe of the proxy, so older sidecar images keep working.
+ * Returns a path such as `/healthz?tcp=8080` or `/healthz?https=8443/live?deep=1`. An older sidecar ignores the query
+ * and reports its own health, which is equivalent to a TCP probe of the proxy, so older images keep working.
  */
 export function healthPath(probe: ApplicationProbe): string {
   return `/healthz?${queryOf(probe)}`;
@@ -23,7 +29,7 @@ export function queryOf({ kind, port, path }: ApplicationProbe): string {
   return `${kind}=${port}${path}`;
 }
 
-/** Undefined if the query is not a probe, or its path would need escaping. */
+/** Returns undefined if the query is not a probe, or if its path would need escaping. */
 export function probeIn(query: string): ApplicationProbe | undefined {
   const [, tcp, https, path = ''] = /^(?:tcp=(\d{1,5})|https=(\d{1,5})(\/[!"$-~]*))$/.exec(query) ?? [];
   const port = Number(tcp ?? https);

@@ -1,14 +1,20 @@
-/** The annotation that says where a card is served. The operator fetches that path, and the sidecar opens it. */
+/**
+ * Parses the annotation that gives the path of a workload's agent card. The operator fetches the card from that path,
+ * and the sidecar lets requests for it pass without a token.
+ */
 
 import { annotations } from '../../api/names.ts';
 import { plainForm } from '../schema/bypass-paths.ts';
 
 export type CardPath = { readonly path: string | undefined } | { readonly problem: string };
 
-/** The limit of `status.agent.path`. */
+/** The maximum length of `status.agent.path`, where the path is stored. */
 const maxLength = 256;
 
-/** Accepts only what the sidecar can open: a plain path, with or without a query. */
+/**
+ * Accepts only a plain path with an optional query, because the sidecar can exempt no other kind. `all` is an object's
+ * annotations.
+ */
 export function cardPathOf(all: Readonly<Record<string, string>> | undefined): CardPath {
   const path = all?.[annotations.cardPath]?.trim() ?? '';
   if (path === '') return { path: undefined };

@@ -1,4 +1,7 @@
-/** Which containers and features a pod gets: by gate, then by label, then by what the cluster offers. */
+/**
+ * Decides which sidecar containers and features a pod gets, with a reason for each. The feature gates decide first,
+ * then the pod's labels, and then what the cluster offers.
+ */
 
 import type { Container, Pod, PodSpec } from '../../api/kubernetes.ts';
 import { containers, labels } from '../../api/names.ts';
@@ -6,7 +9,7 @@ import type { KubeObject } from '../../engine/types.ts';
 import type { Effective } from '../layers.ts';
 import type { GateName } from '../schema/feature-gates.ts';
 
-/** The CSI driver that hands the SPIFFE Workload API socket to pods. */
+/** The CSI driver that mounts the socket of the SPIFFE Workload API into pods. */
 export const spiffeCsiDriver = 'csi.spiffe.io';
 
 export type ContainerName = (typeof containers)[keyof typeof containers];
@@ -17,7 +20,7 @@ export function isOurContainer(name: string): boolean {
   return containerNames.some((known) => known === name);
 }
 
-/** Init containers first. */
+/** Returns the init containers, followed by the regular containers. */
 export function allContainers({ initContainers, containers }: PodSpec): readonly Container[] {
   return [...(initContainers ?? []), ...containers];
 }
@@ -32,17 +35,20 @@ export interface Choice {
   readonly reason: string;
 }
 
-/** The four containers, and the two features that show in volumes and environment. */
+/** The choices for the four containers, and for the two features that only add volumes and environment variables. */
 export interface Components {
   readonly containers: Readonly<Record<ContainerName, Choice>>;
   readonly spiffe: Choice;
   readonly credentials: Choice;
 }
 
-/** A pod, or the template it is made from. */
+/** A pod or a pod template. */
 type HasLabels = Pick<KubeObject, 'metadata'>;
 
-/** The switches of a component. A label can disable what a gate enables, but not the reverse. */
+/**
+ * The gate and the label that switch a component, and the reason that is given when it is on. A label can disable what
+ * the gate enables, but not the reverse.
+ */
 interface Row {
   readonly gate: GateName;
   readonly label: string;
@@ -59,7 +65,7 @@ const switches = {
   },
 } as const satisfies Record<string, Row>;
 
-/** Decides each component with its reason. */
+/** `csiDriver` says whether the pod can mount the SPIFFE CSI driver. */
 export function componentsOf(pod: HasLabels, effective: Effective, csiDriver: boolean): Components {
   const wanted = (row: Row) => byGateThenLabel(row, effective, pod.metadata.labels ?? {});
   const envoyProxy = wanted(switches.envoyProxy);
@@ -77,7 +83,7 @@ export function componentsOf(pod: HasLabels, effective: Effective, csiDriver: bo
   };
 }
 
-/** True if a SPIFFE identity is wanted and only the CSI driver is missing. */
+/** Returns true if the pod should get a SPIFFE identity and only the CSI driver is missing. */
 export function lacksCsiDriver(pod: HasLabels, effective: Effective, csiDriver: boolean): boolean {
   const wanted = byGateThenLabel(switches.spiffe, effective, pod.metadata.labels ?? {}).inject;
   return wanted && !csiDriver && effective.config.spiffe.volume === 'csi';

@@ -1,4 +1,7 @@
-/** The rules that make injecting a pod or pod template impossible or unsafe, each with its remedy. */
+/**
+ * The rules that find why a pod cannot be injected safely. The webhook applies them to pods, and the controller applies
+ * them to pod templates before it starts a rollout.
+ */
 
 import type { conflictReasons } from '../../api/conditions.ts';
 import type { Pod } from '../../api/kubernetes.ts';
@@ -13,7 +16,7 @@ import { volumeNamesOf, volumeTaken } from './volume-names.ts';
 
 export type ConflictReason = (typeof conflictReasons)[number];
 
-/** The reason and one sentence with the remedy. */
+/** `note` is one sentence that says what is wrong and how to fix it. */
 export interface InjectionConflict {
   readonly reason: ConflictReason;
   readonly note: string;
@@ -22,11 +25,11 @@ export interface InjectionConflict {
 export interface ConflictFacts {
   readonly pod: Pick<Pod, 'metadata' | 'spec'>;
   readonly namespace: string;
-  /** The Pod Security level that the namespace enforces, when it refuses NET_ADMIN. */
+  /** The Pod Security level that the namespace enforces, if that level forbids NET_ADMIN. */
   readonly restrictingLevel: string | undefined;
   readonly idRanges?: IdRanges | undefined;
   readonly csiDriver: boolean;
-  /** Set if `csiDriver` is false although the driver is installed. */
+  /** Why the pod may not mount the CSI driver although it is installed. `csiDriver` is then false. */
   readonly csiRefusal?: string | undefined;
   readonly effective: Effective;
   readonly components: Components;
@@ -37,8 +40,9 @@ type Rule = (facts: ConflictFacts) => string | undefined;
 const noRedirection = 'set authBridgeMode: proxy-sidecar on the AgentRuntime, which needs no traffic redirection';
 
 /**
- * The first matching rule decides. The controller runs them on cached templates too, so a field that a rule reads must be kept by
- * `workload/keep-workload.ts` and listed in `fieldsAffectingRefusal` of `agent-runtime/rollout/template-refusal.ts`.
+ * The first rule that matches decides. The controller also runs the rules on cached templates. A field that a rule
+ * reads must therefore be kept by `workload/keep-workload.ts` and be listed in `fieldsAffectingRefusal` of
+ * `agent-runtime/rollout/template-refusal.ts`.
  */
 const rules: readonly (readonly [ConflictReason, Rule])[] = Object.freeze([
   ['UnsupportedOS', unsupportedOs],
@@ -54,13 +58,16 @@ interface StrictFacts extends Pick<ConflictFacts, 'csiDriver' | 'csiRefusal' | '
   readonly pod: Pick<ConflictFacts['pod'], 'metadata'>;
 }
 
-/** Applies even if nothing would be injected: a missing driver must never silently disable strict mutual TLS. */
+/**
+ * This rule applies even to a pod that gets no containers, because a missing CSI driver must never silently disable
+ * strict mutual TLS.
+ */
 export function strictConflict(facts: StrictFacts): InjectionConflict | undefined {
   const note = strictWithoutSpiffe(facts);
   return note === undefined ? undefined : { reason: 'SpiffeUnavailable', note };
 }
 
-/** The first conflict of a pod that is about to be injected. */
+/** Returns the first conflict of a pod that is about to be injected. */
 export function conflictOf(facts: ConflictFacts): InjectionConflict | undefined {
   for (const [reason, rule] of rules) {
     const note = rule(facts);
@@ -70,8 +77,8 @@ export function conflictOf(facts: ConflictFacts): InjectionConflict | undefined 
 }
 
 /**
- * Why every pod of a template would be refused; `workload` is the workload's name. Templates that claim to be injected are left to
- * the webhook.
+ * Returns the conflict for which every pod of a template would be denied. `workload` is the name of the template's
+ * workload. A template that claims to be injected already is left for the webhook to verify.
  */
 export function templateConflict(facts: ConflictFacts, workload: string): InjectionConflict | undefined {
   const { pod, namespace, effective, components } = facts;
@@ -142,7 +149,10 @@ function proxyUidTaken(facts: ConflictFacts): string | undefined {
   );
 }
 
-/** Istio's containers: they run as 1337 as well, and carry the application's traffic, not their own. */
+/**
+ * Istio's containers are allowed to share the proxy's user. They run as 1337 too, and only carry the application's
+ * traffic.
+ */
 export const meshContainers: readonly string[] = ['istio-proxy', 'istio-init', 'istio-validation'];
 
 function invalidAnnotation(facts: ConflictFacts): string | undefined {

@@ -1,4 +1,4 @@
-/** Whether the pods of a namespace can mount the CSI driver of SPIFFE. */
+/** Checks whether OpenShift lets the pods of a namespace mount the SPIFFE CSI driver. */
 
 import type { KubeObject } from '../../engine/types.ts';
 import { spiffeCsiDriver } from './components.ts';
@@ -6,12 +6,13 @@ import { idRangesOf } from './id-ranges.ts';
 
 export const csiProfileLabel = 'security.openshift.io/csi-ephemeral-volume-profile';
 
-/** From the strictest. */
+/** The Pod Security levels, strictest first. */
 const levels: readonly (string | undefined)[] = ['restricted', 'baseline', 'privileged'];
 
 /**
- * Why an installed driver may not be mounted, with the remedy. OpenShift refuses a driver whose profile is wider than the namespace's
- * Pod Security level; without labels it takes the driver for privileged and the namespace for restricted.
+ * Returns why the installed driver may not be mounted and how to fix that, or undefined if it may. OpenShift rejects a
+ * driver whose profile is less strict than the namespace's Pod Security level. Without labels, it treats the driver as
+ * privileged and the namespace as restricted. A namespace without OpenShift's ID ranges is never affected.
  */
 export function csiRefusalOf(driver: KubeObject | undefined, namespace: KubeObject | undefined): string | undefined {
   if (driver === undefined || idRangesOf(namespace?.metadata.annotations) === undefined) return undefined;

@@ -1,4 +1,8 @@
-/** The annotation by which a pod says that its sidecar takes settings from the operator, and what only a new pod could change. */
+/**
+ * Writes and parses the annotation that marks a pod whose sidecar takes settings from the operator. The annotation
+ * holds the pod's "shape", a hash of the settings that only a new pod can change. While the shape is unchanged, a
+ * change of the configuration needs no restart.
+ */
 
 import { canonicalJson } from '../../encoding/canonical-json.ts';
 import { sha256Hex } from '../../encoding/digest.ts';
@@ -10,7 +14,10 @@ import { memoized, perLayers } from '../merge-cache.ts';
 import { filtered } from '../overlay.ts';
 
 export interface Follows {
-  /** The level of the operator that injected the pod. Its sidecar, whose image may be older, tells its own when it connects. */
+  /**
+   * The `sidecarLevel` of the operator that injected the pod. The sidecar's image may be older, and it states its own
+   * level when it connects.
+   */
   readonly level: number;
   /** See `shapeOf`. */
   readonly shape: string;
@@ -26,17 +33,23 @@ const shapes = perLayers((layers) =>
   ),
 );
 
-/** 16 hex characters over the part of `configHash` that a sidecar of this level cannot take while it runs. */
+/**
+ * Returns a hash of 16 hex digits over those settings in `configHash` that a running sidecar of this level cannot
+ * change.
+ */
 export function shapeOf(layers: Layers, type: 'agent' | 'tool', level: number): string {
   return shapes(layers)(type)(level);
 }
 
-/** `LEVEL.SHAPE`. */
+/** Returns the annotation's value, `LEVEL.SHAPE`. */
 export function followsAnnotation({ level, shape }: Follows): string {
   return `${level}.${shape}`;
 }
 
-/** Undefined if it is missing or malformed. Further parts, which a later release may add, are ignored. */
+/**
+ * Returns undefined if the annotation is missing or malformed. Further parts, which a later release may append, are
+ * ignored.
+ */
 export function parseFollows(text: string | undefined): Follows | undefined {
   const [, level, shape] = /^([1-9]\d{0,2})\.([0-9a-f]{16})(?:\.|$)/.exec(text ?? '') ?? [];
   return shape === undefined ? undefined : { level: Number(level), shape };

@@ -1,25 +1,31 @@
-/** The users and groups that OpenShift allots to a namespace, and those of the sidecars within them. */
+/**
+ * Reads the ranges of user and group IDs that OpenShift assigns to a namespace, and picks the sidecars' IDs from within
+ * them.
+ */
 
 import type { PodSpec } from '../../api/kubernetes.ts';
 
 export const userRangeAnnotation = 'openshift.io/sa.scc.uid-range';
 const groupRangeAnnotation = 'openshift.io/sa.scc.supplemental-groups';
-/** On a pod: the SecurityContextConstraints that admitted it. */
+/** The pod annotation that names the SecurityContextConstraints (SCC) that admitted the pod. */
 export const sccAnnotation = 'openshift.io/scc';
 
-/** Both ends belong to it. */
+/** The range includes both `first` and `last`. */
 export interface IdRange {
   readonly first: number;
   readonly last: number;
 }
 
 export interface IdRanges {
-  /** The default SCC gives the first one to every container that names no user. */
+  /** The default SCC gives the first of these IDs to every container that does not set a user. */
   readonly users: IdRange;
   readonly groups: IdRange;
 }
 
-/** From the annotations of a namespace. Undefined if it has no valid range of users, as on every other kind of cluster. */
+/**
+ * Parses the annotations of a namespace. Returns undefined if there is no valid range of users, which is the case
+ * outside OpenShift.
+ */
 export function idRangesOf(annotations: Readonly<Record<string, string>> | undefined): IdRanges | undefined {
   const users = rangeIn(annotations?.[userRangeAnnotation]);
   return users && { users, groups: rangeIn(annotations?.[groupRangeAnnotation]) ?? users };
@@ -27,7 +33,7 @@ export function idRangesOf(annotations: Readonly<Record<string, string>> | undef
 
 const highestId = 2 ** 31 - 1;
 
-/** `FIRST/SIZE` or `FIRST-LAST`; of a list, the first. */
+/** Parses `FIRST/SIZE` or `FIRST-LAST`. If the text lists several ranges, the first is used. */
 function rangeIn(text = ''): IdRange | undefined {
   const [, start, separator, end] = /^\s*(\d+)([/-])(\d+)\s*(?:,|$)/.exec(text) ?? [];
   const first = Number(start);
@@ -35,7 +41,10 @@ function rangeIn(text = ''): IdRange | undefined {
   return first <= last && last > 0 ? { first, last } : undefined;
 }
 
-/** The ranges that hold for a pod. One with its own user namespace has only the IDs up to 65535. */
+/**
+ * Returns the ranges if they apply to the pod. A pod with its own user namespace has only the IDs up to 65535, so
+ * higher ranges do not apply.
+ */
 export function rangesFor({ hostUsers }: PodSpec, ranges: IdRanges | undefined): IdRanges | undefined {
   return ranges !== undefined && hostUsers === false && ranges.users.last > 65_535 ? undefined : ranges;
 }
@@ -45,13 +54,16 @@ export interface SidecarIds {
   readonly group: number;
 }
 
-/** `proxy.uid`, or where there are ranges, the IDs that far into them. */
+/**
+ * Returns `uid` (the setting `proxy.uid`) as both user and group. If the namespace has ranges, an ID outside them is
+ * mapped into them.
+ */
 export function sidecarIds(uid: number, ranges: IdRanges | undefined): SidecarIds {
   if (ranges === undefined) return { user: uid, group: uid };
   return { user: within(ranges.users, uid), group: within(ranges.groups, uid) };
 }
 
-/** Never the first ID, which is the application's, unless there is no other. */
+/** Avoids the first ID of the range, which the application gets, unless the range has no other. */
 function within({ first, last }: IdRange, id: number): number {
   if (id > first && id <= last) return id;
   return first === last ? first : first + 1 + ((id - 1) % (last - first));

@@ -1,4 +1,7 @@
-/** Which switch, if any, keeps the sidecars from the pods of an enrolled workload. */
+/**
+ * Finds the label or feature gate that turns injection off for the pods of an enrolled workload, so that a status can
+ * explain why they have no sidecars.
+ */
 
 import { labels } from '../../api/names.ts';
 import type { FeatureGates } from '../schema/feature-gates.ts';
@@ -8,11 +11,14 @@ export interface Switches {
   readonly templateLabels: Readonly<Record<string, string>>;
   /** False if the install requires the label `rossoctl-enabled` and the namespace lacks it. */
   readonly isEnabled: boolean;
-  /** Undefined while they cannot be read. */
+  /** Undefined while the feature gates cannot be read. */
   readonly gates: FeatureGates | undefined;
 }
 
-/** A sentence naming the switch; undefined when pods are expected to be injected. The webhook decides by the same facts. */
+/**
+ * Returns a sentence that names the switch, or undefined if the pods should be injected. The webhook decides by the
+ * same facts.
+ */
 export function injectionSwitch({ type, templateLabels, isEnabled, gates }: Switches): string | undefined {
   if (templateLabels[labels.inject] === 'disabled') return `The pod template is labelled ${labels.inject}: disabled.`;
   if (!isEnabled) return `The namespace is not labelled ${labels.enabled}: "true".`;

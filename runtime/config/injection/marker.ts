@@ -1,16 +1,22 @@
-/** Compares the injection marker of a pod with the names of its containers. */
+/**
+ * Checks the marker, which is the annotation that lists the containers injected into a pod, against the containers that
+ * the pod really has. A pod must not be able to avoid injection by claiming that it is injected already.
+ */
 
 import type { Pod } from '../../api/kubernetes.ts';
 import { annotations } from '../../api/names.ts';
 import { allContainers, type ContainerName, containerNames, isOurContainer } from './components.ts';
 
-/** `none`: not injected. `claimed`: marker and container names agree, and `verifyInjected` checks the rest. `forged`: they disagree. */
+/**
+ * `none` means that the pod is not injected. `claimed` means that the marker and the container names agree, and
+ * `verifyInjected` checks the rest. `forged` means that they disagree.
+ */
 export type Marker =
   | { readonly state: 'none' }
   | { readonly state: 'claimed'; readonly names: readonly ContainerName[] }
   | { readonly state: 'forged'; readonly note: string };
 
-/** A marker without any container of ours is stale and counts as none, so that it cannot keep a pod from being injected. */
+/** A marker on a pod that has none of our containers is stale. It counts as `none`, so the pod is injected as usual. */
 export function markerOf(pod: Pick<Pod, 'metadata' | 'spec'>): Marker {
   const marker = pod.metadata.annotations?.[annotations.injected];
   const present = ourNamesIn(pod);
@@ -35,7 +41,7 @@ export function forgedNote(how: string): string {
   return `annotation ${annotations.injected} is not true: ${how}; ${remedy}`;
 }
 
-/** The names of ours that the pod's containers already use. */
+/** Returns the names of injected containers that the pod already uses. */
 export function ourNamesIn({ spec }: Pick<Pod, 'spec'>): readonly ContainerName[] {
   const names = new Set(allContainers(spec).map(({ name }) => name));
   return containerNames.filter((name) => names.has(name));

@@ -1,4 +1,7 @@
-/** Finds a workload that asks for protection although its pods get no proxy. Synthesis, admission and status all use this rule. */
+/**
+ * Detects a workload that asks for protection although its pods will get no proxy, and so would accept calls without a
+ * token. Synthesis, admission and the status all use this rule.
+ */
 
 import type { AgentRuntimeSpec } from '../../api/agent-runtime.ts';
 import { labels } from '../../api/names.ts';
@@ -8,19 +11,25 @@ type StringMap = Readonly<Record<string, unknown>>;
 
 export interface ProxyFacts {
   readonly spec: AgentRuntimeSpec;
-  /** Empty if the workload is not known. */
+  /** Empty if the workload is unknown. */
   readonly templateLabels: StringMap;
   readonly gates: FeatureGates;
-  /** The labels of the namespace, if the install injects only where `rossoctl-enabled` is "true". */
+  /**
+   * The labels of the namespace. Set only if the install injects just into namespaces where `rossoctl-enabled` is
+   * "true".
+   */
   readonly requiredIn?: StringMap | undefined;
 }
 
-/** Whether a label of the pod template turns the proxy off. Such a workload is open on purpose. */
+/** Returns whether a label of the pod template turns the proxy off. Such a workload is unprotected on purpose. */
 export function optsOut(templateLabels: StringMap): boolean {
   return templateLabels[labels.inject] === 'disabled' || templateLabels[labels.envoyProxyInject] === 'false';
 }
 
-/** The fields that only make sense for a workload with a proxy. A value that turns something off asks for nothing. */
+/**
+ * Returns the fields of the spec that have an effect only with a proxy. A value that is empty or turns something off
+ * does not count.
+ */
 export function protectingFields({ identity = {}, mtlsMode, authBridgeMode }: AgentRuntimeSpec): readonly string[] {
   const asksForNothing = (key: string, value: unknown) =>
     !value || (key !== 'callers' && typeof value === 'object' && Object.keys(value).length === 0);
@@ -34,7 +43,7 @@ export function protectingFields({ identity = {}, mtlsMode, authBridgeMode }: Ag
   ];
 }
 
-/** The first feature gate that keeps the proxy from workloads of this type. */
+/** Returns the first feature gate that is off and that workloads of this type need in order to get a proxy. */
 export function closedGate(type: AgentRuntimeSpec['type'], gates: FeatureGates): GateName | undefined {
   const needed: readonly GateName[] = [
     'globalEnabled',
@@ -47,14 +56,15 @@ export function closedGate(type: AgentRuntimeSpec['type'], gates: FeatureGates):
 const optOut = `If it is meant to be open, label its pod template ${labels.inject}: disabled.`;
 
 /**
- * Says why callers need no token and what to do; undefined if the workload gets its proxy or does not ask for one. A workload
- * asks by one of the `protectingFields`. It also asks just by being enrolled, unless a gate or a label says otherwise.
+ * Returns a message that says why the workload is unprotected and what to do, or undefined if it gets a proxy or does
+ * not ask for one. A workload asks for a proxy by setting one of the `protectingFields`. Being enrolled also counts as
+ * asking, unless a gate or a label explicitly turns the proxy off.
  */
 export function missingProxy(facts: ProxyFacts): string | undefined {
   return missingProxyParts(facts)?.join(' ');
 }
 
-/** The same in two parts, each short enough for an admission warning. */
+/** Returns the message of `missingProxy` in two parts, each short enough for an admission warning. */
 export function missingProxyParts({
   spec,
   templateLabels,

@@ -1,4 +1,7 @@
-/** Which OAuth client the pods of a workload use. The webhook and both controllers must agree on it. */
+/**
+ * Determines which OAuth client the pods of a workload use. The injection webhook, the AgentRuntime controller and
+ * client registration all use this file, because they must agree.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { spiffeId } from '../../api/names.ts';
@@ -10,7 +13,7 @@ export interface ClientSubject {
   readonly namespace: string;
   /** The workload's name. */
   readonly name: string;
-  /** Undefined or empty: Kubernetes' default account. */
+  /** Undefined or empty means the ServiceAccount `default`. */
   readonly serviceAccount: string | undefined;
 }
 
@@ -20,7 +23,10 @@ interface NamingSettings {
   readonly spiffe: Pick<PlatformConfig['spiffe'], 'trustDomain'>;
 }
 
-/** What the pods prove to be. It is also the client's ID, unless an existing client with another ID was adopted. */
+/**
+ * Returns the identity with which the pods authenticate. It is also the client's ID, unless an existing client with
+ * another ID was adopted.
+ */
 export function clientIdentity({ identity, spiffe }: NamingSettings, subject: ClientSubject): string {
   const { namespace, name, serviceAccount } = subject;
   if (identity.clientAuth === 'client-secret') return `${namespace}/${name}`;
@@ -29,15 +35,18 @@ export function clientIdentity({ identity, spiffe }: NamingSettings, subject: Cl
 }
 
 /**
- * The value of `status.identity.clientFor`: it changes when pods need another client. Without `logsIn` the client is only an
- * audience, as that of a tool without a sidecar.
+ * Returns the value of `status.identity.clientFor`, a hash that changes whenever the pods need another client. `logsIn`
+ * is false for a client that is only an audience, such as that of a tool without a sidecar.
  */
 export function clientFor(config: PlatformConfig, subject: ClientSubject, logsIn: boolean): string {
   const proof = logsIn ? config.identity.clientAuth : 'none';
   return sha256Hex([realmKey(config.identity), proof, clientIdentity(config, subject)].join('\0')).slice(0, 16);
 }
 
-/** The ID of the client with which these pods log in, once the operator has registered it. */
+/**
+ * Returns the ID of the client that these pods log in with, or undefined until the operator has registered it for the
+ * current settings.
+ */
 export function registeredClientId(
   { status }: AgentRuntime,
   config: PlatformConfig,

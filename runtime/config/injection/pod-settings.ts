@@ -1,4 +1,7 @@
-/** The settings that determine a pod's injected containers. The webhook records them on the pod, and the controller compares them later. */
+/**
+ * Lists the settings that determine a pod's injected containers. The webhook records them in an annotation on the pod.
+ * The controller later compares that annotation with the current settings to find outdated pods.
+ */
 
 import { containers } from '../../api/names.ts';
 import { canonicalJson } from '../../encoding/canonical-json.ts';
@@ -13,9 +16,10 @@ import type { Components, ContainerName } from './components.ts';
 import { sidecarVariables } from './sidecar-variables.ts';
 
 /**
- * Setting values as text, omitting unused settings and compiled defaults. Within a release, two pods are injected alike exactly if
- * these are equal. The application's `OTEL_*` variables are the exception: they also depend on whether there is a collector, and no pod
- * is restarted when one comes or goes.
+ * The values of the settings as text, without settings that the pod does not use or that have their compiled default.
+ * Within one release, two pods are injected alike if and only if these are equal. The exception is the application's
+ * `OTEL_*` variables. They also depend on whether a collector exists, and no pod is restarted when one appears or
+ * disappears.
  */
 export type PodSettings = Readonly<Record<string, string>>;
 
@@ -93,14 +97,14 @@ function resources(name: keyof PlatformConfig['resources'], container: Container
   return [`resources.${name}`, ifHas(container), ({ config }) => config.resources[name], amounts];
 }
 
-/** 0.5 and 500m are one quantity. */
+/** Normalizes quantities, so that `0.5` and `500m` compare as equal. */
 function amounts({ requests, limits }: PlatformConfig['resources']['envoyProxy']): unknown {
   return [requests, limits].map((quantities) =>
     Object.fromEntries(Object.entries(quantities).map(([key, text]) => [key, quantity(text)?.toPrecision(12) ?? text])),
   );
 }
 
-/** Longer values are hashed, since every pod carries them. */
+/** Longer values are replaced by their hash, because every pod carries the annotation. */
 const mostCharacters = 200;
 
 function textOf([, , , comparable]: Row, value: unknown): string {
@@ -112,7 +116,7 @@ function shortened(text: string): string {
   return text.length <= mostCharacters ? text : `sha256:${sha256Hex(text)}`;
 }
 
-/** The default of each setting, for a pod with all components. */
+/** The default value of each row, for a pod that has all components. */
 const standard: ReadonlyMap<Row, { readonly value: unknown; readonly text: string }> = new Map(
   rows.map((row) => {
     const chosen = { inject: true, reason: '' };
@@ -123,7 +127,7 @@ const standard: ReadonlyMap<Row, { readonly value: unknown; readonly text: strin
 );
 const defaults: PodSettings = Object.fromEntries([...standard].map(([[name], { text }]) => [name, text]));
 
-/** The settings of a pod with these components. */
+/** Returns the settings to record on a pod with these components. */
 export function podSettings(
   { config, gates }: Pick<Effective, 'config' | 'gates'>,
   components: Components,
@@ -143,7 +147,7 @@ export function podSettings(
   return settings;
 }
 
-/** Parses the settings annotation; undefined if it is missing or malformed. */
+/** Parses the settings annotation. Returns undefined if it is missing or malformed. */
 export function parseSettingsAnnotation(text: string | undefined): PodSettings | undefined {
   try {
     const found: unknown = JSON.parse(text ?? 'null');
@@ -154,18 +158,24 @@ export function parseSettingsAnnotation(text: string | undefined): PodSettings |
   }
 }
 
-/** The settings in which a pod differs from a new one. Changed compiled defaults do not count. */
+/**
+ * Returns the user-facing names of the settings in which a pod differs from a new one. A compiled default that changed
+ * between releases does not count.
+ */
 export function differingSettings(had: PodSettings, now: PodSettings): readonly string[] {
   return settingNames(differingPaths(had, now));
 }
 
-/** As `differingSettings`, by the keys of `PodSettings`. */
+/** Like `differingSettings`, but returns the keys of `PodSettings`. */
 export function differingPaths(had: PodSettings, now: PodSettings): readonly string[] {
   const names = [...new Set([...Object.keys(had), ...Object.keys(now)])];
   return names.filter((name) => settingOf(had, name) !== settingOf(now, name));
 }
 
-/** The paths of those among the variables `names` that `config` gives another value than the pod started with. */
+/**
+ * Compares the variables in `names` with the values that the pod started with, and returns the paths of the settings
+ * that differ.
+ */
 export function differingVariables(
   had: PodSettings,
   config: PlatformConfig,
@@ -176,12 +186,15 @@ export function differingVariables(
     .map(({ path }) => path);
 }
 
-/** The recorded text, else that of the default. */
+/** Returns the recorded value of a setting, or else its default. */
 export function settingOf(settings: PodSettings, name: string): string {
   return settings[name] ?? defaults[name] ?? '';
 }
 
-/** Sorted user-facing names: the AgentRuntime field (`mtlsMode`) if there is one, else the path (`images.envoyProxy`). */
+/**
+ * Converts paths to sorted user-facing names: the AgentRuntime's field (`mtlsMode`) if there is one, and otherwise the
+ * path (`images.envoyProxy`).
+ */
 export function settingNames(paths: readonly string[]): readonly string[] {
   return paths.map((path) => fieldOf(path).replace(/^spec\./, '')).sort();
 }

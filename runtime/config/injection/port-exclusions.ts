@@ -1,8 +1,8 @@
-/** Reads the pod annotations that name ports whose traffic is not captured. */
+/** Parses the pod annotations that list the ports whose traffic is not redirected to the proxy. */
 
 import { annotations } from '../../api/names.ts';
 
-/** Sorted distinct ports, or the tokens that are not valid ports. */
+/** The sorted, distinct ports of both annotations, or the entries of one annotation that are not valid ports. */
 export type Exclusions =
   | { readonly ok: true; readonly outbound: readonly number[]; readonly inbound: readonly number[] }
   | { readonly ok: false; readonly annotation: string; readonly tokens: readonly string[] };
@@ -25,7 +25,7 @@ function portList(text: string | undefined): { readonly ports: readonly number[]
   return { ports: [...new Set(named.map(Number))].sort((a, b) => a - b), bad };
 }
 
-/** At which ports a pod's proxy asks callers for a token, in the form that `uncheckedPorts` takes. */
+/** Describes on which ports a pod's proxy checks tokens, in the form that `uncheckedPorts` takes. */
 export function proxySetup(
   mode: string,
   inboundPort: number,

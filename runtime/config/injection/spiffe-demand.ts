@@ -1,9 +1,11 @@
-/** Tells whether any setting asks for a SPIFFE identity. If none does, a cluster without SPIRE lacks nothing. */
+/**
+ * Tells whether any setting asks for a SPIFFE identity. If none does, it is not a problem that a cluster has no SPIRE.
+ */
 
 import { labels } from '../../api/names.ts';
 import type { Effective } from '../layers.ts';
 
-/** The first setting that cannot work without an identity; undefined if there is none. */
+/** Returns the first setting that cannot work without a SPIFFE identity, or undefined if there is none. */
 export function spiffeNeed({ config }: Effective): string | undefined {
   if (config.mtls.mode === 'strict') return 'mtls.mode: strict';
   if (config.identity.clientAuth === 'spiffe') return 'identity.clientAuth: spiffe';
@@ -12,7 +14,10 @@ export function spiffeNeed({ config }: Effective): string | undefined {
     : undefined;
 }
 
-/** The name of the first setting or pod label that asks for an identity; undefined if there is none. */
+/**
+ * Returns the first setting or pod label that needs an identity or shows that the user expects one, or undefined if
+ * there is none.
+ */
 export function spiffeDemand(
   effective: Effective,
   podLabels: Readonly<Record<string, string>> = {},

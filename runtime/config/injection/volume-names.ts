@@ -1,4 +1,4 @@
-/** The names of injected volumes, and the check that a pod does not use them itself. */
+/** The names of the injected volumes, and the check that a pod does not declare or mount one of them itself. */
 
 import type { PodSpec } from '../../api/kubernetes.ts';
 import { containers } from '../../api/names.ts';
@@ -6,7 +6,10 @@ import { operatorAccess } from '../../api/sidecar-stream.ts';
 import type { PlatformConfig } from '../schema/platform.ts';
 import type { Components } from './components.ts';
 
-/** Prefixed to avoid collisions with user volumes. The volume of the credentials Secret is named after the Secret. */
+/**
+ * The names have a prefix to avoid collisions with a pod's own volumes. The volume of the credentials Secret is named
+ * after the Secret instead.
+ */
 export const volumeNames = {
   run: 'rossoctl-run',
   work: 'rossoctl-work',
@@ -18,7 +21,10 @@ export const volumeNames = {
   operator: operatorAccess.volume,
 } as const;
 
-/** The volumes of one injection. A test checks that the builders add exactly these. */
+/**
+ * Returns the volumes that a pod with these components gets. A test checks that the container builders add exactly
+ * these.
+ */
 export function volumeNamesOf(
   { containers: chosen, spiffe, credentials }: Components,
   { identity, clientRegistration }: PlatformConfig,
@@ -42,9 +48,9 @@ export function volumeNamesOf(
 }
 
 /**
- * Refuses a pod that declares or mounts one of our volumes: it could read the client secret or impersonate Envoy. Only
- * certificates may be shared, through an emptyDir named `rossoctl-svid`. Templates cannot mount undeclared volumes, so the mount
- * check concerns bare pods.
+ * Denies a pod that declares or mounts one of our volumes, because it could then read the client secret or impersonate
+ * Envoy. Only the SPIFFE certificates may be shared, through an emptyDir named `rossoctl-svid`. A template cannot mount
+ * a volume that it does not declare, so the check of mounts matters only for bare pods.
  */
 export function volumeTaken(
   spec: PodSpec,

@@ -1,4 +1,7 @@
-/** The settings that a running pod should have in force: those of a new pod, as far as they fit the containers and volumes that it has. */
+/**
+ * Computes the settings document for a running pod. It has the live settings that a new pod would get, except for those
+ * that do not fit the containers, volumes or OAuth client that this pod was created with.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { annotations } from '../../api/names.ts';
@@ -18,20 +21,23 @@ import {
 import { clientVariables, platformCollector, registeredScopeSetting, sidecarVariables } from './sidecar-variables.ts';
 
 export interface WantedSettings {
-  /** The same object for all pods that get the same from one effective configuration. A variable that is missing stays as it is. */
+  /**
+   * Pods that get the same document from the same configuration share this object. A variable that is missing keeps its
+   * value in the pod.
+   */
   readonly body: TopicBodies['settings'];
   readonly version: string;
   readonly level: number;
-  /** The paths of live settings that have changed and that this pod cannot take. */
+  /** The paths of live settings that have changed but that this pod cannot take. */
   readonly held: readonly string[];
 }
 
-/** A sentence without a full stop. The pod keeps what it has. */
+/** The reason why no document can be built, as a sentence without a full stop. The pod keeps its settings. */
 export interface NothingToSend {
   readonly why: string;
 }
 
-/** A valid configuration with the AgentRuntime on top. */
+/** A valid configuration, including the AgentRuntime's overrides. */
 interface Configured {
   readonly effective: Effective;
   readonly registrars: readonly Registrar[];
@@ -39,7 +45,10 @@ interface Configured {
 
 type CachedPod = Pick<KubeObject, 'metadata'>;
 
-/** The whole document, which needs valid layers and a valid AgentRuntime. `settingsToSend` says what is sent otherwise. */
+/**
+ * Builds the whole document, which needs valid layers and a valid AgentRuntime. `settingsToSend` handles the other
+ * cases.
+ */
 export function wantedSettingsIn(
   layers: Layers,
   runtime: AgentRuntime,
@@ -51,7 +60,10 @@ export function wantedSettingsIn(
   return wantedSettings({ effective, registrars: registrarsOf(layers) }, pod, level);
 }
 
-/** For a pod with `envoy-proxy` whose sidecar has this level. */
+/**
+ * Builds the document for a pod with an `envoy-proxy` container of this level. The pod's settings annotation says how
+ * it was created.
+ */
 export function wantedSettings(
   now: Configured,
   { metadata }: CachedPod,
@@ -72,31 +84,36 @@ export function wantedSettings(
   return { ...documentOf(now.effective, { level, hasIdentity, hasClient, keepsClient, keepsMtls }), level, held };
 }
 
-/** The paths in which a running pod, built from `had`, differs from a new one even with `wanted` in force. */
+/**
+ * Returns the settings in which a running pod that was created with `had` would still differ from a new pod after it
+ * has applied the wanted document.
+ */
 export function newPodsOnly(had: PodSettings, now: PodSettings, { level, held }: WantedSettings): readonly string[] {
   return [...new Set([...differingPaths(had, now).filter((path) => needsNewPod(path, level)), ...held])];
 }
 
-/** Whether the pod's OAuth client rules out these changes. */
+/** Returns whether these changes would need another OAuth client or other credentials than the running pod has. */
 function isBoundToClient(
   had: PodSettings,
   changed: readonly string[],
   { effective: { config }, registrars, namespace }: Configured & { readonly namespace: string },
 ): boolean {
-  // The container `client-registration` reads the same variables, and only when it starts.
+  // The `client-registration` container reads the same variables, and only at startup.
   if (settingOf(had, 'clientRegistration.mode') === 'sidecar') return true;
   const has = (...paths: readonly string[]) => paths.some((path) => changed.includes(path));
   const proof = settingOf(had, 'identity.clientAuth');
-  // A ServiceAccount token is a volume with the issuer as its audience, and the ID of a client without a secret may be a literal.
+  // A ServiceAccount token is mounted with the issuer as its audience, and the id of a client without a secret may be a
+  // literal in the pod.
   if (proof === 'service-account' && has('identity.issuer')) return true;
   if (has('identity.clientAuth') && (proof !== 'client-secret' || config.identity.clientAuth !== 'spiffe')) return true;
   if (!has('identity.url', 'identity.realm', 'identity.clientAuth')) return false;
-  // A client that the operator registers may not exist yet, and may come with another ID or secret. The rollout waits for it.
+  // If the operator registers the client, the new one may not exist yet and may have another id or secret. A rollout
+  // waits for it.
   const before = { url: settingOf(had, 'identity.url'), realm: settingOf(had, 'identity.realm') };
   return registrarFor(registrars, config, namespace) !== undefined || isServed(registrars, before, namespace);
 }
 
-/** All that a document depends on besides the configuration. */
+/** The facts about a pod that its document depends on. Pods with equal facts share a cached document. */
 interface Fit {
   readonly level: number;
   readonly hasIdentity: boolean;
@@ -121,13 +138,13 @@ function bodyOf(
   { level, hasIdentity, hasClient, keepsClient, keepsMtls }: Fit,
 ): Document['body'] {
   const { config } = effective;
-  // The scope belongs to the new client, which a pod that keeps its old one does not have.
+  // The registered scope belongs to the new client, so a pod that keeps its old client does not get it.
   const scope = keepsClient ? [] : [registeredScopeSetting(effective)];
   const taken = [...sidecarVariables, platformCollector(effective), ...scope].filter(
     ({ name, path }) => !needsNewPod(path, level) && !(keepsClient && clientVariables.includes(name)),
   );
   const body = Object.fromEntries(taken.map(({ name, value }) => [name, value(config)]));
-  // As in `documentOfEnvironment`.
+  // `documentOfEnvironment` makes the same substitution, so that the two versions match.
   if (!hasClient && body['CLIENT_AUTH'] === 'service-account') body['CLIENT_AUTH'] = 'client-secret';
   if (!keepsMtls) body['MTLS_MODE'] = hasIdentity ? config.mtls.mode : 'disabled';
   return body;

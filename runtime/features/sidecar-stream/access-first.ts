@@ -1,4 +1,8 @@
-/** Sends the access settings on their own to a pod that refuses a document or waits for it, so that another setting cannot hold them up. */
+/**
+ * Keeps one bad setting from blocking a change of who may call an agent. When a pod refuses a settings document or
+ * cannot apply it yet, the operator sends it a second document with only the access settings (see
+ * `config/injection/access-settings.ts`).
+ */
 
 import type { Answer, TopicBodies } from '../../api/sidecar-stream.ts';
 import { accessPart } from '../../config/injection/access-settings.ts';
@@ -6,15 +10,21 @@ import { lineOf } from '../../encoding/line-stream.ts';
 import type { Ledger } from '../../workload/sidecars/ledger.ts';
 import type { Follower } from './fan-out.ts';
 
-/** One for each stream. */
+/** Watches the answers on one stream. */
 export interface AccessFirst {
-  /** Passes the answer to `record`, unless it only says that the access settings are still being put in force. */
+  /**
+   * Passes the answer on to `record`, except for an answer to the access settings that is `waiting` or that leads to
+   * another try.
+   */
   hear(answer: Answer, record: (answer: Answer) => void): void;
 }
 
 /**
- * The part is sent behind the ledger's back. Its answer names a version that is not wanted, so the ledger has the whole document sent
- * again, and the pod goes on trying that or refuses it once more. Call this after the pod is entered in the ledger.
+ * The access settings are sent without telling the ledger. The pod's answer to them therefore names a version that the
+ * ledger does not want, and the ledger has the whole document sent again. The pod then keeps trying that document or
+ * refuses it once more.
+ *
+ * Call this function after the pod has been added to the ledger.
  */
 export function createAccessFirst(follower: Follower, ledger: Pick<Ledger, 'of'>): AccessFirst {
   const wanted = () => follower.observed.documents.settings;
@@ -23,7 +33,10 @@ export function createAccessFirst(follower: Follower, ledger: Pick<Ledger, 'of'>
   const state = () => ledger.of(follower.uid)?.topics.settings?.state;
   /** The version of the access settings that the pod is known to have. */
   let confirmed = state() === 'in-force' ? partOf(wanted()?.body)?.version : undefined;
-  /** The last whole document that failed, the variables that the pod has blamed since, and the part that is not answered yet. */
+  /**
+   * The version of the last whole document that failed, the variables that the pod has blamed since, and the version of
+   * the access settings that were sent in its place.
+   */
   let attempt: { readonly whole: string; readonly blamed: readonly unknown[]; part?: string | undefined } | undefined;
 
   function send(whole: string, blamed: readonly unknown[]): boolean {
@@ -37,7 +50,9 @@ export function createAccessFirst(follower: Follower, ledger: Pick<Ledger, 'of'>
     return true;
   }
 
-  /** A part that is refused for one of its own variables is sent again without that one. */
+  /**
+   * If the pod refuses the access settings because of one of their variables, sends them again without that variable.
+   */
   function isRetried(answer: Answer): boolean {
     if (attempt === undefined || answer.outcome !== 'refused' || wanted()?.version !== attempt.whole) return false;
     const blamed = [...attempt.blamed, answer.fault.setting];

@@ -1,4 +1,8 @@
-/** Tells running sidecars their settings and their quarantine, on the holder of the Lease. Wiring only. */
+/**
+ * Wires up the leader's task that keeps a stream open to each running sidecar and sends it its settings, its quarantine
+ * and the issuer's keys. A change in the cache passes through `triggers.ts`, `debounce.ts`, `followers.ts` and
+ * `fan-out.ts`, in that order.
+ */
 
 import type { Clock, LeaderTask, Live, Metrics, ServeStreams, TaskContext } from '../../engine/types.ts';
 import { workloadRows } from '../../workload/kinds.ts';
@@ -14,13 +18,18 @@ import { subscribeAll } from './triggers.ts';
 export interface ControlOptions extends Observing, Pick<FollowersOptions, 'onReport'> {
   readonly serve: ServeStreams;
   readonly ledger: Ledger;
-  /** The mounted files, by name. */
+  /**
+   * The configuration files that are mounted in the operator's pod, by name. A change in any of them affects all pods.
+   */
   readonly files: Readonly<Record<string, Live<unknown>>>;
   readonly clock: Clock;
   readonly metrics: Metrics;
 }
 
-/** The port opens only when the cache holds all that an earlier holder can have sent, so no pod goes back to an older version. */
+/**
+ * The task starts, and opens its port, only after the watches in `reads` have caught up. The cache then holds
+ * everything that a previous leader can have sent, so no pod is sent an older version than it already has.
+ */
 export function createControl(options: ControlOptions): LeaderTask {
   const inputs = inputsOfAllTopics(options.watches);
   const required = inputs.filter(({ isOptional }) => isOptional !== true).map(({ watch }) => watch);

@@ -1,4 +1,7 @@
-/** Sends the documents that are due, the most urgent topic first, and no faster than pods answer. */
+/**
+ * Sends pods the documents that they do not have yet, the most urgent topic first. It limits the number of unanswered
+ * documents, so that a change for thousands of pods goes out no faster than the pods answer.
+ */
 
 import { type Answer, type HandedKeys, type Topic, topics } from '../../api/sidecar-stream.ts';
 import { lineOf, longestLine } from '../../encoding/line-stream.ts';
@@ -7,40 +10,53 @@ import type { Ledger } from '../../workload/sidecars/ledger.ts';
 import type { FetchedKeys, Observed } from './observe.ts';
 import { topicTable, type WantedDocument } from './topics.ts';
 
-/** A pod that has connected to this holder of the Lease. It is kept without its stream until the pod is gone. */
+/**
+ * A pod that has connected to this leader. If the connection is lost, the record stays, without a stream, until the pod
+ * is gone.
+ */
 export interface Follower extends StreamPod {
   readonly level: number;
   readonly takesKeys?: boolean | undefined;
   stream: Stream | undefined;
   observed: Observed;
-  /** For each topic that a change has not reached yet: the monotonic time at which the change was seen. */
+  /**
+   * For each topic with a change that the pod has not confirmed yet, the monotonic time at which the operator saw the
+   * change.
+   */
   readonly changedMs: Partial<Record<Topic, number>>;
 }
 
 export interface FanOutOptions {
   readonly ledger: Pick<Ledger, 'isDue' | 'sent' | 'refuse' | 'answer'>;
   readonly clock: Clock;
-  /** Asked before each document. */
+  /** Checked before each document, so that a replica that has lost the Lease stops sending. */
   readonly isLeading: () => boolean;
 }
 
 export interface FanOut {
-  /** Queues what is due for the pod, and sends it the issuer's keys if there are newer ones. */
+  /** Queues the documents that the pod lacks, and sends it the issuer's keys if there are newer ones. */
   offer(follower: Follower): void;
   answered(follower: Follower, answer: Answer): void;
-  /** Its stream has ended. */
+  /** Removes a pod whose stream has ended from the queues. */
   drop(follower: Follower): void;
 }
 
-/** Settings that may be unanswered at a time. A quarantine never waits for a place. */
+/**
+ * The number of slots for unanswered documents. An urgent topic, such as a quarantine, does not wait for a free slot.
+ */
 const places = 256;
-/** A document takes a further place for each part of this size, which bounds what waits in buffers. */
+/**
+ * A document takes one slot for each started block of this size, which limits the memory that waits in send buffers.
+ */
 const placeBytes = 64 * 1024;
-/** An answer is due within a second. Then the first place is free, so that pods on a lost node do not hold up the others. */
+/**
+ * A pod normally answers within this time. After it, one slot of the document is freed, so that pods on a lost node do
+ * not hold up the others.
+ */
 const lateMs = 1_000;
-/** Then the stream is ended. */
+/** The stream of a pod that has not answered within this time is closed. */
 const silentMs = 15_000;
-/** Then the event loop is given back, since it also answers admissions. */
+/** Sending yields to the event loop after this many documents, because the same process answers admission requests. */
 const documentsInOneTurn = 64;
 
 interface Unanswered {
@@ -112,7 +128,7 @@ export function createFanOut({ ledger, clock, isLeading }: FanOutOptions): FanOu
     free(entry, entry.places);
   }
 
-  /** They take no place, because they are not answered. */
+  /** Keys take no slot, because pods do not answer them. */
   function handKeys({ stream, observed: { keys } }: Follower): void {
     if (stream === undefined || keys === undefined || handed.get(stream) === keys || !isLeading()) return;
     handed.set(stream, keys);
@@ -144,7 +160,7 @@ export function createFanOut({ ledger, clock, isLeading }: FanOutOptions): FanOu
   };
 }
 
-/** By body, which the pods of a workload share. */
+/** Caches the serialized line of each body. All pods of a workload share one body object. */
 const lines = new WeakMap<object, Uint8Array>();
 
 function serialized(topic: Topic, { version, body }: WantedDocument): Uint8Array {

@@ -1,4 +1,7 @@
-/** The pods that follow: accepts their streams, keeps what they should have current, and passes their answers and health to the ledger. */
+/**
+ * Keeps track of the followers, which are the pods that have opened a stream to this leader. It accepts their streams,
+ * rebuilds their documents after a change, and records their answers and health reports in the ledger.
+ */
 
 import { readHealth } from '../../api/sidecar-health.ts';
 import { readAnswer, readHello } from '../../api/sidecar-messages.ts';
@@ -15,19 +18,22 @@ export interface FollowersOptions {
   readonly fanOut: FanOut;
   readonly clock: Clock;
   readonly observe: (pod: Parameters<typeof observe>[0]) => ReturnType<typeof observe>;
-  /** Any message but an answer or a health report. */
+  /** Called for every message that is neither an answer nor a health report, such as a report of calls. */
   readonly onReport?: ((pod: StreamPod, runtime: Observed['runtime'], message: unknown) => void) | undefined;
-  /** A change is in force in one more pod. */
+  /** Called when a pod confirms a change, with the time since the operator saw that change. */
   readonly onPropagated: (topic: Topic, seconds: number) => void;
 }
 
 export interface Followers extends Pick<StreamHandler, 'accept'> {
   of(podUid: string): Follower | undefined;
-  /** Without a namespace: all. */
+  /** Returns the followers in a namespace, or all followers if none is given. */
   in(namespace?: string): readonly Follower[];
-  /** Makes its documents again because of a change that was seen at monotonic time `sinceMs`. */
+  /**
+   * Rebuilds the pod's documents and queues those that differ. `sinceMs` is the monotonic time at which the change was
+   * seen.
+   */
   readonly refresh: (follower: Follower, sinceMs: number) => void;
-  /** Ends its stream. The pod keeps what it has. */
+  /** Closes the pod's stream and removes the pod from the ledger. The pod keeps the settings that it has. */
   readonly forget: (follower: Follower) => void;
 }
 
@@ -51,7 +57,7 @@ export function createFollowers(options: FollowersOptions): Followers {
     ledger.forget(follower.uid);
   }
 
-  /** A second stream of a pod ends the first. */
+  /** Registers a new stream. If the pod already has a stream, the older one is closed. */
   function begin(follower: Follower, hello: Hello): StreamListener {
     const { namespace, name, uid, observed } = follower;
     const before = byUid.get(uid);

@@ -1,24 +1,27 @@
-/** Collects what changes have touched, and works it off once they have come to rest. */
+/**
+ * Debounces work on a set of items. Marked items are refreshed once no mark has come for 50 ms, and at the latest 200
+ * ms after the first mark, so that a burst of changes rebuilds each pod's documents only once.
+ */
 
 import type { Clock } from '../../engine/types.ts';
 
 export interface MarksOptions<T> {
   readonly clock: Clock;
-  /** `sinceMs`: the monotonic time of the item's first mark. */
+  /** `sinceMs` is the monotonic time at which the item was first marked. */
   readonly refresh: (item: T, sinceMs: number) => void;
-  /** Every mark has been worked off. */
+  /** Called when all marked items have been refreshed. */
   readonly done: () => void;
 }
 
 export interface Marks<T> {
-  /** `done` follows also if there are no items. */
+  /** Schedules the items for a refresh. `done` is called afterwards even if `items` is empty. */
   readonly mark: (items: Iterable<T>) => void;
   stop(): void;
 }
 
 const quietMs = 50;
 const longestWaitMs = 200;
-/** Then the event loop is given back. */
+/** The work yields to the event loop after this many items. */
 const itemsInOneTurn = 256;
 
 export function createMarks<T>({ clock, refresh, done }: MarksOptions<T>): Marks<T> {

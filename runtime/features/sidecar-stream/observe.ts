@@ -1,4 +1,7 @@
-/** Finds in the cache which AgentRuntime a pod belongs to, and the documents that it should have. */
+/**
+ * Reads from the cache which AgentRuntime a connected pod belongs to, and builds the documents and issuer keys that the
+ * pod should have.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -18,30 +21,34 @@ import { topicTable, type WantedDocument } from './topics.ts';
 export interface Observing {
   readonly layers: LayerReader;
   readonly watches: ConfigWatches;
-  /** By their source. Default: none are handed on. */
+  /** The issuers' keys that the operator has fetched, by `keySourceOf`. Without it, no keys are sent to pods. */
   readonly issuerKeys?: Live<ReadonlyMap<string, FetchedKeys>> | undefined;
 }
 
-/** The last keys that this replica has fetched from one source. */
+/** The latest key set that this replica has fetched from one source. */
 export interface FetchedKeys {
   readonly source: string;
   readonly keySet: string;
-  /** By the monotonic clock. */
+  /** The monotonic time of the fetch. */
   readonly fetchedMs: number;
 }
 
 export interface Observed {
   readonly runtime: AgentRuntime;
-  /** Undefined: nothing may be sent, and the pod keeps what it has. */
+  /** A topic is undefined if nothing may be sent for it. The pod then keeps the version that it has. */
   readonly documents: Readonly<Record<Topic, WantedDocument | undefined>>;
-  /** Those of the pod's own issuer, if it takes any. */
+  /** The keys of the pod's own issuer, if its sidecar accepts keys from the operator. */
   readonly keys?: FetchedKeys | undefined;
 }
 
-/** Between a CronJob and its pods. */
+/** The watch of Jobs, which is needed to get from a pod to the CronJob that owns it. */
 export const jobs = [rowOf(kinds.job)?.watch].filter((watch) => watch !== undefined);
 
-/** Nothing that the pod has said chooses the workload. A terminating pod counts, since it must still be closed by a quarantine. */
+/**
+ * The workload is found through the pod's owner references, so a pod cannot claim to belong to another one. A
+ * terminating pod is still served, because a quarantine must reach it too. Returns `why` if the pod is unknown or has
+ * no AgentRuntime.
+ */
 export function observe(
   { namespace, name, uid, level, takesKeys }: StreamPod & Pick<Hello, 'level' | 'takesKeys'>,
   reader: Reader,
@@ -79,7 +86,7 @@ function runtimeOf(pod: Pod, reader: Reader): AgentRuntime | undefined {
   return firstRuntime(named.filter(({ spec }) => matches(owner, spec.targetRef)));
 }
 
-/** By the last good configuration, which new pods are built from. */
+/** Finds the issuer in the last valid configuration, which is also the one that new pods are built from. */
 function keysOf(runtime: AgentRuntime, reader: Reader, { layers, issuerKeys }: Observing): FetchedKeys | undefined {
   const effective = runtimeConfig(layers.lastGood(reader, runtime.metadata.namespace ?? ''), runtime);
   if ('message' in effective) return undefined;

@@ -1,4 +1,7 @@
-/** What the stream to the sidecars needs besides the watches of enrolment. */
+/**
+ * The RBAC rules that the stream to the sidecars needs. It reads everything else through the watches of the
+ * agent-runtime feature.
+ */
 
 import type { Permission } from '../../engine/types.ts';
 

@@ -1,4 +1,4 @@
-/** Maps each change in the cache to the following pods whose documents may differ because of it. */
+/** Subscribes to the cache, and marks the connected pods whose documents may be different after each change. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { Pod } from '../../api/kubernetes.ts';
@@ -17,7 +17,10 @@ export interface TriggerOptions {
   readonly watches: ConfigWatches;
   readonly followers: Pick<Followers, 'of' | 'in' | 'forget'>;
   readonly mark: (followers: readonly Follower[]) => void;
-  /** A ConfigMap, by `NAMESPACE/NAME`, has this resourceVersion now. Undefined: it is gone. */
+  /**
+   * Called with the `NAMESPACE/NAME` and new resourceVersion of a changed ConfigMap. The version is undefined if it was
+   * deleted.
+   */
   readonly onSource: (name: string, resourceVersion: string | undefined) => void;
 }
 
@@ -40,7 +43,7 @@ export function subscribeAll(context: TaskContext, options: TriggerOptions): rea
     if (concerned.length > 0) mark(concerned);
   };
 
-  /** Also when an orphan is adopted. */
+  /** When a ReplicaSet or Job gets another owner, for example by adoption, its pods may belong to another workload. */
   const ofOwner = (change: Change): void => {
     if (change.old === undefined || change.now === undefined || isSame(change, controllerUid)) return;
     markAny(followers.in(namespaceOf(change)));
@@ -50,7 +53,7 @@ export function subscribeAll(context: TaskContext, options: TriggerOptions): rea
     ...inputsOfAllTopics(watches).map(subscribeInput),
     subscribe(agentRuntimes, (change) => {
       if (isSame(change, runtimeFields)) return;
-      // A sibling with the same target may now take precedence.
+      // Mark the pods of every AgentRuntime with the same target, because another of them may now take precedence.
       const targets = versionsOf(change).map(({ spec }) => spec?.targetRef?.name);
       const near = followers.in(namespaceOf(change));
       markAny(near.filter(({ observed }) => targets.includes(observed.runtime.spec.targetRef.name)));
@@ -62,7 +65,8 @@ export function subscribeAll(context: TaskContext, options: TriggerOptions): rea
       else if (!isSame(change, podFields)) mark([follower]);
     }),
     ...[enrolledReplicaSets, ...jobs].map((watch) => subscribe(watch, ofOwner)),
-    // A watch that becomes readable and has no objects reports no change.
+    // A watch that becomes readable but has no objects reports no change, so refresh all pods whenever the state of a
+    // watch changes.
     context.onWatchState(() => markAny(followers.in())),
   ];
 }

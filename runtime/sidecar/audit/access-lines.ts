@@ -1,9 +1,14 @@
-/** Passes Envoy's access log on to standard output. */
+/**
+ * Copies the lines of Envoy's access log to the sidecar's standard output, and counts the lines that had to be dropped.
+ */
 
 import type { Metrics } from '../../process/metrics.ts';
 import { type Output, roomFor } from '../../process/output.ts';
 
-/** Envoy's own writes end in the middle of lines, so an audit line could land inside one, and both would be unreadable. */
+/**
+ * Envoy does not write to standard output itself because its writes can end in the middle of a line. An audit line
+ * could then land inside an access line and make both unreadable.
+ */
 export function accessLines(output: Output, metrics: Metrics): (line: string) => void {
   const dropped = metrics.counter({
     name: 'rossoctl_sidecar_access_lines_dropped_total',

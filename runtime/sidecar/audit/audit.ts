@@ -1,4 +1,7 @@
-/** Records each decision: as an audit line, and in the report to the operator. */
+/**
+ * The entry point of this folder. It records each decision of the sidecar twice: as an audit line on standard output,
+ * and in the report of calls that is sent to the operator.
+ */
 
 import type { Activity } from '../../api/activity.ts';
 import type { Health } from '../../process/health.ts';
@@ -13,12 +16,15 @@ import { createWriter, type WriterOptions } from './writer.ts';
 
 export interface Reports {
   current(): Activity;
-  /** Tells of a refusal, a failure or the end of a fault. Returns how to stop listening. */
+  /**
+   * Calls `listener` when the report should be sent soon, as after a refusal, a failure or the end of a fault. Returns
+   * the function that unsubscribes.
+   */
   onNews(listener: () => void): () => void;
 }
 
 export interface AuditOptions extends Omit<WriterOptions, 'settings'> {
-  /** Those in force. */
+  /** Returns the settings that are in effect. */
   readonly settings: () => Pick<ProxySettings, 'audit' | 'agent' | 'pod' | 'probes'>;
   readonly health: Pick<Health, 'readyz'>;
   readonly traffic: Pick<Traffic, 'clockSkewMs'>;
@@ -26,10 +32,10 @@ export interface AuditOptions extends Omit<WriterOptions, 'settings'> {
 
 export interface Audit {
   readonly record: (decided: Decided) => void;
-  /** Call it once for every decided call, when Envoy says how the call ended. */
+  /** Call this once for every decided call, when the call has ended. */
   readonly ended: (decided: Decided, end: CallEnd) => void;
   readonly reports: Reports;
-  /** Writes the sums. */
+  /** Writes the summary lines that are still pending. */
   readonly stop: () => void;
 }
 

@@ -1,14 +1,17 @@
-/** Follows the calls to one target, or an agent's inbound calls, and says whether they keep failing. */
+/**
+ * Detects that the calls to one host, or an agent's inbound calls, keep failing. A streak of failures without a success
+ * in between is reported as a fault. Several separate streaks within a few calls are reported as intermittent failures.
+ */
 
 import { type CallFailure, currentFaultMs, type RecentCalls, recentWindowMs } from '../../api/recent-calls.ts';
 import type { RequestHead } from '../decision.ts';
 
-/** One call. */
+/** One call that has ended. */
 export interface Attempt {
   readonly head: Pick<RequestHead, 'method' | 'path'>;
-  /** Identifies whom the call was made for. */
+  /** Identifies the user or client for whom the call was made. */
   readonly user: string;
-  /** When its answer began, by the wall clock. */
+  /** The wall-clock time of the call's outcome. For a successful stream, this is when its response began. */
   readonly atMs: number;
 }
 
@@ -31,14 +34,20 @@ interface Streak {
 }
 
 const maxUsers = 3;
-/** Failures are intermittent if they have begun this often within so many calls. One outage begins only once. */
+/**
+ * Failures count as intermittent if this many streaks began within this many calls. A single outage is only one streak.
+ */
 const intermittent = { streaks: 4, calls: 20 } as const;
-/** Calls that overlap end in any order, but a stream that was answered long before a failure does not disprove it. */
+/**
+ * Concurrent calls end in any order, so a success may be this much older than the last failure and still end the
+ * streak. A stream whose response began long before the failure does not end it.
+ */
 const overlapMs = 1_000;
 
 /**
- * A success ends a streak only if it weighs as much as the calls that failed. Clients fetch a card or list models between calls that
- * fail, and those requests need no token or no working model.
+ * Ranks a request by how much its success proves. A success ends a streak only if it ranks at least as high as the
+ * calls that failed. Clients fetch an agent card or list models between failing calls, and those requests succeed
+ * without a token or a working model.
  */
 function weightOf({ method, path }: Attempt['head']): number {
   if (path.includes('/.well-known/')) return 0;
@@ -67,7 +76,7 @@ export function createFaults(): Faults {
   let streak: Streak | undefined;
   let succeededMs = -Infinity;
   let calls = 0;
-  /** The newest streaks: the number of the call that began each, its time and its failure. */
+  /** The latest streaks, each with the sequence number, time and failure of its first call. */
   let beginnings: readonly { readonly call: number; readonly atMs: number; readonly failure: CallFailure }[] = [];
 
   function expire(nowMs: number): void {
@@ -87,7 +96,7 @@ export function createFaults(): Faults {
     failed: (attempt, failure) => {
       const { atMs } = attempt;
       expire(atMs);
-      // One user's problem must neither hide a fault that concerns everybody, nor add to it.
+      // A problem of one user must neither replace a fault that affects everybody nor add to its count.
       if (failure.isPersonal && streak?.failure.isPersonal === false) return;
       const before = streak?.failure.isPersonal === failure.isPersonal ? streak : undefined;
       calls += 1;

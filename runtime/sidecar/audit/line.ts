@@ -1,4 +1,7 @@
-/** Makes the audit line of a decision. Nothing of a request is recorded that is not named here. */
+/**
+ * Builds the audit line for a decision. An audit line contains only the fields that are listed here, so nothing else of
+ * a request can leak into the log.
+ */
 
 import type { AuditLine } from '../../api/activity.ts';
 import type { AuditSection } from '../../config/schema/telemetry.ts';
@@ -8,13 +11,16 @@ import { callerOf, type Decided, type RequestHead, type User } from '../decision
 import { mcpOf } from '../facts/mcp.ts';
 import { cleanText, hostOf, pathOf } from '../facts/text.ts';
 
-/** A line as it is kept. How the user is named is decided when it leaves, by the settings of that moment. */
+/**
+ * An audit line before it is written. It holds every form of the user's name, because `audit.user` is applied only when
+ * the line is written or reported.
+ */
 export interface Entry extends Omit<AuditLine, 'log' | 'time' | 'user'> {
   readonly time: Date;
   readonly user?: User | undefined;
 }
 
-/** `agent` is this one, as NAMESPACE/NAME. */
+/** `agent` is the sidecar's own workload, as `NAMESPACE/NAME`. */
 export function entryOf({ head, decision, requestId, traceId }: Decided, agent: string, time: Date): Entry {
   const { direction } = head;
   const { bearer, route } = decision.facts ?? {};
@@ -46,13 +52,13 @@ export function entryOf({ head, decision, requestId, traceId }: Decided, agent: 
   };
 }
 
-/** The host that an outbound call names, in lower case and without its port. */
+/** Returns the host that an outbound call is addressed to, in lower case and without its port. */
 export function targetHostOf({ authority }: RequestHead): string {
   const host = hostOf(authority);
   return authorityOf(host)?.host ?? host;
 }
 
-/** Longer than other texts, since it ends with the remedy. */
+/** The description may be longer than other fields, because it ends with the remedy. */
 const longestDescription = 512;
 
 export function lineOf(entry: Entry, form: AuditSection['user']): AuditLine {
@@ -63,7 +69,7 @@ export function lineOf(entry: Entry, form: AuditSection['user']): AuditLine {
     time: time.toISOString(),
     description: description && plainText(description, longestDescription),
     user: form === 'none' ? undefined : user?.[form],
-    // A tunnel has none.
+    // A CONNECT request has no path.
     path: path === '' ? undefined : path,
   };
 }

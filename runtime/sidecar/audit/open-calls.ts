@@ -1,18 +1,22 @@
-/** Tells whether a caller without a valid token could have caused one of the agent's own calls, by calling an open path. */
+/**
+ * Tracks inbound calls that passed without a valid token, to tell whether one of them may have caused an outbound call
+ * of the agent. Such outbound calls do not count towards faults, so that an anonymous caller cannot make an agent look
+ * broken.
+ */
 
 import type { Decided, RequestHead } from '../decision.ts';
 import type { Probe } from '../inbound/bypass.ts';
 
 export interface OpenCalls {
-  /** Takes every inbound call that reaches the application. */
+  /** Call this for every inbound call that is forwarded to the application. */
   readonly begun: (decided: Decided, nowMs: number) => void;
   readonly ended: (decided: Decided, nowMs: number) => void;
   readonly mayHaveCaused: (outbound: Decided, nowMs: number) => boolean;
 }
 
-/** An open path may start work that goes on after its answer. */
+/** A call without a token may start work that continues for this long after its response. */
 const afterAnswerMs = 60_000;
-/** The end of a call is lost if Envoy restarts, so a call is not taken to be under way for longer than this. */
+/** The end of a call can get lost when Envoy restarts, so a call counts as in flight for at most this long. */
 const longestCallMs = 10 * 60_000;
 const maxUnderWay = 1_024;
 
@@ -20,9 +24,9 @@ export function hasValidToken({ decision }: Decided): boolean {
   return decision.kind === 'pass' && decision.reason === 'token';
 }
 
-/** Times are monotonic. */
+/** All times are monotonic. */
 export function createOpenCalls(probes: () => readonly Probe[]): OpenCalls {
-  /** When each began, the oldest first. */
+  /** The start time of each call without a token that is in flight, oldest first. */
   const underWay = new Map<RequestHead, number>();
   let suspectUntilMs = -Infinity;
 
@@ -33,14 +37,18 @@ export function createOpenCalls(probes: () => readonly Probe[]): OpenCalls {
     }
   }
 
-  /** Cards and probes are fetched all the time, so they would otherwise hide every fault of the agent's own calls. */
+  /**
+   * Agent cards and probes are fetched all the time. If they counted after their response too, they would hide every
+   * fault of the agent's own calls.
+   */
   function isRoutine({ path }: RequestHead): boolean {
     return path.startsWith('/.well-known/') || probes().some((probe) => probe.path === path);
   }
 
   return {
     begun: (decided, nowMs) => {
-      // From here on, this caller is the likelier cause than an open path that has been answered.
+      // From now on, this authenticated caller is a likelier cause than an anonymous call that has already been
+      // answered.
       if (hasValidToken(decided)) suspectUntilMs = -Infinity;
       else underWay.set(decided.head, nowMs);
       forgetLost(nowMs);

@@ -1,14 +1,17 @@
-/** Says whether a call succeeded, from the sidecar's decision and from how Envoy saw the call end. */
+/**
+ * Classifies a call as a success or a failure, from the sidecar's decision and from the status and flags that Envoy
+ * reports when the call ends.
+ */
 
 import type { CallFailure } from '../../api/recent-calls.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import type { CallRefusal, Decided, RequestHead } from '../decision.ts';
 import type { CallEnd } from '../envoy/call-ends.ts';
 
-/** `ignored`: the call says nothing about the health of either side. */
+/** `ignored` means that the call says nothing about the health of either side. */
 export type CallOutcome = 'succeeded' | 'ignored' | CallFailure;
 
-/** Refusals that follow from one user's token, and not from the agent's configuration. */
+/** The reasons of refusals that are caused by one user's token and not by the agent's configuration. */
 const personalRefusals: ReadonlySet<string> = new Set([
   'expired',
   'refused',
@@ -24,12 +27,18 @@ export function refusalFailure(head: RequestHead, { reason, status, description 
   return { kind: 'refused', code: status, reason, method: methodOf(head), isPersonal, description };
 }
 
-/** Envoy's response flags for a client that closed, reset or broke its own request. */
+/** Envoy's response flags for a client that closed or reset its request, or that broke the protocol. */
 const clientLeft = /\b(?:DC|DR|DPE)\b/;
-/** Its flags for a connection that could not be made, timed out or was lost. Envoy then answers in the target's place. */
+/**
+ * Envoy's response flags for an upstream connection that failed, timed out or was lost. Envoy then generates the
+ * response itself.
+ */
 const upstreamLost = /\b(?:UF|UH|UC|UR|UT|UO|UPE|URX|NC|NR|DF|LR)\b/;
 
-/** Just below five seconds, the shortest default timeout of common HTTP clients. An earlier cancellation is taken as intended. */
+/**
+ * A client that gives up after this long has probably timed out: the shortest default timeout of common HTTP clients is
+ * five seconds. An earlier cancellation is assumed to be deliberate.
+ */
 const abandonedAfterMs = 4_000;
 
 const grpc = { cancelled: 1, permissionDenied: 7, resourceExhausted: 8, unauthenticated: 16 } as const;
@@ -38,7 +47,7 @@ const grpcServerErrors: readonly number[] = [2, 4, 12, 13, 14, 15];
 const grpcRejections: readonly number[] = [grpc.permissionDenied, grpc.resourceExhausted, grpc.unauthenticated];
 const httpRejections: readonly number[] = [401, 403, 407, 408, 429];
 
-/** For a call that the sidecar let pass. */
+/** Classifies a call that the sidecar forwarded. */
 export function outcomeOf({ head, decision }: Pick<Decided, 'head' | 'decision'>, end: CallEnd): CallOutcome {
   const found = endingOf(head, end);
   if (typeof found === 'string') return found;
@@ -46,7 +55,8 @@ export function outcomeOf({ head, decision }: Pick<Decided, 'head' | 'decision'>
   const { reason, facts } = decision;
   const isDenied = code === (kind === 'grpc' ? grpc.permissionDenied : 403);
   const isUnauthenticated = code === (kind === 'grpc' ? grpc.unauthenticated : 401);
-  // An exchanged token is fresh, so a target that does not accept it accepts nobody's. A token that was passed through may be stale.
+  // An exchanged token is fresh, so a 401 for it would happen to every user. A token that was passed through unchanged
+  // may just be stale.
   const isPersonal = facts?.tokenDigest !== undefined && (isDenied || (isUnauthenticated && reason === 'passthrough'));
   return { kind, code, reason, method: methodOf(head), isPersonal };
 }
@@ -59,7 +69,7 @@ function endingOf(head: RequestHead, end: CallEnd): Ending {
   if (status === 0 && hasClientLeft) return isAbandoned(head, end) ? ['abandoned', 0] : 'ignored';
   if (status === 0 || (status >= 500 && upstreamLost.test(flags))) return ['no-answer', status];
   if (status !== 200 || grpcStatus === undefined) return httpEnding(head, status);
-  // A gRPC stream that its client ends has no status, and Envoy reports UNKNOWN for it.
+  // A gRPC stream that the client closes has no status, and Envoy reports UNKNOWN for it.
   return hasClientLeft ? 'succeeded' : grpcEnding(head, grpcStatus);
 }
 
@@ -69,11 +79,11 @@ function isAbandoned({ direction, method }: RequestHead, { tookMs }: CallEnd): b
 }
 
 function httpEnding({ direction, method }: RequestHead, status: number): Ending {
-  // This is how an MCP server says that it offers no GET stream, or lets no client end a session.
+  // An MCP server answers 405 if it offers no GET stream or does not let clients end a session. That is not a failure.
   if (status === 405 && (method === 'GET' || method === 'DELETE')) return 'ignored';
   if (status >= 500) return ['status', status];
   if (direction === 'inbound') return 'succeeded';
-  // A GET of something that does not exist is an ordinary answer, but a POST to nowhere has the wrong URL.
+  // A 404 for a GET is an ordinary response, but a 404 or 405 for a POST means that the agent has the wrong URL.
   const isMisdirected = method === 'POST' && (status === 404 || status === 405);
   return isMisdirected || httpRejections.includes(status) ? ['status', status] : 'succeeded';
 }

@@ -1,4 +1,7 @@
-/** Keeps track of how recent calls ended, for the report to the operator. */
+/**
+ * Tracks how the calls of the last five minutes ended, for the report to the operator. A call counts towards the rates
+ * of its target (`window.ts`), and most calls also count towards its faults (`faults.ts`).
+ */
 
 import type { RecentCalls } from '../../api/recent-calls.ts';
 import type { Clock } from '../../process/clock.ts';
@@ -12,9 +15,12 @@ import { createTargets, type Row } from './targets.ts';
 
 export interface RecentOptions {
   readonly clock: Pick<Clock, 'now' | 'monotonicMs'>;
-  /** Gives another object after each change of the settings. */
+  /** Must return a new object after each change of the settings, because changes are detected by identity. */
   readonly settings: () => Pick<ProxySettings, 'probes'>;
-  /** Called when the operator should hear soon: of a target's first call, of a failure, or that a fault has ended. */
+  /**
+   * Called when the operator should get a report soon: after the first call to a target, after a failure, and when a
+   * fault has ended.
+   */
   readonly onNews: () => void;
 }
 
@@ -24,15 +30,15 @@ export interface Recent {
   readonly report: () => readonly RecentCalls[];
 }
 
-/** Cloud SDKs look for a metadata server when they start, and expect to find none outside their cloud. */
+/** Cloud SDKs probe for a metadata server at startup. Outside their cloud these calls are expected to fail. */
 const metadataHost = /^(?:169\.254\.|metadata\.google\.internal$|\[?fd00:ec2::)/;
-/** An agent works without its telemetry. These are the paths of OTLP. */
+/** The paths of OTLP exports. An agent still works if they fail, so they cause no fault. */
 const telemetryPath = /\/v1\/(?:traces|metrics|logs)$|^\/opentelemetry\.proto\.collector\./;
 
 export function createRecent({ clock, settings, onNews }: RecentOptions): Recent {
   const targets = createTargets();
   const openCalls = createOpenCalls(() => settings().probes);
-  /** Outbound calls under way that count towards rates, but not towards faults. */
+  /** The outbound calls in flight that count towards rates but not towards faults. */
   const unjudged = new WeakSet<RequestHead>();
   let knownSettings = settings();
 
@@ -47,7 +53,7 @@ export function createRecent({ clock, settings, onNews }: RecentOptions): Recent
     const isJudged = !unjudged.has(head);
     const row = head.direction === 'inbound' ? targets.inbound : targets.rowOf(targetHostOf(head), isJudged, nowMs);
     const wasEmpty = row.window.isEmpty(nowMs);
-    // The time to the first byte of the answer, so that a stream's length does not count.
+    // Latency is the time to the first byte of the response, so that the length of a stream does not count.
     const latencyMs = end?.firstByteMs ?? end?.tookMs;
     addTo(row.window, outcome, { nowMs, latencyMs });
     if (!isJudged || row === targets.rest) return;
@@ -63,7 +69,7 @@ export function createRecent({ clock, settings, onNews }: RecentOptions): Recent
 
   function decidedOutbound(decided: Decided): void {
     const { head, decision } = decided;
-    // A quarantine has a condition of its own.
+    // Refusals during a quarantine (`closed`) are no fault, because the quarantine has its own condition.
     const isExpected =
       decision.reason === 'closed' || metadataHost.test(targetHostOf(head)) || telemetryPath.test(head.path);
     if (isExpected || openCalls.mayHaveCaused(decided, clock.monotonicMs())) unjudged.add(head);
@@ -80,7 +86,8 @@ export function createRecent({ clock, settings, onNews }: RecentOptions): Recent
       const { head, decision } = decided;
       if (decision.kind === 'refuse' || decision.answer !== undefined) return;
       if (head.direction === 'inbound') openCalls.ended(decided, clock.monotonicMs());
-      // What happens inside a tunnel cannot be seen.
+      // Inbound calls count only if they had a valid token. Tunnels do not count, because the sidecar cannot see what
+      // happens inside them.
       const isSeen =
         head.direction === 'inbound' ? hasValidToken(decided) : !isQuiet(decision) && decision.reason !== 'tunnel';
       const outcome = isSeen ? outcomeOf(decided, end) : 'ignored';
@@ -104,7 +111,7 @@ function addTo(
   else if (outcome.kind !== 'abandoned') window.add(nowMs, 'failed', latencyMs);
 }
 
-/** True if the row has a fault, or had one until now. */
+/** Counts the call towards the row's faults. Returns true if the row has a fault now or had one before this call. */
 function judge(
   { faults }: Row,
   { head, decision }: Decided,

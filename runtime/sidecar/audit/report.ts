@@ -1,4 +1,7 @@
-/** Counts decisions for the report to the operator, which always fits its bounds. */
+/**
+ * Counts decisions by peer and by tool since the sidecar started, and keeps recent refusals, for the report to the
+ * operator. The report never exceeds `activityLimits`. Counts that do not fit are added to a row named `others`.
+ */
 
 import { type Activity, activityLimits, type CallCount, others } from '../../api/activity.ts';
 import type { AuditSection } from '../../config/schema/telemetry.ts';
@@ -11,12 +14,18 @@ export interface Tally {
   report(settings: AuditSection, health: Pick<Activity, 'degraded' | 'clockSkewMs'>): Activity;
 }
 
-/** Of the newest refusals, a kind that repeats gives way to others beyond this number. So do those of unproven callers. */
+/**
+ * When the list of refusals is full and holds more than this many with the same reason and peer, or from anonymous
+ * callers, the oldest of those is dropped first.
+ */
 const mostAlike = 4;
-/** The message around the report. */
+/** The room that is reserved for the message around the report. */
 const envelopeBytes = 64;
 
-/** Each direction has half of the room, so that an agent that calls many hosts does not hide its callers. */
+/**
+ * Each direction gets half of the room, so that an agent that calls many hosts does not crowd its callers out of the
+ * report.
+ */
 export function createTally(startedAt: Date): Tally {
   const half = { rows: activityLimits.calls / 2, bytes: 4_096 };
   const calls = {
@@ -27,7 +36,7 @@ export function createTally(startedAt: Date): Tally {
     rows: activityLimits.tools,
     bytes: 2_048,
   });
-  /** The newest first. */
+  /** The recent refusals, newest first. */
   const refusals: Entry[] = [];
 
   function keep(entry: Entry): void {
@@ -69,13 +78,19 @@ const peerOf = ({ direction, caller = '', target }: Entry): string => (direction
 
 const isAnonymous = (entry: Entry): boolean => entry.direction === 'inbound' && peerOf(entry) === '';
 
-/** A caller without proof could use up the room with names that it makes up. */
+/**
+ * Returns the MCP tool that an inbound call names. Refused anonymous calls are left out, because such a caller could
+ * fill the table with invented names.
+ */
 function toolOf({ direction, decision, caller, user, mcpMethod, mcpName }: Entry): string | undefined {
   if (direction !== 'inbound' || mcpMethod !== 'tools/call') return undefined;
   return decision === 'allow' || (caller ?? user) !== undefined ? mcpName : undefined;
 }
 
-/** A row that is there stays, so that its count only grows. Two rows are kept for the rest: one for each decision. */
+/**
+ * A bounded table of counters. A row is never evicted, so its count only grows. Two rows are reserved for everything
+ * that does not fit, one for allowed and one for refused calls.
+ */
 function createCounts<Row extends object>(room: { readonly rows: number; readonly bytes: number }) {
   type Counts = Map<string, Row & { count: number }>;
   const named: Counts = new Map();
@@ -87,7 +102,7 @@ function createCounts<Row extends object>(room: { readonly rows: number; readonl
     else known.count += 1;
   };
   return {
-    /** False if there is no room for it. */
+    /** Returns false if the row is new and there is no room for it. */
     add: (key: string, row: Row): boolean => {
       if (!named.has(key)) {
         const needed = named.size < room.rows - 2 ? bytesOf({ ...row, count: Number.MAX_SAFE_INTEGER }) : Infinity;

@@ -1,23 +1,29 @@
-/** Sums up the calls that get no line of their own, in bounded memory. */
+/**
+ * Groups the calls that get no audit line of their own, so that each group can be written as one summary line with a
+ * count. The number of groups is bounded.
+ */
 
 import { others } from '../../api/activity.ts';
 import type { Entry } from './line.ts';
 
 export interface Sums {
   add(entry: Entry): void;
-  /** Offers each sum as one entry, and keeps those that are not taken. */
+  /** Passes each group to `take` as one entry. A group for which `take` returns false is kept for the next time. */
   drain(take: (entry: Entry) => boolean): void;
   readonly size: number;
 }
 
 interface Grouping {
-  /** A new sum is begun while there are fewer than this. */
+  /** A new group with this grouping is started only while there are fewer groups than this in total. */
   readonly room: number;
-  /** What the calls of a sum have in common, besides direction and reason. */
+  /** Returns the fields that the calls of a group have in common, besides direction and reason. */
   readonly shared: (entry: Entry) => Pick<Entry, 'user' | 'caller' | 'target' | 'mcpMethod' | 'mcpName'>;
 }
 
-/** The more sums there are, the less a new one tells apart. The last is bounded, because reasons are a fixed set. */
+/**
+ * As the table fills, new groups omit the user, and then also the peer and the tool. The last grouping needs no limit,
+ * because there is only a fixed set of reasons.
+ */
 const groupings: readonly Grouping[] = [
   {
     room: 50,
@@ -58,7 +64,7 @@ export function createSums(): Sums {
   };
 }
 
-/** No text of an entry holds a line break. */
+/** A line break is a safe separator, because no field of an entry contains one. */
 function keyOf(entry: Entry, { room, shared }: Grouping): string {
   const { user, caller = '', target, mcpMethod = '', mcpName = '' } = shared(entry);
   return `${room}\n${entry.direction}\n${entry.reason}\n${user?.hash ?? ''}\n${caller}\n${target}\n${mcpMethod}\n${mcpName}`;

@@ -1,4 +1,7 @@
-/** The bounded table of recent calls: one row for inbound calls, and one for each host that the agent calls. */
+/**
+ * The bounded table behind `recent.ts`. It has one row for inbound calls, one for each host that the agent calls, and
+ * one for all hosts that do not fit. A call is "judged" if it counts towards faults as well as rates.
+ */
 
 import { others } from '../../api/activity.ts';
 import { type CallFailure, type RecentCalls, recentLimits } from '../../api/recent-calls.ts';
@@ -9,15 +12,15 @@ import { type CallWindow, createWindow } from './window.ts';
 export interface Row {
   readonly window: CallWindow;
   readonly faults: Faults;
-  /** When a call that counts towards faults last used the row. Monotonic. */
+  /** The monotonic time of the last judged call. */
   judgedMs: number;
 }
 
 export interface Targets {
   readonly inbound: Row;
-  /** The row of all hosts that have none of their own. It has no faults. */
+  /** The shared row of all hosts that have none of their own. It never has a fault. */
   readonly rest: Row;
-  /** Only a call that counts towards faults can take the row of another host. */
+  /** Returns the host's row, or `rest` if the table is full. Only a judged call can evict the row of another host. */
   readonly rowOf: (host: string, isJudged: boolean, nowMs: number) => Row;
   readonly settingsChanged: () => void;
   readonly report: (at: { readonly nowMs: number; readonly wallMs: number }) => readonly RecentCalls[];
@@ -32,7 +35,10 @@ export function createTargets(): Targets {
   const [inbound, rest] = [newRow(), newRow()];
   const hosts = new Map<string, Row>();
 
-  /** Frees the row that tells least: an empty one, else the least recently judged, and one with a fault last of all. */
+  /**
+   * Removes all empty rows. If the table is still full, a judged call evicts the least recently judged row, preferring
+   * rows without a fault. Returns whether there is room now.
+   */
   function makeRoom(isJudged: boolean, nowMs: number): boolean {
     for (const [host, row] of hosts) if (row.window.isEmpty(nowMs) && !row.faults.hasFault()) hosts.delete(host);
     if (hosts.size < maxHosts || !isJudged) return hosts.size < maxHosts;
@@ -80,7 +86,7 @@ function cut<T extends CallFailure>(failure: T): T {
 
 export const bytesOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
 
-/** As many of the rows as fit into so many bytes of JSON, the earlier ones first. */
+/** Returns the rows that fit into `bytes` bytes of JSON. Earlier rows have priority. */
 export function fitting<T>(rows: readonly T[], bytes: number): T[] {
   let left = bytes;
   return rows.filter((row) => {

@@ -1,4 +1,6 @@
-/** Counts calls and their latencies over the last five minutes. */
+/**
+ * A sliding window that counts the calls of the last five minutes by result, and keeps a histogram of their latencies.
+ */
 
 import { latencyBoundsMs, type RecentCalls, recentWindowMs } from '../../api/recent-calls.ts';
 
@@ -6,7 +8,7 @@ export type Result = 'succeeded' | 'failed' | 'refused';
 
 type Totals = Pick<RecentCalls, Result | 'latency'>;
 
-/** Times are monotonic. */
+/** All times are monotonic. */
 export interface CallWindow {
   readonly add: (nowMs: number, result: Result, latencyMs?: number) => void;
   readonly totals: (nowMs: number) => Totals;
@@ -22,7 +24,7 @@ interface Slice extends Record<Result, number> {
 const sliceMs = 15_000;
 
 export function createWindow(): CallWindow {
-  /** The oldest first. Only times with calls have one. */
+  /** The slices, oldest first. A period without calls has no slice. */
   const slices: Slice[] = [];
 
   function current(nowMs: number): readonly Slice[] {

@@ -1,4 +1,7 @@
-/** Writes audit lines, and sums up those that exceed the rate or that the reader does not take. */
+/**
+ * Writes audit lines to standard output. A call that exceeds `audit.linesPerSecond`, or that comes while the output is
+ * backed up, is counted in a summary line instead. Summary lines are written every ten seconds.
+ */
 
 import type { AuditDecision } from '../../api/activity.ts';
 import type { AuditSection } from '../../config/schema/telemetry.ts';
@@ -9,7 +12,7 @@ import { type Entry, lineOf } from './line.ts';
 import { createSums } from './sums.ts';
 
 export interface WriterOptions {
-  /** Those in force. */
+  /** Returns the settings that are in effect. */
   readonly settings: () => AuditSection;
   readonly output: Output;
   readonly clock: Clock;
@@ -18,13 +21,16 @@ export interface WriterOptions {
 
 export interface Writer {
   add(entry: Entry): void;
-  /** Writes the sums. */
+  /** Writes the summary lines that are still pending. */
   stop(): void;
 }
 
 const sumEveryMs = 10_000;
 
-/** Allowed and refused calls have a rate and sums each, so that a flood of one kind does not hide the other. */
+/**
+ * Allowed and refused calls have separate rate limits and summaries, so that a flood of one kind does not hide the
+ * other.
+ */
 export function createWriter({ settings, output, clock, metrics }: WriterOptions): Writer {
   const total = metrics.counter<'result'>({
     name: 'rossoctl_sidecar_audit_lines_total',

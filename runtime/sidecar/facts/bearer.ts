@@ -1,11 +1,13 @@
-/** Reads from a token's claims whom it stands for. No other claim is ever recorded. */
+/**
+ * Extracts the user and the client from a token's claims, for audit lines and spans. No other claim is ever recorded.
+ */
 
 import { sha256Hex } from '../../encoding/digest.ts';
 import type { Json, JsonObject } from '../../encoding/strict-json.ts';
 import type { Bearer } from '../decision.ts';
 import { cleanText, copyOf } from './text.ts';
 
-/** Called once a token; the caches keep the result. */
+/** This runs once for each token, because the callers cache the result. */
 export function bearerOf(claims: JsonObject): Bearer {
   const client = textOf(claims['azp']) ?? textOf(claims['client_id']);
   const id = textOf(claims['sub']);
@@ -16,8 +18,9 @@ export function bearerOf(claims: JsonObject): Bearer {
 }
 
 /**
- * RFC 9068, section 2.2: `sub` is then the client. Keycloak has a user for each client instead. Its name alone proves nothing,
- * since a person may choose it, but a person's tokens have a session.
+ * Returns whether a client got the token for itself and not for a user. By RFC 9068, section 2.2, `sub` is then the
+ * client. Keycloak instead uses a user named `service-account-CLIENT`. A person could choose that name too, but a
+ * person's tokens have a session (`sid`).
  */
 function isClientsOwn({ sub, azp, client_id: clientId, preferred_username: name, sid }: JsonObject): boolean {
   const client = azp ?? clientId;

@@ -1,4 +1,7 @@
-/** Compares the issuer's clock with the pod's, from the answers that the pod gets anyway. */
+/**
+ * Measures how far the issuer's clock is from the pod's. It sends no requests of its own, but reads the time from the
+ * responses to key and token requests.
+ */
 
 import { member } from '../../encoding/json.ts';
 import { parseStrictJson } from '../../encoding/strict-json.ts';
@@ -8,9 +11,12 @@ import type { Clock } from '../../process/clock.ts';
 import { type ClockOffset, offsetOf } from '../../process/clock-offset.ts';
 
 export interface ClockSkew {
-  /** The same client, whose answers from `url` are looked at. */
+  /** Wraps `client` so that each response from `url` updates the measurement. */
   watched(client: IdpClient, url: string): IdpClient;
-  /** The issuer's clock less the pod's, in whole seconds. Undefined until an answer has told the time. */
+  /**
+   * Returns how far the issuer's clock is ahead of the pod's, in milliseconds rounded to whole seconds. Undefined until
+   * a response has stated the time.
+   */
   readonly ms: () => number | undefined;
 }
 
@@ -32,7 +38,7 @@ export function createClockSkew(clock: Clock): ClockSkew {
   };
 }
 
-/** Keycloak sends no `Date`, but a token says when it was made. */
+/** Keycloak sends no `Date` header, so the fallback is the `iat` claim of the token in the response. */
 function timeOf({ dateMs, body }: IdpAnswer): number | undefined {
   if (dateMs !== undefined) return dateMs;
   const parsed = parseStrictJson(body, { bytes: 65_536, depth: 8 });

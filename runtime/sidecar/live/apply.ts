@@ -1,4 +1,8 @@
-/** Puts a document of settings in force while calls go on: read, prepare, Envoy, swap, save. */
+/**
+ * Applies a settings document from the operator without interrupting calls. It validates the document, prepares new
+ * rules beside the current ones, fetches new keys if needed and reconfigures Envoy. Only then does it swap the rules
+ * and save the settings.
+ */
 
 import { type Fault, type Outcome, versionOf } from '../../api/sidecar-stream.ts';
 import { type Clock, pause } from '../../process/clock.ts';
@@ -19,17 +23,23 @@ export interface SettingsParts {
   readonly env: Environment;
   readonly traffic: Pick<Traffic, 'prepare'>;
   readonly envoy: Pick<Supervisor, 'configure' | 'settled'>;
-  /** Undefined: the pod has no SPIFFE identity. */
+  /** Undefined if the pod has no SPIFFE identity. */
   readonly identity: Identity | undefined;
   readonly saved: Saved;
   readonly clock: Clock;
   readonly log: Log;
 }
 
-/** Spreads the first fetch of new keys, so that the pods of a fleet do not all ask at once. */
+/**
+ * The first fetch of new keys is delayed by a random time up to this, so that the pods of a cluster do not all fetch at
+ * once.
+ */
 const spreadMs = 500;
 
-/** A variable that a document leaves out stays as it is. Unless every step succeeds, nothing changes. */
+/**
+ * Returns the handler of the topic `settings`. A variable that a document omits keeps its value. If any step fails,
+ * nothing changes.
+ */
 export function settingsHandler(parts: SettingsParts): TopicHandler<Variables> {
   const { state, env, traffic, envoy, identity, saved, log } = parts;
   const attempts = createAttempts(parts);
@@ -50,7 +60,8 @@ export function settingsHandler(parts: SettingsParts): TopicHandler<Variables> {
       return { outcome: 'in-force' };
     } finally {
       rules.end();
-      // After a failure Envoy goes back, or its next stream would get what it has refused.
+      // After a failure this restores Envoy's previous configuration. Otherwise Envoy would get the rejected one again
+      // when it reconnects.
       envoy.configure(state.inForce.settings);
     }
   }
@@ -70,7 +81,7 @@ export function settingsHandler(parts: SettingsParts): TopicHandler<Variables> {
   };
 }
 
-/** Nobody is told of it. */
+/** The outcome of an attempt that was aborted. It is never sent to the operator. */
 const withdrawn: Outcome = { outcome: 'refused', fault: { sentence: 'another change has taken its place' } };
 
 async function keysObstacle(

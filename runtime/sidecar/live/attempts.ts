@@ -1,4 +1,7 @@
-/** Tries one change at a time until it is in force or refused. A newer change takes the place of an older one. */
+/**
+ * Runs the attempts to apply a document, for the handler of one topic. An attempt that ends in `waiting` is retried
+ * with back-off until the document is applied or refused. A newer document aborts the attempts for the previous one.
+ */
 
 import type { Fault, Outcome } from '../../api/sidecar-stream.ts';
 import { type BackOff, delayMs } from '../../process/back-off.ts';
@@ -7,18 +10,21 @@ import { sentenceOf } from '../../process/errors.ts';
 import type { Log } from '../../process/types.ts';
 
 export interface Trial {
-  /** Aborts when the change is no longer wanted. */
+  /** Aborts when a newer document arrives or the document is withdrawn. */
   readonly signal: AbortSignal;
-  /** Says what is being waited for: the answer, if that takes long. */
+  /**
+   * Records what the attempt is waiting for. If the attempt takes too long, the operator gets this as a `waiting`
+   * answer.
+   */
   readonly awaits: (fault: Fault) => void;
 }
 
 type Attempt = (trial: Trial) => Promise<Outcome>;
 
 export interface Attempts {
-  /** Answers within a second, and again whenever the outcome changes. */
+  /** Starts trying a new document. Calls `answer` within a second, and again whenever the outcome changes. */
   begin(attempt: Attempt, answer: (outcome: Outcome) => void): void;
-  /** Ends the tries, without an answer. */
+  /** Aborts the current attempts without answering. */
   readonly withdraw: () => void;
 }
 

@@ -1,4 +1,8 @@
-/** Keeps a stream to the operator open, hands its documents to their handlers, and sends their answers and the pod's reports. */
+/**
+ * The sidecar's end of the stream to the operator. It finds the leader, connects over TLS and reconnects when the
+ * stream is lost. It passes incoming documents to their handlers, and sends the answers, the call reports and the
+ * health reports.
+ */
 
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
@@ -25,19 +29,22 @@ import { createRetries, type Ending } from './retries.ts';
 import type { TopicHandlers } from './topic.ts';
 
 export interface FollowOptions {
-  /** `HOST:PORT`. The operator's certificate must be for the host. */
+  /** The operator's `HOST:PORT`. Its certificate must be valid for that host. */
   readonly address: string;
-  /** Holds the token and the authorities. The kubelet replaces both, so they are read again for each connection. */
+  /**
+   * The directory with the pod's token and the operator's CA bundle. The kubelet rotates both, so they are read again
+   * for each round of connection attempts.
+   */
   readonly directory: string;
   readonly handlers: TopicHandlers;
-  /** Default: none are sent. */
+  /** Without it, no call reports are sent. */
   readonly reports?: Reports | undefined;
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** Without `readyz` no health report is sent. */
+  /** Without `readyz`, no health reports are sent. */
   readonly health: Pick<SidecarHealth, 'degraded'> & Partial<Pick<SidecarHealth, 'readyz'>>;
-  /** Default: the pod's resolver files as they are now. */
+  /** The DNS resolvers. By default they are built from the pod's resolver files at startup. */
   readonly finders?: Finders | undefined;
 }
 
@@ -58,12 +65,17 @@ interface Target {
   readonly secureContext: SecureContext;
 }
 
-/** The Service leads to any replica, and only the holder of the Lease listens. */
+/** The Service picks any replica, but only the leader listens, so the Service is tried this many times in a round. */
 const triesInOneRound = 9;
-/** A replica on a lost node stays behind the Service for a while, and does not answer at all. */
+/**
+ * The connect timeout. It is short because a replica on a lost node stays in the Service for a while and never answers.
+ */
 const connectMs = 2_000;
 
-/** Returns at once and never throws: without the operator the pod goes on with what it has, and the check `operator` is degraded. */
+/**
+ * Starts following the operator in the background, and never throws. While there is no stream, the pod keeps its
+ * current settings and the health check `operator` is degraded.
+ */
 export function followOperator(options: FollowOptions): Following {
   const { address, clock, log, metrics, reports } = options;
   const stopping = new AbortController();
@@ -113,14 +125,17 @@ export function followOperator(options: FollowOptions): Following {
   };
 }
 
-/** Tries each replica, and then the Service, which is all that an older platform has. */
+/**
+ * Tries each replica's own address, and then the Service. Older installs have only the Service. Returns how the stream
+ * or the round ended.
+ */
 async function round({ address, directory }: FollowOptions, finders: Finders, link: Link): Promise<Ending> {
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(address) ?? [];
   const host = bracketed ?? plain;
   if (host === undefined) throw new Error(`${operatorAccess.addressVariable} is not HOST:PORT`);
   const token = await textOf(join(directory, operatorAccess.tokenFile));
   const ca = await textOf(join(directory, operatorAccess.caFile));
-  // As for the API server, the bundle may hold an intermediate authority alone.
+  // The bundle may contain only an intermediate CA, which the API server also accepts for webhooks.
   const secureContext = createSecureContext({ ca, allowPartialTrustChain: true, minVersion: 'TLSv1.3' });
   const { replicas, service } = await placesOf(host, Number(port), finders);
   const viaService = Array.from(
@@ -131,21 +146,22 @@ async function round({ address, directory }: FollowOptions, finders: Finders, li
   for (const place of [...replicas, ...viaService]) {
     link.signal.throwIfAborted();
     const ending = await converse(place, { host, token, secureContext }, link);
-    // A replica's address may be another pod's by now, or that of a former holder that hangs, so a failure there ends no round.
+    // A replica's address may by now belong to another pod, or to a former leader that hangs. A failure there therefore
+    // ends the round only if the server's certificate was verified.
     if (ending.isVerified === true || (ending.kind === 'failed' && service.includes(place))) return ending;
     if (result.kind === 'unreached') result = ending;
   }
   return result;
 }
 
-/** Throws if the file is missing or empty. Without authorities of its own Node would trust the public ones. */
+/** Throws if the file is missing or empty. An empty CA bundle would make Node trust the public CAs. */
 async function textOf(file: string): Promise<string> {
   const text = (await readFile(file, 'utf8')).trim();
   if (text === '') throw new Error(`${file} is empty`);
   return text;
 }
 
-/** One connection, from its first packet to its end. The token leaves only after the certificate has been verified. */
+/** Runs one connection until it ends. The pod's token is sent only after the server's certificate has been verified. */
 function converse({ address, port }: Place, { host, token, secureContext }: Target, link: Link): Promise<Ending> {
   const { clock, documents, signal } = link;
   const servername = isIP(host) === 0 ? host : undefined;
@@ -189,7 +205,8 @@ function converse({ address, port }: Place, { host, token, secureContext }: Targ
   socket.once('connect', () => expect(heartbeat.client.silenceMs));
   socket.once('secureConnect', () => {
     kind = 'failed';
-    // The wait for the handshake may have used up most of the time, and the token is still to be reviewed.
+    // Restart the timeout, because the handshake may have used most of it and the operator still has to review the
+    // token.
     expect(heartbeat.client.silenceMs);
     const { takesKeys } = documents;
     write(lineOf({ hello: { token, release, level: sidecarLevel, has: documents.versions(), takesKeys } }));
@@ -203,7 +220,8 @@ function converse({ address, port }: Place, { host, token, secureContext }: Targ
       end(sentenceOf(error));
     }
   });
-  // A mesh accepts the connection in place of a replica that does not listen, and then resets it.
+  // A service mesh accepts the connection on behalf of a replica that does not listen, and then resets it. So an error
+  // before the handshake counts as `unreached`, unless the certificate was rejected.
   socket.on('error', (error: NodeJS.ErrnoException) => end(error.message, socket.authorizationError ? 'failed' : kind));
   socket.once('close', () => {
     end('the connection was closed');

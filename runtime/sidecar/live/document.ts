@@ -1,4 +1,7 @@
-/** Lays a document of the operator over the settings in force, and says what keeps a running pod from taking it. */
+/**
+ * Validates a settings document from the operator. It merges the document into the current variables and returns the
+ * resulting settings, or the reason why this running pod cannot take them.
+ */
 
 import type { Fault, TopicBodies } from '../../api/sidecar-stream.ts';
 import { liveVariables } from '../../config/injection/sidecar-variables.ts';
@@ -10,12 +13,13 @@ export type Variables = TopicBodies['settings'];
 
 export type Reading = { readonly settings: ProxySettings } | { readonly fault: Fault };
 
-/** `env` is the environment with the variables in force. */
+/** `env` is the container's environment with the variables that are currently in effect on top. */
 export function readDocument(env: Environment, document: Variables): Reading {
   const foreign = Object.keys(document).find((name) => !liveVariables.includes(name));
   if (foreign !== undefined) return needsNewPod(plainText(foreign, 64));
   const next = { ...env, ...document };
-  // The token is a volume, and the client's id a literal that holds for one kind of proof.
+  // A ServiceAccount token is a mounted volume, and `CLIENT_ID` is a literal that is valid for one authentication
+  // method. If either is involved, only a new pod can change the method.
   const isFixed = [env, next].some((it) => it['CLIENT_AUTH'] === 'service-account') || Boolean(env['CLIENT_ID']);
   if (isFixed && methodOf(env) !== methodOf(next)) return needsNewPod('CLIENT_AUTH');
   const isWithoutTls = !env['SPIFFE_ENDPOINT_SOCKET'] && next['MTLS_MODE'] === 'permissive';
@@ -38,7 +42,10 @@ function needsNewPod(setting: string): Reading {
   return { fault: { setting, sentence: `${setting} cannot change while this pod runs; only a new pod gets it` } };
 }
 
-/** The variable whose change would make calls fail in a pod that holds no SPIFFE identity. */
+/**
+ * Returns the name of a changed variable that needs a SPIFFE identity. Applying it before the pod has one would make
+ * calls fail.
+ */
 export function needingIdentity(before: ProxySettings, next: ProxySettings): string | undefined {
   const strength = ['disabled', 'permissive', 'strict'];
   if (strength.indexOf(next.mtls) > strength.indexOf(before.mtls)) return 'MTLS_MODE';

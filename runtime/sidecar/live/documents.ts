@@ -1,4 +1,7 @@
-/** Checks the operator's documents, offers each to the handler of its topic, and words the answers. */
+/**
+ * Dispatches the messages that arrive from the operator. It checks the shape of each document, passes it to the handler
+ * of its topic, and turns the handler's outcome into an answer.
+ */
 
 import { isBodyOf, readDocument, readHandedKeys } from '../../api/sidecar-messages.ts';
 import { type Answer, type Hello, type Outcome, type Topic, topics } from '../../api/sidecar-stream.ts';
@@ -10,13 +13,18 @@ import type { ByTopic, TopicHandlers } from './topic.ts';
 export interface Documents {
   versions(): Hello['has'];
   readonly takesKeys: Hello['takesKeys'];
-  /** Passes over anything but a document of a known topic and the issuer's keys. */
+  /** Handles a document of a known topic or the issuer's keys, and ignores every other message. */
   take(message: unknown, answer: (answer: Answer) => void): void;
-  /** The stream has ended: what is not in force must not come into force unseen. */
+  /**
+   * Aborts the documents that are not applied yet. Call it when the stream ends, because the operator could not learn
+   * that they took effect.
+   */
   withdraw(): void;
 }
 
-/** Keeps an answer far below the longest line. The operator shows less. */
+/**
+ * Keeps an answer far below the stream's limit on the length of a line. The operator truncates the sentence further.
+ */
 const longestSentence = 1_000;
 
 export function createDocuments(handlers: TopicHandlers, metrics: Metrics): Documents {

@@ -1,4 +1,7 @@
-/** Keeps what is in force in the work directory, which outlives the container and not the pod. */
+/**
+ * Saves the state that the operator has sent as JSON files in the work directory. The directory survives a restart of
+ * the container, so the new container can continue with the same state. It is deleted with the pod.
+ */
 
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -18,11 +21,17 @@ export interface Saved {
   read<S extends TSchema>(file: SavedFile<S>): Readonly<Static<S>> | 'none' | 'unreadable';
   /** Never throws, because a change stays in effect even if it cannot be saved. */
   write<S extends TSchema>(file: SavedFile<S>, state: Readonly<Static<S>>): void;
-  /** For the health report: why a restart of the container would lose a change. */
+  /**
+   * Describes a file that could not be written, for the health report. A restart of the container would lose that
+   * change.
+   */
   readonly problem: () => string | undefined;
 }
 
-/** Synchronous, so that no other change comes between a swap and its record. The directory is in memory. */
+/**
+ * All I/O is synchronous, so that no other change can come between applying a change and saving it. This is cheap
+ * because the directory is in memory.
+ */
 export function savedIn(folder: string, log: Log): Saved {
   const fileOf = (name: string): string => path.join(folder, `${name}.json`);
   const problems = new Map<string, string>();

@@ -1,4 +1,7 @@
-/** The addresses at which a sidecar looks for the holder of the Lease, in the order in which it tries them. */
+/**
+ * Looks up the addresses at which the operator's leader may be listening. A sidecar tries each replica directly before
+ * it tries the Service.
+ */
 
 import { isIP } from 'node:net';
 import { replicasHost, replicasService } from '../../api/replicas-service.ts';
@@ -10,19 +13,19 @@ export interface Place {
 }
 
 export interface Places {
-  /** Each replica's own address, beginning with a random one. None if the platform has no headless Service. */
+  /** The address of each replica, starting with a random one. Empty if the install has no headless Service. */
   readonly replicas: readonly Place[];
-  /** Those of `OPERATOR_ADDRESS`, where kube-proxy chooses the replica. */
+  /** The addresses that `OPERATOR_ADDRESS` resolves to. Behind them, kube-proxy chooses a replica. */
   readonly service: readonly Place[];
 }
 
 export interface Finders {
   readonly find: FindAddresses;
-  /** Without it the replicas are expected on the Service's port. */
+  /** Looks up SRV records. Without it, the replicas are expected to listen on the Service's port. */
   readonly findPorts?: FindPorts | undefined;
 }
 
-/** Throws if neither name has an address. */
+/** Throws if neither the Service nor the headless Service resolves. */
 export async function placesOf(host: string, port: number, finders: Finders): Promise<Places> {
   if (isIP(host) !== 0) return { replicas: [], service: [{ address: host, port }] };
   const [replicas, found] = await Promise.all([
@@ -39,7 +42,10 @@ export async function placesOf(host: string, port: number, finders: Finders): Pr
   };
 }
 
-/** A headless Service maps no ports, so the pods' own port, the setting `streamPort`, is read from its SRV records. */
+/**
+ * A headless Service does not map ports, so the replicas' own port (the setting `streamPort`) is read from its SRV
+ * records.
+ */
 async function replicasOf(host: string, usual: number, { find, findPorts }: Finders): Promise<readonly Place[]> {
   const name = replicasHost(host);
   if (name === undefined) return [];

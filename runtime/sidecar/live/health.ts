@@ -1,23 +1,31 @@
-/** When the sidecar sends its health report to the operator. */
+/**
+ * Sends the sidecar's health checks to the operator over the stream whenever the failing checks change, at a limited
+ * rate.
+ */
 
 import { type FailedCheck, healthTopic, readFailedChecks } from '../../api/sidecar-health.ts';
 import type { Clock } from '../../process/clock.ts';
 import type { HealthReport } from '../../process/health.ts';
 import { fullBucket, type Rate, takeTokens, tokensIn } from '../../process/token-bucket.ts';
 
-/** Sends the report on one stream, first at once and then whenever it has changed. Returns how to stop. */
+/**
+ * Starts reporting on one stream: the current state first, and then each change. Returns the function that stops it.
+ */
 export type SendHealth = (send: (line: string) => void) => () => void;
 
-/** Checks do not announce their changes, but reading them costs only microseconds. */
+/** Checks do not announce their changes, so they are polled. Reading them takes only microseconds. */
 const lookMs = 500;
-/** Identity, keys and credentials normally arrive within seconds. Until then their absence is no trouble. */
+/**
+ * The identity, keys and credentials normally arrive within seconds of the start. Their absence is not reported during
+ * this time.
+ */
 const startingMs = 15_000;
 /** Each report causes a reconcile, so a check that flaps is reported only every five seconds. */
 const rate: Rate = { perSecond: 1 / 5, burst: 5 };
-/** If the same checks fail and only their sentences keep changing, they are reported this far apart. */
+/** If the same checks keep failing and only their messages change, reports are at least this far apart. */
 const rewordedMs = 30_000;
 
-/** Call it once, when the sidecar starts. */
+/** Call this once, when the sidecar starts, because the grace period for starting begins with the call. */
 export function createHealthSender(read: () => HealthReport, clock: Clock): SendHealth {
   const isStarting = watchStart(readFailedChecks(read()) ?? [], clock);
   return (send) => {
@@ -47,7 +55,10 @@ export function createHealthSender(read: () => HealthReport, clock: Clock): Send
   };
 }
 
-/** The start is over when no check fails, when one fails that did not at first, or after `startingMs`. */
+/**
+ * Returns a function that tells whether the sidecar is still starting. The start is over when no check fails, when a
+ * check fails that did not fail at first, or after `startingMs`.
+ */
 function watchStart(first: readonly FailedCheck[], clock: Clock): (failed: readonly FailedCheck[]) => boolean {
   const untilMs = clock.monotonicMs() + startingMs;
   const awaited = new Set(first.map(({ check }) => check));

@@ -1,4 +1,7 @@
-/** Saves the issuer's keys in use, for a container that restarts while the issuer is down. */
+/**
+ * Saves the issuer's current keys to a file, so that a container that restarts while the issuer is down can still
+ * verify tokens.
+ */
 
 import { Type } from 'typebox';
 import type { Clock } from '../../process/clock.ts';
@@ -10,7 +13,7 @@ const keysFile = {
   schema: Type.Object({ source: Type.String(), keySet: Type.String(), fetchedMs: Type.Number() }),
 };
 
-/** The monotonic clock begins anew with the process, so the file has the time of the wall clock. */
+/** The file records the wall-clock time of the fetch, because the monotonic clock restarts with the process. */
 export function keyStoreIn(saved: Saved, clock: Pick<Clock, 'now'>): KeyStore {
   return {
     read: () => {

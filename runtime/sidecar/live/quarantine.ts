@@ -1,4 +1,7 @@
-/** Closes and opens the agent as the operator says. */
+/**
+ * Puts the agent into quarantine and releases it, as the operator says. In quarantine the agent is "closed": the
+ * sidecar refuses all of its inbound and outbound calls.
+ */
 
 import { Type } from 'typebox';
 import { type Outcome, quarantineVariable, type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
@@ -25,7 +28,10 @@ export interface QuarantineParts {
 
 export const quarantineFile = { name: 'quarantine', schema: Type.Object({ reason: Type.Optional(Type.String()) }) };
 
-/** A record that cannot be read closes the agent, until the operator says otherwise. */
+/**
+ * Returns the saved quarantine, or else the one that the pod was created with. If the saved file cannot be read, the
+ * agent stays closed until the operator says otherwise.
+ */
 export function quarantineAtStart(env: Environment, saved: Saved): TopicBodies['quarantine'] {
   const kept = saved.read(quarantineFile);
   if (kept === 'unreadable') return { reason: 'the saved state of the quarantine cannot be read' };
@@ -33,10 +39,16 @@ export function quarantineAtStart(env: Environment, saved: Saved): TopicBodies['
   return reason === undefined ? null : { reason };
 }
 
-/** Without any Envoy nothing passes either, so a successor that starts slowly delays the answer no longer than this. */
+/**
+ * A quarantine replaces the Envoy process to cut all connections. Nothing passes while no Envoy runs, so the
+ * confirmation waits at most this long for the new process.
+ */
 const successorMs = 2_000;
 
-/** The rules change with the offer itself, and nothing takes that back. Only the answer waits for Envoy. */
+/**
+ * Returns the handler of the topic `quarantine`. The rules switch as soon as a document arrives, and withdrawing the
+ * document does not undo that. Only the answer waits for Envoy.
+ */
 export function quarantineHandler(parts: QuarantineParts): TopicHandler<TopicBodies['quarantine']> {
   const { state, envoy, saved, log } = parts;
   const attempts = createAttempts(parts);
@@ -62,7 +74,7 @@ export function quarantineHandler(parts: QuarantineParts): TopicHandler<TopicBod
   };
 }
 
-/** The rules that the processor asks: `open` or `closed`, by the state of the moment. */
+/** Returns rules that use `closed` for a call if the agent is in quarantine at that moment, and `open` otherwise. */
 export function gatedRules(
   state: QuarantineState,
   { open, closed }: Readonly<Record<'open' | 'closed', Readonly<Record<Direction, Decide>>>>,

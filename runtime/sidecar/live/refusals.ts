@@ -1,9 +1,9 @@
-/** The rules of an agent in quarantine: everything is refused but the kubelet's probes. */
+/** The rules for an agent in quarantine. They refuse every call except the kubelet's probes. */
 
 import type { CallRefusal, Decide, Direction } from '../decision.ts';
 import { createBypass, type Probe } from '../inbound/bypass.ts';
 
-/** Without the quarantine's reason, which is not for callers. */
+/** The response does not include the reason for the quarantine, which callers should not see. */
 export const agentClosed: CallRefusal = {
   kind: 'refuse',
   reason: 'closed',
@@ -12,7 +12,7 @@ export const agentClosed: CallRefusal = {
   description: 'this agent is in quarantine: it takes and makes no calls until the platform releases it',
 };
 
-/** Probes pass so that nothing is restarted, and the evidence stays. */
+/** Probes pass so that the kubelet does not restart the containers, which would destroy evidence. */
 export function closedRules(probes: readonly Probe[]): Readonly<Record<Direction, Decide>> {
   const bypass = createBypass([], probes);
   return {

@@ -1,18 +1,24 @@
-/** When the sidecar sends its report to the operator. */
+/**
+ * Sends the sidecar's report of calls to the operator over the stream: every 30 seconds if it has changed, and sooner
+ * after a refusal or failure. `../audit/` builds the report.
+ */
 
 import type { Clock } from '../../process/clock.ts';
 import { fullBucket, msUntilToken, type Rate, takeTokens } from '../../process/token-bucket.ts';
 import type { Reports } from '../audit/audit.ts';
 
 const everyMs = 30_000;
-/** A fault also ends without a call, by new settings or by its age, so the report is checked more often while it has one. */
+/**
+ * A fault can also end without a call, through new settings or by age. The report is therefore checked more often while
+ * it contains one.
+ */
 const whileFailingMs = 5_000;
 /** A refusal or failure is reported early, but at least this long after the previous report. */
 const minIntervalMs = 1_000;
 /** During a flood of refusals, a report is sent every five seconds. */
 const earlyRate: Rate = { perSecond: 1 / 5, burst: 5 };
 
-/** Sends one now, and then whenever it has changed. Returns how to stop, for the end of the stream. */
+/** Sends a report now, and then whenever it has changed. Returns the function to call when the stream ends. */
 export function sendReports(reports: Reports, clock: Clock, send: (line: string) => void): () => void {
   let sent = '';
   let sentMs = 0;

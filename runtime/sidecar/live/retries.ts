@@ -1,26 +1,34 @@
-/** How long a sidecar waits before it connects to the operator again. */
+/**
+ * Computes how long a sidecar waits before it connects to the operator again, depending on how the last attempt ended.
+ */
 
 import { delayMs } from '../../process/back-off.ts';
 
-/** How an attempt or a stream ended. */
+/** How a connection attempt or an established stream ended. */
 export interface Ending {
-  /** `unreached`: no replica listens there. `unknown`: the operator does not know the pod, perhaps not yet. */
+  /**
+   * `unreached` means that no replica listens at the address. `unknown` means that the operator does not know the pod,
+   * perhaps not yet. `failed` covers everything else.
+   */
   readonly kind: 'unreached' | 'unknown' | 'failed';
   readonly why: string;
-  /** The server proved that it is the operator. */
+  /** The server's certificate proved that it is the operator. */
   readonly isVerified?: boolean;
   /** How long the stream had been open. */
   readonly lastedMs?: number;
 }
 
-/** A new pod reaches the operator's cache within moments. */
+/** A new pod appears in the operator's cache within moments, so the first `unknown` endings are retried quickly. */
 const quick = { tries: 8, withinMs: 250 };
-/** A stream that lasted this long was a success. */
+/** A stream that lasted this long counts as a success and resets the back-off. */
 const steadyMs = 10_000;
-/** Longer than any failover. After it an absent operator is asked less often. */
+/**
+ * For this long, which is longer than any failover, retries are at most 4 seconds apart. After that they are at most 30
+ * seconds apart.
+ */
 const eagerMs = 120_000;
 
-/** Every delay is random, so that the pods of a lost holder do not return at one moment. */
+/** Every delay is random, so that the pods of a lost leader do not all reconnect at the same moment. */
 export function createRetries(monotonicMs: () => number, random: () => number) {
   let failures = 0;
   let quickTries = 0;

@@ -1,4 +1,7 @@
-/** What is in force when the container starts: what its predecessor saved, else the environment. */
+/**
+ * Determines the settings with which the container starts: those that the previous container of this pod saved, or else
+ * those in the environment.
+ */
 
 import { Type } from 'typebox';
 import { versionOf } from '../../api/sidecar-stream.ts';
@@ -16,7 +19,7 @@ export interface SettingsState {
 
 interface InForce {
   readonly version: string;
-  /** Laid over the environment. */
+  /** These override the container's environment. */
   readonly variables: Variables;
   readonly settings: ProxySettings;
 }
@@ -27,8 +30,9 @@ export const settingsFile = {
 };
 
 /**
- * The kubelet resolves references to the ConfigMap again for each container. So a pod that follows an operator saves all of them
- * at its first start, also those that are not live. Throws `SIDECAR_SETTINGS_INVALID`.
+ * The kubelet resolves references to the ConfigMap again each time a container starts, so a restart could change
+ * settings unnoticed. To prevent that, a pod that follows an operator saves all such variables at its first start,
+ * including those that are not live. Throws `SIDECAR_SETTINGS_INVALID`.
  */
 export function settingsAtStart(env: Environment, saved: Saved, log: Log): InForce {
   const kept = saved.read(settingsFile);

@@ -1,22 +1,31 @@
-/** What the stream to the operator needs of the parts that put its documents in force. */
+/**
+ * The interface between the stream to the operator and the handlers that apply its documents, one handler for each
+ * topic.
+ */
 
 import type { HandedKeys, Outcome, Topic, TopicBodies } from '../../api/sidecar-stream.ts';
 
 export interface TopicHandler<Body> {
-  /** The version in force. */
+  /** Returns the version that is in effect. */
   version(): string;
   /**
-   * Answers within a second. After `waiting` it answers again when the outcome changes. A later call takes the place of this one, which
-   * is then not answered any more and does not come into force after it. An offer of the version in force ends the tries for another.
+   * Starts applying a document. The handler answers within a second, and after `waiting` it answers again when the
+   * outcome changes.
+   *
+   * A later offer replaces this one, which then gets no more answers and cannot take effect after the later one.
+   * Offering the version that is in effect therefore cancels the attempts for any other.
    */
   offer(body: Body, answer: (outcome: Outcome) => void): void;
-  /** Ends the tries for an offer that is not in force yet. For when the stream ends, since the operator may change its mind unseen. */
+  /**
+   * Cancels an offer that is not in effect yet. It is called when the stream ends, because the operator may want
+   * something else by now.
+   */
   withdraw(): void;
 }
 
 export type ByTopic = { readonly [T in Topic]: TopicHandler<TopicBodies[T]> };
 
 export interface TopicHandlers extends ByTopic {
-  /** Default: the pod does not ask for the issuer's keys. */
+  /** Receives the issuer's keys from the operator. Without it, the pod does not ask for them. */
   readonly issuerKeys?: (keys: HandedKeys) => void;
 }

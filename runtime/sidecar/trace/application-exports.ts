@@ -1,26 +1,30 @@
-/** Notices whether the application exports its own spans to the sidecar's collector. */
+/**
+ * Detects whether the application exports its own spans to the same collector as the sidecar, by watching its outbound
+ * calls.
+ */
 
 import { authorityOf } from '../../encoding/authority.ts';
 import type { RequestHead } from '../decision.ts';
 import { defaultPort } from '../outbound/decide.ts';
 
 /**
- * Only a shared collector lets a span of the sidecar be the parent of the application's: back ends such as LangSmith and Langfuse drop
- * or mangle a trace whose root they never receive. The pod's variables cannot tell, since an exporter may be set up in code.
+ * A span of the sidecar may be the parent of the application's spans only if both go to the same collector. Back ends
+ * such as LangSmith and Langfuse drop or garble a trace whose root they never receive. The pod's environment does not
+ * reveal the application's collector, because an exporter can be configured in code.
  */
 export interface ApplicationExports {
-  /** Looks at an outbound call that was let through. */
+  /** Call this for each outbound call that passes. */
   notice(head: RequestHead): void;
-  /** The application was seen exporting to the collector that the settings name now. */
+  /** Returns true if the application has been seen exporting to the collector in the current settings. */
   areShared(): boolean;
 }
 
 const grpcPath = '/opentelemetry.proto.collector.trace.v1.TraceService/Export';
 
-/** A collector usually takes gRPC on one of these and HTTP on the other. */
+/** A collector usually takes gRPC on one of these ports and HTTP on the other, so both count as the same collector. */
 const otlpPorts: readonly number[] = [4317, 4318];
 
-/** `endpoint` returns the URL of the collector in force. */
+/** `endpoint` returns the URL of the collector in the current settings. */
 export function watchApplicationExports(endpoint: () => string | undefined): ApplicationExports {
   let known: { readonly endpoint: string | undefined; readonly url: URL | null; isSeen: boolean } | undefined;
 
@@ -40,7 +44,7 @@ export function watchApplicationExports(endpoint: () => string | undefined): App
   };
 }
 
-/** An explicit proxy sees only the tunnel of a gRPC or TLS exporter. */
+/** An explicit proxy sees only the CONNECT request of a gRPC or TLS exporter, so any CONNECT counts. */
 function isExport({ method, path }: RequestHead, { pathname }: URL): boolean {
   if (method === 'CONNECT') return true;
   return method === 'POST' && (path === grpcPath || path.endsWith('/v1/traces') || (path === pathname && path !== '/'));
@@ -56,7 +60,7 @@ function goesTo({ authority }: RequestHead, url: URL): boolean {
   return isSamePort && shortName(called.host) === shortName(collector.host);
 }
 
-/** `NAME.NAMESPACE` of a Service's longer names. */
+/** Shortens the longer DNS names of a Service to `NAME.NAMESPACE`. */
 function shortName(host: string): string {
   return host.replace(/^([^.]+\.[^.]+)\.svc(?:\..*)?$/, '$1');
 }

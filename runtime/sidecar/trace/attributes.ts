@@ -1,4 +1,7 @@
-/** The name and the attributes of a span, by OpenTelemetry's semantic conventions. Every attribute's name stands here. */
+/**
+ * Builds the name and the attributes of a span, following OpenTelemetry's semantic conventions. All attribute names
+ * that the sidecar uses are in this file.
+ */
 
 import { authorityOf } from '../../encoding/authority.ts';
 import { callerOf, type Decision, type RequestHead } from '../decision.ts';
@@ -8,12 +11,12 @@ import { cleanText, hostOf, pathOf } from '../facts/text.ts';
 import type { ProxySettings } from '../settings.ts';
 import type { Join } from './causes.ts';
 
-/** One that is undefined is left out. */
+/** An attribute whose value is undefined is not exported. */
 export type Attributes = Record<string, string | number | undefined>;
 
 export type Described = Pick<ProxySettings, 'agent' | 'audit' | 'pod'>;
 
-/** The release of the conventions that the names are from. */
+/** The version of the semantic conventions that the names come from. */
 export const schemaUrl = 'https://opentelemetry.io/schemas/1.45.0';
 
 export function resourceOf({ agent, pod }: Described): Attributes {
@@ -34,7 +37,10 @@ export interface DecidedCall {
   readonly join: Join['by'];
 }
 
-/** What is known when the call is decided. The result keeps neither the request nor a token in memory. */
+/**
+ * Returns the span's name and the attributes that are known when the call is decided. The result holds no reference to
+ * the request or a token.
+ */
 export function described(call: DecidedCall, { agent, audit }: Described) {
   const { head, decision, requestId } = call;
   const path = pathOf(head.path);
@@ -74,11 +80,14 @@ function addOutbound(attributes: Attributes, { head, decision, join }: DecidedCa
 
 const methods = new Set(['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH', 'QUERY']);
 
-/** Those of A2A's HTTP binding, which are below `/v1` up to its version 0.3, and the usual ones of JSON-RPC and MCP. */
+/**
+ * The paths that are reported as `http.route`: those of A2A's HTTP binding (below `/v1` up to A2A 0.3), and the usual
+ * paths of JSON-RPC and MCP.
+ */
 const routes =
   /^(?:\/|\/mcp\/?|\/\.well-known\/agent(?:-card)?\.json|(?:\/v1)?\/(?:message:(?:send|stream)|extendedAgentCard|tasks(?:\/\{id\}(?::cancel|:subscribe|\/pushNotificationConfigs(?:\/\{id\})?)?)?))$/;
 
-/** Undefined for any other path, since what varies in it is not known. */
+/** Returns undefined for any other path, because the sidecar cannot know which of its segments are variable. */
 function routeOf(path: string): string | undefined {
   const route = path.includes('/tasks/')
     ? path.replaceAll(/(?<=\/(?:tasks|pushNotificationConfigs)\/)[^/:]+/g, '{id}')
@@ -86,7 +95,10 @@ function routeOf(path: string): string | undefined {
   return routes.test(route) ? route : undefined;
 }
 
-/** Anybody can make up names, so a refused call is named by one of these at most. */
+/**
+ * Any caller can invent method names, so the span of a refused call is named after its MCP method only if that is one
+ * of these.
+ */
 const mcpMethods = /^(?:tools\/(?:call|list)|prompts\/(?:get|list)|resources\/(?:read|list)|initialize)$/;
 
 function protocolName({ method, name }: Mcp, rpc: string | undefined, isLetIn: boolean): string | undefined {
@@ -116,19 +128,22 @@ function addProtocols(attributes: Attributes, { method, name, version }: Mcp, rp
   attributes['gen_ai.operation.name'] = 'execute_tool';
 }
 
-/** gRPC's status codes by number. */
+/** The names of gRPC's status codes, indexed by number. */
 const grpcNames =
   'OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOUND ALREADY_EXISTS PERMISSION_DENIED RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED INTERNAL UNAVAILABLE DATA_LOSS UNAUTHENTICATED'.split(
     ' ',
   );
 
-/** Those that are the server's fault. */
+/** The gRPC statuses that are the server's fault. */
 const grpcServerErrors = /^(?:UNKNOWN|DEADLINE_EXCEEDED|UNIMPLEMENTED|INTERNAL|UNAVAILABLE|DATA_LOSS)$/;
 
-/** Envoy's flags for an answer that broke off on the side of who gave it. */
+/** Envoy's response flags for a response that was cut off on the upstream side. */
 const brokenOff = /\b(?:UC|UR|UPE|SI)\b/;
 
-/** Adds what became of a call that passed. Returns whether it failed, as seen from that side. */
+/**
+ * Adds the status of a forwarded call. Returns whether the span counts as failed. A 4xx status fails a client span but
+ * not a server span.
+ */
 export function addEnd(attributes: Attributes, end: CallEnd, isServer: boolean): boolean {
   const { status, flags } = end;
   const isRpc = attributes['rpc.system.name'] !== undefined;
@@ -149,7 +164,7 @@ function errorOf({ status, flags = '' }: CallEnd, grpc: string | undefined, isSe
   return status === 0 && !isServer ? 'no-answer' : undefined;
 }
 
-/** Like `addEnd`, for a call that the sidecar answered itself. */
+/** Adds the status of a call that the sidecar refused. Returns whether the span counts as failed. */
 export function addRefusal(attributes: Attributes, refusal: { status: number; reason: string }, isServer: boolean) {
   attributes['http.response.status_code'] = refusal.status;
   return addError(attributes, refusal.reason) && (!isServer || refusal.status >= 500);

@@ -1,13 +1,17 @@
-/** Finds the incoming call that caused an outgoing one. It names a parent only where no other call could be the cause. */
+/**
+ * Finds the inbound call that caused an outbound call, so that both spans end up in one trace. It matches by trace
+ * context, then by request id, then by the caller's token. If several inbound calls could be the cause, it names none
+ * of them as the parent.
+ */
 
 import { type Cause, createEndedCalls, type EndedCalls, maxLinks, rememberedMs } from './ended-calls.ts';
 import type { SpanContext } from './traceparent.ts';
 
-/** What an outgoing call carries, and when it began. */
+/** The values of an outbound call by which it can be matched. */
 export interface Clues {
-  /** The application's `traceparent`. */
+  /** The `traceparent` that the application sent. */
   readonly context: SpanContext | undefined;
-  /** The collector gets the application's spans, so `context` can be a parent there. */
+  /** Whether the collector also gets the application's spans, so that `context` can be used as a parent. */
   readonly isContextExported: boolean;
   readonly requestId: string | undefined;
   readonly tokenDigest: string | undefined;
@@ -19,32 +23,35 @@ export const joins = ['context', 'request-id', 'token', 'trace', 'links', 'none'
 export interface Join {
   readonly by: (typeof joins)[number];
   readonly parent?: SpanContext;
-  /** Any span of the trace that the call belongs to. Undefined: it begins a trace. */
+  /** Any span of the trace that the call belongs to. Undefined if the call starts a new trace. */
   readonly trace?: SpanContext | undefined;
-  /** No incoming call is known for `trace`, so no caller or sidecar has decided whether it is recorded. */
+  /** No inbound call is known for `trace`, so no caller or sidecar has made a sampling decision for it. */
   readonly isBegunByApplication?: boolean;
-  /** The calls that may have caused it, and the application's span if that is in another trace. */
+  /** The inbound calls that may have caused this call, and the application's span if that is in another trace. */
   readonly links?: readonly SpanContext[];
-  /** Of the call that it serves, if that is beyond doubt. */
+  /** The request id of the inbound call that this call serves, if that is certain. */
   readonly requestId?: string | undefined;
 }
 
 interface Candidates {
-  /** The oldest first. Of ended calls only the newest are there. */
+  /** The calls, oldest first. Of the calls that have ended, only the latest are included. */
   readonly calls: readonly Cause[];
   readonly isOneTrace: boolean;
-  /** No call that could be among them was forgotten. */
+  /** False if a call that could be a candidate may have been forgotten. */
   readonly isComplete: boolean;
 }
 
 export type Causes = ReturnType<typeof createCauses>;
 
-/** `most` is how many tokens and request ids of ended calls are remembered at least. */
+/** `maxKeys` is passed to `createEndedCalls`, for the tokens and for the request ids. */
 export function createCauses(most?: number) {
   const byToken = { underWay: createIndex(), ended: createEndedCalls(most) };
   const byRequestId = { underWay: createIndex(), ended: createEndedCalls(most) };
   const byTrace = createIndex();
-  /** The agent was seen to make a call for one that had ended, as one does that answers with a task. */
+  /**
+   * The agent has made an outbound call after it answered the inbound one, as A2A tasks do. From then on, ended calls
+   * are always candidates.
+   */
   let worksOn = false;
   let lostUntilMs = 0;
 
@@ -89,7 +96,10 @@ export function createCauses(most?: number) {
       if (cause.tokenDigest !== undefined) byToken.underWay.add(cause.tokenDigest, cause);
     },
     end,
-    /** Gives up a call that may still be under way. */
+    /**
+     * Stops tracking a call whose end was never reported. Since it may still be in flight, matches by token are
+     * uncertain for a while.
+     */
     lose: (cause: Cause, nowMs: number): void => {
       end(cause, nowMs);
       lostUntilMs = nowMs + rememberedMs;
@@ -98,12 +108,15 @@ export function createCauses(most?: number) {
   };
 }
 
-/** The trace that the application continues when it serves the call. */
+/** Returns the id of the trace that the application continues while it serves the call. */
 function traceSeenIn({ callerTraceId, context }: Cause): string {
   return callerTraceId ?? context.traceId;
 }
 
-/** The sidecars' trace stays whole: the application's span is the parent only if the collector has it, or there is no other. */
+/**
+ * Combines the match with the application's own `traceparent`. To keep the sidecars' trace free of gaps, the
+ * application's span becomes the parent only if the collector receives it or if there is no other parent.
+ */
 function withContext(call: Join, { context, isContextExported }: Clues): Join {
   if (context === undefined) return call;
   const { trace, requestId } = call;
@@ -125,7 +138,7 @@ function childOf({ context, requestId }: Cause, by: Join['by']): Join {
   return { by, parent: context, trace: context, requestId };
 }
 
-/** The value that all of these calls have. */
+/** Returns the value that all of the calls share, or undefined if they differ. */
 function agreed(calls: readonly Cause[], valueOf: (cause: Cause) => string): string | undefined {
   const value = calls[0] && valueOf(calls[0]);
   return calls.every((cause) => valueOf(cause) === value) ? value : undefined;
@@ -133,7 +146,7 @@ function agreed(calls: readonly Cause[], valueOf: (cause: Cause) => string): str
 
 type Index = ReturnType<typeof createIndex>;
 
-/** Calls under way by one of their keys, the oldest first. */
+/** An index of the calls in flight by one of their keys. The calls of a key are ordered oldest first. */
 function createIndex() {
   const calls = new Map<string, Cause[]>();
   return {

@@ -1,4 +1,7 @@
-/** The only file that uses OpenTelemetry's SDK: its batches, and OTLP by gRPC or HTTP. */
+/**
+ * Sends spans to a collector in batches, by OTLP over gRPC or HTTP. This is the only file that uses OpenTelemetry's
+ * SDK, and `exporter.ts` loads it only when there is a span to send.
+ */
 
 import { DiagLogLevel, diag, type HrTime, SpanKind, SpanStatusCode, TraceFlags } from '@opentelemetry/api';
 import { ExportResultCode } from '@opentelemetry/core';
@@ -10,18 +13,18 @@ import type { Span } from './span.ts';
 import type { SpanContext } from './traceparent.ts';
 
 export interface ClientOptions {
-  /** An http or https URL. */
+  /** The collector's http or https URL. */
   readonly endpoint: string;
   readonly protocol: 'grpc' | 'http';
   readonly resource: Attributes;
   readonly maxWaiting: number;
-  /** Default: a batch every 2 s, and the SDK's 10 s for its export. */
+  /** By default a batch is sent every 2 seconds, with the SDK's timeout of 10 seconds. */
   readonly timing?: { readonly everyMs: number; readonly withinMs: number };
-  /** Every span that was added is told once. */
+  /** Called with the result of each batch. Every span that was added is counted exactly once. */
   readonly onExported: (spans: number, error: Error | undefined, partial?: PartialSuccess) => void;
 }
 
-/** What a collector says beside its success. A message without rejected spans is a warning. */
+/** OTLP's partial success response. A message without any rejected spans is a warning. */
 export interface PartialSuccess {
   readonly rejected: number;
   readonly message: string;
@@ -29,13 +32,16 @@ export interface PartialSuccess {
 
 export interface Client {
   add(span: Span): void;
-  /** Sends what waits. Never rejects. */
+  /** Sends the queued spans and closes the client. Never rejects. */
   close(): Promise<void>;
-  /** Fails what waits. */
+  /** Closes the client and reports the queued spans as failed without sending them. */
   abandon(): void;
 }
 
-/** Encoding holds up every call. The SDK's default of 512 would do so for milliseconds. */
+/**
+ * Encoding a batch blocks the event loop, and with it every call. The SDK's default of 512 spans would block it for
+ * milliseconds.
+ */
 const batchSize = 64;
 
 /** The SDK reports a partial success only to its diagnostic log, immediately before it calls back with the export's result. */
@@ -80,7 +86,7 @@ export async function openClient(options: ClientOptions): Promise<Client> {
     maxQueueSize: options.maxWaiting,
     scheduledDelayMillis: timing?.everyMs ?? 2_000,
   });
-  // The batches leave their exporter open if the last of them fails.
+  // The SDK's batch processor does not shut down its exporter if the last batch fails, so it is shut down here.
   const close = () =>
     batches
       .shutdown()
@@ -111,7 +117,10 @@ async function exporterOf({ endpoint, protocol, timing }: ClientOptions): Promis
 
 const instrumentationScope = { name: 'rossoctl-sidecar', schemaUrl };
 
-/** The SDK's tracer is left out: ids and sampling are settled by now, and it would check and copy every attribute. */
+/**
+ * Converts a span to the SDK's type. The SDK's tracer is not used, because ids and sampling are already decided and it
+ * would validate and copy every attribute.
+ */
 function readable(span: Span, resource: Resource): ReadableSpan {
   const { name, isServer, context, parent, links, begunAtMs, tookMs, hasFailed } = span;
   const own = sdkContext(context);

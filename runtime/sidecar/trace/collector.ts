@@ -1,4 +1,6 @@
-/** Lets the application's own telemetry reach the platform's collector, whatever its routes and `mtls.mode` say. */
+/**
+ * Lets the application send its own telemetry to the platform's collector, regardless of its routes and of `mtls.mode`.
+ */
 
 import { authorityOf, isAddress } from '../../encoding/authority.ts';
 import type { Decide, Decision, RequestHead } from '../decision.ts';
@@ -8,9 +10,9 @@ import { defaultPort } from '../outbound/decide.ts';
 import { outboundRefusal } from '../outbound/refusals.ts';
 
 export interface CollectorOptions {
-  /** An http or https URL. Undefined: no collector is open. */
+  /** The collector's http or https URL. If it is undefined, no exception is made. */
   readonly endpoint: string | undefined;
-  /** The application reaches the sidecar as a proxy, and so needs a tunnel for gRPC and TLS. */
+  /** The application uses the sidecar as an explicit proxy, so it needs a CONNECT tunnel for gRPC and TLS. */
   readonly isExplicit: boolean;
   readonly placeOf: PlaceOf;
 }
@@ -21,7 +23,10 @@ const signals = [
   ['logs', 'logs.v1.LogsService'],
 ] as const;
 
-/** A request with credentials is left to `others`, since they may be a caller's token. */
+/**
+ * Wraps the outbound rules `others` so that exports to the collector pass. A request with an `Authorization` header is
+ * left to `others`, because the header may hold a caller's token.
+ */
 export function withCollector(others: Decide, { endpoint = '', isExplicit, placeOf }: CollectorOptions): Decide {
   const url = URL.parse(endpoint);
   const host = authorityOf(url?.host ?? '')?.host;
@@ -48,11 +53,15 @@ export function withCollector(others: Decide, { endpoint = '', isExplicit, place
   };
 }
 
-/** The Host header alone must not open another address or port. */
+/**
+ * Pins the request to the collector's address and port. Otherwise a forged Host header would open a path to any
+ * destination.
+ */
 function sentTo(place: Place, dialled: string | undefined, port: number): Decision {
   const address = place.kind === 'elsewhere' ? place.address : dialled;
   if (place.kind === 'unknown' || address === undefined || !isAddress(address)) {
-    // Most clusters have no collector at first. With its reason the refusal gets no audit line, and troubles nobody on the fleet page.
+    // Most clusters have no collector at first. With the reason `collector`, the refusal gets no audit line and does
+    // not show as a problem on the fleet page.
     const refusal = outboundRefusal('unresolved', { description: 'the host of trace.endpoint cannot be looked up' });
     return { ...refusal, reason: 'collector' };
   }

@@ -1,35 +1,41 @@
-/** Remembers the incoming calls that have ended, by a key. Memory grows with the keys, not with the calls. */
+/**
+ * Remembers inbound calls for ten minutes after they end, by token or request id, because an agent may keep working
+ * after it has responded. Memory grows with the number of keys and not with the number of calls.
+ */
 
 import type { SpanContext } from './traceparent.ts';
 
-/** An incoming call that was let in. */
+/** An inbound call that was allowed, and so may cause outbound calls. */
 export interface Cause {
   readonly context: SpanContext;
-  /** Of the `traceparent` that its caller sent, which may belong to another trace than the sidecar's span. */
+  /** The trace id in the caller's `traceparent`, which may differ from that of the sidecar's span. */
   readonly callerTraceId?: string | undefined;
   readonly requestId: string;
   readonly tokenDigest: string | undefined;
-  /** Monotonic, like every time here. */
+  /** All times in this file are monotonic. */
   readonly begunMs: number;
 }
 
-/** The calls of one key. */
+/** The ended calls with one key. */
 interface Ended {
-  /** At most `maxLinks`, the oldest first. */
+  /** The latest `maxLinks` calls, oldest first. */
   readonly newest: Cause[];
-  /** Of all its calls, the dropped ones too. */
+  /** Whether all calls with this key, including those dropped from `newest`, belong to one trace. */
   isOneTrace: boolean;
   untilMs: number;
 }
 
-/** How long after the end of its last call a key is remembered. */
+/** How long a key is remembered after its last call has ended. */
 export const rememberedMs = 10 * 60_000;
 
 export const maxLinks = 8;
 
 export type EndedCalls = ReturnType<typeof createEndedCalls>;
 
-/** Keeps two generations of `most` keys each, and forgets the older as a whole. */
+/**
+ * Keeps two generations of up to `maxKeys` keys each. When the young generation is full, the old one is discarded as a
+ * whole.
+ */
 export function createEndedCalls(most = 1_000) {
   let young = { keys: new Map<string, Ended>(), untilMs: 0 };
   let old = { keys: new Map<string, Ended>(), untilMs: 0 };
@@ -52,7 +58,7 @@ export function createEndedCalls(most = 1_000) {
 
   return {
     get,
-    /** No key was forgotten before its time. */
+    /** Returns false if a key that should still be remembered may have been discarded for lack of room. */
     isComplete: (nowMs: number): boolean => nowMs >= incompleteUntilMs,
     add: (key: string, cause: Cause, nowMs: number): void => {
       const untilMs = nowMs + rememberedMs;

@@ -1,4 +1,7 @@
-/** Exports spans to one collector: loads the SDK when there is something to send it to, and pauses while that fails. */
+/**
+ * Exports spans to one collector. It loads OpenTelemetry's SDK only once there is a span to send and the collector's
+ * name resolves. After repeated failures it pauses with back-off, and no spans are made during the pause.
+ */
 
 import { isAddress } from '../../encoding/authority.ts';
 import { type BackOff, delayMs } from '../../process/back-off.ts';
@@ -21,12 +24,12 @@ export interface ExportOptions extends Omit<ClientOptions, 'maxWaiting' | 'onExp
 }
 
 export interface Export {
-  /** Why no span should be made now. */
+  /** Returns the reason for the current pause, or undefined if there is none. */
   pausedFor(): Failure | undefined;
-  /** The collector's name has an address. Until it has, this begins a look-up, unless there is a pause. */
+  /** Returns whether the collector's name has resolved. If it has not, this starts a lookup, except during a pause. */
   isFound(): boolean;
   add(span: Span): void;
-  /** Sends what waits. Never rejects. */
+  /** Sends the queued spans and stops. Never rejects. */
   close(): Promise<void>;
 }
 
@@ -39,14 +42,14 @@ export function startExport(options: ExportOptions): Export {
   const { count, clock, log } = options;
   const collector = new URL(options.endpoint).host;
   const host = new URL(options.endpoint).hostname.replaceAll(/[[\]]/g, '');
-  /** Spans that came while the client was being opened. */
+  /** The spans that arrived while the client was being opened. */
   const early: Span[] = [];
   let client: Client | undefined;
   let opening: Promise<void> | undefined;
   let finding: Promise<unknown> | undefined;
   let hasAddress = isAddress(host);
   let waiting = 0;
-  /** Both since the last success. */
+  /** The numbers of failures and pauses since the last successful export. */
   const trouble = { failures: 0, pauses: 0 };
   let paused: { readonly why: Failure; readonly untilMs: number } | undefined;
   let partialLoggedAtMs = Number.NEGATIVE_INFINITY;
@@ -59,7 +62,7 @@ export function startExport(options: ExportOptions): Export {
 
   function pause(why: Failure, error: unknown): void {
     paused = { why, untilMs: clock.monotonicMs() + delayMs(pauses, trouble.pauses, Math.random) };
-    // Most clusters have nothing at the default address, and that is no fault.
+    // Most clusters have no collector at the default address, so that case is not logged as a warning.
     const level = why === 'no-collector' ? 'info' : 'warn';
     if (trouble.pauses === 0) log[level](pauseMessages[why], { collector, error: sentenceOf(error) });
     trouble.pauses += 1;
@@ -67,7 +70,10 @@ export function startExport(options: ExportOptions): Export {
     client = undefined;
   }
 
-  /** Returns how many of the spans were rejected. That begins no pause, since the collector may well take the next ones. */
+  /**
+   * Logs a partial success and returns the number of rejected spans. It starts no pause, because the collector may well
+   * accept the next spans.
+   */
   function notePartial(spans: number, { rejected, message }: PartialSuccess): number {
     const failed = Math.min(Math.max(rejected, 0), spans);
     if ((failed > 0 || message !== '') && clock.monotonicMs() - partialLoggedAtMs >= partialLogEveryMs) {
@@ -89,7 +95,7 @@ export function startExport(options: ExportOptions): Export {
     } else if ((trouble.failures += 1) >= failuresBeforePause || trouble.pauses > 0) pause('failed', error);
   }
 
-  /** A failure begins a pause, and rejects. */
+  /** Looks up the collector's name. If that fails, it starts a pause and rejects. */
   function find(): Promise<unknown> {
     const lookUp = async (): Promise<void> => {
       try {
@@ -113,7 +119,7 @@ export function startExport(options: ExportOptions): Export {
       for (const span of early.splice(0)) client.add(span);
     } catch (error) {
       settle(failureOf(error), early.splice(0).length);
-      // A look-up that failed has begun the pause itself.
+      // A failed lookup has already started the pause.
       if (pausedFor() === undefined) pause(failureOf(error), error);
     }
   }

@@ -1,4 +1,7 @@
-/** Takes finished spans: holds them to the limit of the settings, and gives them to the collector that the settings name. */
+/**
+ * Receives finished spans from the tracer. It enforces `trace.maxSpansPerSecond` and passes the spans to the exporter
+ * for the collector in the current settings.
+ */
 
 import { pause } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
@@ -9,20 +12,22 @@ import { type Export, type ExportOptions, type SpanResult, spanResults, startExp
 import type { Span } from './span.ts';
 
 export interface SinkOptions extends Pick<ExportOptions, 'resolve' | 'timing' | 'clock' | 'log'> {
-  /** Those in force. */
+  /** Returns the settings that are in effect. */
   readonly settings: () => Described & Pick<ProxySettings, 'trace'>;
   readonly metrics: Metrics;
 }
 
 export interface SpanSink {
-  /** Whether that many spans may be made. If not, they are counted as lost. */
+  /** Asks for permission to record `count` spans. If it is not given, the spans are counted as lost. */
   admit(count: number): 'admitted' | 'over-limit' | 'paused';
-  /** The settings name a collector, and its name has an address. False until the first look-up has ended. */
+  /**
+   * Returns whether the settings name a collector whose host resolves. It is false until the first lookup has finished.
+   */
   hasCollector(): boolean;
   add(spans: readonly Span[]): void;
   /** Counts a span that could not be finished. */
   drop(): void;
-  /** Sends what waits, for two seconds at most. */
+  /** Sends the queued spans, and waits at most two seconds for that. */
   close(): Promise<void>;
 }
 
@@ -34,7 +39,10 @@ export function createSpanSink(options: SinkOptions): SpanSink {
   let budget = fullBucket;
   let current: { readonly endpoint: string | undefined; readonly protocol: string; readonly to: Export } | undefined;
 
-  /** Follows the settings. What waits for the collector before is still sent there. */
+  /**
+   * Returns the exporter for the current settings. If the collector has changed, the queued spans are still sent to the
+   * previous one.
+   */
   function exportNow(): Export | undefined {
     const { endpoint, protocol } = settings().trace;
     if (current?.endpoint === endpoint && current?.protocol === protocol) return current.to;

@@ -1,11 +1,14 @@
-/** The spans of one call: a draft when it is decided, and finished when it has ended. */
+/**
+ * Builds the finished spans of a call. The tracer makes a `Draft` when the call is decided, and these functions
+ * complete it when the call ends. A call that waited for a token gets a child span for the exchange.
+ */
 
 import type { CallRefusal, Exchange } from '../decision.ts';
 import type { CallEnd } from '../envoy/call-ends.ts';
 import { type Attributes, addEnd, addError, addRefusal } from './attributes.ts';
 import type { SpanContext } from './traceparent.ts';
 
-/** Its ids were given when its call was decided. */
+/** A finished span, ready for export. */
 export interface Span {
   readonly name: string;
   readonly isServer: boolean;
@@ -13,14 +16,14 @@ export interface Span {
   readonly parent: SpanContext | undefined;
   readonly links: readonly SpanContext[];
   readonly attributes: Attributes;
-  /** Wall clock. */
+  /** The start time by the wall clock. */
   readonly begunAtMs: number;
   readonly tookMs: number;
   readonly hasFailed: boolean;
 }
 
 export interface Draft extends Omit<Span, 'begunAtMs' | 'tookMs' | 'hasFailed'> {
-  /** Monotonic. */
+  /** The start time by the monotonic clock. */
   readonly begunMs: number;
   readonly exchange: (Exchange & { readonly spanId: string }) | undefined;
 }
@@ -35,7 +38,7 @@ export function refusedSpans(draft: Draft, refusal: CallRefusal, times: Times): 
   return finished(draft, times, addRefusal(draft.attributes, refusal, draft.isServer));
 }
 
-/** Of a call that was under way when Envoy's process ended. */
+/** Finishes the spans of a call that was in flight when the Envoy process ended. */
 export function cutSpans(draft: Draft, times: Times): readonly Span[] {
   return finished(draft, times, addError(draft.attributes, 'proxy-ended'));
 }

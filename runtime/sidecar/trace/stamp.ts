@@ -1,4 +1,7 @@
-/** The ids that a decided request is known by, and the headers that carry them on. */
+/**
+ * Defines the "stamp" that the tracer puts on each decided request: its request id and trace id, and the headers that
+ * carry them to the next hop.
+ */
 
 import type { RandomIds } from '../../process/random-ids.ts';
 import { type RequestHead, requestIdHeader, requestIdLength } from '../decision.ts';
@@ -8,32 +11,33 @@ import { copyOf } from '../facts/text.ts';
 export interface Stamp {
   /** Printable ASCII, at most 64 characters. */
   readonly requestId: string;
-  /** Undefined: the request is part of no trace, as a probe is. */
+  /** Undefined if the request is not part of a trace, for example a probe. */
   readonly traceId?: string | undefined;
-  /** Headers that a request gets if it passes. */
+  /** The headers to set on the request if it passes. */
   readonly set?: Readonly<Record<string, string>>;
   readonly remove?: readonly string[];
-  /** Wants to hear how a forwarded call ends. */
+  /** Is notified when the forwarded call ends. */
   readonly follower?: Follower | undefined;
 }
 
 /**
- * Carries the context from one sidecar to the next, in the format of `traceparent`. No application behind a sidecar sees it, and no
- * SDK reads it, so our sampling and our spans have no effect on an application's own tracing.
+ * Carries the trace context from one sidecar to the next, in the format of `traceparent`. An application behind a
+ * sidecar never sees this header and no SDK reads it, so the sidecars' sampling and spans do not affect an
+ * application's own tracing.
  */
 export const sidecarContextHeader = 'x-rossoctl-trace';
 
-/** The most that a stamp adds to the headers of a request: a context and `x-request-id`. */
+/** The most that a stamp can add to the headers of a request: one trace context and `x-request-id`. */
 export const stampSize = { count: 2, bytes: 160 } as const;
 
-/** The id that came with a request, unless it is unfit for a log. */
+/** Returns the request's own `x-request-id`, truncated, or undefined if it is missing or not printable ASCII. */
 export function sentRequestId({ values }: RequestHead): string | undefined {
   const [sent = ''] = values(requestIdHeader);
   const id = sent.length > requestIdLength ? copyOf(sent.slice(0, requestIdLength)) : sent;
   return /^[!-~]+$/.test(id) ? id : undefined;
 }
 
-/** For a request that is not traced: it goes on as it is. */
+/** Returns the stamp for a request that is not traced. It has a request id but changes no headers. */
 export function untraced(head: RequestHead, ids: RandomIds): Stamp {
   return { requestId: sentRequestId(head) ?? ids.uuid() };
 }

@@ -1,4 +1,4 @@
-/** The header `traceparent` of W3C Trace Context. */
+/** Parses and formats the `traceparent` header of W3C Trace Context. */
 
 import { copyOf } from '../facts/text.ts';
 
@@ -8,17 +8,17 @@ export interface SpanContext {
   /** 16 hex digits. */
   readonly spanId: string;
   readonly isSampled: boolean;
-  /** The flag `random-trace-id`, which stays with a trace. */
+  /** The `random-trace-id` flag, which is passed on unchanged throughout a trace. */
   readonly isRandom: boolean;
 }
 
-/** Of version 00. */
+/** The length of the header in version 00. */
 export const traceparentLength = 55;
 
-/** A later version may have more fields. */
+/** Versions after 00 may append more fields. */
 const form = /^(?!ff)[\da-f]{2}-(?!0{32})[\da-f]{32}-(?!0{16})[\da-f]{16}-[\da-f]{2}(?:$|(?<!^00.*)-[^,]*$)/;
 
-/** Undefined unless there is one value, and it is valid. */
+/** Returns undefined unless the header has exactly one value and that value is valid. */
 export function contextOf(values: readonly string[]): SpanContext | undefined {
   const [text] = values;
   if (text === undefined || values.length > 1 || !form.test(text)) return undefined;

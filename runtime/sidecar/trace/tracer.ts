@@ -1,4 +1,7 @@
-/** Places each decided call in a trace, and hands its spans on when it has ended. Nothing here waits, and nothing throws. */
+/**
+ * The entry point of this folder. It assigns each decided call to a trace, sets the trace headers, and passes the
+ * call's spans to the sink when the call ends. It never waits and never throws, so tracing cannot delay or fail a call.
+ */
 
 import type { Clock } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
@@ -17,7 +20,7 @@ import { type Stamp, sentRequestId, sidecarContextHeader, untraced } from './sta
 import { contextOf, type SpanContext, traceparentOf } from './traceparent.ts';
 
 export interface TracerOptions {
-  /** Those in force. */
+  /** Returns the settings that are in effect. */
   readonly settings: () => Described & Pick<ProxySettings, 'trace'>;
   readonly sink: Pick<SpanSink, 'admit' | 'hasCollector' | 'add' | 'drop'>;
   readonly ids: RandomIds;
@@ -27,7 +30,7 @@ export interface TracerOptions {
 }
 
 export interface Tracer {
-  /** `begunMs`, monotonic, is when the processor got the request. */
+  /** `begunMs` is the monotonic time at which the processor received the request. */
   readonly stamp: (head: RequestHead, decision: Decision, begunMs: number) => Stamp;
 }
 
@@ -57,7 +60,7 @@ function joinCounter(metrics: Metrics): (by: Join['by']) => void {
   return (by) => total.inc({ by });
 }
 
-/** Logs once a minute at most. */
+/** Returns a function that counts a span as dropped and logs the error, at most once a minute. */
 function failureReporter({ sink, clock, log }: TracerOptions): (error: unknown) => void {
   let silentUntilMs = 0;
   return (error) => {
@@ -88,7 +91,8 @@ function stamp(parts: Parts, request: Request): Stamp {
   const hasCollector = !isOff(parts.settings().trace) && parts.sink.hasCollector();
   const placed = place(parts, request);
   const { context, sentTraceId, requestId, draft } = placed;
-  // Without a collector, only the application's own trace can be looked up.
+  // Without a collector the sidecar's trace is stored nowhere, so report the id of the application's own trace, which
+  // can be looked up.
   const traceId = hasCollector || draft !== undefined ? context.traceId : sentTraceId;
   if (decision.kind === 'refuse') {
     if (draft !== undefined) parts.sink.add(refusedSpans(draft, decision, timesUntilNow(draft, parts.clock)));
@@ -100,24 +104,24 @@ function stamp(parts: Parts, request: Request): Stamp {
   if (head.direction === 'outbound' && hasCollector) set[sidecarContextHeader] = traceparentOf(context);
   if (!isParentForApplication(parts, head, placed)) return stamped;
   set['traceparent'] = traceparentOf(context);
-  // A `tracestate` belongs to the `traceparent` that came with it, and none came.
+  // The request had no `traceparent`, so any `tracestate` on it does not belong to the one that is set here.
   return { ...stamped, remove: ['tracestate'] };
 }
 
-/** A tunnel is no call. Plain HTTP inside one is decided again. */
+/** A CONNECT tunnel gets no span, because plain HTTP requests inside it are decided and traced on their own. */
 function isUntraced({ head, decision }: Request): boolean {
   return (
     isQuiet(decision) || (decision.kind === 'pass' && (head.method === 'CONNECT' || decision.answer !== undefined))
   );
 }
 
-/** A call's place in a trace. */
+/** The position of a call in a trace. */
 interface Placed {
   readonly context: SpanContext;
-  /** Of the `traceparent` that came with it. */
+  /** The trace id in the request's own `traceparent`. */
   readonly sentTraceId: string | undefined;
   readonly requestId: string;
-  /** Undefined: it is not recorded. */
+  /** Undefined if the call's span is not recorded. */
   readonly draft: Draft | undefined;
 }
 
@@ -132,14 +136,17 @@ function place(parts: Parts, request: Request): Placed {
   return { context, sentTraceId: sent?.traceId, requestId, draft };
 }
 
-/** A `traceparent` that came is never replaced, and the application gets ours only if its spans go where the sidecar's go. */
+/**
+ * Decides whether the application gets the sidecar's span as its `traceparent`. An existing header is never replaced,
+ * and a new one is set only if the application exports to the same collector as the sidecar.
+ */
 function isParentForApplication({ exports }: Parts, { direction, values }: RequestHead, { draft }: Placed): boolean {
   return direction === 'inbound' && draft !== undefined && values('traceparent').length === 0 && exports.areShared();
 }
 
 /**
- * The span of the caller's sidecar comes before that of the caller itself. Who is refused cannot add to a trace, or have a span
- * recorded by a flag: the caller's span is only linked.
+ * Finds the parent of an inbound call. The span of the caller's sidecar takes precedence over the caller's own
+ * `traceparent`. A refused caller must not be able to join a trace or force sampling, so its span is only linked.
  */
 function continued({ head, decision }: Request, sent: SpanContext | undefined): Join {
   const parent = contextOf(head.values(sidecarContextHeader)) ?? sent;
@@ -173,7 +180,10 @@ function draftOf(
   return { name, attributes, isServer, context, parent: join.parent, links: join.links ?? [], begunMs, exchange };
 }
 
-/** Waits for the end of a call that may cause others, or that has a span. */
+/**
+ * Returns the listener for the end of a call. It is needed if the call has a span, or if it is inbound and so may cause
+ * other calls.
+ */
 function follow(
   { causes, sink, clock, fail }: Parts,
   { head: { direction }, decision, begunMs }: Request,
