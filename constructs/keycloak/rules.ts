@@ -1,7 +1,7 @@
 /** Refuses props of the bundled Keycloak that do not fit together, and settings that name another identity provider. */
 
+import { realmUrl } from '../../runtime/config/providers.ts';
 import { authoritiesProblem } from '../../runtime/config/schema/authorities.ts';
-import { realmUrl } from '../../runtime/config/schema/oauth-clients.ts';
 import type { PartialConfig } from '../../runtime/config/schema/platform.ts';
 import type { Violation } from '../../runtime/config/violation.ts';
 import { member } from '../../runtime/encoding/json.ts';

@@ -2,7 +2,8 @@
 
 import { bundledKeycloak, callerPodLabels, keycloakPodLabels } from '../../runtime/api/bundled-keycloak.ts';
 import { install, namespaceNameLabel } from '../../runtime/api/names.ts';
-import { type RegistrarText, realmKey, realmUrl } from '../../runtime/config/schema/oauth-clients.ts';
+import { realmKey, realmUrl } from '../../runtime/config/providers.ts';
+import type { RegistrarText } from '../../runtime/config/schema/oauth-clients.ts';
 import type { PartialConfig } from '../../runtime/config/schema/platform.ts';
 import { isEqualJson } from '../../runtime/encoding/json.ts';
 import { type KeycloakProps, keycloakImage } from './props.ts';

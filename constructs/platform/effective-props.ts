@@ -1,6 +1,6 @@
 /** The platform's props as `images` and `keycloak` complete them, and the identity provider that results. */
 
-import { defaultIssuer, realmUrl } from '../../runtime/config/schema/oauth-clients.ts';
+import { defaultIssuer, providerOf, realmUrl } from '../../runtime/config/providers.ts';
 import { compiledDefaults, type PartialConfig, type PlatformConfig } from '../../runtime/config/schema/platform.ts';
 import { configWithKeycloak, configWithKeycloakPeers, type KeycloakOwner, keycloakOf } from '../keycloak/settings.ts';
 import { configWithSidecar, imagesOf, type PlatformImages } from './images.ts';
@@ -48,7 +48,9 @@ export function identityOf(props: ImplyingProps): PlatformIdentity {
   const { identity = {}, tokenExchange = {} } = effectiveProps(props).config ?? {};
   const defaults = compiledDefaults.identity;
   const { provider = defaults.provider, url = defaults.url, realm = defaults.realm } = identity;
-  const derivedTokenUrl = provider === 'oidc' ? '' : `${realmUrl({ url, realm })}/protocol/openid-connect/token`;
+  const derivedTokenUrl = providerOf({ provider }).hasRealms
+    ? `${realmUrl({ url, realm })}/protocol/openid-connect/token`
+    : '';
   return {
     issuer: identity.issuer || defaultIssuer({ provider, url, realm }),
     tokenUrl: tokenExchange.tokenUrl || derivedTokenUrl,

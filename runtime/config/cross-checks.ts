@@ -1,10 +1,12 @@
 /** Finds values that are valid alone but break pods together, such as two equal ports or a request above its limit. */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
+import { member } from '../encoding/json.ts';
 import { agentRuntimeLayer, fieldOf } from './agent-runtime-layer.ts';
 import type { Layer, LayerProblem, Layers } from './layers.ts';
 import { mergeLayers } from './merge.ts';
 import { problemOf } from './problem.ts';
+import { providerOf } from './providers.ts';
 import { isAbove } from './quantity.ts';
 import type { PartialConfig, PlatformConfig } from './schema/platform.ts';
 
@@ -131,20 +133,12 @@ function tokenAudienceConflicts({ identity }: PlatformConfig): readonly Conflict
   ];
 }
 
-/** The other values rest on Keycloak's URLs and client authenticators. */
 function providerConflicts(config: PlatformConfig): readonly Conflict[] {
-  const { identity, tokenExchange, clientRegistration } = config;
-  if (identity.provider !== 'oidc') return [];
-  const needs = [
-    ['identity.jwksUrl', identity.jwksUrl !== '', 'the jwks_uri of the issuer'],
-    ['tokenExchange.tokenUrl', tokenExchange.tokenUrl !== '', 'the token_endpoint of the issuer'],
-    ['identity.clientAuth', identity.clientAuth === 'client-secret', 'client-secret'],
-    ['clientRegistration.mode', clientRegistration.mode === 'operator', 'operator'],
-  ] as const;
-  return needs
-    .filter(([, isMet]) => !isMet)
-    .map(([path, , value]) => ({
-      paths: ['identity.provider', path],
-      message: (where) => `with identity.provider oidc, set ${path} to ${value}; see also ${where}`,
-    }));
+  const { identity } = config;
+  return providerOf(identity).requiredSettings.flatMap(({ path, equals, holds }): readonly Conflict[] => {
+    const value = member(config, ...path.split('.'));
+    if (equals === undefined ? value !== '' : value === equals) return [];
+    const remedy = `with identity.provider ${identity.provider}, set ${path} to ${equals ?? holds}`;
+    return [{ paths: ['identity.provider', path], message: (where) => `${remedy}; see also ${where}` }];
+  });
 }

@@ -4,7 +4,8 @@ import { isPartLike } from '../encoding/wildcard.ts';
 import type { Layers } from './layers.ts';
 import { mergeLayers } from './merge.ts';
 import { perLayers } from './merge-cache.ts';
-import { type RegistrarText, realmKey } from './schema/oauth-clients.ts';
+import { defaultProvider, providerOf, realmKey } from './providers.ts';
+import type { RegistrarText } from './schema/oauth-clients.ts';
 import type { PlatformConfig } from './schema/platform.ts';
 
 export interface Registrar extends Required<RegistrarText> {
@@ -17,7 +18,7 @@ export interface Registrar extends Required<RegistrarText> {
 }
 
 const defaults = {
-  provider: 'keycloak',
+  provider: defaultProvider,
   adminUrl: '',
   realm: '',
   origins: [],
@@ -38,16 +39,11 @@ export function registrarsIn(platform: PlatformConfig): readonly Registrar[] {
   const listed = oauthClients.registrars.map((text) => ({ ...common, ...text, isImplied: false }));
   const { url, realm, adminCredentialsSecret: credentialsSecret } = identity;
   const isImplied =
-    identity.provider === 'keycloak' &&
+    providerOf(identity).impliesRegistrar &&
     clientRegistration.mode === 'operator' &&
     credentialsSecret !== '' &&
     !listed.some((each) => realmKey(each) === realmKey(identity));
   return isImplied ? [...listed, { ...common, url, realm, credentialsSecret, isImplied }] : listed;
-}
-
-/** For messages: `in realm agents`, or `at https://login.example`. */
-export function whereOf({ provider, url, realm }: Pick<Registrar, 'provider' | 'url' | 'realm'>): string {
-  return provider === 'oidc' ? `at ${url}` : `in realm ${realm}`;
 }
 
 export const registrarsOf: (layers: Layers) => readonly Registrar[] = perLayers((layers) => {

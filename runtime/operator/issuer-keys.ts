@@ -6,6 +6,7 @@ import { jwksUrlSetting } from '../config/injection/sidecar-variables.ts';
 import type { Layers } from '../config/layers.ts';
 import { mergeLayers } from '../config/merge.ts';
 import { perLayers } from '../config/merge-cache.ts';
+import { providerOf } from '../config/providers.ts';
 import type { ConfigWatches, LayerReader } from '../config/read.ts';
 import { registrarsIn } from '../config/registrars.ts';
 import type { Cache } from '../engine/cache/cache.ts';
@@ -52,7 +53,7 @@ export const keyAddressesOf: (layers: Layers) => ReadonlyMap<string, KeyAddress>
     config: layers.config.filter(({ source }) => source.layer !== 'namespace'),
   });
   const realms = registrarsIn(config)
-    .filter(({ provider, isImplied }) => provider === 'keycloak' && !isImplied)
+    .filter((registrar) => providerOf(registrar).hasRealms && !registrar.isImplied)
     .map(({ url, realm }) => ({ ...config, identity: { ...config.identity, url, realm, jwksUrl: '' } }));
   const authorities = config.identity.ca.trim();
   const urls = [config, ...realms].map(jwksUrlSetting.value);

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { bundledKeycloak, callerPodLabels } from '../../api/bundled-keycloak.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { Pod } from '../../api/kubernetes.ts';
-import { defaultIssuer, realmUrl } from '../../config/schema/oauth-clients.ts';
+import { defaultIssuer, realmUrl } from '../../config/providers.ts';
 import { isNotFound } from '../../engine/errors.ts';
 import { sentence } from '../../features/agent-runtime/conditions/pods-ready.ts';
 import { tokenRequest } from '../../oauth/token-request.ts';

@@ -1,6 +1,6 @@
 /** The settings that a stack needs for a prepared realm. */
 
-import { realmUrl } from '../../config/schema/oauth-clients.ts';
+import { realmUrl } from '../../config/providers.ts';
 import { yamlText } from '../../encoding/yaml-text.ts';
 import { isLoopback, type Keycloak, textAt } from './keycloak.ts';
 import type { Prepared } from './login.ts';

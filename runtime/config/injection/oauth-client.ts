@@ -6,7 +6,7 @@
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { spiffeId } from '../../api/names.ts';
 import { sha256Hex } from '../../encoding/digest.ts';
-import { realmKey } from '../schema/oauth-clients.ts';
+import { realmKey } from '../providers.ts';
 import type { PlatformConfig } from '../schema/platform.ts';
 
 export interface ClientSubject {

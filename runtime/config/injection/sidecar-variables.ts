@@ -5,7 +5,7 @@
  */
 
 import type { Effective } from '../layers.ts';
-import { defaultIssuer, realmUrl } from '../schema/oauth-clients.ts';
+import { defaultIssuer, providerOf, realmUrl } from '../providers.ts';
 import type { PlatformConfig } from '../schema/platform.ts';
 
 /** A row of the table. */
@@ -320,7 +320,7 @@ function identityUrlRow(
     value: (config) => explicit(config) || derived(config),
     paths: (config) => {
       if (explicit(config) !== '') return [path];
-      return ['identity.url', config.identity.provider === 'oidc' ? 'identity.provider' : 'identity.realm'];
+      return ['identity.url', providerOf(config.identity).hasRealms ? 'identity.realm' : 'identity.provider'];
     },
   };
 }

@@ -1,17 +1,20 @@
 /** Detects valid values that look like accidents, mostly of copy and paste. They only cause warnings, since stored objects may contain them. */
 
 import { stringsOf } from '../overlay.ts';
+import { providerOf } from '../providers.ts';
 import { anyBlank } from '../yaml-errors.ts';
 import { lowMemory } from './low-memory.ts';
 
 /** One warning per value, starting with its path. */
 export function pastedValues(value: unknown, path = ''): readonly string[] {
   const strings = stringsOf(value, path);
-  // With provider oidc, the URL is an issuer's.
-  const isOidc = (url: string) =>
-    strings.some(([at, text]) => text === 'oidc' && at === url.replace(/(keycloak\.)?url$/, 'provider'));
+  // With a provider that has no realms, the URL is the issuer's and may have any path.
+  const isIssuerUrl = (url: string) =>
+    strings.some(
+      ([at, provider]) => at === url.replace(/(keycloak\.)?url$/, 'provider') && !providerOf({ provider }).hasRealms,
+    );
   return strings.flatMap(([at, text]) => {
-    const problem = problemIn(text, /(identity|keycloak)\.url$/.test(at) && !isOidc(at)) ?? lowMemory(at, text);
+    const problem = problemIn(text, /(identity|keycloak)\.url$/.test(at) && !isIssuerUrl(at)) ?? lowMemory(at, text);
     return problem === undefined ? [] : [`${at}: ${problem}`];
   });
 }

@@ -3,6 +3,8 @@
 import { Type } from 'typebox';
 import { Callers, HttpUrl, identityProviders, Realm } from '../../api/agent-runtime.ts';
 import { oneOf } from '../../api/schema.ts';
+import { member } from '../../encoding/json.ts';
+import { defaultProvider, type Provider, providerOf, realmKey } from '../providers.ts';
 import type { Violation } from '../violation.ts';
 
 const userScopeKinds = ['default', 'optional'] as const;
@@ -13,7 +15,7 @@ export interface RegistrarText {
    * `keycloak` (the default): Keycloak's admin API. `oidc`: dynamic client registration (RFC 7591). It serves the workloads whose
    * `identity.provider` is the same.
    */
-  readonly provider?: (typeof identityProviders)[number];
+  readonly provider?: Provider;
   /** It serves the workloads whose `identity.url` is exactly this. */
   readonly url: string;
   /** With `keycloak`: its base URL for the admin API, if `url` does not serve `/admin`. Only the operator uses it. Default: `url`. */
@@ -112,40 +114,6 @@ export const oauthClientsDefaults: OAuthClientsSection = {
   secretDays: 90,
 };
 
-type Address = Pick<RegistrarText, 'provider' | 'url' | 'realm'>;
-
-/** The same for every spelling of a Keycloak realm's address. */
-export function realmUrl({ url, realm = '' }: Address): string {
-  return `${url.replace(/\/+$/, '')}/realms/${realm}`;
-}
-
-/** Names the place of a client. A realm of Keycloak that is used as `oidc` is another place, with other clients. */
-export function realmKey(address: Address): string {
-  return address.provider === 'oidc' ? `oidc ${address.url.replace(/\/+$/, '')}` : realmUrl(address);
-}
-
-/** The default of `identity.issuer`. A last slash is part of some issuers' names. */
-export function defaultIssuer(address: Address): string {
-  return address.provider === 'oidc' ? address.url : realmUrl(address);
-}
-
-const fieldsOf = {
-  keycloak: { required: ['url', 'realm'], unused: ['origins'] },
-  oidc: {
-    required: ['url', 'credentialsSecret'],
-    unused: [
-      'adminUrl',
-      'realm',
-      'kubernetesAlias',
-      'spiffeAlias',
-      'userClients',
-      'userScopes',
-      'loginClients',
-      'audiences',
-    ],
-  },
-} as const;
-
 /** Checks beyond the schema. Paths are relative to the list: `[0].url`. */
 export function registrarViolations(rows: readonly RegistrarText[]): readonly Violation[] {
   const wrong = rows.flatMap((row, i) => rowViolations(row).map((it) => ({ ...it, path: `[${i}].${it.path}` })));
@@ -154,17 +122,17 @@ export function registrarViolations(rows: readonly RegistrarText[]): readonly Vi
   return keys.flatMap((key, i) => {
     const first = keys.indexOf(key);
     const message = `has a registrar already, number ${first}; list all its namespaces there`;
-    return first === i ? [] : [{ path: `[${i}].${rows[i]?.provider === 'oidc' ? 'url' : 'realm'}`, message }];
+    return first === i ? [] : [{ path: `[${i}].${providerOf(rows[i] ?? {}).hasRealms ? 'realm' : 'url'}`, message }];
   });
 }
 
 function rowViolations(row: RegistrarText): readonly Violation[] {
-  const { provider = 'keycloak', adminUrl = '', origins = [], userClients = [], loginClients = [] } = row;
-  const { required, unused } = fieldsOf[provider];
+  const { provider = defaultProvider, adminUrl = '', origins = [], userClients = [], loginClients = [] } = row;
+  const { required, unused } = providerOf(row).registrarFields;
   return [
-    ...required.filter((key) => !row[key]).map((path) => ({ path, message: 'is missing' })),
+    ...required.filter((key) => !member(row, key)).map((path) => ({ path, message: 'is missing' })),
     ...unused
-      .filter((key) => row[key] !== undefined)
+      .filter((key) => member(row, key) !== undefined)
       .map((path) => ({ path, message: `has no meaning with provider ${provider}; remove it` })),
     ...loginClients.flatMap((id, i) =>
       userClients.includes(id) ? [{ path: `loginClients[${i}]`, message: 'is also in userClients; list it once' }] : [],

@@ -9,9 +9,9 @@ import type { ConfigMap, Pod } from '../../api/kubernetes.ts';
 import { containers, fieldManagers } from '../../api/names.ts';
 import { readable } from '../../api/readable.ts';
 import { containerOf } from '../../config/injection/components.ts';
+import { type Provider, realmKey } from '../../config/providers.ts';
 import type { ConfigWatches, PlatformReader } from '../../config/read.ts';
 import { type Registrar, registrarsOf } from '../../config/registrars.ts';
-import { realmKey } from '../../config/schema/oauth-clients.ts';
 import type {
   Clock,
   Controller,
@@ -38,6 +38,7 @@ import { type Need, needOf, type Observing } from './observe.ts';
 import { createDynamicRegistration } from './oidc/provider.ts';
 import { createRecords } from './oidc/records.ts';
 import { createOperatorAccount } from './operator-account.ts';
+import type { ClientProvider } from './provider.ts';
 import type { Connection } from './realm/context.ts';
 import { createRealm } from './realm/realm.ts';
 import { createRealms, type Realms } from './realms.ts';
@@ -229,14 +230,16 @@ function connect(registrar: Registrar, options: Wiring, running: Running): Conne
     }),
     now: () => clock.now(),
   };
-  const provider =
-    registrar.provider === 'oidc'
-      ? createDynamicRegistration({ ...common, records: createRecords(registrar, namespace, running) })
-      : createKeycloak({
-          ...common,
-          owner: options.owner || `${cluster}/${options.instance}`,
-          monotonicMs: () => clock.monotonicMs(),
-          newId: randomUUID,
-        });
+  const createProvider: Readonly<Record<Provider, () => ClientProvider>> = {
+    keycloak: () =>
+      createKeycloak({
+        ...common,
+        owner: options.owner || `${cluster}/${options.instance}`,
+        monotonicMs: () => clock.monotonicMs(),
+        newId: randomUUID,
+      }),
+    oidc: () => createDynamicRegistration({ ...common, records: createRecords(registrar, namespace, running) }),
+  };
+  const provider = createProvider[registrar.provider]();
   return { registrar, provider, hasNewCredentials: account.hasNewCredentials, close: () => void idp.close() };
 }

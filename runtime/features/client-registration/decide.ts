@@ -11,7 +11,7 @@ import {
   stampConditions,
 } from '../../api/conditions.ts';
 import { annotations } from '../../api/names.ts';
-import { whereOf } from '../../config/registrars.ts';
+import { providerOf, whereOf } from '../../config/providers.ts';
 import { withoutUndefined } from '../../encoding/json.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import type { KubeEvent, ObjectRef, Plan } from '../../engine/types.ts';
@@ -134,19 +134,18 @@ function unregistered(
 
 function registeredCondition(need: Wanted, client: Registered, { issuer, sharedWith }: Report): DesiredCondition {
   const { registration, registrar } = need;
-  const isKeycloak = registrar.provider === 'keycloak';
+  const { audienceVerb, issuerRemedy } = providerOf(registrar).wording;
   const isAdoptedId = client.clientId !== registration.identity && registration.method !== 'client-secret';
   const say = (...more: readonly string[]) =>
     [
-      `Client ${client.clientId} is registered ${whereOf(registrar)}; tokens for this workload ${isKeycloak ? 'have' : 'need'} that audience.`,
+      `Client ${client.clientId} is registered ${whereOf(registrar)}; tokens for this workload ${audienceVerb} that audience.`,
       ...(isAdoptedId ? ['Only pods created since it was adopted accept them.'] : []),
       ...more,
       ...client.notes,
     ].join(' ');
   if (registration.logsIn && issuer !== undefined && issuer !== need.issuer) {
     const differs = `But the provider at ${registrar.url} calls itself ${plainText(issuer, 300)} and the pods expect ${need.issuer}, so tokens will be refused.`;
-    const remedy = `Correct identity.issuer${isKeycloak ? ', or start Keycloak with --hostname and --hostname-backchannel-dynamic=true' : ''}.`;
-    return registered('True', 'IssuerDiffers', say(differs, remedy));
+    return registered('True', 'IssuerDiffers', say(differs, issuerRemedy));
   }
   if (sharedWith.length === 0) return registered('True', 'Registered', say());
   const remedy = registration.method === 'client-secret' ? 'another name' : 'a serviceAccountName of its own';

@@ -9,9 +9,9 @@ import { injectionSwitch } from '../../config/injection/injection-switch.ts';
 import { clientFor, clientIdentity } from '../../config/injection/oauth-client.ts';
 import type { Effective } from '../../config/layers.ts';
 import { runtimeConfig } from '../../config/merge-cache.ts';
+import { defaultIssuer, providerOf, realmKey } from '../../config/providers.ts';
 import type { LayerReader } from '../../config/read.ts';
 import { type Registrar, registrarFor, registrarsOf } from '../../config/registrars.ts';
-import { defaultIssuer, realmKey } from '../../config/schema/oauth-clients.ts';
 import type { KubeObject, Reader } from '../../engine/types.ts';
 import { targetOf } from '../../workload/cards/agent-cards.ts';
 import { lookUpTarget } from '../../workload/find.ts';
@@ -108,7 +108,7 @@ function needIn(registrar: Registrar | undefined, subject: Subject): Need {
   const { namespace, name, uid, ref } = workload;
   const place = { realmKey: realmKey(settings), identity: clientIdentity(config, workload) };
   if (registrar === undefined) {
-    const what = settings.provider === 'oidc' ? 'provider oidc' : `realm ${settings.realm}`;
+    const what = providerOf(settings).wording.what(settings);
     const message = `No entry of oauthClients.registrars serves ${what} at ${settings.url} for this namespace, so the operator registers no client there.`;
     return { kind: 'refused', place, failure: new RegistrationFailure('RealmNotServed', message) };
   }

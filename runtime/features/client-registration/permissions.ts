@@ -2,6 +2,7 @@
 
 import { realmStatus } from '../../api/bundled-keycloak.ts';
 import { policies, secretPrefixes } from '../../api/names.ts';
+import { providerOf } from '../../config/providers.ts';
 import type { Registrar } from '../../config/registrars.ts';
 import type { Permission } from '../../engine/types.ts';
 
@@ -62,7 +63,7 @@ export function permissions({
   };
   return [
     ...(hasBundledKeycloak ? [prepared] : []),
-    ...(registrars.some(({ provider }) => provider === 'oidc') ? [records] : []),
+    ...(registrars.some((registrar) => providerOf(registrar).keepsRecords) ? [records] : []),
     ...(secrets.length > 0 ? [credentials] : []),
     ...(names.includes('') ? [token] : []),
     ...(registrars.length > 0 && writesSecrets ? [agents] : []),

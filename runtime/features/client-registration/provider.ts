@@ -1,5 +1,7 @@
 /** What the operator needs of an identity provider. Every method throws what `failureOf` can explain. */
 
+import type { ProviderError } from '../../oauth/admin-session.ts';
+import type { Explanation } from './failure.ts';
 import type { Registration } from './registration.ts';
 
 /** The client of one identity, merged from the registrations that share it. */
@@ -89,4 +91,6 @@ export interface ClientProvider {
   readonly revoke?: (client: OwnClient, audiences: readonly string[]) => Promise<void>;
   /** A client that is gone counts as removed. Resolves to sentences on what is left, if a person must remove that. */
   remove(client: OwnClient): Promise<string | undefined>;
+  /** Explains an error response. `failureOf` handles outages and rate limits itself. */
+  readonly explain: (error: ProviderError) => Explanation;
 }

@@ -1,7 +1,7 @@
 /** The realms of the platform's registrars, and which AgentRuntime is registered in which. */
 
+import { realmKey } from '../../config/providers.ts';
 import type { Registrar } from '../../config/registrars.ts';
-import { realmKey } from '../../config/schema/oauth-clients.ts';
 import { isEqualJson } from '../../encoding/json.ts';
 import { keyText } from '../../encoding/object-key.ts';
 import type { ObjectKey } from '../../engine/types.ts';

@@ -2,7 +2,7 @@
 
 import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
 import { issuerSetting, jwksUrlSetting } from '../../config/injection/sidecar-variables.ts';
-import { defaultIssuer } from '../../config/schema/oauth-clients.ts';
+import { defaultIssuer, providerOf } from '../../config/providers.ts';
 import type { PlatformConfig } from '../../config/schema/platform.ts';
 import { member } from '../../encoding/json.ts';
 import { plainText } from '../../encoding/plain-text.ts';
@@ -67,10 +67,10 @@ function undiscovered(answer: IdpAnswer, url: string, { identity }: PlatformConf
       `Keycloak at ${identity.url} has no realm ${identity.realm}. Correct identity.realm, or create the realm.`,
     );
   }
-  const said = `${url} answers ${status} without a discovery document.`;
-  // Sidecars need none, and are given each address of such a provider.
-  if (identity.provider === 'oidc') return warning(`${said} Check that identity.url is the provider's issuer.`);
-  return failed(`${said} Set identity.url to Keycloak's base URL, without /realms.`);
+  const { hasRealms, wording } = providerOf(identity);
+  const message = `${url} answers ${status} without a discovery document. ${wording.urlRemedy}`;
+  // Sidecars do not read the document. They derive their endpoints from identity.url only if the provider has realms.
+  return hasRealms ? failed(message) : warning(message);
 }
 
 function compared(stated: string, config: PlatformConfig): Outcome {

@@ -7,6 +7,7 @@ import { refuseAdoption, refuseTaken } from './adoption.ts';
 import { createSecretChanges, expiryOf, secretAttributes } from './client-secret.ts';
 import { createDirectory, indexClients } from './directory.ts';
 import { createAccountCheck, refuseDisabled } from './disabled.ts';
+import { explainKeycloakError } from './errors.ts';
 import {
   attributeOf,
   attributes,
@@ -142,6 +143,7 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
   }
 
   return {
+    explain: (error) => explainKeycloakError(error, registrar),
     list: async () => {
       const { clients, requests } = await directory.list();
       const audiences: string[] = [];

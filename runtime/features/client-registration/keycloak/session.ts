@@ -1,7 +1,7 @@
 /** The registrar's session at Keycloak's admin API, by its secret or by the operator's ServiceAccount token. */
 
+import { realmUrl } from '../../../config/providers.ts';
 import type { Registrar } from '../../../config/registrars.ts';
-import { realmUrl } from '../../../config/schema/oauth-clients.ts';
 import { member } from '../../../encoding/json.ts';
 import {
   type AdminRequest,

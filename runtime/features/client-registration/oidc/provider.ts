@@ -17,6 +17,7 @@ import {
   updateOf,
 } from './client-information.ts';
 import { createEndpoints, hasStatus } from './endpoints.ts';
+import { explainOidcError } from './errors.ts';
 import { clientNotes, obstacles, replacement, unconfirmedNote } from './notes.ts';
 import type { ClientRecord, Records } from './records.ts';
 
@@ -143,6 +144,7 @@ export function createDynamicRegistration(options: DynamicRegistrationOptions): 
 
   return {
     ensure,
+    explain: (error) => explainOidcError(error, registrar),
     list: async () => {
       const { issuer } = await endpoints.discover();
       // A listing spares no client its read.

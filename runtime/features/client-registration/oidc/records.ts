@@ -3,8 +3,8 @@
 import { kinds } from '../../../api/kinds.ts';
 import type { Secret } from '../../../api/kubernetes.ts';
 import { annotations, labels, managedBy, secretPrefixes } from '../../../api/names.ts';
+import { realmKey } from '../../../config/providers.ts';
 import type { Registrar } from '../../../config/registrars.ts';
-import { realmKey } from '../../../config/schema/oauth-clients.ts';
 import { sha256Hex } from '../../../encoding/digest.ts';
 import { isEqualJson, member } from '../../../encoding/json.ts';
 import { plainText } from '../../../encoding/plain-text.ts';

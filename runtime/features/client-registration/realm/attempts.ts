@@ -49,7 +49,8 @@ export function wakeRuntimes(realm: RealmContext, identity: string): void {
 
 /** Resolves to a failure only if that failure concerns the whole realm. The queue then keeps the entry and pauses. */
 export async function runAttempt(realm: RealmContext, entry: ClientEntry): Promise<RegistrationFailure | undefined> {
-  const { provider, registrar } = realm.connection;
+  const { connection } = realm;
+  const { provider } = connection;
   const { identity, listing, isSuspect } = entry;
   const desired = realm.members.desired(identity);
   entry.attemptedInputs = inputsOf(realm, entry);
@@ -76,7 +77,7 @@ export async function runAttempt(realm: RealmContext, entry: ClientEntry): Promi
     entry.failuresInARow = 0;
     return finish(realm, entry, afterMs, client);
   } catch (error) {
-    const failure = failureOf(error, registrar);
+    const failure = failureOf(error, connection);
     if (failure.scope === 'realm') return failure;
     recordFailure(realm, entry, failure, desired);
     return finish(realm, entry, nextRetryMs(realm, entry, failure));

@@ -43,11 +43,11 @@ const credentialsPollMs = 5_000;
 /** The condition of a shared client names at most this many other AgentRuntimes. */
 const maxNamedSharers = 4;
 
-export function createRealm(connection: Connection, options: RealmOptions): Realm {
+export function createRealm(firstConnection: Connection, options: RealmOptions): Realm {
   const { clock, log, random } = options;
   const realm: RealmContext = {
     ...options,
-    connection,
+    connection: firstConnection,
     members: createMembers(),
     entries: new Map(),
     queue: createQueue({ limit: options.requestsAtOnce, clock, random, run, exclusive, onFailure }),
@@ -68,19 +68,19 @@ export function createRealm(connection: Connection, options: RealmOptions): Real
 
   async function run(job: RealmJob): JobResult {
     if (job.kind === 'client') return runAttempt(realm, job);
-    const { provider, registrar } = realm.connection;
+    const { connection } = realm;
     if (job.kind === 'sweep') {
-      await orphans.sweep(job.clients, provider).catch((error: unknown) => {
-        log.warn('unused OAuth clients wait for the next resync', { reason: failureOf(error, registrar).message });
+      await orphans.sweep(job.clients, connection.provider).catch((error: unknown) => {
+        log.warn('unused OAuth clients wait for the next resync', { reason: failureOf(error, connection).message });
       });
       return undefined;
     }
     job.isUrgent = false;
     try {
-      await orphans.revoke(job.client, provider);
+      await orphans.revoke(job.client, connection.provider);
       return undefined;
     } catch (error) {
-      const failure = failureOf(error, realm.connection.registrar);
+      const failure = failureOf(error, connection);
       // If only this client has failed, the next resync tries again.
       return failure.scope === 'realm' ? failure : undefined;
     }
@@ -95,18 +95,19 @@ export function createRealm(connection: Connection, options: RealmOptions): Real
 
   /** Lists the realm's clients and gives the listing to the queued entries. An entry that was created meanwhile does not get it. */
   async function list(onListed?: (listing: Listing) => void): JobResult {
-    const { provider, registrar } = realm.connection;
+    const { connection } = realm;
     const before = [...entries.values()];
     try {
-      const listing = await provider.list();
-      if (provider !== realm.connection.provider) return undefined;
+      const listing = await connection.provider.list();
+      // The result of a connection that has been replaced meanwhile is ignored.
+      if (connection !== realm.connection) return undefined;
       lastListing = { issuer: listing.issuer, requests: listing.requests };
       members.reset(listing);
       onListed?.(listing);
       for (const entry of before) if (isDue(entry)) entry.listing = listing;
       return undefined;
     } catch (error) {
-      return provider === realm.connection.provider ? failureOf(error, registrar) : undefined;
+      return connection === realm.connection ? failureOf(error, connection) : undefined;
     }
   }
 

@@ -1,7 +1,7 @@
 /** Removes all of a realm's unused clients at once, for an uninstall, and says what became of each. */
 
 import type { ClientRemoval } from '../../../api/client-removal.ts';
-import { whereOf } from '../../../config/registrars.ts';
+import { whereOf } from '../../../config/providers.ts';
 import { failureOf } from '../failure.ts';
 import type { OwnClient } from '../provider.ts';
 import type { RealmContext } from './context.ts';
@@ -27,7 +27,7 @@ export async function removeUnused({ connection, releases, log }: RealmContext):
   try {
     for (const client of (await provider.list()).clients) removals.push(await remove(client));
   } catch (error) {
-    const { reason, message } = failureOf(error, registrar);
+    const { reason, message } = failureOf(error, connection);
     const text = `the remaining clients ${whereOf(registrar)}: ${message}`;
     // An implied registrar without its Secret is none.
     if (reason !== 'RealmNotServed') removals.push({ outcome: 'failed', text });

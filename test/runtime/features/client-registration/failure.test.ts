@@ -3,12 +3,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { failureOf } from '../../../../runtime/features/client-registration/failure.ts';
+import { explainKeycloakError } from '../../../../runtime/features/client-registration/keycloak/errors.ts';
+import { explainOidcError } from '../../../../runtime/features/client-registration/oidc/errors.ts';
 import { ProviderError } from '../../../../runtime/oauth/admin-session.ts';
 import { registrar, registrarOf } from './fixtures.ts';
 
-const registrars = {
-  keycloak: registrar,
-  oidc: registrarOf({ provider: 'oidc', url: 'https://idp.example', credentialsSecret: 'token' }),
+const issuer = registrarOf({ provider: 'oidc', url: 'https://idp.example', credentialsSecret: 'token' });
+const connections = {
+  keycloak: { registrar, provider: { explain: (error: ProviderError) => explainKeycloakError(error, registrar) } },
+  oidc: { registrar: issuer, provider: { explain: (error: ProviderError) => explainOidcError(error, issuer) } },
 };
 
 for (const [provider, operation, status, error, expected, next] of [
@@ -33,7 +36,10 @@ for (const [provider, operation, status, error, expected, next] of [
   test(`${provider} answers ${operation} with ${status}: ${expected}`, () => {
     const body = Buffer.from(JSON.stringify({ error }));
     const answer = { kind: 'answer', status, body, retryAfterSeconds: undefined } as const;
-    const failure = failureOf(new ProviderError(operation, answer, `answers ${status} ${error}`), registrars[provider]);
+    const failure = failureOf(
+      new ProviderError(operation, answer, `answers ${status} ${error}`),
+      connections[provider],
+    );
     assert.equal(`${failure.reason} ${failure.scope}`, expected);
     assert.match(failure.message, next);
   });

@@ -6,8 +6,9 @@ import { registrarsIn } from '../../../../runtime/config/registrars.ts';
 import { compiledDefaults } from '../../../../runtime/config/schema/platform.ts';
 import { failureOf } from '../../../../runtime/features/client-registration/failure.ts';
 import { createDirectory } from '../../../../runtime/features/client-registration/keycloak/directory.ts';
+import { explainKeycloakError } from '../../../../runtime/features/client-registration/keycloak/errors.ts';
 import { createSession } from '../../../../runtime/features/client-registration/keycloak/session.ts';
-import { type AdminRequest, successOf } from '../../../../runtime/oauth/admin-session.ts';
+import { type AdminRequest, type ProviderError, successOf } from '../../../../runtime/oauth/admin-session.ts';
 import type { IdpAnswer, NoAnswer } from '../../../../runtime/oauth/fetch.ts';
 
 const oauthClients = {
@@ -15,6 +16,7 @@ const oauthClients = {
   registrars: [{ url: 'https://idp.example', realm: 'agents' }],
 };
 const registrar = registrarsIn({ ...compiledDefaults, oauthClients })[0] ?? assert.fail();
+const provider = { explain: (error: ProviderError) => explainKeycloakError(error, registrar) };
 
 const answer = (status: number, body: unknown = {}, retryAfterSeconds?: number): IdpAnswer => ({
   kind: 'answer',
@@ -67,7 +69,7 @@ for (const [operation, given, verdict, message] of [
     assert.throws(
       () => successOf(operation, given),
       (error) => {
-        const failure = failureOf(error, registrar);
+        const failure = failureOf(error, { registrar, provider });
         assert.match(failure.message, message);
         return `${failure.scope} ${failure.reason}` === verdict;
       },

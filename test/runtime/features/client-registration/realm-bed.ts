@@ -47,6 +47,7 @@ function providerIn(world: World, clock: FakeClock): ClientProvider {
     return client;
   };
   return {
+    explain: () => ({ scope: 'client', reason: 'ClientRefused', next: '' }),
     list: async () => {
       reads.push('list');
       failIfAsked('list');
