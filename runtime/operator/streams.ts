@@ -3,10 +3,10 @@
 import { operatorHost } from '../api/sidecar-stream.ts';
 import type { Manager } from '../engine/controller/manager.ts';
 import { createStreamServer, type StreamServerOptions } from '../engine/streams/server.ts';
-import { type ControlOptions, createControl } from '../features/sidecar-stream/controller.ts';
+import { createSidecarStreams, type SidecarStreamsOptions } from '../features/sidecar-stream/controller.ts';
 import type { Settings } from './settings.ts';
 
-type Parts = Omit<ControlOptions, 'serve'> &
+type Parts = Omit<SidecarStreamsOptions, 'serve'> &
   Pick<StreamServerOptions, 'certificate' | 'client' | 'health' | 'log'> & { readonly settings: Settings };
 
 export function addStreams(manager: Manager, { settings, ...parts }: Parts): void {
@@ -17,7 +17,7 @@ export function addStreams(manager: Manager, { settings, ...parts }: Parts): voi
     audience: operatorHost(settings),
     mostStreams: mostStreams(process.constrainedMemory()),
   });
-  manager.addTask(createControl({ ...parts, serve }));
+  manager.addTask(createSidecarStreams({ ...parts, serve }));
 }
 
 /** What the operator needs without streams. */

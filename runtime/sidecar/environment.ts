@@ -19,7 +19,7 @@ export interface Reader {
   text(name: string, otherwise?: string): string;
   optional(name: string): string | undefined;
   /** Reads a whole number. Without `otherwise`, the variable is required. */
-  number(name: string, range: { readonly least: number; readonly most: number; readonly otherwise?: number }): number;
+  number(name: string, range: { readonly min: number; readonly max: number; readonly otherwise?: number }): number;
   oneOf<const T extends string>(name: string, values: readonly T[], otherwise: T): T;
   /** Parses the variable with `read`. Returns undefined if `read` reports a problem. */
   parsed<T>(name: string, read: (text: string | undefined) => Setting<T>): T | undefined;
@@ -65,17 +65,17 @@ export function readerOf(env: Environment): Reader {
       if (text === undefined) problem(name, `${name} is not set`);
       return text ?? '';
     },
-    number: (name, { least, most, otherwise }) => {
+    number: (name, { min, max, otherwise }) => {
       const text = optional(name);
       const value = text === undefined ? otherwise : /^\d{1,10}$/.test(text) ? Number(text) : Number.NaN;
-      if (value !== undefined && value >= least && value <= most) return value;
+      if (value !== undefined && value >= min && value <= max) return value;
       problem(
         name,
         text === undefined
           ? `${name} is not set`
-          : `${name}: ${JSON.stringify(text)} is no whole number from ${least} to ${most}`,
+          : `${name}: ${JSON.stringify(text)} is no whole number from ${min} to ${max}`,
       );
-      return least;
+      return min;
     },
     oneOf: (name, values, otherwise) => {
       const text = optional(name);

@@ -11,15 +11,15 @@ import { runSpiffeHelper } from './spiffe/helper.ts';
 /** Runs until it is stopped. The files are not removed then, because they are valid until the identity expires. */
 export async function startHelper(settings: HelperSettings, log: Log): Promise<Running> {
   const status = await openStatus(settings.healthPort);
-  const ending = new AbortController();
+  const stopping = new AbortController();
   const { spiffe, pod, directory, audiences } = settings;
-  const running = runSpiffeHelper({ ...spiffe, pod, directory, audiences }, { log, ...status }, ending.signal);
+  const running = runSpiffeHelper({ ...spiffe, pod, directory, audiences }, { log, ...status }, stopping.signal);
   status.begun();
   return {
     // The helper never fails. If the SPIRE agent is unavailable, it waits.
     failed: new Promise(() => undefined),
     stop: async () => {
-      ending.abort();
+      stopping.abort();
       await running;
       await status.close();
     },

@@ -3,6 +3,7 @@
 import type { TSchema } from 'typebox';
 import { violationsOf } from '../config/check.ts';
 import type { Violation } from '../config/violation.ts';
+import { shortClauses } from '../encoding/sentence.ts';
 import { parseStrictJson } from '../encoding/strict-json.ts';
 
 /** A parsed value, or a sentence that begins with the variable's name and says what is wrong. */
@@ -10,7 +11,7 @@ export type Setting<T> = { readonly value: T } | { readonly problem: string };
 
 /** Linux allows at most 128 KiB in one environment variable. */
 const limits = { bytes: 131_072, depth: 8 };
-const spelledOut = 3;
+const maxListed = 3;
 
 /** Validates the value against `schema` and then against `rules`. An unset or blank variable yields `empty`. */
 export function readJsonSetting<T>(
@@ -22,15 +23,16 @@ export function readJsonSetting<T>(
   const parsed = parseStrictJson(Buffer.from(text), limits);
   if ('violation' in parsed) return { problem: `${name}: no JSON: ${parsed.violation.message}` };
   const root = { type: 'object', properties: { [name]: schema } } as TSchema;
-  const misfits = violationsOf(root, { [name]: parsed.value });
-  if (misfits.length > 0) return { problem: sentence(misfits) };
+  const schemaViolations = violationsOf(root, { [name]: parsed.value });
+  if (schemaViolations.length > 0) return { problem: sentence(schemaViolations) };
   const value = parsed.value as T;
   const violations = rules(value).map(({ path, message }) => ({ path: `${name}${path}`, message }));
   return violations.length === 0 ? { value } : { problem: sentence(violations) };
 }
 
 function sentence(violations: readonly Violation[]): string {
-  const reported = violations.slice(0, spelledOut).map(({ path, message }) => `${path}: ${message}`);
-  const more = violations.length - reported.length;
-  return `${reported.join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
+  return shortClauses(
+    violations.map(({ path, message }) => `${path}: ${message}`),
+    maxListed,
+  );
 }

@@ -56,16 +56,16 @@ const roles: Readonly<Record<string, (log: Log, output: Output) => Promise<Runni
   },
 };
 
-async function main([role = '', ...words]: readonly string[]): Promise<void> {
-  const more = role === 'envoy-proxy' ? words.filter((word) => word !== quarantineFlag) : words;
+async function main([role = '', ...args]: readonly string[]): Promise<void> {
+  const extraArgs = role === 'envoy-proxy' ? args.filter((arg) => arg !== quarantineFlag) : args;
   if (role === '--help' || role === '-h') {
     process.stdout.write(usage);
     return;
   }
   const run = Object.hasOwn(roles, role) ? roles[role] : undefined;
-  if (run === undefined || more.length > 0) {
+  if (run === undefined || extraArgs.length > 0) {
     const wrong =
-      run === undefined ? `${JSON.stringify(role)} is no role` : `${JSON.stringify(more[0])} is one word too many`;
+      run === undefined ? `${JSON.stringify(role)} is no role` : `${JSON.stringify(extraArgs[0])} is one word too many`;
     process.stderr.write(`rossoctl-sidecar: ${wrong}\n\n${usage}`);
     process.exit(2);
   }
@@ -79,11 +79,11 @@ async function main([role = '', ...words]: readonly string[]): Promise<void> {
     log.error(message, { error });
     process.exit(1);
   };
-  const begun = await run(log, output).catch((error: unknown) => fail(`${role} cannot start`, error));
-  if (typeof begun === 'number') process.exit(begun);
-  program.stopsBy(() => begun.stop());
-  process.on('SIGUSR2', () => begun.podEnds?.());
-  const reason = await begun.failed;
+  const started = await run(log, output).catch((error: unknown) => fail(`${role} cannot start`, error));
+  if (typeof started === 'number') process.exit(started);
+  program.stopsBy(() => started.stop());
+  process.on('SIGUSR2', () => started.podEnds?.());
+  const reason = await started.failed;
   if (!program.isStopping) fail(`${role} cannot go on`, reason);
 }
 

@@ -26,10 +26,10 @@ import { serveProcessor } from './ext-proc/server.ts';
 import type { SidecarHealth } from './health-checks.ts';
 import { followOperator } from './live/client.ts';
 import { savedIn } from './live/files.ts';
+import type { TopicHandlers } from './live/handler.ts';
 import { keyStoreIn } from './live/key-store.ts';
 import { gatedRules } from './live/quarantine.ts';
 import { closedRules } from './live/refusals.ts';
-import type { TopicHandlers } from './live/topic.ts';
 import { createHandlers, type PodState, restoreState } from './live/topics.ts';
 import { envoyHeapMiB } from './memory.ts';
 import { askApplication } from './probes/client.ts';
@@ -76,12 +76,12 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   const { health, metrics } = status;
   exportAgent(metrics, settings.agent);
   const parts = { clock: systemClock, log, metrics, health };
-  const ending = new AbortController();
+  const stopping = new AbortController();
   const { spiffe, pod, folder } = settings;
   const keeper =
     spiffe && createIdentityKeeper({ ...spiffe, ...parts, api: createWorkloadApi(spiffe.socketPath), pod });
   const identity = keeper?.identity;
-  const keeping = keeper?.run(ending.signal);
+  const keeping = keeper?.run(stopping.signal);
   const traffic = await openTraffic(settings, { ...parts, identity, keyStore: keyStoreIn(saved, systemClock) });
   const sockets = socketsIn(folder);
   const rules = gatedRules(state, { open: traffic.rules, closed: closedRules(settings.probes) });
@@ -95,8 +95,16 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   relayStatistics(metrics, admin);
   const pages = await serveAdmin(settings.ports.admin, admin, () => settingsPage(state));
   const intent = intentOf(state, host);
-  const heard = { onAccess: accessLines(output, metrics), ends: processor.ends };
-  const envoy = await superviseEnvoy({ ...parts, ...heard, intent, identity, admin, folder, binary: settings.envoy });
+  const listeners = { onAccess: accessLines(output, metrics), ends: processor.ends };
+  const envoy = await superviseEnvoy({
+    ...parts,
+    ...listeners,
+    intent,
+    identity,
+    admin,
+    folder,
+    binary: settings.envoy,
+  });
   const handlers = {
     ...createHandlers({ ...parts, state, env, traffic, envoy, identity, saved }),
     issuerKeys: traffic.offerKeys,
@@ -105,7 +113,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   health.degraded('saved-state', saved.problem);
   if (identity !== undefined) checkIdentity(health, identity, state);
   checkServing({ health, state, traffic, identity });
-  await watchCapture(settings, parts, ending.signal);
+  await watchCapture(settings, parts, stopping.signal);
   const following = settings.operator && followOperator({ ...parts, ...settings.operator, handlers, reports });
   status.begun();
   return {
@@ -120,7 +128,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
       await envoy.stop(settings.drainMs);
       // The stream closes only after the drain, so that a quarantine still reaches a terminating pod.
       following?.stop();
-      ending.abort();
+      stopping.abort();
       processor.close();
       audit.stop();
       await Promise.all([keeping, sink.close(), traffic.close(), pages.close()]);

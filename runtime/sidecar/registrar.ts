@@ -20,7 +20,7 @@ const backOff = { baseMs: 1_000, capMs: 60_000, jitter: 0 };
  * The interval between registrations, and so the longest time until a secret that was changed in Keycloak reaches the
  * files.
  */
-const againMs = 300_000;
+const repeatMs = 300_000;
 
 /** Runs until stopped. Retries while Keycloak or the admin credentials are unavailable, and logs each reason once. */
 export async function startRegistrar(
@@ -36,29 +36,29 @@ export async function startRegistrar(
     authorities: settings.idpAuthorities,
   });
   const admin = await openCredentials({ directory: settings.adminCredentialsDir, log });
-  const ending = new AbortController();
+  const stopping = new AbortController();
   let isServerChecked = false;
   const running = keepRegistered();
 
   async function keepRegistered(): Promise<void> {
     let failures = 0;
     let logged: string | undefined;
-    while (!ending.signal.aborted) {
+    while (!stopping.signal.aborted) {
       const problem = await register().catch((error: unknown) => sentenceOf(error));
       if (problem !== undefined && problem !== logged) log.error('the agent is not registered', { reason: problem });
       logged = problem;
-      const ms = problem === undefined ? againMs : delayMs(backOff, failures++, () => 0);
+      const ms = problem === undefined ? repeatMs : delayMs(backOff, failures++, () => 0);
       if (problem === undefined) failures = 0;
-      await pause(clock, ms, ending.signal);
+      await pause(clock, ms, stopping.signal);
     }
   }
 
   /** Returns the reason for a failure, or undefined. */
   async function register(): Promise<string | undefined> {
     const { clientId, tokenUrl, credentialsDir } = settings;
-    const held = admin.current;
-    if (held.kind === 'missing' || held.secret === undefined) return missingAdmin(settings);
-    const registration = { idp, clientId, tokenUrl, admin: { id: held.id, secret: held.secret } };
+    const credentials = admin.current;
+    if (credentials.kind === 'missing' || credentials.secret === undefined) return missingAdmin(settings);
+    const registration = { idp, clientId, tokenUrl, admin: { id: credentials.id, secret: credentials.secret } };
     const secret = await registerClient(registration);
     if ('problem' in secret) return secret.problem;
     const isChanged = await writeCredentials(credentialsDir, { id: clientId, secret: secret.value });
@@ -73,7 +73,7 @@ export async function startRegistrar(
   return {
     failed: new Promise(() => undefined),
     stop: async () => {
-      ending.abort();
+      stopping.abort();
       admin.stop();
       await idp.close();
       await running;

@@ -180,8 +180,8 @@ function openTokens(settings: ProxySettings, parts: RuleParts): Tokens {
   });
   const fetcher = createTokenFetcher({ client, clock, log, metrics, auth, tokenUrl: settings.tokenUrl });
   const watched = watchClient(fetcher, () => credentials?.current, clock);
-  const { fetchToken: patient, expect } = awaitGrants(watched.fetchToken, clock);
-  const { fetchToken, problem: targetRefusal } = watchTargets(patient, clock);
+  const { fetchToken: fetchWithRetries, expect } = awaitGrants(watched.fetchToken, clock);
+  const { fetchToken, problem: targetRefusal } = watchTargets(fetchWithRetries, clock);
   const clientId = (): string => {
     const own = clientIdOf(settings, parts);
     return own.kind === 'known' ? own.id : '';

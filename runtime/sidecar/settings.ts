@@ -139,7 +139,7 @@ const oauthMethods = {
   'service-account': 'jwt-bearer',
 } as const;
 
-const ports = { least: 1, most: 65_535 };
+const ports = { min: 1, max: 65_535 };
 
 /** Reads the settings of the `envoy-proxy` container. Throws `SIDECAR_SETTINGS_INVALID`. */
 export function proxySettings(env: Environment): ProxySettings {
@@ -180,7 +180,7 @@ export function proxySettings(env: Environment): ProxySettings {
     tokenUrl: read.text('TOKEN_URL', `${issuer}/protocol/openid-connect/token`),
     idpAuthorities: read.parsed('IDP_CA', readAuthorities) ?? '',
     audiences: listIn(read, 'ALLOWED_AUDIENCES', audienceList),
-    skewSeconds: read.number('CLOCK_SKEW_SECONDS', { least: 0, most: maxSkewSeconds, otherwise: 30 }),
+    skewSeconds: read.number('CLOCK_SKEW_SECONDS', { min: 0, max: maxSkewSeconds, otherwise: 30 }),
     bypassPaths: read.parsed('BYPASS_PATHS', readBypassPaths) ?? [],
     cardPath: read.optional('INBOUND_CARD_PATH'),
     allowsPreflights: read.oneOf('INBOUND_PREFLIGHTS', ['refuse', 'allow'], 'refuse') === 'allow',
@@ -191,14 +191,14 @@ export function proxySettings(env: Environment): ProxySettings {
     applicationProbes: read.parsed('APPLICATION_PROBES', readApplicationProbes) ?? [],
     routes: read.parsed('ROUTES', readRoutes) ?? [],
     fallback: fallbackOf(read),
-    taskMinutes: read.number('OUTBOUND_TASK_MINUTES', { least: 0, most: maxTaskMinutes, otherwise: 0 }),
+    taskMinutes: read.number('OUTBOUND_TASK_MINUTES', { min: 0, max: maxTaskMinutes, otherwise: 0 }),
     clientAuth: oauthMethods[clientAuth],
     clientId: read.optional('CLIENT_ID'),
     idpTokenFile: read.optional('IDP_TOKEN_FILE'),
     credentialsDir: read.optional('CREDENTIALS_DIR'),
     credentialsSecret: read.optional('CREDENTIALS_SECRET'),
     plainTcpPorts: read.parsed('PLAIN_TCP', readPlainTcp),
-    drainMs: 1_000 * read.number('DRAIN_SECONDS', { least: 1, most: 3_600, otherwise: 25 }),
+    drainMs: 1_000 * read.number('DRAIN_SECONDS', { min: 1, max: 3_600, otherwise: 25 }),
     operator: operatorOf(read),
   };
   read.done();

@@ -39,7 +39,7 @@ export interface TelemetrySettings {
 }
 
 const samplings = { parentbased_traceidratio: 'probabilistic', always_on: 'always', always_off: 'never' } as const;
-const range = { least: perSecond.minimum, most: perSecond.maximum };
+const range = { min: perSecond.minimum, max: perSecond.maximum };
 
 export function telemetrySettings(read: Reader): TelemetrySettings {
   return {

@@ -91,7 +91,7 @@ export async function openTraffic(settings: ProxySettings, given: TrafficParts):
   const saved = keyStore?.read();
   if (saved !== undefined) offerKeys(saved);
   current.keys.keeper.start();
-  const removals = report(() => current, { ...parts, health });
+  const removals = registerChecks(() => current, { ...parts, health });
   const retiring = new Set<() => Promise<unknown>>();
 
   function retire(rules: Rules, afterMs: number): void {
@@ -178,14 +178,17 @@ export function awaitedKeys({ settings, keys }: Rules, parts: RuleParts): string
 export function awaitedClient({ settings, keys }: Rules, { credentials }: RuleParts): string | undefined {
   const registersItself = settings.credentialsSecret === undefined;
   if (!registersItself || settings.audiences.length > 0 || keys.isAbsent()) return undefined;
-  return missing(settings, credentials?.current);
+  return missingCredentials(settings, credentials?.current);
 }
 
 /**
  * Registers the gauge of the keys' age and the health checks of the rules. Returns the functions that remove the
  * checks.
  */
-function report(rules: () => Rules, { health, metrics, credentials }: RuleParts & { readonly health: SidecarHealth }) {
+function registerChecks(
+  rules: () => Rules,
+  { health, metrics, credentials }: RuleParts & { readonly health: SidecarHealth },
+) {
   const keeper = () => rules().keys.keeper;
   metrics.gauge({
     name: 'rossoctl_sidecar_jwks_age_seconds',
@@ -195,7 +198,7 @@ function report(rules: () => Rules, { health, metrics, credentials }: RuleParts 
   return [
     health.degraded('issuer', () => rules().mismatch.problem()),
     health.degraded('issuer-keys', () => keeper().outage() ?? keeper().degraded()),
-    health.degraded('oauth-client', () => missing(rules().settings, credentials?.current)),
+    health.degraded('oauth-client', () => missingCredentials(rules().settings, credentials?.current)),
     health.degraded('client-authentication', () => rules().tokens.refusal()),
     health.degraded('token-requests', () => rules().tokens.targetRefusal()),
   ];
@@ -205,7 +208,10 @@ function report(rules: () => Rules, { health, metrics, credentials }: RuleParts 
  * Returns why the client credentials are missing, if the pod needs them. A client with `CLIENT_ID` or a SPIFFE identity
  * needs no files.
  */
-function missing({ clientAuth, clientId }: ProxySettings, credentials: Credentials | undefined): string | undefined {
+function missingCredentials(
+  { clientAuth, clientId }: ProxySettings,
+  credentials: Credentials | undefined,
+): string | undefined {
   if (credentials?.kind !== 'missing' || clientId !== undefined) return undefined;
   return clientAuth === 'jwt-spiffe' && credentials.isAbsent === true ? undefined : credentials.why;
 }

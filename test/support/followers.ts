@@ -29,7 +29,7 @@ import { createMetrics } from '../../runtime/process/metrics.ts';
 import type { Reports } from '../../runtime/sidecar/audit/audit.ts';
 import { followOperator } from '../../runtime/sidecar/live/client.ts';
 import type { Finders } from '../../runtime/sidecar/live/find.ts';
-import type { TopicHandler } from '../../runtime/sidecar/live/topic.ts';
+import type { TopicHandler } from '../../runtime/sidecar/live/handler.ts';
 import { findFreePort } from '../lab/ports.ts';
 import { cutSocket } from './cut-socket.ts';
 import { memoryLog } from './engine-bed.ts';

@@ -15,7 +15,7 @@ export interface ApplicationProbe {
 }
 
 /** This is far more than any real pod has. */
-export const mostApplicationProbes = 64;
+export const maxApplicationProbes = 64;
 
 /**
  * Returns a path such as `/healthz?tcp=8080` or `/healthz?https=8443/live?deep=1`. An older sidecar ignores the query

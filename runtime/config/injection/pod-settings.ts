@@ -105,7 +105,7 @@ function amounts({ requests, limits }: PlatformConfig['resources']['envoyProxy']
 }
 
 /** Longer values are replaced by their hash, because every pod carries the annotation. */
-const mostCharacters = 200;
+const maxValueLength = 200;
 
 function textOf([, , , comparable]: Row, value: unknown): string {
   const compared = comparable === undefined ? value : comparable(value as never);
@@ -113,11 +113,11 @@ function textOf([, , , comparable]: Row, value: unknown): string {
 }
 
 function shortened(text: string): string {
-  return text.length <= mostCharacters ? text : `sha256:${sha256Hex(text)}`;
+  return text.length <= maxValueLength ? text : `sha256:${sha256Hex(text)}`;
 }
 
 /** The default value of each row, for a pod that has all components. */
-const standard: ReadonlyMap<Row, { readonly value: unknown; readonly text: string }> = new Map(
+const rowDefaults: ReadonlyMap<Row, { readonly value: unknown; readonly text: string }> = new Map(
   rows.map((row) => {
     const chosen = { inject: true, reason: '' };
     const components = { spiffe: chosen, credentials: chosen, has: always };
@@ -125,7 +125,7 @@ const standard: ReadonlyMap<Row, { readonly value: unknown; readonly text: strin
     return [row, { value, text: textOf(row, value) }];
   }),
 );
-const defaults: PodSettings = Object.fromEntries([...standard].map(([[name], { text }]) => [name, text]));
+const defaults: PodSettings = Object.fromEntries([...rowDefaults].map(([[name], { text }]) => [name, text]));
 
 /** Returns the settings to record on a pod with these components. */
 export function podSettings(
@@ -136,13 +136,13 @@ export function podSettings(
   if (!has(...Object.values(containers))) return noSidecars;
   const facts: Facts = { config, gates, components: { ...components, has } };
   const settings: Record<string, string> = {};
-  for (const [row, { value: usual, text: usualText }] of standard) {
+  for (const [row, { value: defaultValue, text: defaultText }] of rowDefaults) {
     const [name, isUsed, valueOf] = row;
     const value = valueOf(facts);
     // Most values are identical to the default and need no serializing.
-    if (value === usual || !isUsed(facts)) continue;
+    if (value === defaultValue || !isUsed(facts)) continue;
     const text = textOf(row, value);
-    if (text !== usualText) settings[name] = text;
+    if (text !== defaultText) settings[name] = text;
   }
   return settings;
 }

@@ -16,7 +16,7 @@ export interface AccessFirst {
    * Passes the answer on to `record`, except for an answer to the access settings that is `waiting` or that leads to
    * another try.
    */
-  hear(answer: Answer, record: (answer: Answer) => void): void;
+  onAnswer(answer: Answer, record: (answer: Answer) => void): void;
 }
 
 /**
@@ -28,11 +28,11 @@ export interface AccessFirst {
  */
 export function createAccessFirst(follower: Follower, ledger: Pick<Ledger, 'of'>): AccessFirst {
   const wanted = () => follower.observed.documents.settings;
-  const partOf = (body: unknown, without: readonly unknown[] = []) =>
+  const accessPartOf = (body: unknown, without: readonly unknown[] = []) =>
     accessPart(body as TopicBodies['settings'], (name) => !without.includes(name));
   const state = () => ledger.of(follower.uid)?.topics.settings?.state;
   /** The version of the access settings that the pod is known to have. */
-  let confirmed = state() === 'in-force' ? partOf(wanted()?.body)?.version : undefined;
+  let confirmed = state() === 'in-force' ? accessPartOf(wanted()?.body)?.version : undefined;
   /**
    * The version of the last whole document that failed, the variables that the pod has blamed since, and the version of
    * the access settings that were sent in its place.
@@ -40,10 +40,10 @@ export function createAccessFirst(follower: Follower, ledger: Pick<Ledger, 'of'>
   let attempt: { readonly whole: string; readonly blamed: readonly unknown[]; part?: string | undefined } | undefined;
 
   function send(whole: string, blamed: readonly unknown[]): boolean {
-    const part = partOf(wanted()?.body, blamed);
+    const part = accessPartOf(wanted()?.body, blamed);
     attempt = { whole, blamed };
     if (part === undefined || part.version === whole) return false;
-    if (confirmed !== undefined && confirmed === partOf(wanted()?.body)?.version) return false;
+    if (confirmed !== undefined && confirmed === accessPartOf(wanted()?.body)?.version) return false;
     attempt.part = part.version;
     confirmed = undefined;
     follower.stream?.send(lineOf({ topic: 'settings', ...part }));
@@ -56,23 +56,23 @@ export function createAccessFirst(follower: Follower, ledger: Pick<Ledger, 'of'>
   function isRetried(answer: Answer): boolean {
     if (attempt === undefined || answer.outcome !== 'refused' || wanted()?.version !== attempt.whole) return false;
     const blamed = [...attempt.blamed, answer.fault.setting];
-    return partOf(wanted()?.body, blamed)?.version !== answer.version && send(attempt.whole, blamed);
+    return accessPartOf(wanted()?.body, blamed)?.version !== answer.version && send(attempt.whole, blamed);
   }
 
-  function hearWhole(answer: Answer): void {
-    if (answer.outcome === 'in-force') [confirmed, attempt] = [partOf(wanted()?.body)?.version, undefined];
+  function onAnswerToWhole(answer: Answer): void {
+    if (answer.outcome === 'in-force') [confirmed, attempt] = [accessPartOf(wanted()?.body)?.version, undefined];
     else if (attempt?.whole !== answer.version) send(answer.version, [answer.fault.setting]);
   }
 
   return {
-    hear: (answer, record) => {
+    onAnswer: (answer, record) => {
       if (answer.topic !== 'settings') return record(answer);
       if (answer.version === attempt?.part) {
         if (answer.outcome !== 'waiting' && !isRetried(answer)) record(answer);
         return;
       }
       record(answer);
-      if (answer.version === wanted()?.version) hearWhole(answer);
+      if (answer.version === wanted()?.version) onAnswerToWhole(answer);
       else confirmed = undefined;
     },
   };

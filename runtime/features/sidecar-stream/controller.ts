@@ -8,14 +8,14 @@ import type { Clock, LeaderTask, Live, Metrics, ServeStreams, TaskContext } from
 import { workloadRows } from '../../workload/kinds.ts';
 import type { Ledger } from '../../workload/sidecars/ledger.ts';
 import { agentRuntimes, enrolledPods, enrolledReplicaSets } from '../../workload/watches.ts';
+import { createDebouncer } from './debounce.ts';
 import { createFanOut, type Follower } from './fan-out.ts';
 import { createFollowers, type FollowersOptions } from './followers.ts';
-import { createMarks } from './marks.ts';
 import { type Observing, observe } from './observe.ts';
 import { inputsOfAllTopics } from './topics.ts';
 import { subscribeAll } from './triggers.ts';
 
-export interface ControlOptions extends Observing, Pick<FollowersOptions, 'onReport'> {
+export interface SidecarStreamsOptions extends Observing, Pick<FollowersOptions, 'onReport'> {
   readonly serve: ServeStreams;
   readonly ledger: Ledger;
   /**
@@ -30,7 +30,7 @@ export interface ControlOptions extends Observing, Pick<FollowersOptions, 'onRep
  * The task starts, and opens its port, only after the watches in `reads` have caught up. The cache then holds
  * everything that a previous leader can have sent, so no pod is sent an older version than it already has.
  */
-export function createControl(options: ControlOptions): LeaderTask {
+export function createSidecarStreams(options: SidecarStreamsOptions): LeaderTask {
   const inputs = inputsOfAllTopics(options.watches);
   const required = inputs.filter(({ isOptional }) => isOptional !== true).map(({ watch }) => watch);
   const optional = [...inputs.filter(({ isOptional }) => isOptional), ...workloadRows].map(({ watch }) => watch);
@@ -48,7 +48,11 @@ export function createControl(options: ControlOptions): LeaderTask {
   };
 }
 
-function start(options: ControlOptions, context: TaskContext, onPropagated: (topic: string, seconds: number) => void) {
+function start(
+  options: SidecarStreamsOptions,
+  context: TaskContext,
+  onPropagated: (topic: string, seconds: number) => void,
+) {
   const { ledger, clock, watches } = options;
   const fanOut = createFanOut({ ledger, clock, isLeading: context.isLeading });
   const followers = createFollowers({
@@ -60,7 +64,7 @@ function start(options: ControlOptions, context: TaskContext, onPropagated: (top
     observe: (pod) => observe(pod, context.reader, options),
   });
   const sources = new Map<string, string | undefined>();
-  const marks = createMarks<Follower>({
+  const debouncer = createDebouncer<Follower>({
     clock,
     refresh: followers.refresh,
     done: () => {
@@ -69,15 +73,15 @@ function start(options: ControlOptions, context: TaskContext, onPropagated: (top
     },
   });
   const onSource = (name: string, version: string | undefined): void => void sources.set(name, version);
-  const ends = [
-    ...subscribeAll(context, { watches, followers, mark: marks.mark, onSource }),
-    ...Object.values(options.files).map((file) => file.subscribe(() => marks.mark(followers.in()))),
-    options.issuerKeys?.subscribe(() => marks.mark(followers.in())),
+  const cleanups = [
+    ...subscribeAll(context, { watches, followers, mark: debouncer.mark, onSource }),
+    ...Object.values(options.files).map((file) => file.subscribe(() => debouncer.mark(followers.in()))),
+    options.issuerKeys?.subscribe(() => debouncer.mark(followers.in())),
     options.serve({ accept: followers.accept, opened: ledger.open, unavailable: ledger.close }),
   ];
   return (): void => {
-    for (const end of ends) end?.();
-    marks.stop();
+    for (const cleanup of cleanups) cleanup?.();
+    debouncer.stop();
     followers.in().forEach(followers.forget);
     ledger.close();
   };

@@ -44,57 +44,58 @@ export interface FanOut {
 /**
  * The number of slots for unanswered documents. An urgent topic, such as a quarantine, does not wait for a free slot.
  */
-const places = 256;
+const maxInFlight = 256;
 /**
  * A document takes one slot for each started block of this size, which limits the memory that waits in send buffers.
  */
-const placeBytes = 64 * 1024;
+const slotBytes = 64 * 1024;
 /**
  * A pod normally answers within this time. After it, one slot of the document is freed, so that pods on a lost node do
  * not hold up the others.
  */
-const lateMs = 1_000;
+const answerDueMs = 1_000;
 /** The stream of a pod that has not answered within this time is closed. */
-const silentMs = 15_000;
+const answerTimeoutMs = 15_000;
 /** Sending yields to the event loop after this many documents, because the same process answers admission requests. */
-const documentsInOneTurn = 64;
+const maxDocumentsPerTurn = 64;
 
 interface Unanswered {
   readonly version: string;
-  places: number;
+  slots: number;
   cancel: () => void;
 }
 
 export function createFanOut({ ledger, clock, isLeading }: FanOutOptions): FanOut {
-  const lanes = topics.map((topic) => ({
+  const queues = topics.map((topic) => ({
     topic,
     due: new Set<Follower>(),
     unanswered: new Map<Follower, Unanswered>(),
   }));
-  type Lane = (typeof lanes)[number];
-  let taken = 0;
-  let isPlanned = false;
-  const handed = new WeakMap<Stream, FetchedKeys>();
+  type TopicQueue = (typeof queues)[number];
+  let slotsInFlight = 0;
+  let isScheduled = false;
+  const sentKeys = new WeakMap<Stream, FetchedKeys>();
 
-  const hasRoom = ({ topic, due }: Lane): boolean => due.size > 0 && (topicTable[topic].isUrgent || taken < places);
+  const canSend = ({ topic, due }: TopicQueue): boolean =>
+    due.size > 0 && (topicTable[topic].isUrgent || slotsInFlight < maxInFlight);
 
-  function soon(): void {
-    if (isPlanned || !lanes.some(hasRoom)) return;
-    isPlanned = true;
+  function scheduleSending(): void {
+    if (isScheduled || !queues.some(canSend)) return;
+    isScheduled = true;
     clock.after(0, () => {
-      isPlanned = false;
-      for (let count = 0; count < documentsInOneTurn; count += 1) {
-        const lane = lanes.find(hasRoom);
-        const [follower] = lane?.due ?? [];
-        if (lane === undefined || follower === undefined || !isLeading()) return;
-        lane.due.delete(follower);
-        send(lane, follower);
+      isScheduled = false;
+      for (let count = 0; count < maxDocumentsPerTurn; count += 1) {
+        const queue = queues.find(canSend);
+        const [follower] = queue?.due ?? [];
+        if (queue === undefined || follower === undefined || !isLeading()) return;
+        queue.due.delete(follower);
+        send(queue, follower);
       }
-      soon();
+      scheduleSending();
     });
   }
 
-  function send({ topic, unanswered }: Lane, follower: Follower): void {
+  function send({ topic, unanswered }: TopicQueue, follower: Follower): void {
     const { uid, stream, observed } = follower;
     const document = observed.documents[topic];
     if (stream === undefined || document === undefined || !ledger.isDue(uid, topic)) return;
@@ -104,57 +105,57 @@ export function createFanOut({ ledger, clock, isLeading }: FanOutOptions): FanOu
     stream.send(line);
     const entry: Unanswered = {
       version: document.version,
-      places: Math.ceil(line.length / placeBytes),
-      cancel: clock.after(lateMs, () => {
-        free(entry, 1);
-        entry.cancel = clock.after(silentMs - lateMs, () => stream.end());
+      slots: Math.ceil(line.length / slotBytes),
+      cancel: clock.after(answerDueMs, () => {
+        freeSlots(entry, 1);
+        entry.cancel = clock.after(answerTimeoutMs - answerDueMs, () => stream.end());
       }),
     };
-    taken += entry.places;
+    slotsInFlight += entry.slots;
     unanswered.set(follower, entry);
   }
 
-  function free(entry: Unanswered, count: number): void {
-    entry.places -= count;
-    taken -= count;
-    soon();
+  function freeSlots(entry: Unanswered, count: number): void {
+    entry.slots -= count;
+    slotsInFlight -= count;
+    scheduleSending();
   }
 
-  function settle({ unanswered }: Lane, follower: Follower): void {
+  function stopWaiting({ unanswered }: TopicQueue, follower: Follower): void {
     const entry = unanswered.get(follower);
     if (entry === undefined) return;
     unanswered.delete(follower);
     entry.cancel();
-    free(entry, entry.places);
+    freeSlots(entry, entry.slots);
   }
 
   /** Keys take no slot, because pods do not answer them. */
-  function handKeys({ stream, observed: { keys } }: Follower): void {
-    if (stream === undefined || keys === undefined || handed.get(stream) === keys || !isLeading()) return;
-    handed.set(stream, keys);
+  function sendKeys({ stream, observed: { keys } }: Follower): void {
+    if (stream === undefined || keys === undefined || sentKeys.get(stream) === keys || !isLeading()) return;
+    sentKeys.set(stream, keys);
     const { source, keySet, fetchedMs } = keys;
     const issuerKeys: HandedKeys = { source, keySet, ageMs: Math.ceil(clock.monotonicMs() - fetchedMs) };
     stream.send(lineOf({ issuerKeys }));
   }
 
   function offer(follower: Follower): void {
-    handKeys(follower);
-    for (const { topic, due } of lanes) if (ledger.isDue(follower.uid, topic)) due.add(follower);
-    soon();
+    sendKeys(follower);
+    for (const { topic, due } of queues) if (ledger.isDue(follower.uid, topic)) due.add(follower);
+    scheduleSending();
   }
 
   return {
     offer,
     answered: (follower, answer) => {
-      const lane = lanes.find(({ topic }) => topic === answer.topic);
-      if (lane?.unanswered.get(follower)?.version === answer.version) settle(lane, follower);
+      const queue = queues.find(({ topic }) => topic === answer.topic);
+      if (queue?.unanswered.get(follower)?.version === answer.version) stopWaiting(queue, follower);
       ledger.answer(follower.uid, answer);
       offer(follower);
     },
     drop: (follower) => {
-      for (const lane of lanes) {
-        lane.due.delete(follower);
-        settle(lane, follower);
+      for (const queue of queues) {
+        queue.due.delete(follower);
+        stopWaiting(queue, follower);
       }
     },
   };

@@ -58,7 +58,7 @@ export function createFollowers(options: FollowersOptions): Followers {
   }
 
   /** Registers a new stream. If the pod already has a stream, the older one is closed. */
-  function begin(follower: Follower, hello: Hello): StreamListener {
+  function register(follower: Follower, hello: Hello): StreamListener {
     const { namespace, name, uid, observed } = follower;
     const before = byUid.get(uid);
     if (before !== undefined) remove(before);
@@ -68,7 +68,7 @@ export function createFollowers(options: FollowersOptions): Followers {
     const accessFirst = createAccessFirst(follower, ledger);
     fanOut.offer(follower);
     return {
-      message: (message) => hear(follower, message, accessFirst),
+      message: (message) => onMessage(follower, message, accessFirst),
       closed: () => {
         if (follower.stream === undefined) return;
         follower.stream = undefined;
@@ -78,13 +78,13 @@ export function createFollowers(options: FollowersOptions): Followers {
     };
   }
 
-  function hear(follower: Follower, message: unknown, accessFirst: AccessFirst): void {
+  function onMessage(follower: Follower, message: unknown, accessFirst: AccessFirst): void {
     if (follower.stream === undefined) return;
     const failedChecks = readHealth(message);
     if (failedChecks !== undefined) return ledger.noteHealth(follower.uid, failedChecks);
     const answer = readAnswer(message);
     if (answer === undefined) return onReport?.(follower, follower.observed.runtime, message);
-    accessFirst.hear(answer, (heard) => fanOut.answered(follower, heard));
+    accessFirst.onAnswer(answer, (passedOn) => fanOut.answered(follower, passedOn));
     const { topic } = answer;
     const changedMs = follower.changedMs[topic];
     if (changedMs === undefined || ledger.of(follower.uid)?.topics[topic]?.state !== 'in-force') return;
@@ -96,13 +96,13 @@ export function createFollowers(options: FollowersOptions): Followers {
     of: (uid) => byUid.get(uid),
     in: (namespace) => [...(namespace === undefined ? byUid.values() : (byNamespace.get(namespace) ?? []))],
     forget,
-    accept: (pod, said) => {
-      const hello = readHello(said);
+    accept: (pod, helloMessage) => {
+      const hello = readHello(helloMessage);
       if (hello === undefined) return { cause: 'hello', sentence: 'the hello lacks release, level or versions' };
       const { level, takesKeys } = hello;
       const observed = observe({ ...pod, level, takesKeys });
       if ('why' in observed) return { cause: 'pod', sentence: observed.why };
-      return (stream: Stream) => begin({ ...pod, level, takesKeys, stream, observed, changedMs: {} }, hello);
+      return (stream: Stream) => register({ ...pod, level, takesKeys, stream, observed, changedMs: {} }, hello);
     },
     refresh: (follower, sinceMs) => {
       if (byUid.get(follower.uid) !== follower) return;

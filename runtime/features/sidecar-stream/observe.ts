@@ -52,7 +52,7 @@ export const jobs = [rowOf(kinds.job)?.watch].filter((watch) => watch !== undefi
 export function observe(
   { namespace, name, uid, level, takesKeys }: StreamPod & Pick<Hello, 'level' | 'takesKeys'>,
   reader: Reader,
-  by: Observing,
+  sources: Observing,
 ): Observed | { readonly why: string } {
   const pod = known(() => reader.get(enrolledPods, { namespace, name }));
   if (pod?.metadata.uid !== uid)
@@ -64,13 +64,13 @@ export function observe(
     level: Math.min(level, sidecarLevel),
     runtime,
     reader,
-    layers: by.layers,
-    watches: by.watches,
+    layers: sources.layers,
+    watches: sources.watches,
   };
   const documents = Object.fromEntries(topics.map((topic) => [topic, topicTable[topic].document(context)]));
   return {
     runtime,
-    keys: takesKeys === true ? known(() => keysOf(runtime, reader, by)) : undefined,
+    keys: takesKeys === true ? known(() => keysOf(runtime, reader, sources)) : undefined,
     documents: documents as Observed['documents'],
   };
 }

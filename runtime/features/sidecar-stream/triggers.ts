@@ -39,12 +39,12 @@ export function subscribeAll(context: TaskContext, options: TriggerOptions): rea
       mark(affected);
     });
 
-  const markAny = (concerned: readonly Follower[]): void => {
-    if (concerned.length > 0) mark(concerned);
+  const markAny = (affected: readonly Follower[]): void => {
+    if (affected.length > 0) mark(affected);
   };
 
   /** When a ReplicaSet or Job gets another owner, for example by adoption, its pods may belong to another workload. */
-  const ofOwner = (change: Change): void => {
+  const onOwnerChange = (change: Change): void => {
     if (change.old === undefined || change.now === undefined || isSame(change, controllerUid)) return;
     markAny(followers.in(namespaceOf(change)));
   };
@@ -55,8 +55,8 @@ export function subscribeAll(context: TaskContext, options: TriggerOptions): rea
       if (isSame(change, runtimeFields)) return;
       // Mark the pods of every AgentRuntime with the same target, because another of them may now take precedence.
       const targets = versionsOf(change).map(({ spec }) => spec?.targetRef?.name);
-      const near = followers.in(namespaceOf(change));
-      markAny(near.filter(({ observed }) => targets.includes(observed.runtime.spec.targetRef.name)));
+      const inNamespace = followers.in(namespaceOf(change));
+      markAny(inNamespace.filter(({ observed }) => targets.includes(observed.runtime.spec.targetRef.name)));
     }),
     subscribe(enrolledPods, (change) => {
       const follower = followers.of(change.old?.metadata.uid ?? '');
@@ -64,7 +64,7 @@ export function subscribeAll(context: TaskContext, options: TriggerOptions): rea
       if (change.now?.metadata.uid !== follower.uid) followers.forget(follower);
       else if (!isSame(change, podFields)) mark([follower]);
     }),
-    ...[enrolledReplicaSets, ...jobs].map((watch) => subscribe(watch, ofOwner)),
+    ...[enrolledReplicaSets, ...jobs].map((watch) => subscribe(watch, onOwnerChange)),
     // A watch that becomes readable but has no objects reports no change, so refresh all pods whenever the state of a
     // watch changes.
     context.onWatchState(() => markAny(followers.in())),

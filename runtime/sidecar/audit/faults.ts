@@ -77,14 +77,14 @@ export function createFaults(): Faults {
   let succeededMs = -Infinity;
   let calls = 0;
   /** The latest streaks, each with the sequence number, time and failure of its first call. */
-  let beginnings: readonly { readonly call: number; readonly atMs: number; readonly failure: CallFailure }[] = [];
+  let streakStarts: readonly { readonly call: number; readonly atMs: number; readonly failure: CallFailure }[] = [];
 
   function expire(nowMs: number): void {
     if (streak !== undefined && nowMs - streak.lastMs >= recentWindowMs) streak = undefined;
   }
 
   function intermittentFailure(nowMs: number): CallFailure | undefined {
-    const counted = beginnings.filter(
+    const counted = streakStarts.filter(
       ({ call, atMs }) => calls - call < intermittent.calls && nowMs - atMs < recentWindowMs,
     );
     const newest = counted[intermittent.streaks - 1];
@@ -101,7 +101,7 @@ export function createFaults(): Faults {
       const before = streak?.failure.isPersonal === failure.isPersonal ? streak : undefined;
       calls += 1;
       if (before === undefined && !failure.isPersonal) {
-        beginnings = [...beginnings, { call: calls, atMs, failure }].slice(-intermittent.streaks);
+        streakStarts = [...streakStarts, { call: calls, atMs, failure }].slice(-intermittent.streaks);
       }
       streak = extended(before, attempt, failure);
     },
@@ -114,7 +114,7 @@ export function createFaults(): Faults {
     },
     settingsChanged: () => {
       if (streak !== undefined && dependsOnSettings(streak.failure)) streak = undefined;
-      beginnings = beginnings.filter(({ failure }) => !dependsOnSettings(failure));
+      streakStarts = streakStarts.filter(({ failure }) => !dependsOnSettings(failure));
     },
     report: (nowMs) => {
       expire(nowMs);

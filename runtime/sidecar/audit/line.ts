@@ -15,13 +15,13 @@ import { cleanText, hostOf, pathOf } from '../facts/text.ts';
  * An audit line before it is written. It holds every form of the user's name, because `audit.user` is applied only when
  * the line is written or reported.
  */
-export interface Entry extends Omit<AuditLine, 'log' | 'time' | 'user'> {
+export interface AuditEntry extends Omit<AuditLine, 'log' | 'time' | 'user'> {
   readonly time: Date;
   readonly user?: User | undefined;
 }
 
 /** `agent` is the sidecar's own workload, as `NAMESPACE/NAME`. */
-export function entryOf({ head, decision, requestId, traceId }: Decided, agent: string, time: Date): Entry {
+export function entryOf({ head, decision, requestId, traceId }: Decided, agent: string, time: Date): AuditEntry {
   const { direction } = head;
   const { bearer, route } = decision.facts ?? {};
   const refusal = decision.kind === 'refuse' ? decision : undefined;
@@ -59,15 +59,15 @@ export function targetHostOf({ authority }: RequestHead): string {
 }
 
 /** The description may be longer than other fields, because it ends with the remedy. */
-const longestDescription = 512;
+const maxDescriptionLength = 512;
 
-export function lineOf(entry: Entry, form: AuditSection['user']): AuditLine {
+export function lineOf(entry: AuditEntry, form: AuditSection['user']): AuditLine {
   const { time, user, description, path } = entry;
   return {
     log: 'audit',
     ...entry,
     time: time.toISOString(),
-    description: description && plainText(description, longestDescription),
+    description: description && plainText(description, maxDescriptionLength),
     user: form === 'none' ? undefined : user?.[form],
     // A CONNECT request has no path.
     path: path === '' ? undefined : path,

@@ -17,8 +17,8 @@ export interface OpenCalls {
 /** A call without a token may start work that continues for this long after its response. */
 const afterAnswerMs = 60_000;
 /** The end of a call can get lost when Envoy restarts, so a call counts as in flight for at most this long. */
-const longestCallMs = 10 * 60_000;
-const maxUnderWay = 1_024;
+const maxCallMs = 10 * 60_000;
+const maxInFlight = 1_024;
 
 export function hasValidToken({ decision }: Decided): boolean {
   return decision.kind === 'pass' && decision.reason === 'token';
@@ -27,13 +27,13 @@ export function hasValidToken({ decision }: Decided): boolean {
 /** All times are monotonic. */
 export function createOpenCalls(probes: () => readonly Probe[]): OpenCalls {
   /** The start time of each call without a token that is in flight, oldest first. */
-  const underWay = new Map<RequestHead, number>();
+  const inFlight = new Map<RequestHead, number>();
   let suspectUntilMs = -Infinity;
 
   function forgetLost(nowMs: number): void {
-    for (const [head, begunMs] of underWay) {
-      if (underWay.size <= maxUnderWay && nowMs - begunMs < longestCallMs) return;
-      underWay.delete(head);
+    for (const [head, begunMs] of inFlight) {
+      if (inFlight.size <= maxInFlight && nowMs - begunMs < maxCallMs) return;
+      inFlight.delete(head);
     }
   }
 
@@ -50,18 +50,18 @@ export function createOpenCalls(probes: () => readonly Probe[]): OpenCalls {
       // From now on, this authenticated caller is a likelier cause than an anonymous call that has already been
       // answered.
       if (hasValidToken(decided)) suspectUntilMs = -Infinity;
-      else underWay.set(decided.head, nowMs);
+      else inFlight.set(decided.head, nowMs);
       forgetLost(nowMs);
     },
     ended: (decided, nowMs) => {
       if (hasValidToken(decided)) return;
-      underWay.delete(decided.head);
+      inFlight.delete(decided.head);
       if (!isRoutine(decided.head)) suspectUntilMs = nowMs + afterAnswerMs;
     },
     mayHaveCaused: ({ decision }, nowMs) => {
       if (decision.facts?.bearer !== undefined) return false;
       forgetLost(nowMs);
-      return underWay.size > 0 || nowMs < suspectUntilMs;
+      return inFlight.size > 0 || nowMs < suspectUntilMs;
     },
   };
 }

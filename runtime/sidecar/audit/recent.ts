@@ -11,7 +11,7 @@ import type { ProxySettings } from '../settings.ts';
 import { targetHostOf } from './line.ts';
 import { createOpenCalls, hasValidToken } from './open-calls.ts';
 import { type CallOutcome, outcomeOf, refusalFailure } from './outcome.ts';
-import { createTargets, type Row } from './targets.ts';
+import { createTargets, type TargetRow } from './targets.ts';
 
 export interface RecentOptions {
   readonly clock: Pick<Clock, 'now' | 'monotonicMs'>;
@@ -101,7 +101,7 @@ export function createRecent({ clock, settings, onNews }: RecentOptions): Recent
 }
 
 function addTo(
-  window: Row['window'],
+  window: TargetRow['window'],
   outcome: Exclude<CallOutcome, 'ignored'>,
   { nowMs, latencyMs }: { readonly nowMs: number; readonly latencyMs: number | undefined },
 ): void {
@@ -113,7 +113,7 @@ function addTo(
 
 /** Counts the call towards the row's faults. Returns true if the row has a fault now or had one before this call. */
 function judge(
-  { faults }: Row,
+  { faults }: TargetRow,
   { head, decision }: Decided,
   outcome: Exclude<CallOutcome, 'ignored'>,
   atMs: number,

@@ -6,11 +6,11 @@
 import { type Activity, activityLimits, type CallCount, others } from '../../api/activity.ts';
 import type { AuditSection } from '../../config/schema/telemetry.ts';
 import { plainText } from '../../encoding/plain-text.ts';
-import { type Entry, lineOf } from './line.ts';
+import { type AuditEntry, lineOf } from './line.ts';
 import { bytesOf, fitting } from './targets.ts';
 
 export interface Tally {
-  add(entry: Entry): void;
+  add(entry: AuditEntry): void;
   report(settings: AuditSection, health: Pick<Activity, 'degraded' | 'clockSkewMs'>): Activity;
 }
 
@@ -18,7 +18,7 @@ export interface Tally {
  * When the list of refusals is full and holds more than this many with the same reason and peer, or from anonymous
  * callers, the oldest of those is dropped first.
  */
-const mostAlike = 4;
+const maxAlike = 4;
 /** The room that is reserved for the message around the report. */
 const envelopeBytes = 64;
 
@@ -32,17 +32,17 @@ export function createTally(startedAt: Date): Tally {
     inbound: createCounts<Omit<CallCount, 'count'>>(half),
     outbound: createCounts<Omit<CallCount, 'count'>>(half),
   };
-  const tools = createCounts<{ name: string; decision: Entry['decision'] }>({
+  const tools = createCounts<{ name: string; decision: AuditEntry['decision'] }>({
     rows: activityLimits.tools,
     bytes: 2_048,
   });
   /** The recent refusals, newest first. */
-  const refusals: Entry[] = [];
+  const refusals: AuditEntry[] = [];
 
-  function keep(entry: Entry): void {
+  function keep(entry: AuditEntry): void {
     if (refusals.unshift(entry) <= activityLimits.refusals) return;
-    const alike = (other: Entry) => other.reason === entry.reason && peerOf(other) === peerOf(entry);
-    const crowding = [alike, isAnonymous].find((isOfKind) => refusals.filter(isOfKind).length > mostAlike);
+    const alike = (other: AuditEntry) => other.reason === entry.reason && peerOf(other) === peerOf(entry);
+    const crowding = [alike, isAnonymous].find((isOfKind) => refusals.filter(isOfKind).length > maxAlike);
     refusals.splice(crowding === undefined ? -1 : refusals.findLastIndex(crowding), 1);
   }
 
@@ -74,15 +74,15 @@ export function createTally(startedAt: Date): Tally {
   };
 }
 
-const peerOf = ({ direction, caller = '', target }: Entry): string => (direction === 'inbound' ? caller : target);
+const peerOf = ({ direction, caller = '', target }: AuditEntry): string => (direction === 'inbound' ? caller : target);
 
-const isAnonymous = (entry: Entry): boolean => entry.direction === 'inbound' && peerOf(entry) === '';
+const isAnonymous = (entry: AuditEntry): boolean => entry.direction === 'inbound' && peerOf(entry) === '';
 
 /**
  * Returns the MCP tool that an inbound call names. Refused anonymous calls are left out, because such a caller could
  * fill the table with invented names.
  */
-function toolOf({ direction, decision, caller, user, mcpMethod, mcpName }: Entry): string | undefined {
+function toolOf({ direction, decision, caller, user, mcpMethod, mcpName }: AuditEntry): string | undefined {
   if (direction !== 'inbound' || mcpMethod !== 'tools/call') return undefined;
   return decision === 'allow' || (caller ?? user) !== undefined ? mcpName : undefined;
 }
@@ -112,7 +112,7 @@ function createCounts<Row extends object>(room: { readonly rows: number; readonl
       count(named, key, row);
       return true;
     },
-    addToRest: (decision: Entry['decision'], row: Row): void => count(rest, decision, row),
+    addToRest: (decision: AuditEntry['decision'], row: Row): void => count(rest, decision, row),
     rows: () => [...named.values(), ...rest.values()].map((row) => ({ ...row })),
   };
 }

@@ -4,20 +4,20 @@
  */
 
 import { others } from '../../api/activity.ts';
-import type { Entry } from './line.ts';
+import type { AuditEntry } from './line.ts';
 
 export interface Sums {
-  add(entry: Entry): void;
+  add(entry: AuditEntry): void;
   /** Passes each group to `take` as one entry. A group for which `take` returns false is kept for the next time. */
-  drain(take: (entry: Entry) => boolean): void;
+  drain(take: (entry: AuditEntry) => boolean): void;
   readonly size: number;
 }
 
 interface Grouping {
   /** A new group with this grouping is started only while there are fewer groups than this in total. */
-  readonly room: number;
+  readonly maxGroups: number;
   /** Returns the fields that the calls of a group have in common, besides direction and reason. */
-  readonly shared: (entry: Entry) => Pick<Entry, 'user' | 'caller' | 'target' | 'mcpMethod' | 'mcpName'>;
+  readonly shared: (entry: AuditEntry) => Pick<AuditEntry, 'user' | 'caller' | 'target' | 'mcpMethod' | 'mcpName'>;
 }
 
 /**
@@ -26,12 +26,12 @@ interface Grouping {
  */
 const groupings: readonly Grouping[] = [
   {
-    room: 50,
+    maxGroups: 50,
     shared: ({ user, caller, target, mcpMethod, mcpName }) => ({ user, caller, target, mcpMethod, mcpName }),
   },
-  { room: 100, shared: ({ caller, target, mcpMethod, mcpName }) => ({ caller, target, mcpMethod, mcpName }) },
+  { maxGroups: 100, shared: ({ caller, target, mcpMethod, mcpName }) => ({ caller, target, mcpMethod, mcpName }) },
   {
-    room: Infinity,
+    maxGroups: Infinity,
     shared: ({ direction, caller, target }) =>
       direction === 'inbound' ? { caller: others, target } : { caller, target: others },
   },
@@ -39,7 +39,7 @@ const groupings: readonly Grouping[] = [
 
 interface Sum {
   readonly grouping: Grouping;
-  readonly newest: Entry;
+  readonly newest: AuditEntry;
   readonly count: number;
 }
 
@@ -50,7 +50,7 @@ export function createSums(): Sums {
       for (const grouping of groupings) {
         const key = keyOf(entry, grouping);
         const count = sums.get(key)?.count ?? 0;
-        if (count === 0 && sums.size >= grouping.room) continue;
+        if (count === 0 && sums.size >= grouping.maxGroups) continue;
         sums.set(key, { grouping, newest: entry, count: count + 1 });
         return;
       }
@@ -65,12 +65,12 @@ export function createSums(): Sums {
 }
 
 /** A line break is a safe separator, because no field of an entry contains one. */
-function keyOf(entry: Entry, { room, shared }: Grouping): string {
+function keyOf(entry: AuditEntry, { maxGroups, shared }: Grouping): string {
   const { user, caller = '', target, mcpMethod = '', mcpName = '' } = shared(entry);
-  return `${room}\n${entry.direction}\n${entry.reason}\n${user?.hash ?? ''}\n${caller}\n${target}\n${mcpMethod}\n${mcpName}`;
+  return `${maxGroups}\n${entry.direction}\n${entry.reason}\n${user?.hash ?? ''}\n${caller}\n${target}\n${mcpMethod}\n${mcpName}`;
 }
 
-function summed({ grouping, newest, count }: Sum): Entry {
+function summed({ grouping, newest, count }: Sum): AuditEntry {
   if (count === 1) return { ...newest, count };
   const { time, decision, reason, status, description, direction, requestId, traceId } = newest;
   const shared = grouping.shared(newest);

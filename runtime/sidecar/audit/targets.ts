@@ -9,7 +9,7 @@ import { plainText } from '../../encoding/plain-text.ts';
 import { createFaults, type Faults } from './faults.ts';
 import { type CallWindow, createWindow } from './window.ts';
 
-export interface Row {
+export interface TargetRow {
   readonly window: CallWindow;
   readonly faults: Faults;
   /** The monotonic time of the last judged call. */
@@ -17,23 +17,23 @@ export interface Row {
 }
 
 export interface Targets {
-  readonly inbound: Row;
+  readonly inbound: TargetRow;
   /** The shared row of all hosts that have none of their own. It never has a fault. */
-  readonly rest: Row;
+  readonly rest: TargetRow;
   /** Returns the host's row, or `rest` if the table is full. Only a judged call can evict the row of another host. */
-  readonly rowOf: (host: string, isJudged: boolean, nowMs: number) => Row;
+  readonly rowOf: (host: string, isJudged: boolean, nowMs: number) => TargetRow;
   readonly settingsChanged: () => void;
   readonly report: (at: { readonly nowMs: number; readonly wallMs: number }) => readonly RecentCalls[];
 }
 
 const maxHosts = recentLimits.rows - 2;
-const longestDescription = 512;
+const maxDescriptionLength = 512;
 
-const newRow = (): Row => ({ window: createWindow(), faults: createFaults(), judgedMs: -Infinity });
+const newRow = (): TargetRow => ({ window: createWindow(), faults: createFaults(), judgedMs: -Infinity });
 
 export function createTargets(): Targets {
   const [inbound, rest] = [newRow(), newRow()];
-  const hosts = new Map<string, Row>();
+  const hosts = new Map<string, TargetRow>();
 
   /**
    * Removes all empty rows. If the table is still full, a judged call evicts the least recently judged row, preferring
@@ -42,10 +42,10 @@ export function createTargets(): Targets {
   function makeRoom(isJudged: boolean, nowMs: number): boolean {
     for (const [host, row] of hosts) if (row.window.isEmpty(nowMs) && !row.faults.hasFault()) hosts.delete(host);
     if (hosts.size < maxHosts || !isJudged) return hosts.size < maxHosts;
-    const [least] = [...hosts].sort(
+    const [victim] = [...hosts].sort(
       ([, a], [, b]) => Number(a.faults.hasFault()) - Number(b.faults.hasFault()) || (a.judgedMs < b.judgedMs ? -1 : 1),
     );
-    return least !== undefined && hosts.delete(least[0]);
+    return victim !== undefined && hosts.delete(victim[0]);
   }
 
   return {
@@ -62,9 +62,17 @@ export function createTargets(): Targets {
     },
     settingsChanged: () => hosts.forEach(({ faults }) => faults.settingsChanged()),
     report: ({ nowMs, wallMs }) => {
-      const reportOf = (direction: RecentCalls['direction'], target: string, { window, faults }: Row): RecentCalls => {
+      const reportOf = (
+        direction: RecentCalls['direction'],
+        target: string,
+        { window, faults }: TargetRow,
+      ): RecentCalls => {
         const { fault, intermittent, succeededAt } = faults.report(wallMs);
-        const judged = { succeededAt, fault: fault && cut(fault), intermittent: intermittent && cut(intermittent) };
+        const judged = {
+          succeededAt,
+          fault: fault && truncateDescription(fault),
+          intermittent: intermittent && truncateDescription(intermittent),
+        };
         return { direction, target, ...window.totals(nowMs), ...judged };
       };
       const outbound = [...hosts]
@@ -80,8 +88,8 @@ export function createTargets(): Targets {
   };
 }
 
-function cut<T extends CallFailure>(failure: T): T {
-  return { ...failure, description: failure.description && plainText(failure.description, longestDescription) };
+function truncateDescription<T extends CallFailure>(failure: T): T {
+  return { ...failure, description: failure.description && plainText(failure.description, maxDescriptionLength) };
 }
 
 export const bytesOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));

@@ -4,18 +4,18 @@
 
 import { latencyBoundsMs, type RecentCalls, recentWindowMs } from '../../api/recent-calls.ts';
 
-export type Result = 'succeeded' | 'failed' | 'refused';
+export type CallResult = 'succeeded' | 'failed' | 'refused';
 
-type Totals = Pick<RecentCalls, Result | 'latency'>;
+type Totals = Pick<RecentCalls, CallResult | 'latency'>;
 
 /** All times are monotonic. */
 export interface CallWindow {
-  readonly add: (nowMs: number, result: Result, latencyMs?: number) => void;
+  readonly add: (nowMs: number, result: CallResult, latencyMs?: number) => void;
   readonly totals: (nowMs: number) => Totals;
   readonly isEmpty: (nowMs: number) => boolean;
 }
 
-interface Slice extends Record<Result, number> {
+interface Slice extends Record<CallResult, number> {
   readonly fromMs: number;
   readonly latency: Uint32Array;
 }

@@ -8,7 +8,7 @@ import type { AuditSection } from '../../config/schema/telemetry.ts';
 import type { Clock } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import { type Output, roomFor } from '../../process/output.ts';
-import { type Entry, lineOf } from './line.ts';
+import { type AuditEntry, lineOf } from './line.ts';
 import { createSums } from './sums.ts';
 
 export interface WriterOptions {
@@ -20,7 +20,7 @@ export interface WriterOptions {
 }
 
 export interface Writer {
-  add(entry: Entry): void;
+  add(entry: AuditEntry): void;
   /** Writes the summary lines that are still pending. */
   stop(): void;
 }
@@ -42,8 +42,8 @@ export function createWriter({ settings, output, clock, metrics }: WriterOptions
   const lanes = { refuse: lane(), allow: lane() };
   let cancel: (() => void) | undefined;
 
-  const write = (entry: Entry, mostBytes = roomFor.audit): boolean =>
-    output.write(`${JSON.stringify(lineOf(entry, settings().user))}\n`, mostBytes);
+  const write = (entry: AuditEntry, maxBytes = roomFor.audit): boolean =>
+    output.write(`${JSON.stringify(lineOf(entry, settings().user))}\n`, maxBytes);
 
   function isWithinRate(decision: AuditDecision): boolean {
     const own = lanes[decision];

@@ -29,7 +29,7 @@ export interface CallEnds {
 }
 
 /** Waits for the end of one call. Exactly one of its methods is called, once, and none may throw. */
-export interface Follower {
+export interface CallEndListener {
   ended(end: CallEnd): void;
   /** Envoy's process ended during the call. */
   cut(): void;

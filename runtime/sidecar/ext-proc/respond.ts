@@ -4,7 +4,7 @@ import type { Clock } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import { createRandomIds } from '../../process/random-ids.ts';
 import type { Decided, Decision, Direction, RequestHead } from '../decision.ts';
-import type { CallEnd, Follower } from '../envoy/call-ends.ts';
+import type { CallEnd, CallEndListener } from '../envoy/call-ends.ts';
 import { type Stamp, untraced } from '../trace/stamp.ts';
 import { type EndCall, grpcStatus, type Respond } from './calls.ts';
 import { type CapacityOptions, createCapacity } from './capacity.ts';
@@ -65,17 +65,17 @@ export function createResponder(
     }
   }
 
-  function followerOf(decided: Decided, { follower }: Stamp, begunMs: number): Follower {
+  function followerOf(decided: Decided, { endListener }: Stamp, begunMs: number): CallEndListener {
     return {
       ended: (end) => {
-        follower?.ended(end);
+        endListener?.ended(end);
         record(() => onEnded?.(decided, end));
       },
       cut: () => {
-        follower?.cut();
+        endListener?.cut();
         record(() => onEnded?.(decided, endingNow(0, begunMs, clock)));
       },
-      lost: () => follower?.lost(),
+      lost: () => endListener?.lost(),
     };
   }
 

@@ -1,10 +1,10 @@
 /** Keeps the calls that were forwarded until Envoy tells their end, under a key that only the processor and Envoy know. */
 
-import type { CallEnds, Follower } from '../envoy/call-ends.ts';
+import type { CallEndListener, CallEnds } from '../envoy/call-ends.ts';
 
 export interface UnderWay extends CallEnds {
   /** `bytes` is the size of the request's headers, which the follower may keep in memory. Returns the key for Envoy. */
-  add(follower: Follower, bytes: number): string;
+  add(endListener: CallEndListener, bytes: number): string;
 }
 
 export interface UnderWayLimits {
@@ -17,25 +17,25 @@ export interface UnderWayLimits {
  * are therefore given up.
  */
 export function createUnderWay(limits: UnderWayLimits = { calls: 10_000, bytes: 8 * 1024 * 1024 }): UnderWay {
-  const calls = new Map<string, { readonly follower: Follower; readonly bytes: number }>();
+  const calls = new Map<string, { readonly endListener: CallEndListener; readonly bytes: number }>();
   let added = 0;
   let heldBytes = 0;
 
-  function take(key: string): Follower | undefined {
+  function take(key: string): CallEndListener | undefined {
     const call = calls.get(key);
     if (call === undefined) return undefined;
     calls.delete(key);
     heldBytes -= call.bytes;
-    return call.follower;
+    return call.endListener;
   }
 
   const isOverfull = (): boolean => calls.size > limits.calls || heldBytes > limits.bytes;
 
   return {
-    add: (follower, bytes) => {
+    add: (endListener, bytes) => {
       added += 1;
       const key = added.toString(36);
-      calls.set(key, { follower, bytes });
+      calls.set(key, { endListener, bytes });
       heldBytes += bytes;
       while (isOverfull()) take(calls.keys().next().value ?? '')?.lost();
       return key;

@@ -12,11 +12,11 @@ import type { Supervisor } from '../envoy/supervisor.ts';
 import type { ProxySettings } from '../settings.ts';
 import { type Identity, readyLine } from '../spiffe/identity.ts';
 import type { PreparedRules, Traffic } from '../traffic.ts';
-import { createAttempts, type Trial } from './attempts.ts';
+import { type AttemptContext, createAttempts } from './attempts.ts';
 import { needingIdentity, readDocument, type Variables } from './document.ts';
 import type { Saved } from './files.ts';
+import type { TopicHandler } from './handler.ts';
 import { type SettingsState, settingsFile } from './start.ts';
-import type { TopicHandler } from './topic.ts';
 
 export interface SettingsParts {
   readonly state: SettingsState;
@@ -44,7 +44,7 @@ export function settingsHandler(parts: SettingsParts): TopicHandler<Variables> {
   const { state, env, traffic, envoy, identity, saved, log } = parts;
   const attempts = createAttempts(parts);
 
-  async function attempt(document: Variables, trial: Trial): Promise<Outcome> {
+  async function attempt(document: Variables, context: AttemptContext): Promise<Outcome> {
     const reading = readDocument({ ...env, ...state.inForce.variables }, document);
     if ('fault' in reading) return { outcome: 'refused', ...reading };
     const { settings } = reading;
@@ -53,8 +53,8 @@ export function settingsHandler(parts: SettingsParts): TopicHandler<Variables> {
     if (setting !== undefined && sentence !== undefined) return { outcome: 'waiting', fault: { setting, sentence } };
     const rules = traffic.prepare(settings);
     try {
-      const obstacle = (await keysObstacle(parts, rules, trial)) ?? (await envoyObstacle(parts, settings, trial));
-      if (obstacle !== undefined || trial.signal.aborted) return obstacle ?? withdrawn;
+      const obstacle = (await awaitKeys(parts, rules, context)) ?? (await awaitEnvoy(parts, settings, context));
+      if (obstacle !== undefined || context.signal.aborted) return obstacle ?? withdrawn;
       rules.swap();
       record(document, settings);
       return { outcome: 'in-force' };
@@ -68,15 +68,15 @@ export function settingsHandler(parts: SettingsParts): TopicHandler<Variables> {
 
   function record(document: Variables, settings: ProxySettings): void {
     const changed = Object.keys(document).filter((name) => document[name] !== state.inForce.variables[name]);
-    const kept = { version: versionOf(document), variables: { ...state.inForce.variables, ...document } };
-    state.inForce = { ...kept, settings };
-    saved.write(settingsFile, kept);
-    log.info('settings are in force', { version: kept.version, changed });
+    const stored = { version: versionOf(document), variables: { ...state.inForce.variables, ...document } };
+    state.inForce = { ...stored, settings };
+    saved.write(settingsFile, stored);
+    log.info('settings are in force', { version: stored.version, changed });
   }
 
   return {
     version: () => state.inForce.version,
-    offer: (document, answer) => attempts.begin((trial) => attempt(document, trial), answer),
+    offer: (document, answer) => attempts.begin((context) => attempt(document, context), answer),
     withdraw: attempts.withdraw,
   };
 }
@@ -84,22 +84,22 @@ export function settingsHandler(parts: SettingsParts): TopicHandler<Variables> {
 /** The outcome of an attempt that was aborted. It is never sent to the operator. */
 const withdrawn: Outcome = { outcome: 'refused', fault: { sentence: 'another change has taken its place' } };
 
-async function keysObstacle(
+async function awaitKeys(
   { clock }: SettingsParts,
   { fetchKeys }: PreparedRules,
-  { signal, awaits }: Trial,
+  { signal, waitingFor }: AttemptContext,
 ): Promise<Outcome | undefined> {
   if (fetchKeys === undefined) return undefined;
   const fault = (sentence: string): Fault => ({ setting: fetchKeys.setting, sentence });
-  awaits(fault("the issuer's keys are being fetched"));
+  waitingFor(fault("the issuer's keys are being fetched"));
   await pause(clock, spreadMs * Math.random(), signal);
   const problem = signal.aborted ? undefined : await fetchKeys.once(signal);
   if (signal.aborted) return withdrawn;
   return problem === undefined ? undefined : { outcome: 'waiting', fault: fault(problem) };
 }
 
-function envoyObstacle({ envoy }: SettingsParts, next: ProxySettings, { signal, awaits }: Trial) {
-  awaits({ sentence: 'Envoy has not taken its new configuration yet' });
+function awaitEnvoy({ envoy }: SettingsParts, next: ProxySettings, { signal, waitingFor }: AttemptContext) {
+  waitingFor({ sentence: 'Envoy has not taken its new configuration yet' });
   envoy.configure(next);
   return envoy.settled(signal);
 }

@@ -9,17 +9,17 @@ import { type Clock, pause } from '../../process/clock.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Log } from '../../process/types.ts';
 
-export interface Trial {
+export interface AttemptContext {
   /** Aborts when a newer document arrives or the document is withdrawn. */
   readonly signal: AbortSignal;
   /**
    * Records what the attempt is waiting for. If the attempt takes too long, the operator gets this as a `waiting`
    * answer.
    */
-  readonly awaits: (fault: Fault) => void;
+  readonly waitingFor: (fault: Fault) => void;
 }
 
-type Attempt = (trial: Trial) => Promise<Outcome>;
+type Attempt = (context: AttemptContext) => Promise<Outcome>;
 
 export interface Attempts {
   /** Starts trying a new document. Calls `answer` within a second, and again whenever the outcome changes. */
@@ -32,29 +32,29 @@ const answerMs = 900;
 const retries: BackOff = { baseMs: 2_000, capMs: 30_000, jitter: 0.5 };
 
 export function createAttempts({ clock, log }: { readonly clock: Clock; readonly log: Log }): Attempts {
-  let newest = new AbortController();
+  let current = new AbortController();
   let queue = Promise.resolve();
 
   function begin(attempt: Attempt, answer: (outcome: Outcome) => void): void {
-    newest.abort();
-    newest = new AbortController();
-    const { signal } = newest;
-    let told = '';
+    current.abort();
+    current = new AbortController();
+    const { signal } = current;
+    let lastReported = '';
     let awaited: Fault = { sentence: 'the change before is being taken back' };
-    const cancel = clock.after(answerMs, () => tell({ outcome: 'waiting', fault: awaited }));
+    const cancel = clock.after(answerMs, () => report({ outcome: 'waiting', fault: awaited }));
 
-    function tell(outcome: Outcome): void {
+    function report(outcome: Outcome): void {
       cancel();
-      if (signal.aborted || JSON.stringify(outcome) === told) return;
-      told = JSON.stringify(outcome);
+      if (signal.aborted || JSON.stringify(outcome) === lastReported) return;
+      lastReported = JSON.stringify(outcome);
       if (outcome.outcome !== 'in-force') log.warn('a change is not in force', { ...outcome });
       answer(outcome);
     }
 
     async function run(): Promise<void> {
       for (let tries = 0; !signal.aborted; tries += 1) {
-        const outcome = await attempt({ signal, awaits: (fault) => void (awaited = fault) }).catch(failed);
-        tell(outcome);
+        const outcome = await attempt({ signal, waitingFor: (fault) => void (awaited = fault) }).catch(failed);
+        report(outcome);
         if (outcome.outcome !== 'waiting') return;
         await pause(clock, delayMs(retries, tries, Math.random), signal);
       }
@@ -68,5 +68,5 @@ export function createAttempts({ clock, log }: { readonly clock: Clock; readonly
     return { outcome: 'refused', fault: { sentence: `the sidecar failed, see its log: ${sentenceOf(error)}` } };
   }
 
-  return { begin, withdraw: () => newest.abort() };
+  return { begin, withdraw: () => current.abort() };
 }

@@ -21,12 +21,12 @@ import type { Log } from '../../process/types.ts';
 import type { Reports } from '../audit/audit.ts';
 import type { SidecarHealth } from '../health-checks.ts';
 import { openFinder, openPortFinder } from '../outbound/find.ts';
-import { createDocuments, type Documents } from './documents.ts';
-import { type Finders, type Place, placesOf } from './find.ts';
+import { createDispatcher, type Dispatcher } from './dispatch.ts';
+import { type Finders, findOperator, type OperatorAddress } from './find.ts';
+import type { TopicHandlers } from './handler.ts';
 import { createHealthSender, type SendHealth } from './health.ts';
 import { sendReports } from './reports.ts';
 import { createRetries, type Ending } from './retries.ts';
-import type { TopicHandlers } from './topic.ts';
 
 export interface FollowOptions {
   /** The operator's `HOST:PORT`. Its certificate must be valid for that host. */
@@ -52,8 +52,8 @@ export interface Following {
   stop(): void;
 }
 
-interface Link extends Pick<FollowOptions, 'clock' | 'reports'> {
-  readonly documents: Documents;
+interface StreamContext extends Pick<FollowOptions, 'clock' | 'reports'> {
+  readonly dispatcher: Dispatcher;
   readonly sendHealth: SendHealth | undefined;
   readonly signal: AbortSignal;
   readonly onAccepted: () => void;
@@ -66,11 +66,11 @@ interface Target {
 }
 
 /** The Service picks any replica, but only the leader listens, so the Service is tried this many times in a round. */
-const triesInOneRound = 9;
+const serviceTriesPerRound = 9;
 /**
  * The connect timeout. It is short because a replica on a lost node stays in the Service for a while and never answers.
  */
-const connectMs = 2_000;
+const connectTimeoutMs = 2_000;
 
 /**
  * Starts following the operator in the background, and never throws. While there is no stream, the pod keeps its
@@ -80,7 +80,7 @@ export function followOperator(options: FollowOptions): Following {
   const { address, clock, log, metrics, reports } = options;
   const stopping = new AbortController();
   const { signal } = stopping;
-  const documents = createDocuments(options.handlers, metrics);
+  const dispatcher = createDispatcher(options.handlers, metrics);
   const readHealth = options.health.readyz?.bind(options.health);
   const sendHealth = readHealth && createHealthSender(readHealth, clock);
   let problem: string | undefined = 'not connected yet';
@@ -102,9 +102,14 @@ export function followOperator(options: FollowOptions): Following {
     const finders = options.finders ?? { find: await openFinder(), findPorts: await openPortFinder() };
     const retries = createRetries(() => clock.monotonicMs(), Math.random);
     while (!signal.aborted) {
-      const ending = await round(options, finders, { clock, documents, reports, sendHealth, signal, onAccepted }).catch(
-        (error: unknown): Ending => ({ kind: 'failed', why: sentenceOf(error) }),
-      );
+      const ending = await tryAllAddresses(options, finders, {
+        clock,
+        dispatcher,
+        reports,
+        sendHealth,
+        signal,
+        onAccepted,
+      }).catch((error: unknown): Ending => ({ kind: 'failed', why: sentenceOf(error) }));
       if (signal.aborted) return;
       if (ending.why !== problem) log.warn('no stream to the operator', { address, reason: ending.why });
       problem = ending.why;
@@ -129,47 +134,55 @@ export function followOperator(options: FollowOptions): Following {
  * Tries each replica's own address, and then the Service. Older installs have only the Service. Returns how the stream
  * or the round ended.
  */
-async function round({ address, directory }: FollowOptions, finders: Finders, link: Link): Promise<Ending> {
+async function tryAllAddresses(
+  { address, directory }: FollowOptions,
+  finders: Finders,
+  context: StreamContext,
+): Promise<Ending> {
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(address) ?? [];
   const host = bracketed ?? plain;
   if (host === undefined) throw new Error(`${operatorAccess.addressVariable} is not HOST:PORT`);
-  const token = await textOf(join(directory, operatorAccess.tokenFile));
-  const ca = await textOf(join(directory, operatorAccess.caFile));
+  const token = await readNonEmptyFile(join(directory, operatorAccess.tokenFile));
+  const ca = await readNonEmptyFile(join(directory, operatorAccess.caFile));
   // The bundle may contain only an intermediate CA, which the API server also accepts for webhooks.
   const secureContext = createSecureContext({ ca, allowPartialTrustChain: true, minVersion: 'TLSv1.3' });
-  const { replicas, service } = await placesOf(host, Number(port), finders);
+  const { replicas, service } = await findOperator(host, Number(port), finders);
   const viaService = Array.from(
-    { length: triesInOneRound },
+    { length: serviceTriesPerRound },
     (_, at) => service[(at + 1) % service.length] ?? [],
   ).flat();
   let result: Ending = { kind: 'unreached', why: `${host} has no address` };
-  for (const place of [...replicas, ...viaService]) {
-    link.signal.throwIfAborted();
-    const ending = await converse(place, { host, token, secureContext }, link);
+  for (const candidate of [...replicas, ...viaService]) {
+    context.signal.throwIfAborted();
+    const ending = await runConnection(candidate, { host, token, secureContext }, context);
     // A replica's address may by now belong to another pod, or to a former leader that hangs. A failure there therefore
     // ends the round only if the server's certificate was verified.
-    if (ending.isVerified === true || (ending.kind === 'failed' && service.includes(place))) return ending;
+    if (ending.isVerified === true || (ending.kind === 'failed' && service.includes(candidate))) return ending;
     if (result.kind === 'unreached') result = ending;
   }
   return result;
 }
 
 /** Throws if the file is missing or empty. An empty CA bundle would make Node trust the public CAs. */
-async function textOf(file: string): Promise<string> {
+async function readNonEmptyFile(file: string): Promise<string> {
   const text = (await readFile(file, 'utf8')).trim();
   if (text === '') throw new Error(`${file} is empty`);
   return text;
 }
 
 /** Runs one connection until it ends. The pod's token is sent only after the server's certificate has been verified. */
-function converse({ address, port }: Place, { host, token, secureContext }: Target, link: Link): Promise<Ending> {
-  const { clock, documents, signal } = link;
+function runConnection(
+  { address, port }: OperatorAddress,
+  { host, token, secureContext }: Target,
+  context: StreamContext,
+): Promise<Ending> {
+  const { clock, dispatcher, signal } = context;
   const servername = isIP(host) === 0 ? host : undefined;
   const socket = connect({ host: address, port, servername, secureContext, ALPNProtocols: [lineProtocol] });
   const { promise, resolve } = Promise.withResolvers<Ending>();
   let kind: Ending['kind'] = 'unreached';
   let acceptedMs: number | undefined;
-  let wroteMs = 0;
+  let lastWriteMs = 0;
   let cancel = (): void => {};
 
   const end = (why: string, as = kind): void => {
@@ -177,45 +190,46 @@ function converse({ address, port }: Place, { host, token, secureContext }: Targ
     resolve({ kind: as, why, isVerified: kind !== 'unreached', lastedMs });
     socket.destroy();
   };
-  const expect = (ms: number): void => {
+  const resetTimeout = (ms: number): void => {
     cancel();
-    cancel = clock.after(ms, () => end(`no answer within ${ms / 1000} s`, ms === connectMs ? kind : 'failed'));
+    cancel = clock.after(ms, () => end(`no answer within ${ms / 1000} s`, ms === connectTimeoutMs ? kind : 'failed'));
   };
   const write = (line: Uint8Array | string): void => {
-    wroteMs = clock.monotonicMs();
+    lastWriteMs = clock.monotonicMs();
     if (socket.writable) socket.write(line);
   };
   const read = (message: unknown): void => {
     const refusal = readRefusal(message);
     if (refusal !== undefined) end(`refused: ${refusal.sentence}`, refusal.cause === 'pod' ? 'unknown' : 'failed');
-    else if (acceptedMs !== undefined && !socket.destroyed) documents.take(message, (answer) => write(lineOf(answer)));
+    else if (acceptedMs !== undefined && !socket.destroyed)
+      dispatcher.dispatch(message, (answer) => write(lineOf(answer)));
     else if (member(message, 'accepted') === true && !socket.destroyed) {
       acceptedMs = clock.monotonicMs();
-      link.onAccepted();
-      if (link.reports !== undefined) socket.once('close', sendReports(link.reports, clock, write));
-      if (link.sendHealth !== undefined) socket.once('close', link.sendHealth(write));
+      context.onAccepted();
+      if (context.reports !== undefined) socket.once('close', sendReports(context.reports, clock, write));
+      if (context.sendHealth !== undefined) socket.once('close', context.sendHealth(write));
     }
   };
   const parse = createLineParser(read, longestLine.fromServer);
   const stop = (): void => end('stopped');
 
-  expect(connectMs);
+  resetTimeout(connectTimeoutMs);
   signal.addEventListener('abort', stop);
   socket.setNoDelay();
-  socket.once('connect', () => expect(heartbeat.client.silenceMs));
+  socket.once('connect', () => resetTimeout(heartbeat.client.silenceMs));
   socket.once('secureConnect', () => {
     kind = 'failed';
     // Restart the timeout, because the handshake may have used most of it and the operator still has to review the
     // token.
-    expect(heartbeat.client.silenceMs);
-    const { takesKeys } = documents;
-    write(lineOf({ hello: { token, release, level: sidecarLevel, has: documents.versions(), takesKeys } }));
+    resetTimeout(heartbeat.client.silenceMs);
+    const { takesKeys } = dispatcher;
+    write(lineOf({ hello: { token, release, level: sidecarLevel, has: dispatcher.versions(), takesKeys } }));
   });
-  socket.on('data', (piece: Buffer) => {
-    expect(heartbeat.client.silenceMs);
-    if (clock.monotonicMs() - wroteMs >= heartbeat.client.everyMs) write('\n');
+  socket.on('data', (chunk: Buffer) => {
+    resetTimeout(heartbeat.client.silenceMs);
+    if (clock.monotonicMs() - lastWriteMs >= heartbeat.client.everyMs) write('\n');
     try {
-      parse(piece);
+      parse(chunk);
     } catch (error) {
       end(sentenceOf(error));
     }
@@ -227,7 +241,7 @@ function converse({ address, port }: Place, { host, token, secureContext }: Targ
     end('the connection was closed');
     cancel();
     signal.removeEventListener('abort', stop);
-    if (acceptedMs !== undefined) documents.withdraw();
+    if (acceptedMs !== undefined) dispatcher.withdraw();
   });
   return promise;
 }

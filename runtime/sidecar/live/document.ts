@@ -15,8 +15,8 @@ export type Reading = { readonly settings: ProxySettings } | { readonly fault: F
 
 /** `env` is the container's environment with the variables that are currently in effect on top. */
 export function readDocument(env: Environment, document: Variables): Reading {
-  const foreign = Object.keys(document).find((name) => !liveVariables.includes(name));
-  if (foreign !== undefined) return needsNewPod(plainText(foreign, 64));
+  const notLive = Object.keys(document).find((name) => !liveVariables.includes(name));
+  if (notLive !== undefined) return needsNewPod(plainText(notLive, 64));
   const next = { ...env, ...document };
   // A ServiceAccount token is a mounted volume, and `CLIENT_ID` is a literal that is valid for one authentication
   // method. If either is involved, only a new pod can change the method.

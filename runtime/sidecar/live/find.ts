@@ -7,16 +7,16 @@ import { isIP } from 'node:net';
 import { replicasHost, replicasService } from '../../api/replicas-service.ts';
 import type { FindAddresses, FindPorts } from '../outbound/find.ts';
 
-export interface Place {
+export interface OperatorAddress {
   readonly address: string;
   readonly port: number;
 }
 
-export interface Places {
+export interface OperatorAddresses {
   /** The address of each replica, starting with a random one. Empty if the install has no headless Service. */
-  readonly replicas: readonly Place[];
+  readonly replicas: readonly OperatorAddress[];
   /** The addresses that `OPERATOR_ADDRESS` resolves to. Behind them, kube-proxy chooses a replica. */
-  readonly service: readonly Place[];
+  readonly service: readonly OperatorAddress[];
 }
 
 export interface Finders {
@@ -26,7 +26,7 @@ export interface Finders {
 }
 
 /** Throws if neither the Service nor the headless Service resolves. */
-export async function placesOf(host: string, port: number, finders: Finders): Promise<Places> {
+export async function findOperator(host: string, port: number, finders: Finders): Promise<OperatorAddresses> {
   if (isIP(host) !== 0) return { replicas: [], service: [{ address: host, port }] };
   const [replicas, found] = await Promise.all([
     replicasOf(host, port, finders).catch(() => []),
@@ -46,10 +46,14 @@ export async function placesOf(host: string, port: number, finders: Finders): Pr
  * A headless Service does not map ports, so the replicas' own port (the setting `streamPort`) is read from its SRV
  * records.
  */
-async function replicasOf(host: string, usual: number, { find, findPorts }: Finders): Promise<readonly Place[]> {
+async function replicasOf(
+  host: string,
+  defaultPort: number,
+  { find, findPorts }: Finders,
+): Promise<readonly OperatorAddress[]> {
   const name = replicasHost(host);
   if (name === undefined) return [];
   const addresses = await find(name);
-  const ports = (await findPorts?.(name, replicasService.portName).catch(() => undefined)) ?? [usual];
+  const ports = (await findPorts?.(name, replicasService.portName).catch(() => undefined)) ?? [defaultPort];
   return ports.flatMap((port) => addresses.map((address) => ({ address, port })));
 }

@@ -14,7 +14,7 @@ import { fullBucket, type Rate, takeTokens, tokensIn } from '../../process/token
 export type SendHealth = (send: (line: string) => void) => () => void;
 
 /** Checks do not announce their changes, so they are polled. Reading them takes only microseconds. */
-const lookMs = 500;
+const pollIntervalMs = 500;
 /**
  * The identity, keys and credentials normally arrive within seconds of the start. Their absence is not reported during
  * this time.
@@ -34,8 +34,8 @@ export function createHealthSender(read: () => HealthReport, clock: Clock): Send
     let rewordedAtMs = -Infinity;
     let cancel = (): void => {};
 
-    function look(): void {
-      cancel = clock.after(lookMs, look);
+    function poll(): void {
+      cancel = clock.after(pollIntervalMs, poll);
       const [health, nowMs] = [read(), clock.monotonicMs()];
       const failed = readFailedChecks(health) ?? [];
       const text = JSON.stringify(failed);
@@ -50,7 +50,7 @@ export function createHealthSender(read: () => HealthReport, clock: Clock): Send
       rewordedAtMs = isReworded ? nowMs : -Infinity;
     }
 
-    look();
+    poll();
     return () => cancel();
   };
 }

@@ -17,9 +17,9 @@ const keysFile = {
 export function keyStoreIn(saved: Saved, clock: Pick<Clock, 'now'>): KeyStore {
   return {
     read: () => {
-      const kept = saved.read(keysFile);
-      if (typeof kept !== 'object') return undefined;
-      const { source, keySet, fetchedMs } = kept;
+      const stored = saved.read(keysFile);
+      if (typeof stored !== 'object') return undefined;
+      const { source, keySet, fetchedMs } = stored;
       return { source, keySet, ageMs: clock.now().getTime() - fetchedMs };
     },
     write: ({ source, keySet, ageMs }) =>

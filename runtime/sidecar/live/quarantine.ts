@@ -10,9 +10,9 @@ import type { Log } from '../../process/types.ts';
 import type { Decide, Direction } from '../decision.ts';
 import type { Environment } from '../environment.ts';
 import type { Supervisor } from '../envoy/supervisor.ts';
-import { createAttempts, type Trial } from './attempts.ts';
+import { type AttemptContext, createAttempts } from './attempts.ts';
 import type { Saved } from './files.ts';
-import type { TopicHandler } from './topic.ts';
+import type { TopicHandler } from './handler.ts';
 
 export interface QuarantineState {
   quarantine: TopicBodies['quarantine'];
@@ -33,9 +33,9 @@ export const quarantineFile = { name: 'quarantine', schema: Type.Object({ reason
  * agent stays closed until the operator says otherwise.
  */
 export function quarantineAtStart(env: Environment, saved: Saved): TopicBodies['quarantine'] {
-  const kept = saved.read(quarantineFile);
-  if (kept === 'unreadable') return { reason: 'the saved state of the quarantine cannot be read' };
-  const reason = kept === 'none' ? env[quarantineVariable] || undefined : kept.reason;
+  const stored = saved.read(quarantineFile);
+  if (stored === 'unreadable') return { reason: 'the saved state of the quarantine cannot be read' };
+  const reason = stored === 'none' ? env[quarantineVariable] || undefined : stored.reason;
   return reason === undefined ? null : { reason };
 }
 
@@ -43,7 +43,7 @@ export function quarantineAtStart(env: Environment, saved: Saved): TopicBodies['
  * A quarantine replaces the Envoy process to cut all connections. Nothing passes while no Envoy runs, so the
  * confirmation waits at most this long for the new process.
  */
-const successorMs = 2_000;
+const replacementTimeoutMs = 2_000;
 
 /**
  * Returns the handler of the topic `quarantine`. The rules switch as soon as a document arrives, and withdrawing the
@@ -53,10 +53,10 @@ export function quarantineHandler(parts: QuarantineParts): TopicHandler<TopicBod
   const { state, envoy, saved, log } = parts;
   const attempts = createAttempts(parts);
 
-  async function confirm({ signal, awaits }: Trial): Promise<Outcome> {
+  async function confirm({ signal, waitingFor }: AttemptContext): Promise<Outcome> {
     const isClosed = state.quarantine !== null;
-    awaits({ sentence: isClosed ? 'Envoy is being replaced' : 'Envoy has not taken its new configuration yet' });
-    const obstacle = await envoy.settled(signal, isClosed ? successorMs : undefined);
+    waitingFor({ sentence: isClosed ? 'Envoy is being replaced' : 'Envoy has not taken its new configuration yet' });
+    const obstacle = await envoy.settled(signal, isClosed ? replacementTimeoutMs : undefined);
     return isClosed || obstacle === undefined ? { outcome: 'in-force' } : obstacle;
   }
 

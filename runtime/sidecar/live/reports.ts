@@ -7,12 +7,12 @@ import type { Clock } from '../../process/clock.ts';
 import { fullBucket, msUntilToken, type Rate, takeTokens } from '../../process/token-bucket.ts';
 import type { Reports } from '../audit/audit.ts';
 
-const everyMs = 30_000;
+const intervalMs = 30_000;
 /**
  * A fault can also end without a call, through new settings or by age. The report is therefore checked more often while
  * it contains one.
  */
-const whileFailingMs = 5_000;
+const intervalWhileFailingMs = 5_000;
 /** A refusal or failure is reported early, but at least this long after the previous report. */
 const minIntervalMs = 1_000;
 /** During a flood of refusals, a report is sent every five seconds. */
@@ -23,7 +23,7 @@ export function sendReports(reports: Reports, clock: Clock, send: (line: string)
   let sent = '';
   let sentMs = 0;
   let bucket = fullBucket;
-  let isHurried = false;
+  let isEarlyReportScheduled = false;
   let cancel = (): void => {};
 
   function report(): void {
@@ -35,21 +35,21 @@ export function sendReports(reports: Reports, clock: Clock, send: (line: string)
       sentMs = clock.monotonicMs();
       bucket = takeTokens(bucket, earlyRate, sentMs);
     }
-    isHurried = false;
+    isEarlyReportScheduled = false;
     const isFailing = current.recent?.some(({ fault }) => fault?.isCurrent) === true;
-    cancel = clock.after(isFailing ? whileFailingMs : everyMs, report);
+    cancel = clock.after(isFailing ? intervalWhileFailingMs : intervalMs, report);
   }
 
-  const unlisten = reports.onNews(() => {
-    if (isHurried) return;
-    isHurried = true;
+  const unsubscribe = reports.onNews(() => {
+    if (isEarlyReportScheduled) return;
+    isEarlyReportScheduled = true;
     cancel();
     const nowMs = clock.monotonicMs();
     cancel = clock.after(Math.max(sentMs + minIntervalMs - nowMs, msUntilToken(bucket, earlyRate, nowMs)), report);
   });
   report();
   return () => {
-    unlisten();
+    unsubscribe();
     cancel();
   };
 }

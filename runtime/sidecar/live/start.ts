@@ -35,10 +35,10 @@ export const settingsFile = {
  * including those that are not live. Throws `SIDECAR_SETTINGS_INVALID`.
  */
 export function settingsAtStart(env: Environment, saved: Saved, log: Log): InForce {
-  const kept = saved.read(settingsFile);
-  if (typeof kept === 'object') {
-    const reading = readDocument({ ...env, ...kept.variables }, {});
-    if ('settings' in reading) return { ...kept, settings: reading.settings };
+  const stored = saved.read(settingsFile);
+  if (typeof stored === 'object') {
+    const reading = readDocument({ ...env, ...stored.variables }, {});
+    if ('settings' in reading) return { ...stored, settings: reading.settings };
     log.warn('the saved settings are invalid, so those of the environment apply', { why: reading.fault.sentence });
   }
   const settings = proxySettings(env);

@@ -8,9 +8,9 @@ import type { Log } from '../../process/types.ts';
 import type { Environment } from '../environment.ts';
 import { type SettingsParts, settingsHandler } from './apply.ts';
 import type { Saved } from './files.ts';
+import type { ByTopic, TopicHandler } from './handler.ts';
 import { type QuarantineParts, type QuarantineState, quarantineAtStart, quarantineHandler } from './quarantine.ts';
 import { type SettingsState, settingsAtStart } from './start.ts';
-import type { ByTopic, TopicHandler } from './topic.ts';
 
 /** Everything that the operator can change in a running sidecar. Each member is written only by the handler of its topic. */
 export type PodState = SettingsState & QuarantineState;

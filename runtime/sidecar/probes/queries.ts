@@ -1,10 +1,10 @@
 /** Parses `APPLICATION_PROBES`: the probes that the sidecar runs for the kubelet. */
 
 import { Type } from 'typebox';
-import { type ApplicationProbe, mostApplicationProbes, probeIn } from '../../config/injection/application-probes.ts';
+import { type ApplicationProbe, maxApplicationProbes, probeIn } from '../../config/injection/application-probes.ts';
 import { readJsonSetting, type Setting } from '../json-setting.ts';
 
-const schema = Type.Array(Type.String(), { maxItems: mostApplicationProbes });
+const schema = Type.Array(Type.String(), { maxItems: maxApplicationProbes });
 
 /** Invalid queries are dropped; such a probe then fails. */
 export function readApplicationProbes(text: string | undefined): Setting<readonly ApplicationProbe[]> {

@@ -41,7 +41,7 @@ export interface DecidedCall {
  * Returns the span's name and the attributes that are known when the call is decided. The result holds no reference to
  * the request or a token.
  */
-export function described(call: DecidedCall, { agent, audit }: Described) {
+export function describeCall(call: DecidedCall, { agent, audit }: Described) {
   const { head, decision, requestId } = call;
   const path = pathOf(head.path);
   const method = methods.has(head.method) ? head.method : undefined;
@@ -101,9 +101,9 @@ function routeOf(path: string): string | undefined {
  */
 const mcpMethods = /^(?:tools\/(?:call|list)|prompts\/(?:get|list)|resources\/(?:read|list)|initialize)$/;
 
-function protocolName({ method, name }: Mcp, rpc: string | undefined, isLetIn: boolean): string | undefined {
-  if (method === undefined) return isLetIn ? rpc : rpc && 'grpc';
-  if (!isLetIn) return mcpMethods.test(method) ? method : undefined;
+function protocolName({ method, name }: Mcp, rpc: string | undefined, isAllowed: boolean): string | undefined {
+  if (method === undefined) return isAllowed ? rpc : rpc && 'grpc';
+  if (!isAllowed) return mcpMethods.test(method) ? method : undefined;
   return name === undefined || method === 'resources/read' ? method : `${method} ${name}`;
 }
 

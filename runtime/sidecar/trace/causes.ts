@@ -44,36 +44,36 @@ interface Candidates {
 export type Causes = ReturnType<typeof createCauses>;
 
 /** `maxKeys` is passed to `createEndedCalls`, for the tokens and for the request ids. */
-export function createCauses(most?: number) {
-  const byToken = { underWay: createIndex(), ended: createEndedCalls(most) };
-  const byRequestId = { underWay: createIndex(), ended: createEndedCalls(most) };
+export function createCauses(maxKeys?: number) {
+  const byToken = { inFlight: createIndex(), ended: createEndedCalls(maxKeys) };
+  const byRequestId = { inFlight: createIndex(), ended: createEndedCalls(maxKeys) };
   const byTrace = createIndex();
   /**
    * The agent has made an outbound call after it answered the inbound one, as A2A tasks do. From then on, ended calls
    * are always candidates.
    */
-  let worksOn = false;
+  let continuesAfterReply = false;
   let lostUntilMs = 0;
 
-  function candidates(by: { underWay: Index; ended: EndedCalls }, key: string, atMs: number): Candidates {
-    const underWay = by.underWay.get(key).filter(({ begunMs }) => begunMs <= atMs);
-    const asksEnded = worksOn || underWay.length === 0;
-    const ended = asksEnded ? by.ended.get(key, atMs) : undefined;
-    if (ended !== undefined && underWay.length === 0) worksOn = true;
-    const calls = ended === undefined ? underWay : [...ended.newest, ...underWay];
+  function candidates(by: { inFlight: Index; ended: EndedCalls }, key: string, atMs: number): Candidates {
+    const inFlight = by.inFlight.get(key).filter(({ begunMs }) => begunMs <= atMs);
+    const includesEnded = continuesAfterReply || inFlight.length === 0;
+    const ended = includesEnded ? by.ended.get(key, atMs) : undefined;
+    if (ended !== undefined && inFlight.length === 0) continuesAfterReply = true;
+    const calls = ended === undefined ? inFlight : [...ended.newest, ...inFlight];
     return {
       calls,
-      isOneTrace: ended?.isOneTrace !== false && agreed(calls, ({ context }) => context.traceId) !== undefined,
-      isComplete: atMs >= lostUntilMs && (!asksEnded || by.ended.isComplete(atMs)),
+      isOneTrace: ended?.isOneTrace !== false && sharedValue(calls, ({ context }) => context.traceId) !== undefined,
+      isComplete: atMs >= lostUntilMs && (!includesEnded || by.ended.isComplete(atMs)),
     };
   }
 
   function end(cause: Cause, nowMs: number): void {
     byTrace.remove(traceSeenIn(cause), cause);
-    byRequestId.underWay.remove(cause.requestId, cause);
+    byRequestId.inFlight.remove(cause.requestId, cause);
     byRequestId.ended.add(cause.requestId, cause, nowMs);
     if (cause.tokenDigest === undefined) return;
-    byToken.underWay.remove(cause.tokenDigest, cause);
+    byToken.inFlight.remove(cause.tokenDigest, cause);
     byToken.ended.add(cause.tokenDigest, cause, nowMs);
   }
 
@@ -81,8 +81,8 @@ export function createCauses(most?: number) {
     const served = context === undefined ? [] : byTrace.get(context.traceId);
     const [first] = served;
     if (first !== undefined && served.length === 1) return childOf(first, 'context');
-    if (first !== undefined && agreed(served, (cause) => cause.context.traceId) !== undefined) {
-      return { by: 'context', trace: first.context, requestId: agreed(served, (cause) => cause.requestId) };
+    if (first !== undefined && sharedValue(served, (cause) => cause.context.traceId) !== undefined) {
+      return { by: 'context', trace: first.context, requestId: sharedValue(served, (cause) => cause.requestId) };
     }
     const [named, other] = requestId === undefined ? [] : candidates(byRequestId, requestId, begunMs).calls;
     if (named !== undefined && other === undefined) return childOf(named, 'request-id');
@@ -92,8 +92,8 @@ export function createCauses(most?: number) {
   return {
     begin: (cause: Cause): void => {
       byTrace.add(traceSeenIn(cause), cause);
-      byRequestId.underWay.add(cause.requestId, cause);
-      if (cause.tokenDigest !== undefined) byToken.underWay.add(cause.tokenDigest, cause);
+      byRequestId.inFlight.add(cause.requestId, cause);
+      if (cause.tokenDigest !== undefined) byToken.inFlight.add(cause.tokenDigest, cause);
     },
     end,
     /**
@@ -131,7 +131,7 @@ function joinOf({ calls, isOneTrace, isComplete }: Candidates): Join {
   if (isComplete && calls.length === 1) return childOf(first, 'token');
   const links = calls.slice(-maxLinks).map(({ context }) => context);
   if (!isComplete || !isOneTrace) return { by: 'links', links };
-  return { by: 'trace', trace: first.context, links, requestId: agreed(calls, ({ requestId }) => requestId) };
+  return { by: 'trace', trace: first.context, links, requestId: sharedValue(calls, ({ requestId }) => requestId) };
 }
 
 function childOf({ context, requestId }: Cause, by: Join['by']): Join {
@@ -139,7 +139,7 @@ function childOf({ context, requestId }: Cause, by: Join['by']): Join {
 }
 
 /** Returns the value that all of the calls share, or undefined if they differ. */
-function agreed(calls: readonly Cause[], valueOf: (cause: Cause) => string): string | undefined {
+function sharedValue(calls: readonly Cause[], valueOf: (cause: Cause) => string): string | undefined {
   const value = calls[0] && valueOf(calls[0]);
   return calls.every((cause) => valueOf(cause) === value) ? value : undefined;
 }

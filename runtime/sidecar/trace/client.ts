@@ -68,15 +68,15 @@ export async function openClient(options: ClientOptions): Promise<Client> {
   let isAbandoned = false;
   const exporter: SpanExporter = {
     export: (spans, done) => {
-      const tell: typeof done = (result) => {
-        const isTaken = result.code === ExportResultCode.SUCCESS;
+      const report: typeof done = (result) => {
+        const isAccepted = result.code === ExportResultCode.SUCCESS;
         const partial = lastPartial;
         lastPartial = undefined;
-        onExported(spans.length, isTaken ? undefined : (result.error ?? new Error('the export failed')), partial);
+        onExported(spans.length, isAccepted ? undefined : (result.error ?? new Error('the export failed')), partial);
         done(result);
       };
-      if (isAbandoned) tell({ code: ExportResultCode.FAILED });
-      else otlp.export(spans, tell);
+      if (isAbandoned) report({ code: ExportResultCode.FAILED });
+      else otlp.export(spans, report);
     },
     shutdown: () => Promise.resolve(),
   };

@@ -36,7 +36,7 @@ export type EndedCalls = ReturnType<typeof createEndedCalls>;
  * Keeps two generations of up to `maxKeys` keys each. When the young generation is full, the old one is discarded as a
  * whole.
  */
-export function createEndedCalls(most = 1_000) {
+export function createEndedCalls(maxKeys = 1_000) {
   let young = { keys: new Map<string, Ended>(), untilMs: 0 };
   let old = { keys: new Map<string, Ended>(), untilMs: 0 };
   let incompleteUntilMs = 0;
@@ -50,7 +50,7 @@ export function createEndedCalls(most = 1_000) {
     old.keys.delete(key);
     young.keys.set(key, ended);
     young.untilMs = ended.untilMs;
-    if (young.keys.size < most) return;
+    if (young.keys.size < maxKeys) return;
     if (old.keys.size > 0) incompleteUntilMs = old.untilMs;
     old = young;
     young = { keys: new Map(), untilMs: 0 };

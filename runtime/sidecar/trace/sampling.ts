@@ -17,7 +17,7 @@ export const isOff = ({ sampling, endpoint }: TraceSettings): boolean => samplin
  * `spans` is the number of spans that the call would produce. The sampled flag of the returned context is meant for
  * other sidecars, so that a sidecar's decision not to sample never reaches an application.
  */
-export function sampled({ settings, sink, ids }: Sampler, join: Join, spans: number) {
+export function sampleCall({ settings, sink, ids }: Sampler, join: Join, spans: number) {
   const { trace } = join;
   const traceId = trace?.traceId ?? ids.hex(16);
   const admission = isWanted(settings().trace, traceId, join) ? sink.admit(spans) : undefined;

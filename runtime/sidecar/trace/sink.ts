@@ -8,10 +8,10 @@ import type { Metrics } from '../../process/metrics.ts';
 import { fullBucket, takeTokens, tokensIn } from '../../process/token-bucket.ts';
 import type { ProxySettings } from '../settings.ts';
 import { type Described, resourceOf } from './attributes.ts';
-import { type Export, type ExportOptions, type SpanResult, spanResults, startExport } from './keeper.ts';
+import { type Exporter, type ExporterOptions, type SpanResult, spanResults, startExporter } from './exporter.ts';
 import type { Span } from './span.ts';
 
-export interface SinkOptions extends Pick<ExportOptions, 'resolve' | 'timing' | 'clock' | 'log'> {
+export interface SinkOptions extends Pick<ExporterOptions, 'resolve' | 'timing' | 'clock' | 'log'> {
   /** Returns the settings that are in effect. */
   readonly settings: () => Described & Pick<ProxySettings, 'trace'>;
   readonly metrics: Metrics;
@@ -37,21 +37,23 @@ export function createSpanSink(options: SinkOptions): SpanSink {
   const { settings, clock } = options;
   const count = spanCounter(options.metrics);
   let budget = fullBucket;
-  let current: { readonly endpoint: string | undefined; readonly protocol: string; readonly to: Export } | undefined;
+  let current:
+    | { readonly endpoint: string | undefined; readonly protocol: string; readonly exporter: Exporter }
+    | undefined;
 
   /**
    * Returns the exporter for the current settings. If the collector has changed, the queued spans are still sent to the
    * previous one.
    */
-  function exportNow(): Export | undefined {
+  function currentExporter(): Exporter | undefined {
     const { endpoint, protocol } = settings().trace;
-    if (current?.endpoint === endpoint && current?.protocol === protocol) return current.to;
-    void current?.to.close();
+    if (current?.endpoint === endpoint && current?.protocol === protocol) return current.exporter;
+    void current?.exporter.close();
     current = undefined;
     if (endpoint === undefined) return undefined;
-    const to = startExport({ ...options, endpoint, protocol, resource: resourceOf(settings()), count });
-    current = { endpoint, protocol, to };
-    return to;
+    const exporter = startExporter({ ...options, endpoint, protocol, resource: resourceOf(settings()), count });
+    current = { endpoint, protocol, exporter };
+    return exporter;
   }
 
   function isWithinLimit(spans: number): boolean {
@@ -66,21 +68,21 @@ export function createSpanSink(options: SinkOptions): SpanSink {
 
   return {
     admit: (spans) => {
-      const pausedFor = exportNow()?.pausedFor();
+      const pausedFor = currentExporter()?.pausedFor();
       if (pausedFor === undefined && isWithinLimit(spans)) return 'admitted';
       count(pausedFor ?? 'dropped', spans);
       return pausedFor === undefined ? 'over-limit' : 'paused';
     },
-    hasCollector: () => exportNow()?.isFound() === true,
+    hasCollector: () => currentExporter()?.isFound() === true,
     add: (spans) => {
-      const to = exportNow();
-      if (to === undefined) count('dropped', spans.length);
-      else for (const span of spans) to.add(span);
+      const exporter = currentExporter();
+      if (exporter === undefined) count('dropped', spans.length);
+      else for (const span of spans) exporter.add(span);
     },
     drop: () => count('dropped', 1),
     close: async () => {
       const over = new AbortController();
-      await Promise.race([current?.to.close(), pause(clock, closingMs, over.signal)]);
+      await Promise.race([current?.exporter.close(), pause(clock, closingMs, over.signal)]);
       over.abort();
     },
   };

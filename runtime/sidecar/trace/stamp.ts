@@ -5,7 +5,7 @@
 
 import type { RandomIds } from '../../process/random-ids.ts';
 import { type RequestHead, requestIdHeader, requestIdLength } from '../decision.ts';
-import type { Follower } from '../envoy/call-ends.ts';
+import type { CallEndListener } from '../envoy/call-ends.ts';
 import { copyOf } from '../facts/text.ts';
 
 export interface Stamp {
@@ -17,7 +17,7 @@ export interface Stamp {
   readonly set?: Readonly<Record<string, string>>;
   readonly remove?: readonly string[];
   /** Is notified when the forwarded call ends. */
-  readonly follower?: Follower | undefined;
+  readonly endListener?: CallEndListener | undefined;
 }
 
 /**

@@ -8,12 +8,12 @@ import type { Metrics } from '../../process/metrics.ts';
 import type { RandomIds } from '../../process/random-ids.ts';
 import type { Log } from '../../process/types.ts';
 import { type Decision, isQuiet, type RequestHead, requestIdHeader } from '../decision.ts';
-import type { Follower } from '../envoy/call-ends.ts';
+import type { CallEndListener } from '../envoy/call-ends.ts';
 import type { ProxySettings } from '../settings.ts';
 import { type ApplicationExports, watchApplicationExports } from './application-exports.ts';
-import { type Described, described } from './attributes.ts';
+import { type Described, describeCall } from './attributes.ts';
 import { createCauses, type Join, joins } from './causes.ts';
-import { isOff, sampled } from './sampling.ts';
+import { isOff, sampleCall } from './sampling.ts';
 import type { SpanSink } from './sink.ts';
 import { cutSpans, type Draft, endedSpans, refusedSpans, type Span } from './span.ts';
 import { type Stamp, sentRequestId, sidecarContextHeader, untraced } from './stamp.ts';
@@ -89,8 +89,8 @@ function stamp(parts: Parts, request: Request): Stamp {
   if (head.direction === 'outbound' && decision.kind === 'pass') parts.exports.notice(head);
   if (isUntraced(request)) return untraced(head, parts.ids);
   const hasCollector = !isOff(parts.settings().trace) && parts.sink.hasCollector();
-  const placed = place(parts, request);
-  const { context, sentTraceId, requestId, draft } = placed;
+  const position = findPosition(parts, request);
+  const { context, sentTraceId, requestId, draft } = position;
   // Without a collector the sidecar's trace is stored nowhere, so report the id of the application's own trace, which
   // can be looked up.
   const traceId = hasCollector || draft !== undefined ? context.traceId : sentTraceId;
@@ -99,10 +99,10 @@ function stamp(parts: Parts, request: Request): Stamp {
     return { requestId, traceId };
   }
   const set: Record<string, string> = {};
-  const stamped = { requestId, traceId, set, follower: follow(parts, request, placed) };
+  const stamped = { requestId, traceId, set, endListener: listenForEnd(parts, request, position) };
   if (head.values(requestIdHeader).length === 0) set[requestIdHeader] = requestId;
   if (head.direction === 'outbound' && hasCollector) set[sidecarContextHeader] = traceparentOf(context);
-  if (!isParentForApplication(parts, head, placed)) return stamped;
+  if (!isParentForApplication(parts, head, position)) return stamped;
   set['traceparent'] = traceparentOf(context);
   // The request had no `traceparent`, so any `tracestate` on it does not belong to the one that is set here.
   return { ...stamped, remove: ['tracestate'] };
@@ -116,7 +116,7 @@ function isUntraced({ head, decision }: Request): boolean {
 }
 
 /** The position of a call in a trace. */
-interface Placed {
+interface TracePosition {
   readonly context: SpanContext;
   /** The trace id in the request's own `traceparent`. */
   readonly sentTraceId: string | undefined;
@@ -125,13 +125,13 @@ interface Placed {
   readonly draft: Draft | undefined;
 }
 
-function place(parts: Parts, request: Request): Placed {
+function findPosition(parts: Parts, request: Request): TracePosition {
   const { head, decision } = request;
   const sent = contextOf(head.values('traceparent'));
   const ownId = sentRequestId(head);
-  const join = head.direction === 'inbound' ? continued(request, sent) : joined(parts, request, sent, ownId);
+  const join = head.direction === 'inbound' ? joinInbound(request, sent) : joinOutbound(parts, request, sent, ownId);
   const requestId = ownId ?? join.requestId ?? parts.ids.uuid();
-  const { context, isRecorded } = sampled(parts, join, decision.facts?.exchange === undefined ? 1 : 2);
+  const { context, isRecorded } = sampleCall(parts, join, decision.facts?.exchange === undefined ? 1 : 2);
   const draft = isRecorded ? draftOf(parts, request, { context, join, requestId }) : undefined;
   return { context, sentTraceId: sent?.traceId, requestId, draft };
 }
@@ -140,7 +140,11 @@ function place(parts: Parts, request: Request): Placed {
  * Decides whether the application gets the sidecar's span as its `traceparent`. An existing header is never replaced,
  * and a new one is set only if the application exports to the same collector as the sidecar.
  */
-function isParentForApplication({ exports }: Parts, { direction, values }: RequestHead, { draft }: Placed): boolean {
+function isParentForApplication(
+  { exports }: Parts,
+  { direction, values }: RequestHead,
+  { draft }: TracePosition,
+): boolean {
   return direction === 'inbound' && draft !== undefined && values('traceparent').length === 0 && exports.areShared();
 }
 
@@ -148,7 +152,7 @@ function isParentForApplication({ exports }: Parts, { direction, values }: Reque
  * Finds the parent of an inbound call. The span of the caller's sidecar takes precedence over the caller's own
  * `traceparent`. A refused caller must not be able to join a trace or force sampling, so its span is only linked.
  */
-function continued({ head, decision }: Request, sent: SpanContext | undefined): Join {
+function joinInbound({ head, decision }: Request, sent: SpanContext | undefined): Join {
   const parent = contextOf(head.values(sidecarContextHeader)) ?? sent;
   if (parent === undefined) return { by: 'none' };
   if (decision.kind !== 'pass') return { by: 'links', links: [parent] };
@@ -156,7 +160,7 @@ function continued({ head, decision }: Request, sent: SpanContext | undefined): 
   return { by: 'context', parent, trace: parent, links };
 }
 
-function joined(parts: Parts, { decision, begunMs }: Request, context?: SpanContext, requestId?: string): Join {
+function joinOutbound(parts: Parts, { decision, begunMs }: Request, context?: SpanContext, requestId?: string): Join {
   const tokenDigest = parts.settings().trace.joinsByToken ? decision.facts?.tokenDigest : undefined;
   const join = parts.causes.find({
     context,
@@ -175,7 +179,7 @@ function draftOf(
   { context, join, requestId }: { readonly context: SpanContext; readonly join: Join; readonly requestId: string },
 ): Draft {
   const isServer = head.direction === 'inbound';
-  const { name, attributes } = described({ head, decision, requestId, join: join.by }, settings());
+  const { name, attributes } = describeCall({ head, decision, requestId, join: join.by }, settings());
   const exchange = decision.facts?.exchange && { ...decision.facts.exchange, spanId: ids.hex(8) };
   return { name, attributes, isServer, context, parent: join.parent, links: join.links ?? [], begunMs, exchange };
 }
@@ -184,11 +188,11 @@ function draftOf(
  * Returns the listener for the end of a call. It is needed if the call has a span, or if it is inbound and so may cause
  * other calls.
  */
-function follow(
+function listenForEnd(
   { causes, sink, clock, fail }: Parts,
   { head: { direction }, decision, begunMs }: Request,
-  { context, sentTraceId: callerTraceId, requestId, draft }: Placed,
-): Follower | undefined {
+  { context, sentTraceId: callerTraceId, requestId, draft }: TracePosition,
+): CallEndListener | undefined {
   const tokenDigest = decision.facts?.tokenDigest;
   const cause = direction === 'inbound' ? { context, callerTraceId, requestId, tokenDigest, begunMs } : undefined;
   if (cause === undefined && draft === undefined) return undefined;

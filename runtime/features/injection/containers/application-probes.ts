@@ -4,7 +4,7 @@ import type { Container, PodSpec, Probe } from '../../../api/kubernetes.ts';
 import {
   type ApplicationProbe,
   healthPath,
-  mostApplicationProbes,
+  maxApplicationProbes,
   probeIn,
   queryOf,
 } from '../../../config/injection/application-probes.ts';
@@ -29,7 +29,7 @@ export function applicationProbes(spec: PodSpec, uncaptured: readonly number[]):
     .flatMap((container) => kinds.map((kind) => forwardable(container[kind], container)))
     .filter((probe) => probe !== undefined)
     .filter(({ port }) => !uncaptured.includes(port));
-  return [...new Set(all.map(queryOf))].slice(0, mostApplicationProbes);
+  return [...new Set(all.map(queryOf))].slice(0, maxApplicationProbes);
 }
 
 /** Points those probes at the sidecar and keeps their other fields. Returns the same object if there are none. */

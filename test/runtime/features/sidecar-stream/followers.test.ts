@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type TopicBodies, versionOf } from '../../../../runtime/api/sidecar-stream.ts';
+import { createDebouncer } from '../../../../runtime/features/sidecar-stream/debounce.ts';
 import { createFanOut } from '../../../../runtime/features/sidecar-stream/fan-out.ts';
 import { createFollowers } from '../../../../runtime/features/sidecar-stream/followers.ts';
-import { createMarks } from '../../../../runtime/features/sidecar-stream/marks.ts';
 import { createLedger } from '../../../../runtime/workload/sidecars/ledger.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { runtimeFor, workload } from '../../../support/workload-objects.ts';
@@ -185,19 +185,19 @@ for (const hello of [{ level: 0 }, { level: '1' }, { release: 1 }, { has: null }
 test('marks are worked off after 50 ms of quiet and within 200 ms, and `done` comes only after the last', async () => {
   const clock = fakeClock();
   const seen: string[] = [];
-  const marks = createMarks<string>({
+  const debouncer = createDebouncer<string>({
     clock,
     refresh: (name, sinceMs) => seen.push(`${name} of ${sinceMs} at ${clock.monotonicMs()}`),
     done: () => seen.push('done'),
   });
-  marks.mark(['a']);
+  debouncer.mark(['a']);
   await clock.advance(100);
   for (let count = 0; count < 5; count += 1) {
-    marks.mark(['b']);
+    debouncer.mark(['b']);
     await clock.advance(40);
   }
   assert.deepEqual(seen.splice(0), ['a of 0 at 50', 'done', 'b of 100 at 300', 'done']);
-  marks.mark(Array.from({ length: 600 }, (_, at) => `pod-${at}`));
+  debouncer.mark(Array.from({ length: 600 }, (_, at) => `pod-${at}`));
   await clock.advance(50);
   assert.deepEqual([seen.length, seen.indexOf('done')], [601, 600]);
 });

@@ -35,9 +35,9 @@ export function bed(trace: Partial<TraceSettings> = {}) {
   };
   const tracer = createTracer({ ...parts, sink, ids: createRandomIds() });
   const stamp = (spec: HeadSpec, decision: Decision = pass) => tracer.stamp(head(spec), decision, 0);
-  const end = ({ follower }: Stamp, outcome = '200 - -') =>
+  const end = ({ endListener }: Stamp, outcome = '200 - -') =>
     tellCallEnd(`call 1 1000 500 0 ${outcome} HTTP/2 10.0.0.1`, {
-      ended: (_key, told) => follower?.ended(told),
+      ended: (_key, told) => endListener?.ended(told),
       allEnded: () => undefined,
     });
   /** A whole call; returns the context that the next sidecar gets. */

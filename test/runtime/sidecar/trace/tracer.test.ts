@@ -152,8 +152,8 @@ test('with joinByToken off a token joins nothing', () => {
 
 test('a call that the end of Envoy cuts has a span, and one that is given up is counted', async () => {
   const { stamp, spans, metrics } = bed();
-  stamp({}).follower?.cut();
-  stamp({}).follower?.lost();
+  stamp({}).endListener?.cut();
+  stamp({}).endListener?.lost();
   assert.deepEqual(
     spans.map(({ attributes }) => attributes['error.type']),
     ['proxy-ended'],

@@ -5,7 +5,7 @@
 
 import type { Clock } from '../../engine/types.ts';
 
-export interface MarksOptions<T> {
+export interface DebouncerOptions<T> {
   readonly clock: Clock;
   /** `sinceMs` is the monotonic time at which the item was first marked. */
   readonly refresh: (item: T, sinceMs: number) => void;
@@ -13,18 +13,18 @@ export interface MarksOptions<T> {
   readonly done: () => void;
 }
 
-export interface Marks<T> {
+export interface Debouncer<T> {
   /** Schedules the items for a refresh. `done` is called afterwards even if `items` is empty. */
   readonly mark: (items: Iterable<T>) => void;
   stop(): void;
 }
 
 const quietMs = 50;
-const longestWaitMs = 200;
+const maxWaitMs = 200;
 /** The work yields to the event loop after this many items. */
-const itemsInOneTurn = 256;
+const maxItemsPerTurn = 256;
 
-export function createMarks<T>({ clock, refresh, done }: MarksOptions<T>): Marks<T> {
+export function createDebouncer<T>({ clock, refresh, done }: DebouncerOptions<T>): Debouncer<T> {
   const marked = new Map<T, number>();
   let firstMs: number | undefined;
   let isWorking = false;
@@ -34,7 +34,7 @@ export function createMarks<T>({ clock, refresh, done }: MarksOptions<T>): Marks
     firstMs = undefined;
     let count = 0;
     for (const [item, sinceMs] of marked) {
-      if (count === itemsInOneTurn) break;
+      if (count === maxItemsPerTurn) break;
       marked.delete(item);
       refresh(item, sinceMs);
       count += 1;
@@ -51,7 +51,7 @@ export function createMarks<T>({ clock, refresh, done }: MarksOptions<T>): Marks
       if (isWorking) return;
       firstMs ??= nowMs;
       cancel();
-      cancel = clock.after(Math.min(quietMs, firstMs + longestWaitMs - nowMs), work);
+      cancel = clock.after(Math.min(quietMs, firstMs + maxWaitMs - nowMs), work);
     },
     stop: () => cancel(),
   };

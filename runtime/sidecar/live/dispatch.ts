@@ -8,13 +8,13 @@ import { type Answer, type Hello, type Outcome, type Topic, topics } from '../..
 import { truncated } from '../../encoding/plain-text.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Metrics } from '../../process/metrics.ts';
-import type { ByTopic, TopicHandlers } from './topic.ts';
+import type { ByTopic, TopicHandlers } from './handler.ts';
 
-export interface Documents {
+export interface Dispatcher {
   versions(): Hello['has'];
   readonly takesKeys: Hello['takesKeys'];
   /** Handles a document of a known topic or the issuer's keys, and ignores every other message. */
-  take(message: unknown, answer: (answer: Answer) => void): void;
+  dispatch(message: unknown, answer: (answer: Answer) => void): void;
   /**
    * Aborts the documents that are not applied yet. Call it when the stream ends, because the operator could not learn
    * that they took effect.
@@ -25,9 +25,9 @@ export interface Documents {
 /**
  * Keeps an answer far below the stream's limit on the length of a line. The operator truncates the sentence further.
  */
-const longestSentence = 1_000;
+const maxSentenceLength = 1_000;
 
-export function createDocuments(handlers: TopicHandlers, metrics: Metrics): Documents {
+export function createDispatcher(handlers: TopicHandlers, metrics: Metrics): Dispatcher {
   const answers = metrics.counter<'topic' | 'outcome'>({
     name: 'rossoctl_sidecar_documents_total',
     help: 'Answers to documents of the operator, by topic and outcome: in-force, waiting or refused.',
@@ -36,7 +36,7 @@ export function createDocuments(handlers: TopicHandlers, metrics: Metrics): Docu
   return {
     versions: () => Object.fromEntries(topics.map((topic) => [topic, handlers[topic].version()])),
     takesKeys: handlers.issuerKeys && true,
-    take: (message, answer) => {
+    dispatch: (message, answer) => {
       const keys = readHandedKeys(message);
       if (keys !== undefined) return handlers.issuerKeys?.(keys);
       const document = readDocument(message);
@@ -65,5 +65,5 @@ function offer<T extends Topic>(handlers: ByTopic, topic: T, body: unknown, answ
 
 function shortened(outcome: Outcome): Outcome {
   if (outcome.outcome === 'in-force') return outcome;
-  return { ...outcome, fault: { ...outcome.fault, sentence: truncated(outcome.fault.sentence, longestSentence) } };
+  return { ...outcome, fault: { ...outcome.fault, sentence: truncated(outcome.fault.sentence, maxSentenceLength) } };
 }

@@ -16,14 +16,14 @@ export const spanResults = ['exported', 'dropped', 'failed', 'no-collector'] as 
 export type SpanResult = (typeof spanResults)[number];
 type Failure = Extract<SpanResult, 'failed' | 'no-collector'>;
 
-export interface ExportOptions extends Omit<ClientOptions, 'maxWaiting' | 'onExported'> {
+export interface ExporterOptions extends Omit<ClientOptions, 'maxWaiting' | 'onExported'> {
   readonly resolve: FindAddresses;
   readonly count: (result: SpanResult, spans: number) => void;
   readonly clock: Clock;
   readonly log: Log;
 }
 
-export interface Export {
+export interface Exporter {
   /** Returns the reason for the current pause, or undefined if there is none. */
   pausedFor(): Failure | undefined;
   /** Returns whether the collector's name has resolved. If it has not, this starts a lookup, except during a pause. */
@@ -38,7 +38,7 @@ const failuresBeforePause = 3;
 const partialLogEveryMs = 300_000;
 const pauses: BackOff = { baseMs: 30_000, capMs: 300_000, jitter: 0.1 };
 
-export function startExport(options: ExportOptions): Export {
+export function startExporter(options: ExporterOptions): Exporter {
   const { count, clock, log } = options;
   const collector = new URL(options.endpoint).host;
   const host = new URL(options.endpoint).hostname.replaceAll(/[[\]]/g, '');
