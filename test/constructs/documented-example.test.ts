@@ -7,7 +7,7 @@ import test from 'node:test';
 import * as api from '../../constructs/index.ts';
 import { manifestsOf } from '../../stacks/tree.ts';
 import { exampleApp } from './documented-example.ts';
-import { readmeExample } from './readme-example.ts';
+import { shortExample } from './short-example.ts';
 import { one, synthesized } from './synthesized.ts';
 
 const read = (file: string) => readFileSync(path.resolve(import.meta.dirname, '../..', file), 'utf8');
@@ -30,9 +30,9 @@ function bodyShown(file: string): string {
 test('every TypeScript snippet of a page is code that is compiled and run here', () => {
   const known = [
     shown('test/constructs/documented-example.ts'),
-    bodyShown('test/constructs/readme-example.ts'),
-    // Run by the test of its page.
-    shown('examples/first-agent/main.ts'),
+    bodyShown('test/constructs/short-example.ts'),
+    // Run by the test of the tutorials.
+    ...['main', 'with-tool'].map((name) => shown(`examples/first-agent/${name}.ts`)),
     // Run by the test of the Pulumi components.
     ...['platform', 'team'].map((name) => shown(`examples/component/shop/${name}.ts`)),
     // Run by the tests of the recipes.
@@ -43,19 +43,20 @@ test('every TypeScript snippet of a page is code that is compiled and run here',
     snippets(file).map((code) => ({ file, code })),
   );
   assert.deepEqual([...new Set(found.map(({ file }) => file))].sort(), [
-    'README.md',
     'docs/calling-for-a-user.md',
+    'docs/calling-tools.md',
     'docs/constructs.md',
     'docs/first-agent.md',
     'docs/pulumi.md',
+    'docs/reference/synthesis.md',
   ]);
   for (const { file, code } of found) {
     assert.ok(known.includes(code), `${file} shows other code than the files above:\n${code}`);
   }
 });
 
-test('the README’s agent has the name of its construct', () => {
-  const objects = synthesized(readmeExample);
+test('the agent of the short example has the name of its construct', () => {
+  const objects = synthesized(shortExample);
   for (const kind of ['Service', 'AgentRuntime', 'ServiceAccount', 'Deployment']) {
     assert.equal(one(objects, kind, 'weather').metadata.namespace, 'team1');
   }

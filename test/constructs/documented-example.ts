@@ -1,4 +1,4 @@
-/** The example of docs/constructs.md, as code: type-checked, synthesized and compared with the page by its test. */
+/** The example of docs/reference/synthesis.md, as code: type-checked, synthesized and compared with the page by its test. */
 
 import { App, Chart } from 'cdk8s';
 import * as kplus from 'cdk8s-plus-28';

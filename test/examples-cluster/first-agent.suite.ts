@@ -1,23 +1,27 @@
-/** The page of the first agent: every command of it, run in its order, shows what the page says. */
+/** Runs every command of the tutorials "Your first agent" and "Calling tools" in order, and compares the output with what the pages show. */
 
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
 import { certificates } from '../../examples/demo/programs.ts';
-import { stepsOf } from './page-steps.ts';
+import { type Step, stepsOf } from './page-steps.ts';
 import { runToEnd } from './run-to-end.ts';
 
-const steps = stepsOf('docs/first-agent.md');
+/** Prints the certificates that the Envoy in the agent's pod holds. */
+const identity: Step = {
+  commands: `lab kubectl -n kitchen exec deploy/recipes -c agent -- node -e ${JSON.stringify(certificates)}\n`,
+  shown: [],
+};
+const firstAgent = stepsOf('docs/first-agent.md');
+/** The last step of the first tutorial removes the lab, so the second tutorial runs before it. */
+const steps = [...firstAgent.slice(0, -1), identity, ...stepsOf('docs/calling-tools.md'), ...firstAgent.slice(-1)];
 
 const mark = '=== done ===';
-/** Asked while the agent of the page runs: whose certificate the pod's Envoy holds. */
-const identity = `lab kubectl -n kitchen exec deploy/recipes -c agent -- node -e ${JSON.stringify(certificates)}; echo '${mark}'`;
 
 export function firstAgentSuite(checkout: string): void {
   let printed: readonly string[] = [];
 
   before(async () => {
-    const run = steps.map(({ commands }) => `${commands}echo '${mark}'`);
-    const script = [...run.slice(0, -1), identity, ...run.slice(-1)].join('\n');
+    const script = steps.map(({ commands }) => `${commands}echo '${mark}'`).join('\n');
     const out = await runToEnd('bash', ['-euo', 'pipefail', '-c', script], { cwd: checkout });
     printed = out.split(`${mark}\n`);
   });
@@ -36,6 +40,6 @@ export function firstAgentSuite(checkout: string): void {
   }
 
   test('the agent’s pod has the identity of its account', () => {
-    assert.match(printed.at(-3) ?? '', /"uri": "spiffe:\/\/lab\.local\/ns\/kitchen\/sa\/recipes"/);
+    assert.match(printed[steps.indexOf(identity)] ?? '', /"uri": "spiffe:\/\/lab\.local\/ns\/kitchen\/sa\/recipes"/);
   });
 }

@@ -18,6 +18,6 @@ describe('a newcomer', { skip: !canRunNode() && 'a node needs root on Linux' }, 
   describe('the demo', () => demoSuite(checkout));
   test('the cluster stays up', async () => assert.notDeepEqual(await leftovers(), []));
   describe('the Python example', () => pythonSuite(checkout));
-  describe('the page of the first agent', () => firstAgentSuite(checkout));
+  describe('the tutorials of the first agent and its tool', () => firstAgentSuite(checkout));
   test('nothing is left when the lab is taken down', async () => assert.deepEqual(await leftovers(), []));
 });

@@ -159,5 +159,6 @@ test('the bases have the releases of Node and Envoy that the checkout and the Co
 });
 
 test('the page on images names the bases that are pulled', () => {
-  for (const base of Object.values(bases)) assert.ok(source('docs/images.md').includes(officialName(base)), base.name);
+  for (const base of Object.values(bases))
+    assert.ok(source('docs/reference/images.md').includes(officialName(base)), base.name);
 });

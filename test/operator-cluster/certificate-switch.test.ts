@@ -1,4 +1,4 @@
-/** The order of docs/install.md by which the webhooks' certificate changes hands: to somebody else, as cert-manager is, and back to the operator. */
+/** The order of docs/reference/installation.md by which the webhooks' certificate changes hands: to somebody else, as cert-manager is, and back to the operator. */
 
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';

@@ -33,7 +33,7 @@ interface Versioned {
   readonly version: string;
 }
 
-/** The app of docs/constructs.md, as a reader has it. */
+/** The app of docs/reference/synthesis.md, as a reader has it. */
 const example = readFileSync(path.join(root, 'test/constructs/documented-example.ts'), 'utf8').replace(
   "'../../constructs/index.ts'",
   "'rossoctl'",

@@ -140,7 +140,7 @@ test('an agent is applied together with its AgentRuntime, also in one tree with 
 });
 
 test('the page on GitOps shows the rules as they are generated', () => {
-  const page = readFileSync(path.resolve(import.meta.dirname, '../../docs/deploy.md'), 'utf8');
+  const page = readFileSync(path.resolve(import.meta.dirname, '../../docs/reference/gitops.md'), 'utf8');
   const shown = parse(/```yaml\n(ignoreDifferences:[\s\S]+?)```/.exec(page)?.[1] ?? '') as Rules;
   const enrolled = ['apps/v1 Deployment', 'batch/v1 CronJob']
     .map((each) => each.split(' '))

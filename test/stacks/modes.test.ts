@@ -1,4 +1,4 @@
-/** The objects left behind when an install changes its mode or gets an instance. The install guide must name each. */
+/** The objects left behind when an install changes its mode or gets an instance. The installation reference must name each. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { buildApp } from '../../stacks/app.ts';
 import type { PlatformSettings } from '../../stacks/settings-schema.ts';
 import { manifestsOf } from '../../stacks/tree.ts';
 
-const page = readFileSync(path.resolve(import.meta.dirname, '../../docs/install.md'), 'utf8');
+const page = readFileSync(path.resolve(import.meta.dirname, '../../docs/reference/installation.md'), 'utf8');
 const linesOf = (from: RegExp) =>
   (new RegExp(`${from.source}[\\s\\S]*?(?=^## )`, 'm').exec(page)?.[0] ?? '').split('\n');
 
@@ -48,7 +48,7 @@ for (const { what, from, to, section } of [
     what: 'from no instance to one',
     from: namespaced,
     to: { ...namespaced, instance: 'blue' },
-    section: /^### Add an instance/,
+    section: /^## Add an instance/,
   },
 ] as const) {
   test(`${what}: what is left over is deleted by name`, () => {

@@ -6,7 +6,7 @@ import { ApiObject, App, Chart } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 import { Agent, OrganisationRule, RequireDigest, RestrictedPods } from '../../../constructs/index.ts';
 
-/** The rule of docs/constructs.md. */
+/** The rule of docs/reference/synthesis.md. */
 class RequireOwner extends OrganisationRule {
   protected violations(construct: IConstruct): readonly string[] {
     if (!(construct instanceof Agent)) return [];

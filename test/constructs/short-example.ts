@@ -1,9 +1,9 @@
-/** The example of README.md, as code: type-checked, synthesized and compared with the page by its test. */
+/** The example that opens docs/constructs.md. Its test type-checks it, synthesizes it and compares it with the page. */
 
 import type { Chart } from 'cdk8s';
 import { Agent, AgentPlatform } from '../../constructs/index.ts';
 
-export function readmeExample(chart: Chart): void {
+export function shortExample(chart: Chart): void {
   new AgentPlatform(chart, 'rossoctl', { images: { registry: 'registry.example/team' }, keycloak: true });
   new Agent(chart, 'weather', {
     namespace: 'team1',
