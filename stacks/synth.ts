@@ -16,7 +16,7 @@ const usage = () => `usage: npm run synth -- [--env ENV] [--out DIR | --stdout] 
                 A folder with another environment's files is refused
   --stdout      print one YAML stream, in apply order, and write nothing
   --identities  with --stdout: only kinds and names; applying them makes a field manager give up its fields
-                (docs/deploy.md says when)
+                (docs/reference/pulumi.md says when)
   --image REF   image of the operator, instead of the one in the settings
 
 Apply with: kubectl apply --server-side -R -f DIR     (or: kubectl apply --server-side -k DIR)

@@ -26,7 +26,7 @@ export function componentsPage(exported: readonly Declaration[]): string {
   return pageText({
     title: 'Pulumi components',
     intro: [
-      'What `rossoctl/pulumi` exports. An argument may also be a promise or an Output, at any depth, except for `platform`,',
+      'This page lists what `rossoctl/pulumi` exports. Any argument, or any value inside one, may be a promise or an Output. The exceptions are `platform`,',
       '`providerVersion`, `adopt`, `await` and `timeout`.',
     ].join('\n'),
     parts: [

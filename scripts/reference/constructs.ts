@@ -54,7 +54,7 @@ export function constructsPage(declarations: readonly Declaration[], pulumi: rea
       '## Types',
       ...of('type').flatMap(typeParts),
       '## As Pulumi resources',
-      "What `import { … } from 'rossoctl/stacks/kubernetes-app'` gives to a [program of your own](../deploy.md#a-teams-agents).",
+      "What `import { … } from 'rossoctl/stacks/kubernetes-app'` gives to a [program of your own](pulumi.md).",
       ...of('class', pulumi).flatMap(classParts),
       ...of('interface', pulumi).flatMap(interfaceParts),
     ],

@@ -107,7 +107,7 @@ function remedy(wanted: Candidate, candidates: readonly Candidate[]): string {
   const near = candidates.filter(({ namespace, kind }) => namespace === wanted.namespace && kind === wanted.kind);
   const renamed = near.find(({ name }) => name.includes(wanted.name));
   if (renamed !== undefined) {
-    return `did you mean ${renamed.name}? If Kustomize renamed it, add the nameReference of docs/deploy.md#kustomize-and-helm; in a chart, use the template of its full name`;
+    return `did you mean ${renamed.name}? If Kustomize renamed it, add the nameReference of docs/gitops.md#kustomize-and-helm; in a chart, use the template of its full name`;
   }
   const names = near.map(({ name }) => name);
   const close = suggestion(wanted.name, names);

@@ -70,7 +70,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       ConfigUnavailable: seeConfig,
       DuplicateTarget: 'Another, older AgentRuntime has this target. Delete one of the two.',
       FieldConflict:
-        'Another actor keeps removing our label or hash; the message names it. Make it [ignore the fields](../deploy.md#fields-that-the-operator-owns); the operator retries with backoff.',
+        'Another actor keeps removing our label or hash; the message names it. Make it [ignore the fields](../reference/gitops.md#fields-that-the-operator-owns); the operator retries with backoff.',
       ...conflicts,
       ClientAwaited:
         'New pods would need an OAuth client that the operator has not registered yet, so the workload is left as it is. `ClientRegistered` says why.',
