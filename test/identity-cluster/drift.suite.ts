@@ -1,13 +1,21 @@
 /** What the operator puts back on a client, and what it leaves to people. */
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { annotations, labels } from '../../runtime/api/names.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { realm, routesTo, scenario } from './bed.ts';
 import { tokenFrom } from './realm.ts';
 import { client, keycloak } from './server.ts';
+
+/** Starts an operator for `namespace`, and waits until it has registered the client of the agent `weather`. */
+async function registeredAgent(t: TestContext, namespace: string) {
+  const it = await scenario(t, namespace);
+  await it.enrol('weather');
+  await it.untilRegistered('weather');
+  return { it, id: `${namespace}/weather` };
+}
 
 test('what people change of the stated fields is put back, and what they add stays', async (t) => {
   const it = await scenario(t, 'drift');
@@ -62,15 +70,20 @@ test('what people change of the stated fields is put back, and what they add sta
       /put back: fullScopeAllowed, .*token\.exchange\.enabled.*protocolMappers/,
     ),
   );
+});
 
+test('a deleted client and its deleted Secret are created again, with the secret that the pods have', async (t) => {
+  const { it, id } = await registeredAgent(t, 'recreated');
   const before = await it.files('weather');
-  await realm.request('DELETE', at);
+  await realm.request('DELETE', `/clients/${(await realm.client(id)).id}`);
   await client.remove({ kind: kinds.secret, ...it.secretKey('weather') });
   await it.resync();
   assert.deepEqual(await it.files('weather'), before);
   await tokenFrom(it.issuer, await it.secretAuth('weather'));
+});
 
-  // Keycloak's secret counts, and the Secret follows it.
+test('the Secret follows a secret that is regenerated in Keycloak, and a changed client ID in it is put back', async (t) => {
+  const { it, id } = await registeredAgent(t, 'regenerated');
   const { secret } = await keycloak.admin.renewSecret(realm.name, id);
   await client.mergePatch(
     { kind: kinds.secret, ...it.secretKey('weather') },
@@ -80,9 +93,15 @@ test('what people change of the stated fields is put back, and what they add sta
   await it.resync();
   assert.deepEqual(await it.files('weather'), { 'client-id.txt': id, 'client-secret.txt': secret });
   await tokenFrom(it.issuer, await it.secretAuth('weather'));
+});
 
-  await realm.change(id, { fullScopeAllowed: true });
-  await it.resync();
+test('after three corrections the operator waits for an hour, or until a person asks for a check', async (t) => {
+  const { it, id } = await registeredAgent(t, 'contested');
+  for (const isCorrected of [true, true, true, false]) {
+    await realm.change(id, { fullScopeAllowed: true });
+    await it.resync();
+    assert.equal((await realm.client(id))['fullScopeAllowed'], !isCorrected);
+  }
   assert.match(
     await it.until('weather', 'ClientRegistered', 'False ClientConflict'),
     /keeps changing fullScopeAllowed/,
