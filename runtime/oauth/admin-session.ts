@@ -4,7 +4,7 @@ import { member } from '../encoding/json.ts';
 import { type Json, parseStrictJson } from '../encoding/strict-json.ts';
 import { redactedError } from './error-description.ts';
 import type { IdpAnswer, IdpRequest, NoAnswer } from './fetch.ts';
-import type { TokenRequest } from './token-request.ts';
+import { type ClientAuth, type TokenRequest, tokenRequest } from './token-request.ts';
 
 /** A request without a usable answer. The message continues a sentence about the server: "refuses connections", "answers 403 …". */
 export class ProviderError extends Error {
@@ -16,9 +16,12 @@ export class ProviderError extends Error {
   readonly reason: NoAnswer['reason'] | undefined;
   /** The member `error` of the answer's JSON; empty if there is none. */
   readonly errorCode: string;
+  /** The status and the error text of the response, with secrets redacted. Empty unless the status is an error. */
+  readonly response: string;
 
-  constructor(operation: string, answer: IdpAnswer | NoAnswer, message: string) {
+  constructor(operation: string, answer: IdpAnswer | NoAnswer, message: string, response = '') {
     super(message);
+    this.response = response;
     this.operation = operation;
     this.status = answer.kind === 'answer' ? answer.status : undefined;
     this.retryAfterSeconds = answer.kind === 'answer' ? answer.retryAfterSeconds : undefined;
@@ -47,11 +50,25 @@ export const maxAnswerBytes = 4_194_304;
 /** The JSON of a 2xx answer; null without a body. Throws `ProviderError`, in which `secrets` are redacted. */
 export function successOf(operation: string, answer: IdpAnswer | NoAnswer, secrets: readonly string[] = []): Json {
   if (answer.kind === 'no-answer') throw new ProviderError(operation, answer, answer.why);
-  if (answer.status >= 300) throw new ProviderError(operation, answer, `answers ${redactedError(answer, secrets)}`);
+  if (answer.status >= 300) {
+    const response = redactedError(answer, secrets);
+    throw new ProviderError(operation, answer, `answers ${response}`, response);
+  }
   if (answer.body.length === 0) return null;
   const parsed = parseStrictJson(answer.body, { bytes: maxAnswerBytes, depth: 16 });
   if ('value' in parsed) return parsed.value;
   throw new ProviderError(operation, answer, `answers with no JSON: ${parsed.violation.message}`);
+}
+
+/** A token request, together with the secret in it, which is redacted in errors. */
+export interface Login extends TokenRequest {
+  readonly secret: string;
+}
+
+/** Returns the request with which a client gets a token for itself. */
+export function clientLogin(auth: ClientAuth): Login {
+  const request = tokenRequest({ subject: undefined, audience: '', scopes: [], tokenUrl: '' }, auth);
+  return { ...request, secret: auth.method === 'client_secret_basic' ? auth.secret : auth.assertion };
 }
 
 export interface AdminSessionOptions {
@@ -59,7 +76,7 @@ export interface AdminSessionOptions {
   /** Paths are relative to it. */
   readonly baseUrl: string;
   /** Called for each login. `url` is the token endpoint; `secret` is redacted in errors. */
-  readonly login: () => Promise<TokenRequest & { readonly url: string; readonly secret: string }>;
+  readonly login: () => Promise<Login & { readonly url: string }>;
   readonly monotonicMs: () => number;
 }
 

@@ -1,9 +1,8 @@
 /** The URLs, requests and responses of Keycloak's admin API that client registration needs. */
 
 import { isObject } from '../encoding/json.ts';
-import { type Json, type JsonObject, parseStrictJson } from '../encoding/strict-json.ts';
-import { redactedError } from './error-description.ts';
-import type { IdpAnswer, NoAnswer } from './fetch.ts';
+import type { Json, JsonObject } from '../encoding/strict-json.ts';
+import type { ProviderError } from './admin-session.ts';
 
 /** A value, or a sentence for the administrator that says why there is none and what to do. */
 export type KeycloakResult<T> = { readonly value: T } | { readonly problem: string };
@@ -48,18 +47,6 @@ export function clientRepresentation(clientId: string): JsonObject {
 /** The largest answer is the server's description of itself, about 300 kB. */
 export const maxAdminBytes = 2_097_152;
 
-const limits = { bytes: maxAdminBytes, depth: 16 };
-
-/** The JSON of an answer with one of the statuses that are `taken`; null where it has no body. */
-export function jsonOf(answer: IdpAnswer | NoAnswer, taken: readonly number[]): KeycloakResult<Json> {
-  if (answer.kind === 'no-answer') return { problem: `Keycloak ${answer.why}` };
-  const { status, body } = answer;
-  if (!taken.includes(status)) return { problem: refusalOf(answer) };
-  if (body.length === 0) return { value: null };
-  const parsed = parseStrictJson(body, limits);
-  return 'value' in parsed ? parsed : { problem: `Keycloak answers with no JSON: ${parsed.violation.message}` };
-}
-
 const role = 'give the service account of its client the role manage-clients of the realm’s client realm-management';
 
 const refusals: Readonly<Record<number, string>> = {
@@ -68,10 +55,15 @@ const refusals: Readonly<Record<number, string>> = {
   404: 'Keycloak has no such realm: check identity.url and identity.realm',
 };
 
-function refusalOf(answer: IdpAnswer): string {
-  const known = refusals[answer.status];
-  const said = redactedError(answer, []);
-  return known === undefined ? `Keycloak answers with status ${said}` : `${known}; it answered ${said}`;
+/** Explains a failed request to the administrator. */
+export function problemOf({ operation, status = 0, message, response }: ProviderError): string {
+  if (response === '') return `Keycloak ${message}`;
+  if (operation !== 'login') {
+    const known = refusals[status];
+    return known === undefined ? `Keycloak answers with status ${response}` : `${known}; it answered ${response}`;
+  }
+  if (status === 429 || status >= 500) return `the identity provider answers with status ${status}`;
+  return `Keycloak does not take the admin credentials: the Secret that identity.adminCredentialsSecret names must hold a client of this realm that has a service account; it answered ${response}`;
 }
 
 /** Keycloak's internal id of the client with exactly this name. It goes into URL paths, so its format is checked. */

@@ -1,82 +1,72 @@
-/** Registers an agent as an OAuth client of a Keycloak realm and retrieves its secret. */
+/**
+ * Lets a pod register its own OAuth client in a Keycloak realm and fetch the client's secret. The sidecar's `client-registration`
+ * container uses this when the operator does not register the client.
+ */
 
-import type { Json } from '../encoding/strict-json.ts';
-import { redactedError } from './error-description.ts';
-import type { IdpClient, IdpRequest } from './fetch.ts';
+import { type AdminRequest, clientLogin, createAdminSession, ProviderError } from './admin-session.ts';
+import type { IdpClient } from './fetch.ts';
 import {
   clientRepresentation,
   clientsUrl,
   exchangeProblemIn,
   internalId,
-  jsonOf,
   type KeycloakResult,
+  problemOf,
   secretIn,
   serverInfoUrl,
 } from './keycloak-admin.ts';
-import { type ClientAuth, tokenRequest } from './token-request.ts';
-import { tokenOutcome } from './token-response.ts';
 
 export interface Registration {
   readonly idp: IdpClient;
   readonly clientId: string;
   readonly tokenUrl: string;
-  /** Credentials that may manage clients. */
-  readonly admin: Omit<Extract<ClientAuth, { readonly secret: string }>, 'method'>;
+  /** The credentials of a client that may manage the realm's clients. */
+  readonly admin: { readonly id: string; readonly secret: string };
 }
 
 const timeoutMs = 10_000;
 
 /** Resolves to the client's secret. An existing client is left unchanged, and concurrent registrations get the same secret. */
 export async function registerClient(registration: Registration): Promise<KeycloakResult<string>> {
-  const { idp, clientId } = registration;
   const clients = clientsUrl(registration.tokenUrl);
   if ('problem' in clients) return clients;
-  const bearer = await adminToken(registration);
-  if ('problem' in bearer) return bearer;
-  const authorization = `Bearer ${bearer.value}`;
-  const ask = async (question: Pick<IdpRequest, 'method' | 'body'>, path: string, taken: readonly number[]) => {
-    const headers: Record<string, string> = { authorization, 'content-type': 'application/json' };
-    return jsonOf(await idp.ask({ ...question, url: `${clients.value}${path}`, headers, timeoutMs }), taken);
-  };
-  const list = () => ask({ method: 'GET' }, `?clientId=${encodeURIComponent(clientId)}`, [200]);
-  const before = await list();
-  if ('problem' in before) return before;
-  let found: KeycloakResult<Json> = before;
-  if (internalId(before.value, clientId) === undefined) {
-    const body = JSON.stringify(clientRepresentation(clientId));
-    // 409: another pod created it in the meantime.
-    const made = await ask({ method: 'POST', body }, '', [201, 409]);
-    if ('problem' in made) return made;
-    found = await list();
-    if ('problem' in found) return found;
+  try {
+    return await ensureClient(sessionAt(clients.value, registration), registration.clientId);
+  } catch (error) {
+    if (error instanceof ProviderError) return { problem: problemOf(error) };
+    throw error;
   }
-  const id = internalId(found.value, clientId);
-  if (id === undefined) return { problem: `Keycloak created the client ${clientId} but does not list it` };
-  const secret = await ask({ method: 'GET' }, `/${id}/client-secret`, [200]);
-  return 'problem' in secret ? secret : secretIn(secret.value);
 }
 
-/** Why the server cannot exchange tokens; undefined if it can, or does not tell these credentials. */
+async function ensureClient(request: AdminRequest, clientId: string): Promise<KeycloakResult<string>> {
+  const findId = async () =>
+    internalId(await request('read', 'GET', `?clientId=${encodeURIComponent(clientId)}`), clientId);
+  let id = await findId();
+  if (id === undefined) {
+    await request('create', 'POST', '', clientRepresentation(clientId)).catch((error: unknown) => {
+      // A 409 means that another pod has just created the client.
+      if (!(error instanceof ProviderError && error.status === 409)) throw error;
+    });
+    id = await findId();
+  }
+  if (id === undefined) return { problem: `Keycloak created the client ${clientId} but does not list it` };
+  return secretIn(await request('read', 'GET', `/${id}/client-secret`));
+}
+
+/** Resolves to the reason why the server cannot exchange tokens. Resolves to undefined if it can, or if that cannot be found out. */
 export async function exchangeProblem(registration: Registration): Promise<string | undefined> {
   const clients = clientsUrl(registration.tokenUrl);
   if ('problem' in clients) return undefined;
-  const bearer = await adminToken(registration);
-  if ('problem' in bearer) return undefined;
-  const headers = { authorization: `Bearer ${bearer.value}` };
-  const answer = await registration.idp.ask({ method: 'GET', url: serverInfoUrl(clients.value), headers, timeoutMs });
-  const info = jsonOf(answer, [200]);
-  return 'value' in info ? exchangeProblemIn(info.value) : undefined;
+  const request = sessionAt(serverInfoUrl(clients.value), registration);
+  return request('read', 'GET', '').then(exchangeProblemIn, () => undefined);
 }
 
-async function adminToken({ idp, tokenUrl, admin }: Registration): Promise<KeycloakResult<string>> {
-  const spec = { audience: '', scopes: [], tokenUrl: '', subject: undefined };
-  const request = tokenRequest(spec, { method: 'client_secret_basic', ...admin });
-  const answer = await idp.ask({ method: 'POST', url: tokenUrl, ...request, timeoutMs });
-  if (answer.kind === 'no-answer') return { problem: `Keycloak ${answer.why}` };
-  const outcome = tokenOutcome(spec, answer, 0);
-  if (outcome.kind === 'token') return { value: outcome.token };
-  if (outcome.kind === 'unavailable') return { problem: outcome.description };
-  return {
-    problem: `Keycloak does not take the admin credentials: the Secret that identity.adminCredentialsSecret names must hold a client of this realm that has a service account; it answered ${redactedError(answer, [admin.secret])}`,
-  };
+function sessionAt(baseUrl: string, { idp, tokenUrl, admin }: Registration): AdminRequest {
+  return createAdminSession({
+    baseUrl,
+    send: (_, request) => idp.ask({ ...request, timeoutMs }),
+    login: async () => ({ ...clientLogin({ method: 'client_secret_basic', ...admin }), url: tokenUrl }),
+    // The session lasts for only a few requests, so its token needs no renewal by time.
+    monotonicMs: () => 0,
+  });
 }

@@ -1,9 +1,17 @@
 /** How `prepare-realm` reaches Keycloak and its admin API. */
 
 import { member } from '../../encoding/json.ts';
-import { createAdminSession, ProviderError, type Send, successOf } from '../../oauth/admin-session.ts';
+import {
+  clientLogin,
+  createAdminSession,
+  type Login,
+  ProviderError,
+  type Send,
+  successOf,
+} from '../../oauth/admin-session.ts';
+import { discover, discoveryPath } from '../../oauth/discovery.ts';
 import { type IdpClient, type IdpRequest, untrustedCertificate } from '../../oauth/fetch.ts';
-import { type ClientAuth, tokenRequest } from '../../oauth/token-request.ts';
+import type { ClientAuth } from '../../oauth/token-request.ts';
 import { CliError } from '../cli-error.ts';
 import type { RealmOptions } from './options.ts';
 
@@ -24,7 +32,6 @@ export interface Keycloak {
   listAs(auth: ClientAuth): Promise<unknown>;
 }
 
-const discoveryPath = '/.well-known/openid-configuration';
 const tokenPath = '/protocol/openid-connect/token';
 
 /** Throws `CliError` if no Keycloak answers, before any password is sent. */
@@ -32,7 +39,7 @@ export async function reachKeycloak(http: IdpClient, options: RealmOptions): Pro
   const { adminUrl, url, admin } = options;
   const { send, isForwarded } = await findRoute(http, options);
   const realmPath = `/realms/${encodeURIComponent(options.realm)}`;
-  const session = (path: string, login: ReturnType<typeof clientLogin>) =>
+  const session = (path: string, login: Login) =>
     createAdminSession({
       send,
       baseUrl: `${adminUrl}/admin`,
@@ -101,22 +108,16 @@ function withRemedy({ message, status, reason }: ProviderError): string {
 
 async function fetchIssuer(send: Send, realmUrl: string): Promise<string> {
   const operation = `GET ${discoveryPath}`;
-  const answer = await send(operation, { method: 'GET', url: `${realmUrl}${discoveryPath}` });
-  const issuer = textAt(successOf(operation, answer), 'issuer');
+  const { issuer, answer } = await discover(send, realmUrl, operation);
   if (issuer === '') throw new ProviderError(operation, answer, 'answers without an issuer');
   return issuer;
 }
 
-function adminLogin({ kind, name, password }: RealmOptions['admin']) {
+function adminLogin({ kind, name, password }: RealmOptions['admin']): Login {
   if (kind === 'client') return clientLogin({ method: 'client_secret_basic', id: name, secret: password });
   return {
     headers: { 'content-type': 'application/x-www-form-urlencoded' },
     body: new URLSearchParams({ grant_type: 'password', client_id: 'admin-cli', username: name, password }).toString(),
     secret: password,
   };
-}
-
-function clientLogin(auth: ClientAuth) {
-  const request = tokenRequest({ subject: undefined, audience: '', scopes: [], tokenUrl: '' }, auth);
-  return { ...request, secret: auth.method === 'client_secret_basic' ? auth.secret : auth.assertion };
 }

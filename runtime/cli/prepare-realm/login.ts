@@ -3,6 +3,7 @@
 import type { Transport } from '../../engine/client/transport.ts';
 import { ApiError } from '../../engine/errors.ts';
 import { ProviderError } from '../../oauth/admin-session.ts';
+import { discoveryUrl } from '../../oauth/discovery.ts';
 import type { ClientAuth } from '../../oauth/token-request.ts';
 import { createClient, fetchSecret, findClient, rivalSteps, subjectOf, type WantedClient } from './client-steps.ts';
 import { type Keycloak, textAt } from './keycloak.ts';
@@ -127,7 +128,7 @@ async function refusalOf(request: Promise<unknown>): Promise<ProviderError | und
 /** Keycloak's answer is the same for all of them. */
 function causes({ issuer }: Cluster): readonly string[] {
   return [
-    `Keycloak must read ${issuer.replace(/\/$/, '')}/.well-known/openid-configuration and the jwks_uri in it. Its log has the cause; usually:`,
+    `Keycloak must read ${discoveryUrl(issuer)} and the jwks_uri in it. Its log has the cause; usually:`,
     "- It does not trust the issuer's certificate (PKIX in the log). Add the cluster's CA to its --truststore-paths;",
     'in a pod that is /var/run/secrets/kubernetes.io/serviceaccount/ca.crt.',
     '- The API server refuses it (401 or 403). In this cluster, let its pod mount its ServiceAccount token. From outside, allow anonymous discovery:',

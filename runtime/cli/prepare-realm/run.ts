@@ -3,6 +3,7 @@
 import { plainText } from '../../encoding/plain-text.ts';
 import { ApiError, ApiUnreachable } from '../../engine/errors.ts';
 import { isRoleMissing, maxAnswerBytes, ProviderError } from '../../oauth/admin-session.ts';
+import { discoveryPath } from '../../oauth/discovery.ts';
 import { createIdpClient } from '../../oauth/fetch.ts';
 import type { Arguments } from '../arguments.ts';
 import { CliError, exitCodes } from '../cli-error.ts';
@@ -24,7 +25,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
     const keycloak = await withProgress(terminal, 'connecting to Keycloak', reachKeycloak(http, options));
     if (options.secret !== undefined) return await prepare({ keycloak, options, cluster: undefined }, terminal);
     return await withApi(given, async ({ transport }) => {
-      const discovery = transport.request({ method: 'GET', path: '/.well-known/openid-configuration' });
+      const discovery = transport.request({ method: 'GET', path: discoveryPath });
       const issuer = textAt(await withProgress(terminal, 'reading the cluster', discovery), 'issuer');
       return prepare({ keycloak, options, cluster: { transport, issuer } }, terminal);
     });

@@ -7,6 +7,7 @@ import type { PlatformConfig } from '../../config/schema/platform.ts';
 import { member } from '../../encoding/json.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 import { parseStrictJson } from '../../encoding/strict-json.ts';
+import { discoveryUrl } from '../../oauth/discovery.ts';
 import { createIdpClient, type IdpAnswer, type NoAnswer } from '../../oauth/fetch.ts';
 import { type ClockOffset, offsetOf } from '../../process/clock-offset.ts';
 import { readKeySet } from '../../sidecar/inbound/jwks.ts';
@@ -24,7 +25,7 @@ export async function askIssuer({ config, unresolved, clock, timeoutMs }: Asking
   const http = createIdpClient({ authorities: identity.ca, userAgent: 'rossoctl-operator' });
   const ask = async (setting: string, url: string) =>
     unresolved.find((each) => each.setting === setting) ?? (await http.ask({ method: 'GET', url, timeoutMs }));
-  const documentUrl = `${defaultIssuer(identity).replace(/\/+$/, '')}/.well-known/openid-configuration`;
+  const documentUrl = discoveryUrl(defaultIssuer(identity));
   const keysUrl = jwksUrlSetting.value(config);
   const keysFrom = identity.jwksUrl === '' ? 'identity.url' : 'identity.jwksUrl';
   const asked = clock.now();

@@ -11,6 +11,7 @@ import type { Client } from '../../engine/client/client.ts';
 import type { Transport } from '../../engine/client/transport.ts';
 import type { Log } from '../../engine/types.ts';
 import { maxAnswerBytes, ProviderError } from '../../oauth/admin-session.ts';
+import { discoveryPath } from '../../oauth/discovery.ts';
 import { createIdpClient, type IdpClient, untrustedCertificate } from '../../oauth/fetch.ts';
 import { readClientSecret } from './admin-secret.ts';
 import { keepEmbeddedDatabase } from './embedded-database.ts';
@@ -102,10 +103,7 @@ async function createMissing(http: IdpClient, context: PodContext) {
   const { transport, log } = context;
   const options = await optionsOf(context);
   const keycloak = await reachKeycloak(http, options);
-  const issuer = textAt(
-    await transport.request({ method: 'GET', path: '/.well-known/openid-configuration' }),
-    'issuer',
-  );
+  const issuer = textAt(await transport.request({ method: 'GET', path: discoveryPath }), 'issuer');
   const { steps, registrar } = await survey(keycloak, options, issuer);
   const obstacles = steps.filter(isObstacle).map(({ message }) => `${message}.`);
   const missing = obstacles.length > 0 ? [] : steps.filter((step) => step.result === 'missing');
@@ -144,7 +142,7 @@ function loopbackUrl({ form }: RealmSetup): string {
 
 /** Uses the name that pods use, so the certificate is checked as they will check it. */
 function askAsPods(http: IdpClient, setup: RealmSetup): ReturnType<IdpClient['ask']> {
-  const url = `${loopbackUrl(setup)}/realms/${setup.realm}/.well-known/openid-configuration`;
+  const url = `${loopbackUrl(setup)}/realms/${setup.realm}${discoveryPath}`;
   return http.ask({ method: 'GET', url, headers: { host: new URL(setup.url).host }, timeoutMs: 60_000 });
 }
 

@@ -3,15 +3,16 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Json } from '../../../runtime/encoding/strict-json.ts';
+import { clientsUrl, internalId, type KeycloakResult, secretIn } from '../../../runtime/oauth/keycloak-admin.ts';
+import { exchangeProblem, registerClient } from '../../../runtime/oauth/register-client.ts';
 import {
-  clientsUrl,
-  internalId,
-  jsonOf,
-  type KeycloakResult,
-  secretIn,
-} from '../../../runtime/oauth/keycloak-admin.ts';
-import { exchangeProblem } from '../../../runtime/oauth/register-client.ts';
-import { answer, json, type Reply, refusesConnections, scriptedIdp } from '../sidecar/idp/scripted-idp.ts';
+  answer,
+  json,
+  type Reply,
+  refusesConnections,
+  type ScriptedIdp,
+  scriptedIdp,
+} from '../sidecar/idp/scripted-idp.ts';
 
 const problemOf = (got: KeycloakResult<unknown>): string => ('problem' in got ? got.problem : '');
 
@@ -30,9 +31,37 @@ for (const [tokenUrl, clients] of urls) {
   });
 }
 
-const answers: readonly (readonly [what: string, problem: string | undefined, answer: Reply])[] = [
-  ['an answer', undefined, answer('[]', 200)],
-  ['no body', undefined, answer('', 200)],
+const granted = json({ access_token: 't', token_type: 'Bearer' });
+const listed = json([{ clientId: 'a', id: 'one' }]);
+
+/** Registers the client `a` with a Keycloak that gives these responses, and then repeats the last one. */
+function register(...replies: readonly Reply[]): Promise<KeycloakResult<string>> {
+  const idp: ScriptedIdp = scriptedIdp(() => replies[idp.asked.length - 1] ?? replies.at(-1) ?? refusesConnections);
+  const tokenUrl = 'https://idp.example/realms/a/protocol/openid-connect/token';
+  return registerClient({ idp, clientId: 'a', tokenUrl, admin: { id: 'i', secret: 'hush' } });
+}
+
+for (const [what, replies] of [
+  ['exists', [listed]],
+  ['is created', [json([]), answer('', 201), listed]],
+  ['is created by another pod first', [json([]), answer('', 409), listed]],
+] as const) {
+  test(`a pod gets the secret of a client that ${what}`, async () => {
+    assert.deepEqual(await register(granted, ...replies, json({ value: 'abc' })), { value: 'abc' });
+  });
+}
+
+for (const [what, given, problem] of [
+  ['no answer', refusesConnections, /^Keycloak refuses connections$/],
+  ['an outage', answer('<html>', 503), /^the identity provider answers with status 503$/],
+  ['a refusal', json({ error: 'hush' }, 401), /does not take the admin credentials: .*; it answered 401 \[redacted\]$/],
+] as const) {
+  test(`a login that gets ${what} is explained`, async () => assert.match(problemOf(await register(given)), problem));
+}
+
+const answers: readonly (readonly [what: string, problem: string, answer: Reply])[] = [
+  ['no client', 'but does not list it', answer('[]', 200)],
+  ['no body', 'but does not list it', answer('', 200)],
   ['no answer', 'Keycloak refuses connections', refusesConnections],
   ['no right', 'may not manage clients: give the service account', answer('{"error":"x"}', 403)],
   ['a rejected token', 'does not take the token of the admin credentials', answer('', 401)],
@@ -42,10 +71,9 @@ const answers: readonly (readonly [what: string, problem: string | undefined, an
   ['JSON within JSON', 'answers with no JSON', answer('['.repeat(40) + ']'.repeat(40), 200)],
 ];
 for (const [what, problem, given] of answers) {
-  test(`an answer: ${what}`, () => {
-    const got = jsonOf(given, [200]);
-    if (problem === undefined) assert.ok('value' in got);
-    else assert.ok(problemOf(got).includes(problem), problemOf(got));
+  test(`an answer: ${what}`, async () => {
+    const got = await register(granted, given);
+    assert.ok(problemOf(got).includes(problem), problemOf(got));
   });
 }
 

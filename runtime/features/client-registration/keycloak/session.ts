@@ -2,15 +2,15 @@
 
 import { realmUrl } from '../../../config/providers.ts';
 import type { Registrar } from '../../../config/registrars.ts';
-import { member } from '../../../encoding/json.ts';
 import {
   type AdminRequest,
+  clientLogin,
   createAdminSession,
   ProviderError,
   type Send,
-  successOf,
 } from '../../../oauth/admin-session.ts';
-import { type ClientAuth, tokenRequest } from '../../../oauth/token-request.ts';
+import { discover } from '../../../oauth/discovery.ts';
+import type { ClientAuth } from '../../../oauth/token-request.ts';
 import { RegistrationFailure } from '../failure.ts';
 
 export interface SessionOptions {
@@ -32,7 +32,7 @@ export interface Session {
 }
 
 /** An address of the realm, and what the realm calls itself there. */
-interface Place {
+interface RealmAddress {
   readonly url: string;
   readonly issuer: string;
 }
@@ -43,15 +43,14 @@ export function createSession({ registrar, send, monotonicMs, ...own }: SessionO
   const adminUrl = (registrar.adminUrl || registrar.url).replace(/\/+$/, '');
   const [forPods, forAdmins] = [realmUrl(registrar), realmUrl({ ...registrar, url: adminUrl })];
   let registrarId: string | undefined;
-  const discovered = new Map<string, Place & { readonly untilMs: number }>();
+  const discovered = new Map<string, RealmAddress & { readonly untilMs: number }>();
 
-  async function discover(url: string): Promise<Place> {
+  async function realmAt(url: string): Promise<RealmAddress> {
     const known = discovered.get(url);
     if (known !== undefined && monotonicMs() < known.untilMs) return known;
-    const answer = await send('discovery', { method: 'GET', url: `${url}/.well-known/openid-configuration` });
-    const issuer = member(successOf('discovery', answer), 'issuer');
+    const { issuer } = await discover(send, url);
     // It becomes the audience of the operator's token, which must be of no use at the API server.
-    if (typeof issuer !== 'string' || !/^https?:\/\/[!-~]{1,2000}\/realms\/[!-~]{1,800}$/.test(issuer)) {
+    if (!/^https?:\/\/[!-~]{1,2000}\/realms\/[!-~]{1,800}$/.test(issuer)) {
       const message = `${url} does not describe itself as a realm of Keycloak. Check url in oauthClients.registrars.`;
       throw new RegistrationFailure('ProviderUnavailable', message, 'realm');
     }
@@ -63,7 +62,7 @@ export function createSession({ registrar, send, monotonicMs, ...own }: SessionO
   async function loginUrl(): Promise<string> {
     if (forAdmins === forPods) return forPods;
     try {
-      return (await discover(forAdmins)).url;
+      return (await realmAt(forAdmins)).url;
     } catch (error) {
       if (error instanceof ProviderError && (error.status ?? 500) < 500 && error.status !== 429) return forPods;
       throw error;
@@ -72,7 +71,7 @@ export function createSession({ registrar, send, monotonicMs, ...own }: SessionO
 
   async function auth(url: string): Promise<ClientAuth> {
     if (registrar.credentialsSecret === '') {
-      return { method: 'jwt-bearer', assertion: await own.accountToken((await discover(url)).issuer) };
+      return { method: 'jwt-bearer', assertion: await own.accountToken((await realmAt(url)).issuer) };
     }
     const files = await own.readCredentials('client-id.txt', 'client-secret.txt');
     registrarId = files['client-id.txt'];
@@ -90,11 +89,8 @@ export function createSession({ registrar, send, monotonicMs, ...own }: SessionO
     },
     login: async () => {
       const url = await loginUrl();
-      const client = await auth(url);
-      const form = tokenRequest({ audience: '', scopes: [], tokenUrl: '', subject: undefined }, client);
-      const secret = 'secret' in client ? client.secret : client.assertion;
-      return { ...form, url: `${url}/protocol/openid-connect/token`, secret };
+      return { ...clientLogin(await auth(url)), url: `${url}/protocol/openid-connect/token` };
     },
   });
-  return { request, issuer: async () => (await discover(forPods)).issuer, registrarId: () => registrarId };
+  return { request, issuer: async () => (await realmAt(forPods)).issuer, registrarId: () => registrarId };
 }

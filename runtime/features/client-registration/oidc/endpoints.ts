@@ -4,16 +4,11 @@ import type { Registrar } from '../../../config/registrars.ts';
 import { plainText } from '../../../encoding/plain-text.ts';
 import type { Json } from '../../../encoding/strict-json.ts';
 import { ProviderError, type Send, successOf } from '../../../oauth/admin-session.ts';
+import { type Discovered, discoverOAuthServer } from '../../../oauth/discovery.ts';
 import type { IdpRequest } from '../../../oauth/fetch.ts';
 import { tokenRequest } from '../../../oauth/token-request.ts';
 import { RegistrationFailure } from '../failure.ts';
 import { type IssuedClient, textIn } from './client-information.ts';
-
-export interface Discovered {
-  readonly issuer: string;
-  readonly registrationUrl: string;
-  readonly tokenUrl: string;
-}
 
 export interface Endpoints {
   discover(): Promise<Discovered>;
@@ -35,17 +30,11 @@ export function hasStatus(error: unknown, ...statuses: readonly number[]): boole
 export function createEndpoints({ url, origins }: Registrar, send: Send): Endpoints {
   const trusted = [url, ...origins].flatMap((each) => URL.parse(each)?.origin ?? []);
   const isTrusted = (text: string) => trusted.includes(URL.parse(text)?.origin ?? '');
-  const get = async (at: string) => successOf('discovery', await send('discovery', { method: 'GET', url: at }));
 
   async function discover(): Promise<Discovered> {
-    const base = url.replace(/\/+$/, '');
-    const document = await get(`${base}/.well-known/openid-configuration`).catch((error: unknown) => {
-      if (!hasStatus(error, 404)) throw error;
-      // RFC 8414, section 3.1: the issuer's path comes last.
-      return get(base.replace(/^\w+:\/\/[^/]+/, '$&/.well-known/oauth-authorization-server'));
-    });
-    const [issuer, registrationUrl] = [textIn(document, 'issuer'), textIn(document, 'registration_endpoint')];
-    if (isTrusted(registrationUrl)) return { issuer, registrationUrl, tokenUrl: textIn(document, 'token_endpoint') };
+    const discovered = await discoverOAuthServer(send, url);
+    const { registrationUrl } = discovered;
+    if (isTrusted(registrationUrl)) return discovered;
     const message =
       registrationUrl === ''
         ? `The discovery document of ${url} has no registration_endpoint. Turn on dynamic client registration there.`
