@@ -1,22 +1,29 @@
-/** Finds a pod's workload by owner references, and by names only if no reference is available. */
+/**
+ * Finds the workload that a pod belongs to. It follows owner references, and falls back on names only if no reference
+ * is available.
+ */
 
 import { targetKindOf } from '../api/kinds.ts';
 import { groupOf, type TargetRef } from '../api/target-ref.ts';
 import type { KubeObject, OwnerReference } from '../engine/types.ts';
 
-/** The workload, with a note how it was found; `kind` and `group` are absent when only a name is known. */
+/**
+ * The pod's workload, or in `none` the reason why it has none. `via` says how it was found. `kind` and `group` are
+ * absent if only a name is known.
+ */
 export type Owner =
   | { readonly kind?: string; readonly group?: string; readonly name: string; readonly via: string }
   | { readonly none: string };
 
-/** Looks up an intermediate owner: `unknown` if it is unreadable, `undefined` if it does not exist. */
+/** Looks up a pod's direct owner. Returns `unknown` if the owner cannot be read, and undefined if it does not exist. */
 export type OwnerLookUp = (kind: 'ReplicaSet' | 'Job', name: string) => KubeObject | undefined | 'unknown';
 
 const hashLabel = 'pod-template-hash';
 
 /**
- * The workload of a pod that is being created (its name may not exist yet). A ReplicaSet's Deployment comes from the
- * ReplicaSet's own reference; its name is trimmed by the template hash only when the ReplicaSet cannot be had. Never throws.
+ * Also works for a pod that is being created and has no name yet. A ReplicaSet's Deployment is taken from the
+ * ReplicaSet's owner reference. Only if the ReplicaSet cannot be read is the Deployment's name derived from the
+ * ReplicaSet's. Never throws.
  */
 export function ownerOf(pod: KubeObject, lookUp: OwnerLookUp): Owner {
   const owner = controllerOf(pod);
@@ -27,12 +34,12 @@ export function ownerOf(pod: KubeObject, lookUp: OwnerLookUp): Owner {
     case 'batch/Job':
       return ofJob(owner, lookUp);
     default:
-      if (targetKindOf(owner) !== undefined) return itself(owner, 'owner reference');
+      if (targetKindOf(owner) !== undefined) return referenced(owner, 'owner reference');
       return { none: `its owner ${owner.apiVersion} ${owner.kind} ${owner.name} is of no kind that can be targeted` };
   }
 }
 
-/** True when the target is that workload. An owner known by name alone matches a target of any supported kind. */
+/** Whether `target` names the owner. An owner that is known only by name matches a target of any kind. */
 export function matches(owner: Owner, target: TargetRef): boolean {
   if ('none' in owner || owner.name !== target.name) return false;
   return owner.kind === undefined || (owner.kind === target.kind && owner.group === groupOf(target.apiVersion));
@@ -48,22 +55,25 @@ function ofReplicaSet(owner: OwnerReference, pod: KubeObject, lookUp: OwnerLookU
 function byTemplateHash(owner: OwnerReference, pod: KubeObject): Owner {
   const name = withoutHash(owner.name, pod);
   return name === undefined
-    ? itself(owner, 'owner reference; the ReplicaSet could not be read')
+    ? referenced(owner, 'owner reference; the ReplicaSet could not be read')
     : deployment(name, `name and template hash of ReplicaSet ${owner.name}`);
 }
 
 function ofJob(owner: OwnerReference, lookUp: OwnerLookUp): Owner {
   const job = lookUp('Job', owner.name);
-  if (job === undefined || job === 'unknown') return itself(owner, 'owner reference; the Job could not be read');
+  if (job === undefined || job === 'unknown') return referenced(owner, 'owner reference; the Job could not be read');
   return parentOr(owner, job, 'batch/CronJob');
 }
 
-/** The controller of `object` if it is of the expected kind, else `owner`, which refers to `object`. */
+/**
+ * Returns the controller of `object` if it has the expected kind. Otherwise returns `object` itself, to which `owner`
+ * refers.
+ */
 function parentOr(owner: OwnerReference, object: KubeObject, expected: string): Owner {
   const parent = controllerOf(object);
   return parent !== undefined && `${groupOf(parent.apiVersion)}/${parent.kind}` === expected
-    ? itself(parent, `owner reference of ${owner.kind} ${owner.name}`)
-    : itself(owner, 'owner reference');
+    ? referenced(parent, `owner reference of ${owner.kind} ${owner.name}`)
+    : referenced(owner, 'owner reference');
 }
 
 function fromNames(pod: KubeObject): Owner {
@@ -78,21 +88,24 @@ function fromNames(pod: KubeObject): Owner {
   return name ? { name, via: 'its own name' } : { none: 'it has no owner and no name' };
 }
 
-/** `weather` of `weather-7d9f8c6b5` when that is the pod's template hash. */
+/** Removes the pod's template hash from the end of a name, so that `weather-7d9f8c6b5` becomes `weather`. */
 function withoutHash(name: string, pod: KubeObject): string | undefined {
   const hash = pod.metadata.labels?.[hashLabel];
   if (!hash || !name.endsWith(`-${hash}`)) return undefined;
   return name.slice(0, -hash.length - 1) || undefined;
 }
 
-/** The controlling owner. A sole owner without a `controller` field also counts, as is common in hand-written manifests. */
+/**
+ * Returns the controlling owner. A sole owner without a `controller` field also counts, as is common in hand-written
+ * manifests.
+ */
 function controllerOf(object: KubeObject): OwnerReference | undefined {
   const owners = object.metadata?.ownerReferences ?? [];
   const [sole] = owners.length === 1 ? owners : [];
   return owners.find((owner) => owner.controller === true) ?? (sole?.controller === undefined ? sole : undefined);
 }
 
-function itself(owner: OwnerReference, via: string): Owner {
+function referenced(owner: OwnerReference, via: string): Owner {
   return { kind: owner.kind, group: groupOf(owner.apiVersion), name: owner.name, via };
 }
 
@@ -100,12 +113,14 @@ function deployment(name: string, via: string): Owner {
   return { kind: 'Deployment', group: 'apps', name, via };
 }
 
-/** The owner with `controller: true`. Stricter than `controllerOf`. */
+/**
+ * Returns the owner with `controller: true`. Unlike `controllerOf`, it does not accept a sole owner without that field.
+ */
 export function declaredController({ metadata }: KubeObject): OwnerReference | undefined {
   return metadata.ownerReferences?.find(({ controller }) => controller === true);
 }
 
-/** The controller's uid as an index value. */
+/** Returns the controller's uid as a value for a cache index. */
 export function controllerUid(object: KubeObject): readonly string[] {
   const controller = declaredController(object);
   return controller === undefined ? [] : [controller.uid];

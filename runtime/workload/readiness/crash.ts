@@ -4,39 +4,46 @@ import type { ContainerState, ContainerStatus } from '../../api/kubernetes.ts';
 import { containers } from '../../api/names.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 
+/** The parts of a message about a crash loop. They have the same meaning as in `PodTrouble`. */
 export interface Crash {
   readonly what: string;
   readonly why: string;
   readonly step: string;
-  /** Set while the container runs again. It counts as recovered at this epoch time, after twice the length of its last run. */
+  /**
+   * Set while the container is running again. It counts as recovered at this epoch time, when it has run twice as long
+   * as it did last time.
+   */
   readonly untilMs?: number;
-  /** Set while the container is ready. From this epoch time on the crash is only worth a note, because callers notice nothing. */
+  /**
+   * Set while the container is ready. From this epoch time on, the crash is only a note, because it no longer affects
+   * callers.
+   */
   readonly servesFromMs?: number;
 }
 
-/** A container that has run this long is taken to serve, even if it may end again. */
+/** A container that has run this long counts as serving, even though it may crash again. */
 const servingMs = 45_000;
 
-/** A longer run is not part of a loop. Kubernetes also resets its back-off then. */
-const longestRunMs = 600_000;
+/** An exit after a longer run is not part of a crash loop. Kubernetes also resets its back-off after this time. */
+const maxLoopRunMs = 600_000;
 
-/** `pod` is the kubectl argument, with the namespace. */
+/** `pod` is the pod's name and namespace as arguments for kubectl. */
 export function crashOf(container: ContainerStatus, pod: string): Crash | undefined {
   const last = endInLoop(container);
   if (last === undefined) return undefined;
   const { name, state: { running } = {} } = container;
   const what =
     container.ready && running?.startedAt !== undefined
-      ? `container ${name} runs again since ${running.startedAt}, but has ended again and again`
-      : `container ${name} ends again and again`;
+      ? `container ${name} has been running since ${running.startedAt}, but crashed repeatedly before that`
+      : `container ${name} keeps crashing`;
   const until = recoveryOf(container, last);
   const setting = settingOf(name);
   const shortage = memoryShortage(last, setting !== undefined);
   if (shortage !== undefined) {
-    const why = `it needs more memory than it may have (${shortage})`;
+    const why = `it needs more memory than its limit allows (${shortage})`;
     return { what, why, step: `Raise ${limitOf(name)}.`, ...until };
   }
-  const step = `See its last words: kubectl logs ${pod} -c ${name} --previous`;
+  const step = `See the log of its last run: kubectl logs ${pod} -c ${name} --previous`;
   return { what, why: exitSummary(last, setting !== undefined), step, ...until };
 }
 
@@ -59,16 +66,19 @@ function limitOf(container: string): string {
   return `resources.${setting} of the configuration${own}`;
 }
 
-/** A first exit is not a loop: many applications exit while a dependency is not ready. */
+/**
+ * Returns the container's last exit if it is in a crash loop. A first exit does not count, because many applications
+ * exit while a dependency is not ready.
+ */
 function endInLoop({ ready, restartCount, state = {}, lastState }: ContainerStatus): Terminated | undefined {
   const isHeldBack = state.waiting?.reason === 'CrashLoopBackOff';
   const isDone = state.terminated !== undefined && ready;
   const last = state.terminated ?? lastState?.terminated;
   if (last === undefined || isDone || (!isHeldBack && restartCount < 2)) return undefined;
-  return runMs(last) > longestRunMs ? undefined : last;
+  return runMs(last) > maxLoopRunMs ? undefined : last;
 }
 
-/** The configuration key of an injected container; undefined for an application container. */
+/** Returns an injected container's key in the configuration, or undefined for an application container. */
 export function settingOf(container: string): string | undefined {
   return Object.entries(containers).find(([, name]) => name === container)?.[0];
 }
@@ -81,18 +91,21 @@ function runMs({ startedAt = '', finishedAt = '' }: Terminated): number {
   return begunMs > 0 ? Math.max(0, Date.parse(finishedAt) - begunMs) || 0 : 0;
 }
 
-/** An application's termination message is never copied to the status. The kubelet's reason for a failed start is. */
+/**
+ * An application's termination message is never copied to the status. Only our own containers' messages and the
+ * kubelet's reason for a failed start are.
+ */
 function exitSummary({ exitCode, reason, message = '' }: Terminated, isOurs: boolean): string {
   const detail = isOurs ? lastLine(message) : reason === 'StartError' ? message : '';
   return `exit code ${exitCode}${detail === '' ? '' : `, ${messageTail(detail)}`}`;
 }
 
-const longestTail = 300;
+const maxTailLength = 300;
 
-/** One line without a full stop. A long text keeps its end, which has the cause. */
+/** Reduces the text to one line without a full stop. A long text keeps its end, where the cause is. */
 export function messageTail(text: string): string {
-  const line = plainText(text, 4 * longestTail).replace(/\.$/, '');
-  return line.length <= longestTail ? line : `…${line.slice(1 - longestTail).toWellFormed()}`;
+  const line = plainText(text, 4 * maxTailLength).replace(/\.$/, '');
+  return line.length <= maxTailLength ? line : `…${line.slice(1 - maxTailLength).toWellFormed()}`;
 }
 
 /** Extracts the message and the error or reason from the last line of a log tail. */

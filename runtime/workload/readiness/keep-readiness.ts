@@ -1,4 +1,7 @@
-/** Reduces a cached pod's readiness: almost nothing for a healthy pod, else the reports of the kubelet and the scheduler. */
+/**
+ * Strips a pod's readiness details down before the pod is cached. A healthy pod keeps almost nothing, and any other pod
+ * keeps the reports of the kubelet and the scheduler.
+ */
 
 import type { ContainerState, ContainerStatus, PodCondition, PodStatus } from '../../api/kubernetes.ts';
 import { withoutUndefined } from '../../encoding/json.ts';
@@ -7,8 +10,7 @@ type Readiness = Pick<PodStatus, 'conditions' | 'initContainerStatuses' | 'conta
 
 /** The conditions that explain why a pod is not ready. */
 const explanatoryTypes: readonly string[] = ['Ready', 'ContainersReady', 'PodScheduled'];
-/** Characters kept of a message. */
-const longestMessage = 1024;
+const maxMessageLength = 1024;
 
 export function keepReadiness({ conditions = [], ...status }: PodStatus = {}): Readiness {
   const ready = conditions.find((condition) => condition.type === 'Ready' && condition.status === 'True');
@@ -54,5 +56,5 @@ function keptState({ waiting, running, terminated }: ContainerState = {}): Conta
 
 /** Keeps the end of a message, which has a log's last line or a pull error's cause. */
 function explanation({ reason, message }: Pick<PodCondition, 'reason' | 'message'>) {
-  return withoutUndefined({ reason, message: message?.slice(-longestMessage).toWellFormed() });
+  return withoutUndefined({ reason, message: message?.slice(-maxMessageLength).toWellFormed() });
 }

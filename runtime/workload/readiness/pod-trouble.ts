@@ -14,37 +14,45 @@ export interface PodTrouble {
   readonly container?: string;
   /** A probe of that container fails. */
   readonly isOfProbe?: true;
-  /** Present if the probe is that of the pod's only application container, so that every open port belongs to it. */
+  /**
+   * Present if the failing probe belongs to the pod's only application container. Every open port then belongs to that
+   * container.
+   */
   readonly application?: { readonly ports: readonly number[]; readonly startedMs: number };
   /** The application listens only on ports that its container does not declare. */
   readonly isWrongPort?: true;
-  /** It may only be a slow first start, which a startup probe limits or nothing does. */
+  /**
+   * Present if the trouble may only be a slow first start. The value says whether a startup probe limits that start.
+   */
   readonly starting?: 'startup-probe' | 'unlimited';
-  /** Completes "Pod weather-1:". */
+  /** A clause that says what is wrong. It follows "Pod NAME:" in the message. */
   readonly what: string;
   /** The cause as Kubernetes or the container reported it; may be empty. */
   readonly why: string;
   /** What the user should do, as a sentence. */
   readonly step: string;
-  /** The epoch time from which it is reported. Until then the pod may be starting normally. */
+  /** The epoch time from which the trouble is reported. Until then the pod may be starting normally. */
   readonly fromMs: number;
-  /** The epoch time until which it is reported, for a pod that has just recovered. */
+  /** For a pod that is running again after a crash, the epoch time until which the trouble is reported. */
   readonly untilMs?: number;
   /** The epoch time from which such a pod counts as serving, so that the trouble is only a note. */
   readonly servesFromMs?: number;
 }
 
-/** The epoch time until which the trouble is an error. */
+/** Returns the epoch time until which the trouble is an error. */
 export function errorUntilMs({ untilMs = Infinity, servesFromMs = Infinity }: PodTrouble): number {
   return Math.min(untilMs, servesFromMs);
 }
 
-/** A pod has this long to be ready. */
+/** A new pod has this long to become ready before it is reported. */
 const startMs = 60_000;
 /** A pod that was ready has this long to recover, since a probe may fail once. */
 const relapseMs = 10_000;
 
-/** All troubles regardless of their time window, most severe first. Empty for a ready pod. */
+/**
+ * Returns all of the pod's troubles regardless of their time window, most severe first. A ready pod has none, unless it
+ * crashed recently.
+ */
 export function troublesOf(pod: Pod): readonly PodTrouble[] {
   if (isGated(pod.spec)) return [gated(pod)];
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
@@ -52,7 +60,7 @@ export function troublesOf(pod: Pod): readonly PodTrouble[] {
     ofContainer(container, pod).map((trouble) => ({ ...trouble, container: container.name })),
   );
   const isExplained = found.some(({ untilMs }) => untilMs === undefined);
-  return [...found, ...(isExplained ? [] : ofWhole(pod))].sort(bySeverity);
+  return [...found, ...(isExplained ? [] : ofWholePod(pod))].sort(bySeverity);
 }
 
 function gated(pod: Pod): PodTrouble {
@@ -83,8 +91,8 @@ function ofContainer(container: ContainerStatus, pod: Pod): readonly PodTrouble[
   const { name, state = {} } = container;
   const { reason = '', message = '' } = state.waiting ?? {};
   if (imageReasons.has(reason)) {
-    const image = settingOf(name) === undefined ? "the image's name" : 'images of the configuration';
-    const step = `Correct ${image}, the pull secret or the way to the registry; Kubernetes goes on trying.`;
+    const image = settingOf(name) === undefined ? "the image's name" : 'the setting images';
+    const step = `Correct ${image}, the pull secret or the connection to the registry. Kubernetes keeps retrying.`;
     const what = `the image of container ${name} cannot be pulled`;
     return [{ reason: 'ImagePullFailed', what, why: messageTail(message.replace(backOff, '')), step, fromMs: 0 }];
   }
@@ -108,10 +116,10 @@ const awaited: ReadonlySet<string> = new Set(['', 'ContainerCreating', 'PodIniti
 function notReady(container: ContainerStatus, pod: Pod): PodTrouble {
   const { name, state: { terminated } = {}, started } = container;
   const own = nameOf(pod);
-  const isStep =
+  const isInitContainer =
     pod.spec.initContainers?.some((init) => init.name === name && init.restartPolicy !== 'Always') === true;
-  const logs = `See what it says: kubectl logs ${own} -c ${name}`;
-  const probes = `See what the probe gets: kubectl describe pod ${own}`;
+  const logs = `See its log: kubectl logs ${own} -c ${name}`;
+  const probes = `See the probe's result: kubectl describe pod ${own}`;
   const common = { reason: 'NotReady', fromMs: dueMs(pod) } as const;
   if (terminated !== undefined) {
     return { ...common, what: `container ${name} has ended`, why: `exit code ${terminated.exitCode}`, step: logs };
@@ -119,8 +127,9 @@ function notReady(container: ContainerStatus, pod: Pod): PodTrouble {
   const starting =
     container.restartCount > 0
       ? {}
-      : ({ starting: started === false && !isStep ? 'startup-probe' : 'unlimited' } as const);
-  if (isStep) return { ...common, ...starting, what: `init container ${name} has not ended yet`, why: '', step: logs };
+      : ({ starting: started === false && !isInitContainer ? 'startup-probe' : 'unlimited' } as const);
+  if (isInitContainer)
+    return { ...common, ...starting, what: `init container ${name} has not ended yet`, why: '', step: logs };
   const why = started === false ? 'its startup probe has not succeeded yet' : 'its readiness probe fails';
   return {
     ...common,
@@ -143,8 +152,8 @@ function asOnlyApplication({ name, state }: ContainerStatus, { spec }: Pod): Pic
   return { application: { ports, startedMs: Date.parse(state?.running?.startedAt ?? '') || 0 } };
 }
 
-/** Troubles that no container status explains. */
-function ofWhole(pod: Pod): readonly PodTrouble[] {
+/** Returns the troubles that no container status explains. */
+function ofWholePod(pod: Pod): readonly PodTrouble[] {
   const { conditions = [] } = pod.status ?? {};
   const stateOf = (type: string) => conditions.find((condition) => condition.type === type);
   const [ready, scheduled] = [stateOf('Ready'), stateOf('PodScheduled')];
@@ -157,8 +166,8 @@ function ofWhole(pod: Pod): readonly PodTrouble[] {
     const step =
       scheduled === undefined
         ? 'That is usual for a moment; if it lasts, check the scheduler.'
-        : 'Ask for less in the pod template, or add a node that fits.';
-    return [{ reason: 'NotScheduled', what: 'no node takes it', why, step, fromMs }];
+        : 'Request fewer resources in the pod template, or add a node that fits.';
+    return [{ reason: 'NotScheduled', what: 'it cannot be scheduled', why, step, fromMs }];
   }
   if (stateOf('ContainersReady')?.status !== 'True') {
     const step = `See what it waits for, such as a volume or its network: ${describe}`;
@@ -175,13 +184,13 @@ function ofWhole(pod: Pod): readonly PodTrouble[] {
   }
   const why =
     ready?.reason === 'ReadinessGatesNotReady' ? messageTail(ready.message ?? '') : 'its node does not answer';
-  const what = 'its containers are ready and it is not';
+  const what = 'its containers are ready, but the pod is not';
   return [{ reason: 'NotReady', what, why, step: `See its conditions and its node: ${describe}`, fromMs }];
 }
 
 /**
- * `0/3 nodes are available: 1 Insufficient cpu, 2 node(s) had untolerated taint {x: }. preemption: …` → `Insufficient cpu, node(s) had …`:
- * numbers change with every node that comes or goes.
+ * Reduces the scheduler's message to its causes, because the counts change with every node that comes or goes. For
+ * example, `0/3 nodes are available: 3 Insufficient cpu. preemption: …` becomes `Insufficient cpu`.
  */
 function withoutCounts(message: string): string {
   const [, causes] = /^0\/\d+ nodes are available: (.*?)(?:\.(?: .*)?)?$/s.exec(message) ?? [];
@@ -193,13 +202,14 @@ function withoutCounts(message: string): string {
     .join(', ');
 }
 
+/** Returns the epoch time from which an unready pod is reported. */
 function dueMs({ metadata, status }: Pod): number {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   const sinceMs = Date.parse(ready?.lastTransitionTime ?? '') || 0;
   return Math.max((Date.parse(metadata.creationTimestamp ?? '') || 0) + startMs, sinceMs + relapseMs);
 }
 
-/** The pod as kubectl arguments. */
+/** Formats the pod's name and namespace as arguments for kubectl. */
 export function nameOf({ metadata: { namespace = '', name = '' } }: Pod): string {
   return `${name} -n ${namespace}`;
 }

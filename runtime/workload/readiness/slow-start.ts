@@ -5,17 +5,21 @@ import type { PodTrouble } from './pod-trouble.ts';
 export interface StartingPod {
   /** RFC 3339. */
   readonly createdAt: string;
-  /** The revision of the template that it was made from. */
+  /** The revision of the template that the pod was created from. */
   readonly revision?: string | undefined;
-  /** Present while it is ready. */
+  /** When the pod became ready. Absent while it is not ready. */
   readonly readyMs?: number | undefined;
   readonly troubles: readonly PodTrouble[];
 }
 
-/** Kubernetes gives a rollout this long by default. No probe limits how long a pod may stay unready. */
+/**
+ * The time allowed for a start that no startup probe limits. It equals the default progress deadline of a Deployment.
+ */
 const rolloutMs = 600_000;
 
-/** The troubles of `pod`, of which a slow start counts later if an older revision among `all` is ready. */
+/**
+ * Returns the troubles of `pod`. If a pod of an older revision among `all` is ready, a slow start is reported later.
+ */
 export function withTimeToStart(pod: StartingPod, all: readonly StartingPod[]): readonly PodTrouble[] {
   if (!pod.troubles.some(({ starting }) => starting !== undefined)) return pod.troubles;
   const isServed = all.some(

@@ -138,7 +138,7 @@ describe('the components', { skip: !canRunNode() && 'a node needs root on Linux'
     [
       'crashing',
       { command: ['sh', '-c', 'exit 3'] },
-      /\(CrashLooping\): Pod crashing-\S+: container agent ends again and again: exit code 3/,
+      /\(CrashLooping\): Pod crashing-\S+: container agent keeps crashing: exit code 3/,
     ],
     [
       'wrong-port',

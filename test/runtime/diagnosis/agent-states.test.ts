@@ -50,7 +50,7 @@ const noImage = mergePatched(healthy, {
   },
 });
 const cannotPull =
-  "Pod weather-abc-1: the image of container agent cannot be pulled: not found. Correct the image's name, the pull secret or the way to the registry; Kubernetes goes on trying.";
+  "Pod weather-abc-1: the image of container agent cannot be pulled: not found. Correct the image's name, the pull secret or the connection to the registry. Kubernetes keeps retrying.";
 
 interface Row {
   readonly what: string;

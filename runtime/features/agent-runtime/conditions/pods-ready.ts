@@ -1,4 +1,7 @@
-/** The `PodsReady` condition: whether the target's pods are ready and, if not, the most severe cause. */
+/**
+ * Computes the `PodsReady` condition, which says whether the workload's pods are ready. If they are not, it names the
+ * most severe cause.
+ */
 
 import { type DesiredCondition, runtimeCondition } from '../../../api/conditions.ts';
 import { podMessageStart } from '../../../api/frozen-messages.ts';
@@ -13,13 +16,16 @@ import { explainedTroubles } from '../sidecar-health/messages.ts';
 
 export interface Readiness {
   readonly condition: DesiredCondition;
-  /** When to reconcile again: a starting pod gets some time, and one that was crash-looping has to stay up for a while. */
+  /**
+   * When to reconcile again. A starting pod gets some time before it is reported, and a pod that was crash-looping must
+   * stay up for a while before it counts as recovered.
+   */
   readonly afterMs: number | undefined;
 }
 
 export interface ReadinessInput extends Pick<Observed, 'pods' | 'counts'> {
   readonly workload: Workload;
-  /** Why new pods are not created, if so. */
+  /** Why new pods are not being created, if they are not. */
   readonly obstacle: EnrolmentObstacle | undefined;
   /** What the status last reported for this same workload. */
   readonly previous: DesiredCondition | undefined;
@@ -50,7 +56,10 @@ export function readiness(input: ReadinessInput): Readiness {
   };
 }
 
-/** A ready pod is in trouble only for a recent crash. A report of its sidecar from before it was ready does not explain that. */
+/**
+ * Explains an unready pod's troubles with its sidecar's health report. A ready pod's only trouble can be a recent
+ * crash, which a report from before it was ready does not explain.
+ */
 function explained(pod: PodFacts): PodFacts {
   return isReady(pod) ? pod : { ...pod, troubles: explainedTroubles(pod) };
 }
@@ -59,7 +68,7 @@ export function worstOfFacts(pods: readonly NamedPod[], now: Date): Troubled | u
   return worst(troubledOf(pods), now);
 }
 
-/** The most severe trouble in the status of these pods. */
+/** Returns the most severe trouble that the statuses of these pods show. */
 export function worstOfPods(pods: readonly Pod[], now: Date): Troubled | undefined {
   return worstOfFacts(factsOf(pods), now);
 }
@@ -83,7 +92,7 @@ function troubledOf(pods: readonly NamedPod[]): readonly Troubled[] {
   return pods.flatMap((pod) => withTimeToStart(pod, pods).map((trouble) => ({ pod: pod.name, trouble })));
 }
 
-/** The most severe trouble that applies at `now`. */
+/** Returns the most severe trouble that is an error at `now`. */
 function worst(all: readonly Troubled[], now: Date): Troubled | undefined {
   const atMs = now.getTime();
   return all.filter(({ trouble }) => trouble.fromMs <= atMs && atMs < errorUntilMs(trouble)).sort(byTrouble)[0];
@@ -126,7 +135,10 @@ function isReady({ troubles }: PodFacts): boolean {
   return troubles.every(({ untilMs }) => untilMs !== undefined);
 }
 
-/** Before Kubernetes 1.32 the kubelet alternates between the pull error and a bare back-off. The message with the cause is retained. */
+/**
+ * Builds the condition's message. Before Kubernetes 1.32, the kubelet alternates between the pull error and a back-off
+ * without a cause, so the previous message is kept if only that one has the cause.
+ */
 export function sentence({ pod, trouble: { what, why, step } }: Troubled, previous?: DesiredCondition): string {
   const head = `${podMessageStart(pod)} ${what}`;
   if (why === '' && previous?.message.startsWith(`${head}: `) === true) return previous.message;

@@ -1,26 +1,29 @@
-/** Whether a namespace's quotas have room for a whole rollout. A dry run only shows whether they have room for one more pod. */
+/**
+ * Checks whether a namespace's quotas have room for a whole rollout. A dry run only shows whether they have room for
+ * one more pod.
+ */
 
 import type { ResourceQuota } from '../../../api/kubernetes.ts';
 import { chargeOf, numberOf, type PodUsage, sum } from './pod-usage.ts';
 
 export interface Replacement {
   readonly running: readonly PodUsage[];
-  /** What replaces each of them. */
+  /** The usage of the pod that replaces each running pod. */
   readonly next: PodUsage;
   /** Whether the rollout starts each new pod before it removes the old one. */
   readonly addsFirst: boolean;
 }
 
-/** How much more a rollout uses in the end, by `quota/key`. */
+/** How much more the workload uses once its rollout has finished, keyed by `QUOTA/LIMIT`. */
 export type Growth = ReadonlyMap<string, number>;
 
 export interface QuotaRoom {
-  /** The first limit that the rollout would exceed, as a clause. */
+  /** A clause that names the first limit that the rollout would exceed. */
   readonly shortage: string | undefined;
   readonly growth: Growth;
 }
 
-/** `others` are the namespace's rollouts under way, which count with all that they may still take. */
+/** `others` are the other rollouts in progress in the namespace. Their full growth counts as used already. */
 export function quotaRoom(
   quotas: readonly ResourceQuota[],
   { running, next, addsFirst }: Replacement,
@@ -37,7 +40,7 @@ export function quotaRoom(
     const freed = sum(running.map((pod) => chargeOf(pod, quota, key))) / running.length;
     const total = running.length * (charge - freed);
     const promised = sum(others.map((other) => other.get(id) ?? 0));
-    // Pods that grow need most at the last replacement, pods that shrink at the first.
+    // If pods grow, usage peaks at the last replacement. If they shrink, it peaks at the first.
     const peak = Math.max(total, charge - freed) + (addsFirst ? freed : 0);
     const needed = numberOf(quota.status?.used?.[key]) + promised + peak;
     if (thousandths(needed) > thousandths(numberOf(hard))) {
@@ -57,7 +60,10 @@ function shown(key: string, amount: number): string {
   return /memory|storage|hugepages/.test(key) ? `${Math.ceil(amount / 2 ** 20)}Mi` : `${Math.ceil(amount)}`;
 }
 
-/** The quota that a refusal names, and what the pod asks of each limit that it exceeds. */
+/**
+ * Parses a refusal for an exceeded quota. Returns the quota's name and what the pod requests of each limit that it
+ * exceeds.
+ */
 export function exceededQuota(refusal: string) {
   const [, name, amounts = ''] =
     /^pods "[^"]*" is forbidden: exceeded quota: (\S+), requested: (\S+), used: /.exec(refusal) ?? [];

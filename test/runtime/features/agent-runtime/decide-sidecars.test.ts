@@ -185,7 +185,7 @@ test('for a pod that waits for its sidecar, the sidecar’s cause is reported in
   const probe: PodTrouble = {
     reason: 'CrashLooping',
     container: 'envoy-proxy',
-    what: 'container envoy-proxy ends again and again',
+    what: 'container envoy-proxy keeps crashing',
     why: 'exit code 0',
     step: 'See.',
     fromMs: 0,

@@ -2,7 +2,7 @@
 
 import { at, container, ended, expectTroubles, running, waiting } from '../pod-troubles.ts';
 
-const logs = 'See its last words: kubectl logs weather-1 -n team1 -c agent --previous';
+const logs = 'See the log of its last run: kubectl logs weather-1 -n team1 -c agent --previous';
 const describe = 'kubectl describe pod weather-1 -n team1';
 
 /** The sidecar's output with the 12 MiB of heap that it gets from a limit of 40Mi, without some frames. */
@@ -19,7 +19,7 @@ expectTroubles([
     what: 'a first end is none',
     status: { containerStatuses: [container(ended(1, [1, 2]))] },
     says: [
-      `NotReady 60: container agent has ended: exit code 1. See what it says: kubectl logs weather-1 -n team1 -c agent`,
+      `NotReady 60: container agent has ended: exit code 1. See its log: kubectl logs weather-1 -n team1 -c agent`,
     ],
   },
   {
@@ -29,7 +29,7 @@ expectTroubles([
         { ...waiting('CrashLoopBackOff', 'back-off 10s'), restartCount: 1, lastState: ended(1, [1, 2]) },
       ],
     },
-    says: [`CrashLooping 0: container agent ends again and again: exit code 1. ${logs}`],
+    says: [`CrashLooping 0: container agent keeps crashing: exit code 1. ${logs}`],
   },
   {
     what: 'the same, running and ready for the moment: until it has lasted twice as long as before',
@@ -45,7 +45,7 @@ expectTroubles([
       ],
     },
     says: [
-      `CrashLooping 0 140: container agent runs again since ${at(100)}, but has ended again and again: exit code 1. ${logs}`,
+      `CrashLooping 0 140: container agent has been running since ${at(100)}, but crashed repeatedly before that: exit code 1. ${logs}`,
     ],
   },
   {
@@ -54,8 +54,8 @@ expectTroubles([
       containerStatuses: [container(running(at(100)), { restartCount: 3, lastState: ended(1, [50, 70]) })],
     },
     says: [
-      `CrashLooping 0 140: container agent ends again and again: exit code 1. ${logs}`,
-      `NotReady 60: container agent runs and is not ready: its readiness probe fails. See what the probe gets: ${describe}`,
+      `CrashLooping 0 140: container agent keeps crashing: exit code 1. ${logs}`,
+      `NotReady 60: container agent runs and is not ready: its readiness probe fails. See the probe's result: ${describe}`,
     ],
   },
   {
@@ -81,7 +81,7 @@ expectTroubles([
       ],
     },
     says: [
-      'CrashLooping 0: container agent ends again and again: it needs more memory than it may have (OOMKilled). Raise its resources.limits.memory.',
+      'CrashLooping 0: container agent keeps crashing: it needs more memory than its limit allows (OOMKilled). Raise its resources.limits.memory.',
     ],
   },
   {
@@ -97,7 +97,7 @@ expectTroubles([
       ],
     },
     says: [
-      'CrashLooping 0: container envoy-proxy ends again and again: it needs more memory than it may have (Node ran out of heap). Raise resources.envoyProxy of the configuration, or sidecarResources of the AgentRuntime.',
+      'CrashLooping 0: container envoy-proxy keeps crashing: it needs more memory than its limit allows (Node ran out of heap). Raise resources.envoyProxy of the configuration, or sidecarResources of the AgentRuntime.',
     ],
   },
   {
@@ -120,7 +120,7 @@ expectTroubles([
       ],
     },
     says: [
-      `CrashLooping 0: container agent ends again and again: exit code 128, exec: "agnet": executable file not found in $PATH. ${logs}`,
+      `CrashLooping 0: container agent keeps crashing: exit code 128, exec: "agnet": executable file not found in $PATH. ${logs}`,
     ],
   },
   {
@@ -139,7 +139,7 @@ expectTroubles([
       ],
     },
     says: [
-      'CrashLooping 0: container proxy-init ends again and again: exit code 1, traffic not captured: the lock is held by "x". See its last words: kubectl logs weather-1 -n team1 -c proxy-init --previous',
+      'CrashLooping 0: container proxy-init keeps crashing: exit code 1, traffic not captured: the lock is held by "x". See the log of its last run: kubectl logs weather-1 -n team1 -c proxy-init --previous',
     ],
   },
 ]);

@@ -18,7 +18,8 @@ import {
 } from '../pod-troubles.ts';
 
 const image = 'the image of container agent cannot be pulled';
-const pulling = "Correct the image's name, the pull secret or the way to the registry; Kubernetes goes on trying.";
+const pulling =
+  "Correct the image's name, the pull secret or the connection to the registry. Kubernetes keeps retrying.";
 const notFound = 'failed to resolve reference "r.example/x:2": r.example/x:2: not found';
 const describe = 'kubectl describe pod weather-1 -n team1';
 
@@ -54,7 +55,7 @@ expectTroubles([
       containerStatuses: [waiting('PodInitializing')],
     },
     says: [
-      'ImagePullFailed 0: the image of container proxy-init cannot be pulled: it is not there. Correct images of the configuration, the pull secret or the way to the registry; Kubernetes goes on trying.',
+      'ImagePullFailed 0: the image of container proxy-init cannot be pulled: it is not there. Correct the setting images, the pull secret or the connection to the registry. Kubernetes keeps retrying.',
     ],
   },
   {
@@ -85,21 +86,21 @@ expectTroubles([
       ],
     },
     says: [
-      'NotScheduled 60: no node takes it: Insufficient cpu, node(s) had untolerated taint {example.com/gpu: }. Ask for less in the pod template, or add a node that fits.',
+      'NotScheduled 60: it cannot be scheduled: Insufficient cpu, node(s) had untolerated taint {example.com/gpu: }. Request fewer resources in the pod template, or add a node that fits.',
     ],
   },
   {
     what: 'a scheduler that does not exist',
     status: { conditions: [] },
     says: [
-      'NotScheduled 60: no node takes it: no scheduler has looked at it. That is usual for a moment; if it lasts, check the scheduler.',
+      'NotScheduled 60: it cannot be scheduled: no scheduler has looked at it. That is usual for a moment; if it lasts, check the scheduler.',
     ],
   },
   {
     what: 'its startup probe',
     status: { containerStatuses: [container(running(), { started: false })] },
     says: [
-      `NotReady 60: container agent runs and is not ready: its startup probe has not succeeded yet. See what the probe gets: ${describe}`,
+      `NotReady 60: container agent runs and is not ready: its startup probe has not succeeded yet. See the probe's result: ${describe}`,
     ],
   },
   {
@@ -109,14 +110,14 @@ expectTroubles([
       containerStatuses: [container(running(), { started: true })],
     },
     says: [
-      `NotReady 3610: container agent runs and is not ready: its readiness probe fails. See what the probe gets: ${describe}`,
+      `NotReady 3610: container agent runs and is not ready: its readiness probe fails. See the probe's result: ${describe}`,
     ],
   },
   {
     what: 'an init container that keeps running',
     status: { initContainerStatuses: [container(running(), { name: 'proxy-init' })] },
     says: [
-      'NotReady 60: init container proxy-init has not ended yet. See what it says: kubectl logs weather-1 -n team1 -c proxy-init',
+      'NotReady 60: init container proxy-init has not ended yet. See its log: kubectl logs weather-1 -n team1 -c proxy-init',
     ],
   },
   {
@@ -130,7 +131,7 @@ expectTroubles([
       containerStatuses: [well],
     },
     says: [
-      `NotReady 610: its containers are ready and it is not: its node does not answer. See its conditions and its node: ${describe}`,
+      `NotReady 610: its containers are ready, but the pod is not: its node does not answer. See its conditions and its node: ${describe}`,
     ],
   },
 ]);
