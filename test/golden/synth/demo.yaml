@@ -994,7 +994,7 @@ kind: ClusterRole
 metadata:
   annotations:
     rossoctl.io/why: |-
-      csidrivers.storage.k8s.io (list, watch): Whether the cluster can mount SPIFFE identities.
+      csidrivers.storage.k8s.io (list, watch): The operator checks whether the cluster can mount SPIFFE identities.
       csidrivers.storage.k8s.io (list, watch): Without the SPIFFE CSI driver a pod with a SPIFFE volume would wait for ever.
       customresourcedefinitions.apiextensions.k8s.io (list, watch): Fields that an outdated CustomResourceDefinition lacks are reported, because the API server drops them silently.
       customresourcedefinitions.apiextensions.k8s.io (list, watch): SPIRE is set up from the moment OpenShift’s Zero Trust Workload Identity Manager is installed.
@@ -1003,7 +1003,7 @@ metadata:
       namespaces (get, list, watch): The Pod Security level of a namespace decides whether proxy-init can be admitted.
       namespaces (list, watch): Nothing can be created in a namespace that is being deleted.
       namespaces (list, watch): Nothing is created in a namespace that is being deleted.
-      namespaces (list, watch): Whether a namespace enforces Pod Security, takes part in injection, or is being deleted.
+      namespaces (list, watch): The operator checks whether a namespace enforces Pod Security, takes part in injection, or is being deleted.
       subjectaccessreviews.authorization.k8s.io (create): The fleet page shows an account only what RBAC lets it read. A review stores nothing.
       tokenreviews.authentication.k8s.io (create): A sidecar proves with a token which pod it is, and gets the settings of that pod alone. A review stores nothing.
       tokenreviews.authentication.k8s.io (create): A viewer of the fleet page proves with a token which account it uses.
@@ -1133,20 +1133,21 @@ metadata:
       agentcards.agent.rossoctl.dev (list, watch): The verdicts that network policies follow.
       agentcards/status.agent.rossoctl.dev (patch): The card as it was fetched, the verdict on its signature, and conditions.
       agentcards/status.agent.rossoctl.dev (patch): The condition NetworkPolicyReady: whether an agent’s network is open, closed, or out of the operator’s hands.
-      agentruntimes.agent.rossoctl.dev (get, list, patch, watch): The resources that it reconciles; patch sets and removes the finalizer rossoctl.io/cleanup.
+      agentruntimes.agent.rossoctl.dev (get, list, patch, watch): The operator reconciles AgentRuntimes, and patches them to set and remove the finalizer rossoctl.io/cleanup.
       agentruntimes.agent.rossoctl.dev (get, list, watch): The webhook looks up the AgentRuntime of a new pod, and confirms by one list that there is none.
       agentruntimes.agent.rossoctl.dev (list): Each new AgentRuntime is compared with those that exist at that moment, so that a workload never has two.
       agentruntimes.agent.rossoctl.dev (list, watch): The status of a card names the AgentRuntime of a target that is not an agent.
-      agentruntimes/status.agent.rossoctl.dev (patch): Phase, conditions and the number of configured pods.
-      configmaps (create, delete, patch): The settings that injected sidecars refer to, kept in each namespace with an AgentRuntime. No other ConfigMap is ever written.
+      agentruntimes/status.agent.rossoctl.dev (patch): The operator reports the phase, the conditions and the number of configured pods.
+      configmaps (create, delete, patch): In each namespace with an AgentRuntime, the operator keeps the settings that injected sidecars refer to. It writes no other ConfigMap there.
       configmaps (list, watch): Namespace defaults are ConfigMaps in the agents’ namespaces.
       configmaps (list, watch): Namespace defaults may name the trust domain; the ConfigMap labelled rossoctl.io/defaults may have any name.
       configmaps (list, watch): Namespace defaults: the ConfigMap labelled rossoctl.io/defaults may have any name.
+      configmaps (list, watch): The operator reads each namespace’s defaults from the ConfigMap labelled rossoctl.io/defaults, which may have any name.
       controllerrevisions.apps, daemonsets.apps (get): The owner’s pod template shows whether a new pod’s injected containers came from it or from the webhook.
       cronjobs.batch (get): Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.
       deployments.apps, statefulsets.apps (list, watch): The workloads whose cards are discovered.
       deployments.apps, statefulsets.apps, daemonsets.apps (get): Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.
-      deployments.apps, statefulsets.apps, daemonsets.apps (get, list, patch, watch): The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.
+      deployments.apps, statefulsets.apps, daemonsets.apps (get, list, patch, watch): The operator sets the type label and the configuration hash on enrolled workloads, and removes them again.
       deployments.apps, statefulsets.apps, daemonsets.apps (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
       deployments.apps, statefulsets.apps, daemonsets.apps (list, watch): A policy selects the pods that the workload itself selects.
       endpointslices.discovery.k8s.io (list, watch): Where the pods of a headless Service listen.
@@ -1154,8 +1155,9 @@ metadata:
       events.events.k8s.io (create, patch): Events report what happened to a workload; repeated ones are counted in one object.
       events.events.k8s.io (create, patch): One event for each change that a person should know of.
       events.events.k8s.io (create, patch): One event when an agent’s network opens, closes, or cannot be enforced.
+      events.events.k8s.io (create, patch): The operator records an event for each change that a person should know about.
       jobs.batch (get): The CronJob of a new pod is found through its Job.
-      jobs.batch, cronjobs.batch (get, list, patch, watch): The workloads that are enrolled: the type label and the configuration hash are set on them and removed again.
+      jobs.batch, cronjobs.batch (get, list, patch, watch): The operator sets the type label and the configuration hash on enrolled workloads, and removes them again.
       jobs.batch, cronjobs.batch (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
       jobs.batch, cronjobs.batch (list, watch): A policy selects the pods that the workload itself selects.
       jobs/status.batch (patch): A Job whose pods all wait at the scheduling gate is suspended and loses its start time, so that its template can be enrolled.
@@ -1166,16 +1168,16 @@ metadata:
       pods (delete): A pod that was created before its workload was enrolled waits at the scheduling gate rossoctl.io/protection and is replaced. The admission policy agent-pod-dry-run-only refuses any other deletion.
       pods (list): Pods that outlive their workload stay closed until the last of them has ended.
       pods (list, patch, watch): The card is fetched from ready pods; patch sets and removes the label agent.rossoctl.dev/signature-verified on them.
-      pods (list, watch): Pods are counted, and those without sidecars named.
+      pods (list, watch): The operator counts a workload’s pods and reports those without sidecars.
       pods (patch): The scheduling gate is removed from a pod that is meant to run without sidecars.
       replicasets.apps (get, list, watch): The Deployment of a new pod is found through its ReplicaSet.
       replicasets.apps (list, watch): A pod of a Deployment is found through its ReplicaSet.
       replicasets/scale.apps (patch): When a new Deployment is enrolled, its uninjected ReplicaSet is scaled to zero if none of its pods was ever available.
-      resourcequotas (list): Before running pods are replaced, whether the quotas have room for the sidecars of all of them.
-      serviceaccounts (create, list, patch, watch): A ServiceAccount that a pod template names and that does not exist is created, so that no pod waits for it.
+      resourcequotas (list): Before it replaces running pods, the operator checks that the quotas have room for all of their sidecars.
+      serviceaccounts (create, list, patch, watch): If a pod template names a ServiceAccount that does not exist, the operator creates it so that pods can start.
       services (list, watch): Applications are pointed at the default collector only if its Service exists.
       services (list, watch): The card is fetched through a Service that selects the workload’s pods.
-      services (list, watch): Whether a Service leads to the port on which an agent listens.
+      services (list, watch): The operator checks that a Service targets the port on which the agent listens.
   labels:
     app.kubernetes.io/component: rbac
     app.kubernetes.io/name: rossoctl-operator
@@ -1460,11 +1462,11 @@ metadata:
     rossoctl.io/why: |-
       configmaps (create, delete, list, patch, watch): While the API server cannot call the webhooks, the reason is stored here for rossoctl status.
       configmaps (create, list, patch, watch): The last good platform configuration is stored here, so that an invalid edit refuses no pod after a restart.
-      configmaps (create, list, patch, watch): The list of closed agents. The operator puts back the entries that it loses in a reinstall or a restore, and removes none.
+      configmaps (create, list, patch, watch): The operator reads the list of closed agents, and restores entries that were lost in a reinstall or a restore. It never removes an entry.
       configmaps (list, update, watch): Here rossoctl uninstall --oauth-clients asks for the removal of OAuth clients, and the operator answers.
       configmaps (list, watch): Manifests that install the platform together with agents bring their AgentRuntimes in a ConfigMap.
       configmaps (list, watch): Platform configuration and feature gates are ConfigMaps in the operator’s namespace.
-      configmaps (list, watch): The platform configuration and the feature gates.
+      configmaps (list, watch): The operator reads the platform configuration and the feature gates.
       configmaps (list, watch): The platform configuration names the trust domain.
       configmaps (list, watch): The platform configuration: who may reach verified agents, and where DNS is.
       deployments.apps (get): On shutdown the operator checks whether its install is being removed, and if so releases every workload.
