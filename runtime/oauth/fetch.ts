@@ -158,7 +158,7 @@ const sentences: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'refuses connections',
   ECONNRESET: 'cut the connection off',
   UND_ERR_SOCKET: 'cut the connection off',
-  UND_ERR_CONNECT_TIMEOUT: 'does not take connections',
+  UND_ERR_CONNECT_TIMEOUT: 'does not accept connections',
   ENOTFOUND: 'has a name that is not known here',
   EAI_AGAIN: 'has a name that could not be looked up just now',
   EHOSTUNREACH: 'cannot be reached from here',

@@ -14,7 +14,7 @@ export function clientsUrl(tokenUrl: string): KeycloakResult<string> {
   const [, server, realm] = tokenPath.exec(tokenUrl) ?? [];
   if (server === undefined || realm === undefined) {
     return {
-      problem: `TOKEN_URL is ${tokenUrl}, from which no realm of Keycloak can be told: leave tokenExchange.tokenUrl empty and set identity.url and identity.realm`,
+      problem: `TOKEN_URL is ${tokenUrl}, which is not the token URL of a Keycloak realm: leave tokenExchange.tokenUrl empty and set identity.url and identity.realm`,
     };
   }
   return { value: `${server}/admin/realms/${realm}/clients` };

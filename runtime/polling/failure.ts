@@ -43,7 +43,7 @@ export function timedOut(ms: number): FetchFailure {
 
 export const forbiddenAddress: FetchFailure = {
   reason: 'ConnectionFailed',
-  cause: 'is not asked: that is no address of a pod',
+  cause: 'is not asked: the address cannot belong to a pod',
 };
 
 /** Codes of Node's errors. */

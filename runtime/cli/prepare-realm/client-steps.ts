@@ -54,7 +54,7 @@ export function clientStep(keycloak: Keycloak, wanted: WantedClient, found: unkn
   if (found === undefined) return missing(name, () => createClient(keycloak, wanted));
   // Not "delete it": the next run would create an enabled one.
   if (member(found, 'enabled') === false)
-    return differs(`${name} is disabled, and is left so. Find out why before you enable it`);
+    return differs(`${name} is disabled, and this command does not enable it. Find out why before you enable it`);
   const wrong = [
     ...differences(found, fieldsOf(wanted)),
     ...differences(member(found, 'attributes'), attributesOf(wanted)),
@@ -89,7 +89,7 @@ export async function fileStep(keycloak: Keycloak, wanted: SecretFile, hasClient
   if (!existsSync(file)) return missing(name, async () => createPrivateFile(file, await fetchText()));
   const { text } = await readInput(file, Readable.from([]));
   if (hasClient && text.replaceAll('\r', '').trim() === (await fetchText()).trim()) return ok(name);
-  return differs(`file ${file} is not what would be written for ${clientId}; remove it, or name another`);
+  return differs(`file ${file} does not hold the current credentials of ${clientId}; remove it, or name another file`);
 }
 
 function fieldsOf({ clientId, federated }: WantedClient) {

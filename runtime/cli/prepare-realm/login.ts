@@ -76,7 +76,7 @@ export async function standInLogin(
   try {
     await createClient(keycloak, probe);
     const refusal = await refusalOf(keycloak.logIn(token));
-    if (refusal === undefined) return ok(`Keycloak trusts the cluster: it took a token of ${subject}`);
+    if (refusal === undefined) return ok(`Keycloak trusts the cluster: it accepted a token of ${subject}`);
     return failed(`login with a token of ${subject}: Keycloak ${refusal.message}`, causes(cluster));
   } finally {
     await deleteProbe(keycloak);

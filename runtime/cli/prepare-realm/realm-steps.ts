@@ -22,12 +22,12 @@ export function serverStep(server: unknown, { secret, spiffe }: Pick<RealmOption
       isNeeded: secret === undefined,
       features: ['CLIENT_AUTH_FEDERATED', 'KUBERNETES_SERVICE_ACCOUNTS'],
       problem:
-        'takes no ServiceAccount tokens: use 26.6 or newer, with the features client-auth-federated and kubernetes-service-accounts, or give --secret-file',
+        'does not accept ServiceAccount tokens: use 26.6 or newer, with the features client-auth-federated and kubernetes-service-accounts, or give --secret-file',
     },
     {
       isNeeded: spiffe !== undefined,
       features: ['CLIENT_AUTH_FEDERATED', 'SPIFFE'],
-      problem: 'takes no JWT-SVIDs: use 26.4 or newer, with --features=spiffe,client-auth-federated',
+      problem: 'does not accept JWT-SVIDs: use 26.4 or newer, with --features=spiffe,client-auth-federated',
     },
   ];
   const unmet = needs.find(({ isNeeded, features }) => isNeeded && !features.every((one) => enabled.includes(one)));

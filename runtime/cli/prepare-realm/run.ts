@@ -51,7 +51,7 @@ async function prepare({ keycloak, options, cluster }: Parties, terminal: Termin
   if (isBlocked || (!options.applies && steps.some(({ result }) => result === 'missing'))) {
     report(steps, terminal);
     terminal.err(
-      `nothing was changed; ${isBlocked ? 'mend that and run it again' : '--apply creates what is missing'}`,
+      `nothing was changed; ${isBlocked ? 'fix the problems above and run the command again' : '--apply creates what is missing'}`,
     );
     return isBlocked ? exitCodes.denied : exitCodes.ok;
   }
@@ -100,6 +100,6 @@ function explained(error: unknown, { adminUrl, admin }: RealmOptions): unknown {
   const isForbidden = error.status === 403 && error.operation !== 'login';
   const remedy = isRoleMissing(error)
     ? `${who} needs the role admin`
-    : 'if a proxy keeps /admin from this address, name one that serves it with --admin-url';
+    : 'if a proxy blocks /admin at this address, name one that serves it with --admin-url';
   return new CliError(`${error.operation}: ${said}${isForbidden ? `; ${remedy}` : ''}`);
 }

@@ -14,6 +14,7 @@ import { annotations } from '../../api/names.ts';
 import { providerOf, whereOf } from '../../config/providers.ts';
 import { withoutUndefined } from '../../encoding/json.ts';
 import { plainText } from '../../encoding/plain-text.ts';
+import { shortList } from '../../encoding/sentence.ts';
 import type { KubeEvent, ObjectRef, Plan } from '../../engine/types.ts';
 import { heldReasons, type RegistrationFailure } from './failure.ts';
 import type { Need, Wanted } from './observe.ts';
@@ -149,11 +150,11 @@ function registeredCondition(need: Wanted, client: Registered, { issuer, sharedW
   }
   if (sharedWith.length === 0) return registered('True', 'Registered', say());
   const remedy = registration.method === 'client-secret' ? 'another name' : 'a serviceAccountName of its own';
-  const shared = `A token for it is also good at other AgentRuntimes, among them ${sharedWith.join(', ')}. Each can call whatever one of them may call. Give each workload ${remedy}.`;
+  const shared = `A token for it is also accepted by other AgentRuntimes, among them ${sharedWith.join(', ')}. Each of them can call whatever any of them may call. Give each workload ${remedy}.`;
   return registered('True', 'SharedIdentity', say(shared));
 }
 
-const mostAudiences = 8;
+const maxNamedAudiences = 8;
 
 /** The message is the same whether an audience's client exists or not. */
 function audiencesCondition(
@@ -171,10 +172,10 @@ function audiencesCondition(
   }
   const missing = needed.filter((audience) => !audiences.includes(audience));
   const listed = (all: readonly string[]) =>
-    `${all
-      .slice(0, mostAudiences)
-      .map((each) => plainText(each, 300))
-      .join(', ')}${all.length > mostAudiences ? ' and more' : ''}`;
+    shortList(
+      all.map((each) => plainText(each, 300)),
+      maxNamedAudiences,
+    );
   if (missing.length === 0) return granted('True', 'Granted', `Its client may get tokens for ${listed(needed)}.`);
   const caller = `${registration.key.namespace}/${registration.workload.name}`;
   const next =

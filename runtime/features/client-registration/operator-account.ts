@@ -14,7 +14,7 @@ export interface OperatorAccount {
   readonly hasNewCredentials: () => Promise<boolean>;
 }
 
-const declare = 'Name the registrar in config of the AgentPlatform, which grants that right.';
+const declare = 'Name the registrar in config of the AgentPlatform, which grants that permission.';
 
 export function createOperatorAccount(
   { credentialsSecret: name, isImplied }: Registrar,
@@ -54,7 +54,9 @@ export function createOperatorAccount(
       const answer = await writer.createToken(own, audience);
       isTokenRefused = !('stored' in answer);
       if ('stored' in answer) return answer.stored;
-      throw refused(`The operator gets no token of its ServiceAccount: ${plainText(answer.message, 300)}. ${declare}`);
+      throw refused(
+        `The operator cannot get a token for its ServiceAccount: ${plainText(answer.message, 300)}. ${declare}`,
+      );
     },
     hasNewCredentials: async () =>
       name === ''

@@ -117,7 +117,7 @@ function stored(answer: WriteAnswer<Secret>, secret: Secret): Secret {
   if (answer.status === 404 || answer.status === 409) throw new Error(said);
   const next = /cannot (create|update) resource/.test(said)
     ? 'Set oauthClients.writeSecrets of the platform to true, or use another identity.clientAuth.'
-    : 'Correct what it names.';
+    : 'Fix the cause that this error names.';
   throw new RegistrationFailure('SecretForbidden', `The API server refuses Secret ${nameOf(secret)}: ${said}. ${next}`);
 }
 

@@ -89,5 +89,5 @@ test('a closed port, a timeout, and an address that is not a pod’s', async (t)
   assert.match(text(await ask((silent.address() as AddressInfo).port, 50)), /does not answer within 0\.05 s$/);
   const refusing = createSidecarFetcher({ timeoutMs });
   const loopback = await refusing(endpoint(port), undefined, new AbortController().signal);
-  assert.match(text(loopback), /is not asked: that is no address of a pod$/);
+  assert.match(text(loopback), /is not asked: the address cannot belong to a pod$/);
 });

@@ -12,7 +12,7 @@ export function refuseTaken(live: KeycloakClient, { identity }: DesiredClient, o
   const why =
     holder === owner
       ? 'serves another identity or authentication method. Delete it, or give the workload another ServiceAccount'
-      : 'belongs to another install of rossoctl. Give each install a realm of its own; one that replaces another takes its oauthClients.owner, which is the client’s attribute rossoctl.owner';
+      : 'belongs to another install of rossoctl. Give each install a realm of its own. If this install replaces the other, set oauthClients.owner to the client’s attribute rossoctl.owner';
   throw new RegistrationFailure('ClientTaken', `Client ${live.clientId} ${why}.`);
 }
 
@@ -28,7 +28,7 @@ export function refuseAdoption(
     [registrarId, ...registrar.userClients, ...registrar.loginClients, ...registrar.audiences].includes(live.clientId)
   ) {
     throw refuse(
-      'is the platform’s: the registrar, or one of its userClients, loginClients or audiences. Rename the workload',
+      'is the platform’s: it is the registrar, or one of the registrar’s userClients, loginClients or audiences. Rename the workload',
     );
   }
   const isFederated = method !== 'client-secret' && live.clientAuthenticatorType === federated;

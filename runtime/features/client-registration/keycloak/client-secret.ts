@@ -49,7 +49,7 @@ export function createSecretChanges(
       const secret = member(await request('rotate', 'POST', path), 'value');
       // Keycloak would accept even an expired secret again, as the previous one.
       if (!keepsOld) await request('rotate', 'DELETE', `${path}/rotated`);
-      if (typeof secret !== 'string') throw new Error(`Keycloak has not told the new secret of ${client.clientId}`);
+      if (typeof secret !== 'string') throw new Error(`Keycloak did not return the new secret of ${client.clientId}`);
       return secret;
     },
   };

@@ -7,12 +7,12 @@ import type { KeycloakClient } from './representation.ts';
 
 export function refuseDisabled({ clientId, enabled }: KeycloakClient, realm: string): void {
   if (enabled !== false) return;
-  const message = `Client ${clientId} is disabled in realm ${realm}, and the operator leaves it so. The workload gets no tokens, and no token can be exchanged for it. Ask Keycloak’s administrator why. When the cause is removed, and a secret that has leaked is regenerated, enable it there.`;
+  const message = `Client ${clientId} is disabled in realm ${realm}, and the operator does not enable it. The workload gets no tokens, and no token can be exchanged for it. Ask Keycloak’s administrator why. Fix the cause, regenerate the secret if it has leaked, and then enable it there.`;
   throw new RegistrationFailure('ClientDisabled', message);
 }
 
 const accountNote =
-  'Its service account user is disabled, and the operator leaves it so. The workload gets no tokens of its own, but still exchanges its callers’; to stop that too, disable the client.';
+  'Its service account user is disabled, and the operator does not enable it. The workload gets no tokens of its own, but can still exchange the tokens of its callers. To stop that too, disable the client.';
 
 /** Returns the function that gives a client's notes. It costs a request, so only a suspect client is asked, and one that was found disabled. */
 export function createAccountCheck(request: AdminRequest) {

@@ -8,7 +8,7 @@ type Meaning = Omit<Explanation, 'scope'>;
 
 const seeLog = 'Its log says why.';
 const checkAddresses =
-  'Check url in oauthClients.registrars: it must lead to the realm. If a proxy keeps /admin from that address, set adminUrl there to one that serves the admin API.';
+  'Check url in oauthClients.registrars: it must lead to the realm. If a proxy blocks /admin at that address, set adminUrl to an address that serves the admin API.';
 
 export function explainKeycloakError(error: ProviderError, registrar: Registrar): Explanation {
   const ofRealm = realmError(error, registrar);

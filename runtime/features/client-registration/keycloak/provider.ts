@@ -59,7 +59,7 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
   async function create(desired: DesiredClient, steps: EnsureSteps): Promise<EnsuredClient> {
     const { identity: clientId } = desired;
     if (clientId.length > longestId) {
-      const message = `The client ID would have ${clientId.length} characters, and Keycloak takes ${longestId}. Shorten the name of the workload or of its ServiceAccount.`;
+      const message = `The client ID would have ${clientId.length} characters, and Keycloak allows at most ${longestId}. Shorten the name of the workload or of its ServiceAccount.`;
       throw new RegistrationFailure('ClientIdTooLong', message);
     }
     if (steps.isExpected) steps.correcting([]);

@@ -46,7 +46,7 @@ export function createEndpoints({ url, origins }: Registrar, send: Send): Endpoi
     discover,
     isTrusted,
     ask: async (operation, { uri, token }, body) => {
-      if (!isTrusted(uri)) throw new Error(`${plainText(uri, 300)} has no origin of the registrar`);
+      if (!isTrusted(uri)) throw new Error(`${plainText(uri, 300)} is not at an origin that the registrar trusts`);
       const json = body === undefined ? undefined : JSON.stringify(body);
       const answer = await send(operation, {
         method: methods[operation],

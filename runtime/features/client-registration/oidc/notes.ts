@@ -14,10 +14,10 @@ export const replacement = (secret: string): string =>
 
 /** Why the operator cannot read, correct or delete a client. */
 export const obstacles = {
-  unsupported: 'The provider does not offer that (RFC 7592).',
+  unsupported: 'The provider does not offer client management (RFC 7592).',
   refused: 'The provider refuses its registration access token.',
   foreign: ({ uri }: IssuedClient) =>
-    `Its registration_client_uri has another origin, which origins of the registrar would have to name: ${plainText(uri, 300)}.`,
+    `Its registration_client_uri has another origin, which is not listed in origins of the registrar: ${plainText(uri, 300)}.`,
 } as const;
 
 export function clientNotes(client: IssuedClient, rotationRequest: string): readonly string[] {

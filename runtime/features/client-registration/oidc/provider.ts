@@ -89,7 +89,7 @@ export function createDynamicRegistration(options: DynamicRegistrationOptions): 
   async function check(record: Registered, steps: EnsureSteps): Promise<Checked> {
     const found = await manage('read', record.client);
     if (found === 'gone') {
-      const message = `${registrar.url} refuses client ${record.client.id}: it is disabled or deleted there, which look alike. Ask the provider’s administrator why. If it is enabled again, the operator notices. ${replacement(records.nameOf(record.identity))}`;
+      const message = `${registrar.url} refuses client ${record.client.id}: it is disabled or deleted there, and the operator cannot tell which. Ask the provider’s administrator why. If it is enabled again, the operator notices. ${replacement(records.nameOf(record.identity))}`;
       throw new RegistrationFailure('ClientDisabled', message);
     }
     if ('obstacle' in found) return records.save(record).then(() => ({ ...found, record }));

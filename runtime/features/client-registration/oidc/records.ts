@@ -122,13 +122,13 @@ function stored(answer: WriteAnswer<Secret>, name: string): Secret {
   if (answer.status === 404 || answer.status === 409) throw new Error(said);
   throw new RegistrationFailure(
     'SecretForbidden',
-    `The API server refuses Secret ${name}: ${said}. Correct what it names.`,
+    `The API server refuses Secret ${name}: ${said}. Fix the cause that this error names.`,
   );
 }
 
 function explain(error: unknown): never {
   if (!(error instanceof Error && 'status' in error && error.status === 403)) throw error;
   const message =
-    'The operator may not list the Secrets in which it keeps dynamic registrations. Name the registrar in config of the AgentPlatform, which grants that right.';
+    'The operator may not list the Secrets in which it keeps dynamic registrations. Name the registrar in config of the AgentPlatform, which grants that permission.';
   throw new RegistrationFailure('SecretForbidden', message, 'realm');
 }

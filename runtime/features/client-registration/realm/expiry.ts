@@ -42,13 +42,13 @@ export function expiryStep({ clientId, expiry, nowMs, cooldownLeftMs, maker }: E
   const isExpired = nowMs >= expiresMs;
   const date = new Date(expiresMs).toISOString();
   if (maker !== undefined) {
-    const why = `The operator does not replace it, because ${maker} made the Secret and could put the old value back. The annotation ${annotations.rotateClientSecret} hands the Secret to the operator.`;
+    const why = `The operator does not replace it, because ${maker} made the Secret and could put the old value back. To let the operator take over the Secret, set the annotation ${annotations.rotateClientSecret}.`;
     return isExpired
       ? { kind: 'fail', message: `The secret of client ${clientId} expired at ${date}. ${why}` }
       : { kind: 'wait', afterMs: hourMs, note: `Its secret expires at ${date}. ${why}` };
   }
   const action = 'RegisterClient';
-  const note = `Client ${clientId} has a new secret, because the realm’s policy ${isExpired ? 'ended' : 'would have ended'} the old one at ${date}.`;
+  const note = `Client ${clientId} has a new secret, because the old one ${isExpired ? 'expired' : 'would have expired'} at ${date} under the realm’s policy.`;
   const event: KubeEvent = isExpired
     ? { type: 'Warning', reason: 'SecretExpired', action, note }
     : { type: 'Normal', reason: 'SecretRotated', action, note };

@@ -68,15 +68,15 @@ function reasonToStop(facts: RotationFacts, isRequested: boolean): RotationStep 
   const ageMs = nowMs - secret.sinceMs;
   if (!isRequested && (secretDays === 0 || ageMs < secretDays * dayMs)) return { kind: 'stop' };
   if (isRequested && secret.request !== '' && ageMs < betweenRequestsMs) {
-    const note = 'The rotation of its secret waits until an hour has passed since the last.';
+    const note = 'The rotation of its secret waits until an hour has passed since the last rotation.';
     return { kind: 'stop', note, afterMs: betweenRequestsMs - ageMs };
   }
   if (!isRequested && maker !== undefined) {
-    const note = `Its secret is not rotated, because ${maker} made the Secret and could put the old value back. The annotation rossoctl.io/rotate-client-secret hands the Secret to the operator.`;
+    const note = `Its secret is not rotated, because ${maker} made the Secret and could put the old value back. To let the operator take over the Secret, set the annotation rossoctl.io/rotate-client-secret.`;
     return { kind: 'stop', note };
   }
   const [pod] = facts.unfitPods();
   if (pod === undefined) return undefined;
-  const note = `The rotation of its secret waits for pod ${pod}, whose sidecar has not reported that it can switch secrets. It goes on once the pod has the sidecar of this release; rossoctl status says whether new pods can start now.`;
+  const note = `The rotation of its secret waits for pod ${pod}, whose sidecar has not reported that it can switch secrets. The rotation continues once the pod has the sidecar of this release. Run rossoctl status to see whether new pods can start now.`;
   return { kind: 'stop', note, ...(isRequested ? { afterMs: 30_000 } : {}) };
 }

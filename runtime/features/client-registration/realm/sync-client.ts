@@ -108,7 +108,7 @@ async function ensureClient(attempt: Attempt): Promise<{ client: EnsuredClient; 
 function limitCorrections({ realm, entry }: Attempt, fields: readonly string[]): void {
   entry.correctionsAtMs = entry.correctionsAtMs.filter((atMs) => realm.clock.monotonicMs() - atMs < hourMs);
   if (entry.correctionsAtMs.length < maxCorrectionsPerHour) return;
-  const message = `Somebody keeps changing ${fields.join(', ')}, which the operator put back ${maxCorrectionsPerHour} times within an hour. It now waits: stop the other tool from managing this client. A new value of the annotation ${annotations.checkClient} ends the wait.`;
+  const message = `Somebody keeps changing ${fields.join(', ')}, which the operator put back ${maxCorrectionsPerHour} times within an hour. The operator has paused its corrections. Stop the other tool from managing this client, then set the annotation ${annotations.checkClient} to a new value.`;
   throw new RegistrationFailure('ClientConflict', message);
 }
 
