@@ -95,7 +95,7 @@ interface Token {
 
 /** Concurrent requests share one login. */
 export function createAdminSession({ send, baseUrl, login, monotonicMs }: AdminSessionOptions): AdminRequest {
-  let held: Token | undefined;
+  let cached: Token | undefined;
   let pending: Promise<Token> | undefined;
 
   async function logIn(): Promise<Token> {
@@ -106,12 +106,12 @@ export function createAdminSession({ send, baseUrl, login, monotonicMs }: AdminS
     const [value, seconds] = [member(granted, 'access_token'), member(granted, 'expires_in')];
     if (typeof value !== 'string') throw new ProviderError('login', answer, 'answers without an access_token');
     const lifeMs = typeof seconds === 'number' ? seconds * 1000 : 60_000;
-    held = { value, renewAtMs: beganMs + Math.max(lifeMs / 2, lifeMs - 30_000) };
-    return held;
+    cached = { value, renewAtMs: beganMs + Math.max(lifeMs / 2, lifeMs - 30_000) };
+    return cached;
   }
 
   const request: AdminRequest = async (operation, method, path, body) => {
-    const reused = held !== undefined && monotonicMs() < held.renewAtMs ? held : undefined;
+    const reused = cached !== undefined && monotonicMs() < cached.renewAtMs ? cached : undefined;
     const token = reused ?? (await (pending ??= logIn().finally(() => (pending = undefined))));
     const answer = await send(operation, {
       method,
@@ -121,7 +121,7 @@ export function createAdminSession({ send, baseUrl, login, monotonicMs }: AdminS
     });
     if (answer.kind === 'answer' && [401, 403].includes(answer.status)) {
       // The token may be revoked, or older than a role or a realm.
-      if (held === token) held = undefined;
+      if (cached === token) cached = undefined;
       if (reused !== undefined) return request(operation, method, path, body);
     }
     const secret = member(body, 'secret');

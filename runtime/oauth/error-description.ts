@@ -6,8 +6,8 @@ import { type Json, parseStrictJson } from '../encoding/strict-json.ts';
 import type { IdpAnswer } from './fetch.ts';
 
 const limits = { bytes: 262_144, depth: 8 };
-const longest = 300;
-const withheld = '[redacted]';
+const maxLength = 300;
+const redacted = '[redacted]';
 
 /** Matches a JWT, even a truncated one, and any word as long as a key. */
 const secretLooking = /\beyJ[\w.-]+|\w{32,}/g;
@@ -24,9 +24,9 @@ export function redactedError({ status, body }: IdpAnswer, secrets: readonly str
   const words = [textOf(said['error']), sentence].filter((text) => text !== '').join(': ');
   const parts = secrets.flatMap((secret) => secret.split('.')).filter((part) => part !== '');
   const clean = parts
-    .reduce((text, part) => text.replaceAll(part, withheld), words)
-    .replaceAll(secretLooking, withheld);
-  return plainText(`${status} ${clean}`, longest);
+    .reduce((text, part) => text.replaceAll(part, redacted), words)
+    .replaceAll(secretLooking, redacted);
+  return plainText(`${status} ${clean}`, maxLength);
 }
 
 function textOf(value: Json | undefined): string {

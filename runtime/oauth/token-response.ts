@@ -54,13 +54,13 @@ const outageStatus: readonly number[] = [429, 502, 503, 504];
 /** Errors that blame neither the caller nor the configuration, whatever their status. */
 const serverCodes: readonly string[] = ['server_error', 'temporarily_unavailable'];
 /** A longer `Retry-After` is cut, so that one wrong header cannot stop an agent for hours. */
-const longestWaitSeconds = 300;
+const maxRetryAfterSeconds = 300;
 
 const outage = (why: string, retryAfterSeconds?: number) =>
   ({
     kind: 'unavailable',
     description: `the identity provider ${why}`,
-    retryAfterSeconds: retryAfterSeconds === undefined ? undefined : Math.min(retryAfterSeconds, longestWaitSeconds),
+    retryAfterSeconds: retryAfterSeconds === undefined ? undefined : Math.min(retryAfterSeconds, maxRetryAfterSeconds),
   }) as const;
 
 const unusable = (why: string, retryAfterSeconds?: number): TokenOutcome => ({

@@ -63,7 +63,10 @@ export function clientStep(keycloak: Keycloak, wanted: WantedClient, found: unkn
 }
 
 /** Keycloak refuses a subject that two clients name, for both. */
-export async function rivalSteps(keycloak: Keycloak, { clientId, federated }: WantedClient): Promise<readonly Step[]> {
+export async function duplicateSubjectSteps(
+  keycloak: Keycloak,
+  { clientId, federated }: WantedClient,
+): Promise<readonly Step[]> {
   if (federated === undefined) return [];
   const found = await keycloak.list(`/clients?q=${encodeURIComponent(`jwt.credential.sub:"${federated.subject}"`)}`);
   return found

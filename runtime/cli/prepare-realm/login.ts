@@ -5,11 +5,18 @@ import { ApiError } from '../../engine/errors.ts';
 import { ProviderError } from '../../oauth/admin-session.ts';
 import { discoveryUrl } from '../../oauth/discovery.ts';
 import type { ClientAuth } from '../../oauth/token-request.ts';
-import { createClient, fetchSecret, findClient, rivalSteps, subjectOf, type WantedClient } from './client-steps.ts';
+import {
+  createClient,
+  duplicateSubjectSteps,
+  fetchSecret,
+  findClient,
+  subjectOf,
+  type WantedClient,
+} from './client-steps.ts';
 import { type Keycloak, textAt } from './keycloak.ts';
 import type { Account, RealmOptions } from './options.ts';
 import { tokenRoleStep } from './role-steps.ts';
-import { failed, type Outcome, ok, unknown } from './step.ts';
+import { failed, ok, type StepResult, unknown } from './step.ts';
 
 export interface Cluster {
   readonly transport: Transport;
@@ -31,7 +38,7 @@ const standIn: Account = { namespace: 'kube-public', name: 'default' };
 const probeClient = 'rossoctl-prepare-realm-probe';
 
 /** `cluster` is undefined if the registrar has a secret. */
-export async function loginSteps(prepared: Prepared, cluster: Cluster | undefined): Promise<readonly Outcome[]> {
+export async function loginSteps(prepared: Prepared, cluster: Cluster | undefined): Promise<readonly StepResult[]> {
   const { keycloak, options, registrar, issuer } = prepared;
   const { clientId, federated } = registrar;
   if (cluster === undefined || federated === undefined) {
@@ -51,7 +58,7 @@ async function registrarLogin(
   { keycloak, registrar: { clientId } }: Prepared,
   auth: ClientAuth,
   details: readonly string[],
-): Promise<Outcome> {
+): Promise<StepResult> {
   const refusal = await refusalOf(keycloak.listAs(auth));
   if (refusal === undefined) return ok(`${clientId} logs in and lists clients`);
   if (refusal.operation === 'login') return failed(`login of ${clientId}: Keycloak ${refusal.message}`, details);
@@ -66,12 +73,12 @@ export async function standInLogin(
   cluster: Cluster,
   alias: string,
   account = standIn,
-): Promise<Outcome> {
+): Promise<StepResult> {
   const token = await requestToken(cluster, account, issuer);
   if (typeof token === 'string') return unknown(`whether Keycloak trusts the cluster: ${token}`);
   const subject = subjectOf(account);
   const probe = { clientId: probeClient, description: 'Temporary; may be deleted', federated: { alias, subject } };
-  if ((await rivalSteps(keycloak, probe)).length > 0)
+  if ((await duplicateSubjectSteps(keycloak, probe)).length > 0)
     return unknown(`whether Keycloak trusts the cluster: a client has the subject ${subject} already`);
   try {
     await createClient(keycloak, probe);

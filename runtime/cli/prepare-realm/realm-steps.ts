@@ -4,10 +4,10 @@ import { member } from '../../encoding/json.ts';
 import { ProviderError } from '../../oauth/admin-session.ts';
 import { type Keycloak, listOf, textAt } from './keycloak.ts';
 import type { RealmOptions } from './options.ts';
-import { differs, failed, missing, type Outcome, ok, type Step } from './step.ts';
+import { differs, failed, missing, ok, type Step, type StepResult } from './step.ts';
 
 /** Judges by features, which a release may have and yet be started without. `server` is the answer of `/admin/serverinfo`. */
-export function serverStep(server: unknown, { secret, spiffe }: Pick<RealmOptions, 'secret' | 'spiffe'>): Outcome {
+export function serverStep(server: unknown, { secret, spiffe }: Pick<RealmOptions, 'secret' | 'spiffe'>): StepResult {
   const name = `Keycloak ${textAt(server, 'systemInfo', 'version')}`.trim();
   const enabled = listOf(member(server, 'features'))
     .filter((feature) => member(feature, 'enabled') === true)
@@ -50,7 +50,7 @@ export function realmStep(keycloak: Keycloak, realm: string, found: unknown, fie
 }
 
 /** A realm from before federated client authentication lacks its execution. The flow is that of every client, so it is left alone. */
-export async function flowStep(keycloak: Keycloak, realm: unknown): Promise<Outcome> {
+export async function flowStep(keycloak: Keycloak, realm: unknown): Promise<StepResult> {
   const flow = textAt(realm, 'clientAuthenticationFlow');
   const executions = await keycloak.list(`/authentication/flows/${encodeURIComponent(flow)}/executions`);
   const isThere = executions.some(
@@ -68,7 +68,7 @@ export async function flowStep(keycloak: Keycloak, realm: unknown): Promise<Outc
 }
 
 /** An identity provider that verifies client assertions. */
-export interface Provider {
+export interface IdentityProvider {
   readonly alias: string;
   readonly providerId: 'kubernetes' | 'spiffe';
   /** What one that exists must have. */
@@ -81,7 +81,7 @@ export interface Provider {
 const clockTolerance = { allowedClockSkew: '30' } as const;
 
 /** Keycloak allows one provider for an issuer, so one that exists keeps its alias. */
-export function kubernetesProvider(issuer: string, providers: readonly unknown[]): Provider {
+export function kubernetesProvider(issuer: string, providers: readonly unknown[]): IdentityProvider {
   const same = providers.find(
     (one) => textAt(one, 'providerId') === 'kubernetes' && textAt(one, 'config', 'issuer') === issuer,
   );
@@ -96,7 +96,7 @@ export function kubernetesProvider(issuer: string, providers: readonly unknown[]
 export function spiffeProvider(
   { trustDomain, bundleUrl }: NonNullable<RealmOptions['spiffe']>,
   server: unknown,
-): Provider {
+): IdentityProvider {
   const domain = `spiffe://${trustDomain}`;
   // The provider's first releases read the trust domain from `issuer`.
   const isEarly = textAt(server, 'systemInfo', 'version').startsWith('26.4.');
@@ -109,7 +109,7 @@ export function spiffeProvider(
   };
 }
 
-export function providerStep(keycloak: Keycloak, wanted: Provider, providers: readonly unknown[]): Step {
+export function providerStep(keycloak: Keycloak, wanted: IdentityProvider, providers: readonly unknown[]): Step {
   const { alias, providerId, config, defaults } = wanted;
   const name = `identity provider ${alias}`;
   const described = `${name} for ${Object.values(config).join(' at ')}`;

@@ -3,24 +3,24 @@
 import { isObject, member } from '../../encoding/json.ts';
 import { findClient, findClientPath } from './client-steps.ts';
 import { type Keycloak, listOf, textAt } from './keycloak.ts';
-import { differs, failed, missing, type Outcome, ok, type Step } from './step.ts';
+import { differs, failed, missing, ok, type Step, type StepResult } from './step.ts';
 
 const management = 'realm-management';
 const role = 'manage-clients';
 
 /** A token has a role only if the client's service account has it and the client's scope admits it. */
-const holders = { account: 'for the service account of', scope: 'in the scope of' } as const;
-type Holder = keyof typeof holders;
+const grantees = { account: 'for the service account of', scope: 'in the scope of' } as const;
+type Grantee = keyof typeof grantees;
 
 export async function roleSteps(keycloak: Keycloak, clientId: string, hasClient: boolean): Promise<readonly Step[]> {
   const paths = hasClient ? await findPaths(keycloak, clientId) : undefined;
-  const step = async (holder: Holder): Promise<Step> => {
-    const name = `role ${role} ${holders[holder]} ${clientId}`;
-    const held = paths === undefined ? [] : namesOf(await keycloak.list(`${paths[holder]}/composite`));
+  const step = async (grantee: Grantee): Promise<Step> => {
+    const name = `role ${role} ${grantees[grantee]} ${clientId}`;
+    const held = paths === undefined ? [] : namesOf(await keycloak.list(`${paths[grantee]}/composite`));
     if (held.includes(role)) return ok(name);
     return missing(name, async () => {
       const created = await findPaths(keycloak, clientId);
-      await keycloak.realm('POST', created[holder], [await keycloak.realm('GET', created.role)]);
+      await keycloak.realm('POST', created[grantee], [await keycloak.realm('GET', created.role)]);
     });
   };
   const more = paths === undefined ? [] : await findFurtherRoles(keycloak, paths);
@@ -29,7 +29,7 @@ export async function roleSteps(keycloak: Keycloak, clientId: string, hasClient:
 }
 
 /** Has Keycloak compute a token of the client, which takes no login. */
-export async function tokenRoleStep(keycloak: Keycloak, clientId: string): Promise<Outcome> {
+export async function tokenRoleStep(keycloak: Keycloak, clientId: string): Promise<StepResult> {
   const { client, userId } = await findPaths(keycloak, clientId);
   const token = await keycloak.realm('GET', `${client}/evaluate-scopes/generate-example-access-token?userId=${userId}`);
   if (listOf(member(token, 'resource_access', management, 'roles')).includes(role))

@@ -5,13 +5,13 @@ import { yamlText } from '../../encoding/yaml-text.ts';
 import { isLoopback, type Keycloak, textAt } from './keycloak.ts';
 import type { Prepared } from './login.ts';
 import { mcpClient } from './mcp-client.ts';
-import { type Outcome, unknown } from './step.ts';
+import { type StepResult, unknown } from './step.ts';
 import { callerClient } from './survey.ts';
 
 type Seen = Omit<Prepared, 'keycloak'> & { readonly keycloak: Pick<Keycloak, 'isAskedAsByPods'> };
 
 /** The YAML holds only what was seen; `doubts` name what else it may need. `realm` is Keycloak's representation. */
-export function stackConfig(prepared: Seen, realm: unknown): { yaml: string; doubts: readonly Outcome[] } {
+export function stackConfig(prepared: Seen, realm: unknown): { yaml: string; doubts: readonly StepResult[] } {
   const { keycloak, options, issuer } = prepared;
   const { url, ca, spiffe } = options;
   const isRenamed = issuer !== realmUrl({ url, realm: encodeURIComponent(options.realm) });

@@ -3,7 +3,14 @@
 import { credentialFiles } from '../../api/names.ts';
 import { yamlText } from '../../encoding/yaml-text.ts';
 import { callerAccountSteps } from './caller-account.ts';
-import { clientStep, fileStep, findClient, rivalSteps, subjectOf, type WantedClient } from './client-steps.ts';
+import {
+  clientStep,
+  duplicateSubjectSteps,
+  fileStep,
+  findClient,
+  subjectOf,
+  type WantedClient,
+} from './client-steps.ts';
 import type { Keycloak } from './keycloak.ts';
 import { mcpClientSteps } from './mcp-client.ts';
 import type { RealmOptions } from './options.ts';
@@ -71,7 +78,10 @@ async function registrarSteps(
 ): Promise<readonly Step[]> {
   const { clientId } = registrar;
   const found = hasRealm ? await findClient(keycloak, clientId) : undefined;
-  const steps = [clientStep(keycloak, registrar, found), ...(hasRealm ? await rivalSteps(keycloak, registrar) : [])];
+  const steps = [
+    clientStep(keycloak, registrar, found),
+    ...(hasRealm ? await duplicateSubjectSteps(keycloak, registrar) : []),
+  ];
   if (steps.some(isObstacle)) return steps;
   const roles = await roleSteps(keycloak, clientId, found !== undefined);
   if (secret === undefined) return [...steps, ...roles];

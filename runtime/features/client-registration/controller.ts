@@ -34,7 +34,7 @@ import { agentRuntimes, enrolledPods, enrolledReplicaSets, namespaces } from '..
 import { decide, type Observed, release } from './decide.ts';
 import { createKeycloak } from './keycloak/provider.ts';
 import { realmLabel, registrationMetrics } from './metrics.ts';
-import { type Need, needOf, type Observing } from './observe.ts';
+import { type Need, needOf, type ObserveOptions } from './observe.ts';
 import { createDynamicRegistration } from './oidc/provider.ts';
 import { createRecords } from './oidc/records.ts';
 import { createOperatorAccount } from './operator-account.ts';
@@ -48,7 +48,7 @@ import { createRemovalRequests, removalRequestWatch } from './removal-request.ts
 import { createSecrets } from './secrets.ts';
 import { everyRuntime, triggers } from './triggers.ts';
 
-export interface ClientRegistrationOptions extends Observing {
+export interface ClientRegistrationOptions extends ObserveOptions {
   readonly layers: PlatformReader;
   readonly watches: ConfigWatches;
   /** The mounted files by name. */

@@ -29,7 +29,7 @@ export interface Observed {
   readonly stalePods?: readonly ObjectRef[];
 }
 
-interface Part {
+interface StatusPart {
   readonly conditions: readonly (DesiredCondition | undefined)[];
   readonly identity?: AgentRuntimeStatus['identity'];
 }
@@ -76,7 +76,7 @@ function ownIdentity({ status }: AgentRuntime): AgentRuntimeStatus['identity'] {
 }
 
 /** Undefined while the realm has no news. An outage is no news for a client that was registered. */
-function partOf(runtime: AgentRuntime, need: Wanted, report: Report): Part | undefined {
+function partOf(runtime: AgentRuntime, need: Wanted, report: Report): StatusPart | undefined {
   const { client, failure, waitingMs } = report;
   const isKnown = client !== undefined || need.registration.wasRegistered;
   if (failure !== undefined && !isKnown) return unregistered(runtime, failure);
@@ -127,7 +127,7 @@ function conditionOfKnown({ reason, message, scope }: RegistrationFailure): Desi
 function unregistered(
   runtime: AgentRuntime,
   { reason, message }: Pick<RegistrationFailure, 'reason' | 'message'>,
-): Part {
+): StatusPart {
   if (reason === 'RealmNotServed') return { conditions: [registered('Unknown', reason, message)] };
   const identity = withoutUndefined({ idpRegistered: false, clientFor: runtime.status?.identity?.clientFor });
   return { conditions: [registered('False', reason, message)], identity };
@@ -190,7 +190,7 @@ function audiencesCondition(
 
 function planOf(
   runtime: AgentRuntime,
-  part: Part,
+  part: StatusPart,
   now: Date,
   more: readonly KubeEvent[] = [],
 ): Plan<AgentRuntimeStatus> {

@@ -21,21 +21,21 @@ import type { Workload } from '../../workload/workload.ts';
 import { RegistrationFailure } from './failure.ts';
 import type { Registration, Served } from './registration.ts';
 
-export interface Observing {
+export interface ObserveOptions {
   readonly layers: LayerReader;
   readonly operatorNamespace: string;
   readonly needsEnabledNamespace: boolean;
 }
 
 /** The realm and identity of a workload's pods. */
-export interface Place {
+export interface ClientLocation {
   readonly realmKey: string;
   readonly identity: string;
 }
 
 export interface Wanted extends Served {
   readonly kind: 'wanted';
-  readonly place: Place;
+  readonly location: ClientLocation;
   readonly clientFor: string;
   /** The issuer that the pods expect. */
   readonly issuer: string;
@@ -50,10 +50,10 @@ export type Need =
   | { readonly kind: 'idle' }
   /** Its configuration or workload cannot be read, so nothing changes. */
   | { readonly kind: 'unknown' }
-  | { readonly kind: 'refused'; readonly place: Place; readonly failure: RegistrationFailure }
+  | { readonly kind: 'refused'; readonly location: ClientLocation; readonly failure: RegistrationFailure }
   | Wanted;
 
-export function needOf(runtime: AgentRuntime, reader: Reader, by: Observing): Need {
+export function needOf(runtime: AgentRuntime, reader: Reader, by: ObserveOptions): Need {
   const { namespace = '' } = runtime.metadata;
   const layers = by.layers.lastGood(reader, namespace);
   if (layers.problems.length > 0) return { kind: 'unknown' };
@@ -79,7 +79,7 @@ export function needOf(runtime: AgentRuntime, reader: Reader, by: Observing): Ne
 function subjectOf(
   facts: Omit<Subject, 'logsIn'>,
   namespace: KubeObject | undefined,
-  by: Observing,
+  by: ObserveOptions,
 ): Subject | undefined {
   const {
     runtime,
@@ -106,15 +106,15 @@ function needIn(registrar: Registrar | undefined, subject: Subject): Need {
   const { config } = effective;
   const { identity: settings, oauthClients, spiffe } = config;
   const { namespace, name, uid, ref } = workload;
-  const place = { realmKey: realmKey(settings), identity: clientIdentity(config, workload) };
+  const location = { realmKey: realmKey(settings), identity: clientIdentity(config, workload) };
   if (registrar === undefined) {
     const what = providerOf(settings).wording.what(settings);
     const message = `No entry of oauthClients.registrars serves ${what} at ${settings.url} for this namespace, so the operator registers no client there.`;
-    return { kind: 'refused', place, failure: new RegistrationFailure('RealmNotServed', message) };
+    return { kind: 'refused', location, failure: new RegistrationFailure('RealmNotServed', message) };
   }
   if (settings.clientAuth === 'spiffe' && spiffe.trustDomain !== registrar.trustDomain) {
     const message = `The operator registers only SPIFFE IDs of the platform’s trust domain, ${registrar.trustDomain}. Remove the override of spiffe.trustDomain.`;
-    return { kind: 'refused', place, failure: new RegistrationFailure('ClientRefused', message) };
+    return { kind: 'refused', location, failure: new RegistrationFailure('ClientRefused', message) };
   }
   const hash = clientFor(config, workload, logsIn);
   const status = runtime.status?.identity;
@@ -123,7 +123,7 @@ function needIn(registrar: Registrar | undefined, subject: Subject): Need {
   return {
     kind: 'wanted',
     registrar,
-    place,
+    location,
     clientFor: hash,
     issuer: settings.issuer || defaultIssuer(settings),
     needed: logsIn ? distinct(asked.filter(({ scopes = [] }) => scopes.length === 0)) : [],
@@ -131,7 +131,7 @@ function needIn(registrar: Registrar | undefined, subject: Subject): Need {
       key: { namespace, name: runtime.metadata.name ?? '' },
       workload: { apiVersion: ref.apiVersion, kind: ref.kind, name, uid },
       type: runtime.spec.type,
-      identity: place.identity,
+      identity: location.identity,
       method: settings.clientAuth,
       logsIn,
       spiffeId: spiffeId(registrar.trustDomain, namespace, workload.serviceAccount),

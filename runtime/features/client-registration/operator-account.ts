@@ -14,7 +14,7 @@ export interface OperatorAccount {
   readonly hasNewCredentials: () => Promise<boolean>;
 }
 
-const declare = 'Name the registrar in config of the AgentPlatform, which grants that permission.';
+const declareRegistrar = 'Name the registrar in config of the AgentPlatform, which grants that permission.';
 
 export function createOperatorAccount(
   { credentialsSecret: name, isImplied }: Registrar,
@@ -35,7 +35,7 @@ export function createOperatorAccount(
       usedVersion = undefined;
       const secret = await read().catch((error: unknown) => {
         if (!(error instanceof Error && 'status' in error && error.status === 403)) throw error;
-        throw absent(`The operator may not read Secret ${namespace}/${name}. ${declare}`);
+        throw absent(`The operator may not read Secret ${namespace}/${name}. ${declareRegistrar}`);
       });
       usedVersion = secret?.metadata.resourceVersion;
       if (secret === undefined)
@@ -55,7 +55,7 @@ export function createOperatorAccount(
       isTokenRefused = !('stored' in answer);
       if ('stored' in answer) return answer.stored;
       throw refused(
-        `The operator cannot get a token for its ServiceAccount: ${plainText(answer.message, 300)}. ${declare}`,
+        `The operator cannot get a token for its ServiceAccount: ${plainText(answer.message, 300)}. ${declareRegistrar}`,
       );
     },
     hasNewCredentials: async () =>

@@ -29,7 +29,8 @@ export function createReleases({ realmKey, reader, live, needOf, secrets }: Rele
       .filter(({ spec }) => spec?.targetRef?.kind === kind && spec.targetRef.name === name)
       .every((runtime) => {
         const need = needOf(runtime);
-        const hasMoved = 'place' in need && (need.place.realmKey !== realmKey || need.place.identity !== identity);
+        const hasMoved =
+          'location' in need && (need.location.realmKey !== realmKey || need.location.identity !== identity);
         return hasMoved && conditionOf(runtime.status, 'PodsInjected')?.reason === 'AllInjected';
       });
   }
@@ -53,7 +54,9 @@ export function createReleases({ realmKey, reader, live, needOf, secrets }: Rele
       const all = await live.list(kinds.agentRuntime, { namespace, fields: `spec.targetRef.name=${name}` });
       // In this order: while the CRD is deleted, its objects go first.
       if (!(await isCrdServed()) || !isReleasedBy(all, client)) return false;
-      const isSecretUsed = all.map(needOf).some((need) => 'place' in need && need.place.identity === client.identity);
+      const isSecretUsed = all
+        .map(needOf)
+        .some((need) => 'location' in need && need.location.identity === client.identity);
       if (client.identity === `${namespace}/${name}` && !isSecretUsed) await secrets.remove(namespace, name);
       return true;
     },

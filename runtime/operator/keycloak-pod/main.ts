@@ -13,7 +13,7 @@ import { handleSignals } from '../../process/signals.ts';
 import { UsageError } from '../settings.ts';
 import { ensureAdminSecret } from './admin-secret.ts';
 import { beginEmbeddedDatabase } from './embedded-database.ts';
-import { createRealmKeeper, type RealmKeeper } from './keeper.ts';
+import { createRealmMonitor, type RealmMonitor } from './monitor.ts';
 import { type PodContext, realmOf } from './realm.ts';
 
 export async function runInKeycloakPod([step]: readonly string[]): Promise<void> {
@@ -28,10 +28,10 @@ export async function runInKeycloakPod([step]: readonly string[]): Promise<void>
     await context.transport.close();
     return;
   }
-  const keeper = createRealmKeeper(realmOf(context), context.log, systemClock);
-  serveProbes(keeper);
+  const monitor = createRealmMonitor(realmOf(context), context.log, systemClock);
+  serveProbes(monitor);
   for (;;) {
-    const waitMs = await keeper.check();
+    const waitMs = await monitor.check();
     await new Promise((resolve) => setTimeout(resolve, waitMs));
   }
 }
@@ -50,9 +50,9 @@ function contextOf(setup: RealmSetup): PodContext {
   return { setup, namespace: connection.currentNamespace ?? '', transport, client: createClient(transport), log };
 }
 
-function serveProbes(keeper: RealmKeeper): void {
+function serveProbes(monitor: RealmMonitor): void {
   createServer(({ url }, response) => {
-    const isWell = url === '/keycloak-alive' ? !keeper.needsRestart() : keeper.isReady();
-    response.writeHead(isWell ? 200 : 503).end();
+    const isHealthy = url === '/keycloak-alive' ? !monitor.needsRestart() : monitor.isReady();
+    response.writeHead(isHealthy ? 200 : 503).end();
   }).listen(bundledKeycloak.ports.realmHealth);
 }

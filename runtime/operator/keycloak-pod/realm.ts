@@ -15,7 +15,7 @@ import { discoveryPath } from '../../oauth/discovery.ts';
 import { createIdpClient, type IdpClient, untrustedCertificate } from '../../oauth/fetch.ts';
 import { readClientSecret } from './admin-secret.ts';
 import { keepEmbeddedDatabase } from './embedded-database.ts';
-import type { KeptRealm, Preparation } from './keeper.ts';
+import type { MonitoredRealm, Preparation } from './monitor.ts';
 
 export interface PodContext {
   readonly setup: RealmSetup;
@@ -35,7 +35,7 @@ interface Session {
 
 const { name, ports, adminSecret, adminClient } = bundledKeycloak;
 
-export function realmOf(context: PodContext): KeptRealm {
+export function realmOf(context: PodContext): MonitoredRealm {
   const { setup, namespace, client } = context;
   const http = createIdpClient({ maxBytes: maxAnswerBytes, authorities: setup.ca, userAgent: name });
   /** Undefined while the administrator's login is refused. */

@@ -10,7 +10,7 @@ import {
   beginEmbeddedDatabase,
   keepEmbeddedDatabase,
 } from '../../../runtime/operator/keycloak-pod/embedded-database.ts';
-import { createRealmKeeper } from '../../../runtime/operator/keycloak-pod/keeper.ts';
+import { createRealmMonitor } from '../../../runtime/operator/keycloak-pod/monitor.ts';
 import { memoryLog } from '../../support/engine-bed.ts';
 import { fakeClock } from '../../support/fake-clock.ts';
 
@@ -30,7 +30,7 @@ function keeperBed() {
     if (world.failsWith > 0) throw new ProviderError('GET', answer, 'fails');
     return world.hasRealm;
   };
-  const keeper = createRealmKeeper(
+  const monitor = createRealmMonitor(
     {
       serverState: async () => world.server,
       exists: async () => read(),
@@ -46,8 +46,8 @@ function keeperBed() {
     clock,
   );
   const run = async (looks: number) => {
-    for (let look = 0; look < looks; look++) await clock.advance(await keeper.check());
-    return { isReady: keeper.isReady(), needsRestart: keeper.needsRestart() };
+    for (let look = 0; look < looks; look++) await clock.advance(await monitor.check());
+    return { isReady: monitor.isReady(), needsRestart: monitor.needsRestart() };
   };
   return { world, published, run };
 }

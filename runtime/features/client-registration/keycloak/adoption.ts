@@ -7,10 +7,10 @@ import { aliasOf, attributeOf, federated, type KeycloakClient } from './represen
 
 /** Throws for a client of another install, or one of ours for another identity. */
 export function refuseTaken(live: KeycloakClient, { identity }: DesiredClient, owner: string): void {
-  const [holder = owner, holds = identity] = [attributeOf(live, 'owner'), attributeOf(live, 'identity')];
-  if (holder === owner && holds === identity) return;
+  const [liveOwner = owner, liveIdentity = identity] = [attributeOf(live, 'owner'), attributeOf(live, 'identity')];
+  if (liveOwner === owner && liveIdentity === identity) return;
   const why =
-    holder === owner
+    liveOwner === owner
       ? 'serves another identity or authentication method. Delete it, or give the workload another ServiceAccount'
       : 'belongs to another install of rossoctl. Give each install a realm of its own. If this install replaces the other, set oauthClients.owner to the client’s attribute rossoctl.owner';
   throw new RegistrationFailure('ClientTaken', `Client ${live.clientId} ${why}.`);

@@ -3,7 +3,14 @@
 import { isObject } from '../../../encoding/json.ts';
 import { type AdminRequest, ProviderError } from '../../../oauth/admin-session.ts';
 import type { DesiredClient } from '../provider.ts';
-import { aliasOf, attributeOf, attributes, federated, type KeycloakClient, type Stating } from './representation.ts';
+import {
+  aliasOf,
+  attributeOf,
+  attributes,
+  federated,
+  type KeycloakClient,
+  type StatingOptions,
+} from './representation.ts';
 
 export interface Directory {
   /** Every client that could be an agent's, and how many requests that took. */
@@ -13,7 +20,7 @@ export interface Directory {
   lookUp(desired: DesiredClient, knownId: string | undefined): Promise<KeycloakClient | undefined>;
 }
 
-export function createDirectory(request: AdminRequest, by: Stating): Directory {
+export function createDirectory(request: AdminRequest, by: StatingOptions): Directory {
   const { registrar } = by;
   let pageSize = 200;
 
@@ -79,7 +86,7 @@ export function createDirectory(request: AdminRequest, by: Stating): Directory {
 }
 
 /** Returns the function that picks an identity's client: ours, else the one that Keycloak would take for it, else the Go operator's. */
-export function indexClients(clients: readonly KeycloakClient[], { owner, registrar }: Stating) {
+export function indexClients(clients: readonly KeycloakClient[], { owner, registrar }: StatingOptions) {
   const enabledLast = clients.toSorted((a, b) => Number(a.enabled === true) - Number(b.enabled === true));
   const index = (keyOf: (client: KeycloakClient) => string | undefined) =>
     new Map(enabledLast.map((client) => [keyOf(client), client]));

@@ -34,7 +34,7 @@ export interface KeycloakOptions extends SessionOptions {
 }
 
 /** Keycloak names a client's service account `service-account-ID`, in at most 255 characters. */
-const longestId = 239;
+const maxIdLength = 239;
 
 export function createKeycloak(options: KeycloakOptions): ClientProvider {
   const { registrar, owner, now, newId } = options;
@@ -58,8 +58,8 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
 
   async function create(desired: DesiredClient, steps: EnsureSteps): Promise<EnsuredClient> {
     const { identity: clientId } = desired;
-    if (clientId.length > longestId) {
-      const message = `The client ID would have ${clientId.length} characters, and Keycloak allows at most ${longestId}. Shorten the name of the workload or of its ServiceAccount.`;
+    if (clientId.length > maxIdLength) {
+      const message = `The client ID would have ${clientId.length} characters, and Keycloak allows at most ${maxIdLength}. Shorten the name of the workload or of its ServiceAccount.`;
       throw new RegistrationFailure('ClientIdTooLong', message);
     }
     if (steps.isExpected) steps.correcting([]);

@@ -57,7 +57,7 @@ export interface Stated extends Readonly<Record<string, unknown>> {
   readonly attributes: Texts;
 }
 
-export interface Stating {
+export interface StatingOptions {
   readonly registrar: Registrar;
   readonly owner: string;
 }
@@ -66,7 +66,7 @@ export interface Stating {
  * An existing client that only serves as an audience keeps its way of logging in: old pods may still use it, and turning its
  * service account off would delete that account's roles.
  */
-export function statedFields(desired: DesiredClient, live: KeycloakClient | undefined, by: Stating): Stated {
+export function statedFields(desired: DesiredClient, live: KeycloakClient | undefined, by: StatingOptions): Stated {
   const { identity, workloads, type, isRetained } = desired;
   const clientId = attributeOf(live, 'clientId') ?? live?.clientId ?? identity;
   const login = live === undefined || desired.logsIn ? loginFields(desired, by.registrar) : { attributes: {} };

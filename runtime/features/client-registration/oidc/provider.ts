@@ -35,7 +35,7 @@ type Managed = { readonly answer: Json } | { readonly obstacle: string } | 'gone
 
 const tokenKey = 'initial-access-token.txt';
 /** A registration has no idempotency key, so each one without an answer may have made a client. */
-const mostUnconfirmed = 3;
+const maxUnconfirmed = 3;
 
 export function createDynamicRegistration(options: DynamicRegistrationOptions): ClientProvider {
   const { registrar, records } = options;
@@ -44,7 +44,7 @@ export function createDynamicRegistration(options: DynamicRegistrationOptions): 
 
   async function register(record: ClientRecord): Promise<Checked> {
     const { identity, unconfirmed } = record;
-    if (unconfirmed >= mostUnconfirmed) {
+    if (unconfirmed >= maxUnconfirmed) {
       const message = `The operator sends no further registration to ${registrar.url}. ${unconfirmedNote(record, records.nameOf(identity))}`;
       throw new RegistrationFailure('ClientUnconfirmed', message);
     }

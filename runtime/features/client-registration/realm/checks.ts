@@ -24,31 +24,31 @@ export interface Checks {
 /** A second fault changes nothing in a report that still stands, so the check is repeated for as long as it does. */
 const repetition: BackOff = { baseMs: 5_000, capMs: 30_000, jitter: 0.1 };
 /** However many sidecars complain, a realm gets five checks a second on average, and a client one a second at most. */
-const spacingMs = { perClient: 200, least: 1_000 } as const;
+const spacingMs = { perClient: 200, min: 1_000 } as const;
 
 export function createChecks({ members, clock, random, check }: ChecksOptions): Checks {
   const due = new Set<string>();
   const repeating = new Map<string, () => void>();
-  let endRest: (() => void) | undefined;
+  let cancelPause: (() => void) | undefined;
   const idOf = ({ key }: Registration) => keyText(key);
 
   function flush(): void {
     const identities = [...due];
     due.clear();
-    const restMs = Math.max(spacingMs.least, identities.length * spacingMs.perClient);
-    endRest = identities.length === 0 ? undefined : clock.after(restMs, flush);
+    const pauseMs = Math.max(spacingMs.min, identities.length * spacingMs.perClient);
+    cancelPause = identities.length === 0 ? undefined : clock.after(pauseMs, flush);
     identities.forEach(check);
   }
 
   /** A client that only receives calls has no sidecar that is refused. Its callers' are. */
-  function ask({ identity, refusal }: Registration): void {
+  function requestCheck({ identity, refusal }: Registration): void {
     for (const each of [identity, ...(refusal?.isOfRoute ? members.calleesOf(identity) : [])]) due.add(each);
-    if (endRest === undefined) flush();
+    if (cancelPause === undefined) flush();
   }
 
-  function keepAsking(registration: Registration, times: number): void {
-    ask(registration);
-    const again = () => keepAsking(registration, times + 1);
+  function repeatCheck(registration: Registration, times: number): void {
+    requestCheck(registration);
+    const again = () => repeatCheck(registration, times + 1);
     repeating.set(idOf(registration), clock.after(delayMs(repetition, times, random), again));
   }
 
@@ -60,13 +60,13 @@ export function createChecks({ members, clock, random, check }: ChecksOptions): 
   return {
     forget,
     follow: (registration, before) => {
-      if (before !== undefined && registration.checkRequest !== before.checkRequest) ask(registration);
+      if (before !== undefined && registration.checkRequest !== before.checkRequest) requestCheck(registration);
       if (isEqualJson(registration.refusal, before?.refusal)) return;
       forget(registration);
-      if (registration.refusal !== undefined) keepAsking(registration, 0);
+      if (registration.refusal !== undefined) repeatCheck(registration, 0);
     },
     stop: () => {
-      endRest?.();
+      cancelPause?.();
       for (const cancel of repeating.values()) cancel();
     },
   };

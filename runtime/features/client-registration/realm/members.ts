@@ -28,17 +28,18 @@ export function createMembers(): Members {
   const byIdentity = new Map<string, readonly Registration[]>();
   const byWorkload = new Map<string, Registration>();
   /** The identities that ask for an audience, or did since the last listing. */
-  let askers = new Map<string, Set<string>>();
+  let callersByAudience = new Map<string, Set<string>>();
   let clients = new Map<string, OwnClient>();
   let clientIds = new Map<string, string>();
   let platformAudiences: readonly string[] = [];
 
   const of = (identity: string) => byIdentity.get(identity) ?? [];
-  const concerned = (identity: string) => [identity, ...(askers.get(clientIds.get(identity) ?? '') ?? [])];
+  const affectedBy = (identity: string) => [identity, ...(callersByAudience.get(clientIds.get(identity) ?? '') ?? [])];
   const others = ({ identity, key }: Registration) => of(identity).filter((each) => each.key.name !== key.name);
 
   function noteAudiences({ identity, audiences }: Registration): void {
-    for (const audience of audiences) askers.set(audience, (askers.get(audience) ?? new Set<string>()).add(identity));
+    for (const audience of audiences)
+      callersByAudience.set(audience, (callersByAudience.get(audience) ?? new Set<string>()).add(identity));
   }
 
   function isGranted(audience: string, identity: string, caller: Caller): boolean {
@@ -60,7 +61,7 @@ export function createMembers(): Members {
       byIdentity.set(registration.identity, all);
       byWorkload.set(workloadPath(registration), registration);
       noteAudiences(registration);
-      return concerned(registration.identity);
+      return affectedBy(registration.identity);
     },
     remove: (registration) => {
       const rest = others(registration);
@@ -68,19 +69,19 @@ export function createMembers(): Members {
       else byIdentity.set(registration.identity, rest);
       const path = workloadPath(registration);
       if (byWorkload.get(path) === registration) byWorkload.delete(path);
-      return concerned(registration.identity);
+      return affectedBy(registration.identity);
     },
     learn: (client) => {
       const isNew = clientIds.get(client.identity) !== client.clientId;
       clients.set(client.clientId, client);
       clientIds.set(client.identity, client.clientId);
-      return isNew ? concerned(client.identity) : [];
+      return isNew ? affectedBy(client.identity) : [];
     },
     reset: (listing) => {
       clients = new Map(listing.clients.map((client) => [client.clientId, client]));
       clientIds = new Map(listing.clients.map(({ identity, clientId }) => [identity, clientId]));
       platformAudiences = listing.audiences;
-      askers = new Map();
+      callersByAudience = new Map();
       for (const registrations of byIdentity.values()) registrations.forEach(noteAudiences);
     },
     desired: (identity) => {

@@ -31,7 +31,7 @@ export interface Orphans {
 }
 
 /** A mistake that releases everything costs few clients before somebody notices. */
-const mostRemovals = 20;
+const maxRemovalsPerSweep = 20;
 
 export function createOrphans({ members, releases, removalMs, clock, log }: OrphansOptions): Orphans {
   let releasedAtMs = new Map<string, number>();
@@ -70,7 +70,7 @@ export function createOrphans({ members, releases, removalMs, clock, log }: Orph
       }
       const isDue = ({ identity }: OwnClient) => nowMs - (releasedAtMs.get(identity) ?? Infinity) >= removalMs;
       for (const client of released.filter(isDue)) {
-        if (unused.length - count === mostRemovals) break;
+        if (unused.length - count === maxRemovalsPerSweep) break;
         if ((await releases.release(client)) && isDue(client) && (await remove(client, provider))) count -= 1;
       }
     },

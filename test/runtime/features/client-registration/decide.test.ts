@@ -22,8 +22,8 @@ const known = {
 
 function wanted(wasRegistered: boolean, needed: readonly string[] = []): Wanted {
   const registration = registrationOf('a/x', { wasRegistered });
-  const place = { realmKey: 'realm', identity: 'a/x' };
-  return { kind: 'wanted', registrar, registration, place, clientFor: 'hash', issuer: 'issuer', needed };
+  const location = { realmKey: 'realm', identity: 'a/x' };
+  return { kind: 'wanted', registrar, registration, location, clientFor: 'hash', issuer: 'issuer', needed };
 }
 
 const client = { clientId: 'a/x', logsIn: true, audiences: ['b/tool'], notes: [] };
@@ -43,7 +43,7 @@ const [first, again] = [wanted(false), wanted(true)];
 const [calling, denied] = [wanted(true, ['b/tool']), wanted(true, ['c/closed'])];
 const refused = (reason: RegistrationFailure['reason']): Need => ({
   kind: 'refused',
-  place: first.place,
+  location: first.location,
   ...failing(reason),
 });
 

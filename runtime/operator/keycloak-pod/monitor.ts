@@ -13,8 +13,8 @@ export interface Preparation {
   readonly problem: string;
 }
 
-/** The keeper's access to Keycloak and to the cluster. */
-export interface KeptRealm {
+/** The monitor's access to Keycloak and to the cluster. */
+export interface MonitoredRealm {
   /** `down`: no process listens. `silent`: it does not answer. `busy`: it is starting, or cannot reach its database. */
   serverState(): Promise<'down' | 'silent' | 'busy' | 'up'>;
   /** One cheap request that reads the database. Resolves to false if the realm is gone. */
@@ -26,7 +26,7 @@ export interface KeptRealm {
   publish(key: 'preparedAt' | 'problem', value: string): Promise<void>;
 }
 
-export interface RealmKeeper {
+export interface RealmMonitor {
   /** Looks once, and resolves to the time until the next look. Never rejects. */
   check(): Promise<number>;
   isReady(): boolean;
@@ -35,40 +35,44 @@ export interface RealmKeeper {
 
 const waitMs = { starting: 500, unusable: 2_000, usable: 5_000 } as const;
 /** How often everything is compared while the realm exists. */
-const surveyMs = { well: 300_000, withProblem: 15_000 } as const;
+const surveyMs = { healthy: 300_000, withProblem: 15_000 } as const;
 /** Keycloak creates its tables only at its start, so it is restarted after this many server errors in a row. */
-const mostServerErrors = 5;
+const maxServerErrors = 5;
 /** A server that has stopped answering its own health check for this long is restarted too. */
-const longestSilenceMs = 120_000;
+const maxSilenceMs = 120_000;
 
-export function createRealmKeeper(realm: KeptRealm, log: Log, clock: Pick<Clock, 'now' | 'monotonicMs'>): RealmKeeper {
+export function createRealmMonitor(
+  realm: MonitoredRealm,
+  log: Log,
+  clock: Pick<Clock, 'now' | 'monotonicMs'>,
+): RealmMonitor {
   let isReady = false;
   let serverErrors = 0;
   let silentSinceMs: number | undefined;
   let surveyDueMs = 0;
-  let isNews = false;
+  let mustPublish = false;
   /** Undefined until the problem that an earlier pod may have left is cleared. */
   let reported: string | undefined;
 
   async function prepare(): Promise<void> {
     surveyDueMs = 0;
     const { isUsable, isChanged, problem } = await realm.prepare();
-    isNews ||= isUsable && (isChanged || !isReady);
+    mustPublish ||= isUsable && (isChanged || !isReady);
     isReady = isUsable;
-    if (isNews) {
+    if (mustPublish) {
       log.info('the realm is ready');
       await realm.publish('preparedAt', clock.now().toISOString());
-      isNews = false;
+      mustPublish = false;
     }
     const found = problem === '' ? await realm.trustProblem() : problem;
     if (found !== reported && found !== '') log.warn('the realm has a problem', { problem: found });
     // Also when it is the same, since a replica that is gone may have written another.
     await realm.publish('problem', found);
     reported = found;
-    surveyDueMs = clock.monotonicMs() + (found === '' ? surveyMs.well : surveyMs.withProblem);
+    surveyDueMs = clock.monotonicMs() + (found === '' ? surveyMs.healthy : surveyMs.withProblem);
   }
 
-  async function look(): Promise<number> {
+  async function checkOnce(): Promise<number> {
     if (reported === undefined) {
       reported = '';
       await realm.publish('problem', '');
@@ -76,8 +80,8 @@ export function createRealmKeeper(realm: KeptRealm, log: Log, clock: Pick<Clock,
     const state = await realm.serverState();
     silentSinceMs = state === 'silent' ? (silentSinceMs ?? clock.monotonicMs()) : undefined;
     if (state === 'down') [isReady, serverErrors] = [false, 0];
-    if (state === 'busy' && serverErrors < mostServerErrors) serverErrors = 0;
-    if (state !== 'up' || serverErrors >= mostServerErrors) return waitMs.starting;
+    if (state === 'busy' && serverErrors < maxServerErrors) serverErrors = 0;
+    if (state !== 'up' || serverErrors >= maxServerErrors) return waitMs.starting;
     if (isReady && !(await realm.exists())) isReady = false;
     if (!isReady || clock.monotonicMs() >= surveyDueMs) await prepare();
     serverErrors = 0;
@@ -86,15 +90,15 @@ export function createRealmKeeper(realm: KeptRealm, log: Log, clock: Pick<Clock,
 
   return {
     check: () =>
-      look().catch((error: unknown) => {
+      checkOnce().catch((error: unknown) => {
         serverErrors = error instanceof ProviderError && error.status === 500 ? serverErrors + 1 : 0;
         const operation = error instanceof ProviderError ? { operation: error.operation } : {};
         log.warn('the realm cannot be checked', { ...operation, reason: sentenceOf(error) });
-        if (serverErrors === mostServerErrors) log.warn('Keycloak fails to read its database, so it is restarted');
+        if (serverErrors === maxServerErrors) log.warn('Keycloak fails to read its database, so it is restarted');
         return waitMs.unusable;
       }),
     isReady: () => isReady,
     needsRestart: () =>
-      serverErrors >= mostServerErrors || clock.monotonicMs() - (silentSinceMs ?? Infinity) > longestSilenceMs,
+      serverErrors >= maxServerErrors || clock.monotonicMs() - (silentSinceMs ?? Infinity) > maxSilenceMs,
   };
 }
