@@ -1,4 +1,7 @@
-/** Derives the state of each agent from the objects read from a cluster. */
+/**
+ * Derives the state of each agent from the objects that were read from a cluster. It matches pods, workloads, cards and
+ * policies to their AgentRuntime and counts the pods. `agent-troubles.ts` then finds the problems.
+ */
 
 import type { AgentCard } from '../api/agent-card.ts';
 import type { AgentRuntime } from '../api/agent-runtime.ts';
@@ -20,50 +23,55 @@ import { cronJobPods, isInjected, isReady, isRunning } from '../workload/pods.ts
 import { isGated } from '../workload/scheduling-gate.ts';
 import { targetIndex } from '../workload/watches.ts';
 import type { AgentState, Trouble } from './agent-state.ts';
-import { agentTroubles, type Seen, stateOf } from './agent-troubles.ts';
+import { type AgentFacts, agentTroubles, stateOf } from './agent-troubles.ts';
 import { cardTroubles, labelHint } from './card-troubles.ts';
 import { leftoverPolicies } from './ingress.ts';
 import { operatorObstacle, withSafeAdvice } from './restart-advice.ts';
 
 export interface AbsentOperator {
-  /** The namespaces that it should watch; none: all. */
+  /** The namespaces that the operator should watch. An empty list means all namespaces. */
   readonly namespaces: readonly string[];
 }
 
 export interface UnreachableOperator extends AbsentOperator {
-  /** The operator's own report. */
+  /** The operator's own explanation of why the API server cannot reach it. */
   readonly message: string;
 }
 
-/** What was read of a cluster. */
+/** The objects that were read from a cluster, and notes on what could not be read. */
 export interface ClusterView {
   readonly runtimes: readonly AgentRuntime[];
   /** Pods with our type label. */
   readonly pods: readonly Pod[];
   /** Pods that wait at our scheduling gate, with or without that label. Absent if they were not read. */
   readonly gatedPods?: readonly Pod[];
-  /** By the uid of a workload, the pods without that label that it selects. Read only where its status counts more pods than were seen. */
+  /**
+   * Pods without the type label, keyed by the uid of the workload that selects them. They are read only if a workload's
+   * status counts more pods than `pods` contains.
+   */
   readonly unlabelledPods?: ReadonlyMap<string, readonly Pod[]>;
-  /** ReplicaSets with our type label, and Jobs where a CronJob is a target. */
+  /**
+   * The objects between a workload and its pods: ReplicaSets with our type label, and the Jobs of targeted CronJobs.
+   */
   readonly between: readonly KubeObject[];
-  /** Workloads that are targets: their status counts pods that carry no label of ours. */
+  /** The targeted workloads. Their status also counts pods that have none of our labels. */
   readonly workloads: readonly KubeObject[];
-  /** Kinds of targets that could not be read, in the plural. */
+  /** The plural names of the workload kinds that could not be read. */
   readonly unread: readonly string[];
-  /** Empty if the user may not read Leases. */
+  /** The installs that have no leader. The list is empty if the user may not read Leases. */
   readonly absentOperators?: readonly AbsentOperator[];
   readonly unreachableOperators?: readonly UnreachableOperator[];
-  /** Empty if the user may not read them. */
+  /** The list is empty if the user may not read NetworkPolicies. */
   readonly policies?: readonly NetworkPolicy[];
-  /** Absent if they cannot be read. */
+  /** Absent if the AgentCards cannot be read. */
   readonly cards?: readonly AgentCard[] | undefined;
-  /** Absent if the operator was not asked, or gave no answer. */
+  /** The figures and troubles of recent calls. They are absent if the operator was not asked or did not answer. */
   readonly calls?: CallsAnswer['agents'];
-  /** Which troubles cannot be seen, and why. One sentence each. */
+  /** One sentence for each kind of trouble that this view cannot show, with the reason. */
   readonly unseen?: readonly string[];
 }
 
-/** Sorted by namespace and name. */
+/** Returns the state of every agent, sorted by namespace and name. */
 export function agentStates(view: ClusterView, now: Date): readonly AgentState[] {
   const judge = agentJudge(view, podsByRuntime(view), now);
   const calls = new Map(view.calls?.map((each) => [keyText(each), each]));
@@ -75,7 +83,10 @@ export function agentStates(view: ClusterView, now: Date): readonly AgentState[]
     .sort((a, b) => (keyText(a) < keyText(b) ? -1 : 1));
 }
 
-/** Judges the AgentRuntimes of the view one by one, each with the troubles that follow from its calls. */
+/**
+ * Indexes the view once, and returns a function that computes one agent's state. That function also takes the troubles
+ * that were derived from the agent's calls.
+ */
 export function agentJudge(view: ClusterView, pods: ReturnType<typeof podsByRuntime>, now: Date) {
   const workloads = countsByTarget(view);
   const byNamespace = Map.groupBy(view.policies ?? [], ({ metadata }) => metadata.namespace);
@@ -92,35 +103,35 @@ export function agentJudge(view: ClusterView, pods: ReturnType<typeof podsByRunt
       ...(isCardKnown ? cardTroubles(ownCards) : []),
       ...leftoverPolicies(ownPods, policies, ownCards),
     ];
-    const around = { pods: ownPods, gated: gatedPods.get(runtime) ?? [], target, policies, others, now };
+    const related = { pods: ownPods, gated: gatedPods.get(runtime) ?? [], target, policies, others, now };
     const advised = withSafeAdvice(runtime, view, target?.counts.refusal);
     const hint = isCardKnown && ownCards.length === 0 ? labelHint(runtime, target.workload) : undefined;
     return {
-      ...agentState(advised, { ...around, withoutOperator: operatorObstacle(runtime, view) }),
+      ...agentState(advised, { ...related, withoutOperator: operatorObstacle(runtime, view) }),
       ...(hint && { hint }),
     };
   };
 }
 
-/** The same for an AgentRuntime and for the cards of its workload. */
+/** An AgentRuntime and the AgentCards of its workload have the same key. */
 function cardKeyOf(object: AgentCard | AgentRuntime): string {
   const target = targetOf(object);
   return `${object.metadata.namespace} ${target?.kind} ${target?.name}`;
 }
 
-interface Around {
-  /** Those that have not ended. */
+interface RelatedObjects {
+  /** The agent's pods that have not ended. */
   readonly pods: readonly Pod[];
   readonly gated: readonly Pod[];
-  /** Undefined: the workload is not there, or cannot be read. */
-  readonly target: Counted | undefined;
+  /** Undefined if the workload does not exist or cannot be read. */
+  readonly target: CountedWorkload | undefined;
   readonly policies: readonly NetworkPolicy[];
   readonly others: readonly Trouble[];
   readonly withoutOperator: string | undefined;
   readonly now: Date;
 }
 
-function agentState(runtime: AgentRuntime, { pods, gated, target, ...around }: Around): AgentState {
+function agentState(runtime: AgentRuntime, { pods, gated, target, ...related }: RelatedObjects): AgentState {
   const { metadata, spec, status } = runtime;
   const { older, ready } = countsOf(target, pods, gated);
   const running = pods.filter(isRunning);
@@ -131,7 +142,7 @@ function agentState(runtime: AgentRuntime, { pods, gated, target, ...around }: A
     bare,
     older,
     ...rolloutOf(target, running.length + older),
-    ...around,
+    ...related,
   });
   const readiness = target && { ready, wanted: target.wanted };
   return {
@@ -153,8 +164,11 @@ function clientOf({ status }: AgentRuntime): Pick<AgentState, 'clientId'> {
   return idpRegistered === true && clientId !== undefined ? { clientId } : {};
 }
 
-/** A workload's status can be a minute behind its pods, so the pods that were seen take precedence. */
-function countsOf(target: Counted | undefined, pods: readonly Pod[], gated: readonly Pod[]) {
+/**
+ * Counts the ready pods, and the `older` pods that started before the enrolment. A workload's status can be a minute
+ * behind its pods, so the pods that were actually seen take precedence.
+ */
+function countsOf(target: CountedWorkload | undefined, pods: readonly Pod[], gated: readonly Pod[]) {
   if (target === undefined) return { older: 0, ready: 0 };
   // A gated pod does not run, so it does not count as one without sidecars.
   const waiting = gated.filter((pod) => pod.metadata.labels?.[labels.type] === undefined);
@@ -166,9 +180,9 @@ function countsOf(target: Counted | undefined, pods: readonly Pod[], gated: read
 }
 
 function rolloutOf(
-  target: Counted | undefined,
+  target: CountedWorkload | undefined,
   running: number,
-): Pick<Seen, 'isRolling' | 'refusal' | 'isIdle' | 'isDown'> {
+): Pick<AgentFacts, 'isRolling' | 'refusal' | 'isIdle' | 'isDown'> {
   const isDown = target !== undefined && target.wanted > 0 && running === 0;
   return {
     isDown,
@@ -178,7 +192,7 @@ function rolloutOf(
   };
 }
 
-/** The pods that have not ended. */
+/** Groups the pods that have not ended by the AgentRuntime that targets their workload. */
 export function podsByRuntime({ runtimes, pods, between }: ClusterView): ReadonlyMap<AgentRuntime, readonly Pod[]> {
   const key = (kind: string, namespace: string | undefined, name: string | undefined) => `${kind}/${namespace}/${name}`;
   const known = new Map(
@@ -211,8 +225,9 @@ function bySettings(runtime: AgentRuntime, pods: readonly Pod[]) {
 }
 
 /**
- * Compares a pod's settings with the status, which must be for the current spec. Pods of earlier releases have only a hash. What a
- * running sidecar takes from the operator is left out, and counts as missing while the operator reports that a pod has not confirmed it.
+ * Whether a pod has the settings that the status names. That is known only if the status describes the current spec.
+ * Pods of earlier releases record only a hash. A live setting may differ from the one that the pod started with, so for
+ * those the condition `ConfigPropagated` decides.
  */
 function isCurrent({ metadata: { annotations: own } }: Pod, runtime: AgentRuntime): boolean {
   const { metadata, status = {} } = runtime;
@@ -229,7 +244,7 @@ function isCurrent({ metadata: { annotations: own } }: Pod, runtime: AgentRuntim
   return paths.every((path) => !needsNewPod(path, follows.level));
 }
 
-interface Counted {
+interface CountedWorkload {
   readonly workload: KubeObject;
   readonly counts: PodCounts;
   /** For a Job, the number of existing pods. */
@@ -239,7 +254,7 @@ interface Counted {
 }
 
 /** Counts pods from each workload's status, and for a CronJob from its Jobs. */
-function countsByTarget({ workloads, between, unlabelledPods }: ClusterView): ReadonlyMap<string, Counted> {
+function countsByTarget({ workloads, between, unlabelledPods }: ClusterView): ReadonlyMap<string, CountedWorkload> {
   const jobs = Map.groupBy(
     between.filter(({ kind }) => kind === 'Job'),
     ({ metadata }) => metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid,

@@ -1,4 +1,7 @@
-/** Puts the cause of a failed call into words, and says what to do about it. */
+/**
+ * Describes why an agent's calls fail, and what to do about it. `call-troubles.ts` builds its messages from these
+ * texts.
+ */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import type { AgentKey } from '../api/fleet.ts';
@@ -6,20 +9,20 @@ import type { CallFailure, RecentCalls } from '../api/recent-calls.ts';
 import { remedyFor } from './remedies/remedy.ts';
 import type { RemedyView } from './remedies/view.ts';
 
-export interface Explaining {
-  /** The agent whose sidecars report. */
+export interface CallContext {
+  /** The agent whose sidecars reported the calls. */
   readonly runtime: AgentRuntime;
   readonly view: RemedyView;
-  /** Since when the longest-serving pod behind a host has been ready, if the host is an agent's. */
+  /** If an agent serves this host, returns the time since which its longest-serving pod has been ready. */
   readonly readySince: (host: string) => string | undefined;
-  /** The reader may see the messages of refusals. */
+  /** Whether the user is allowed to see the messages of refusals. */
   readonly hasDetails: boolean;
 }
 
 type Calls = Pick<RecentCalls, 'direction' | 'target'>;
 
-/** The words that follow "the calls failed:". */
-export function causeOf({ direction }: Calls, failure: CallFailure, { hasDetails }: Explaining): string {
+/** Returns the clause that follows "the calls failed:" in a message. */
+export function causeOf({ direction }: Calls, failure: CallFailure, { hasDetails }: CallContext): string {
   const { kind, code } = failure;
   const who = direction === 'inbound' ? 'the application' : 'the target';
   switch (kind) {
@@ -36,7 +39,9 @@ export function causeOf({ direction }: Calls, failure: CallFailure, { hasDetails
   }
 }
 
-/** The sidecar's own message for these also gives advice, which the remedy gives more exactly. */
+/**
+ * Short causes that replace the sidecar's message. That message also gives advice, and the remedy gives better advice.
+ */
 const briefCauses: ReadonlyMap<string, string> = new Map([
   ['no-route', 'no route has this host'],
   ['no-token', "the agent does not pass on its user's token"],
@@ -48,8 +53,8 @@ function refusalCause({ code, reason, description }: CallFailure, hasDetails: bo
   return cause ? `${cause} (${code} ${reason})` : `its sidecar answers ${code} ${reason}`;
 }
 
-/** In Markdown. */
-export function remedyOf(calls: Calls, failure: CallFailure, { runtime, view }: Explaining): string | undefined {
+/** Returns what to do about the failure, in Markdown. */
+export function remedyOf(calls: Calls, failure: CallFailure, { runtime, view }: CallContext): string | undefined {
   const { direction, target } = calls;
   const { kind, reason, method } = failure;
   const agent = { namespace: runtime.metadata.namespace ?? '', name: runtime.metadata.name ?? '' };

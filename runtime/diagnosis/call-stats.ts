@@ -1,4 +1,4 @@
-/** Turns the recent calls that pods report into a success rate, a rate and percentiles of latency. */
+/** Computes a success rate, a call rate and latency percentiles from the recent calls that pods report. */
 
 import type { CallStats } from '../api/fleet.ts';
 import { latencyBoundsMs, type RecentCalls, recentWindowMs } from '../api/recent-calls.ts';
@@ -11,7 +11,7 @@ export interface Reported {
 
 const minuteMs = 60_000;
 
-/** Undefined without any call. All rows must have one direction. */
+/** Returns undefined if there were no calls. All rows must have the same direction. */
 export function callStats(reported: readonly Reported[]): CallStats | undefined {
   const sum = (of: (each: Reported) => number): number => reported.reduce((total, each) => total + of(each), 0);
   const [succeeded, failed, refused] = [
@@ -20,7 +20,7 @@ export function callStats(reported: readonly Reported[]): CallStats | undefined 
     sum(({ row }) => row.refused),
   ];
   if (succeeded + failed + refused === 0) return undefined;
-  // Anybody can have an inbound call refused, so those calls say nothing about the agent.
+  // Anybody can send a call that gets refused, so refused inbound calls do not lower the agent's success rate.
   const rated = succeeded + failed + sum(({ row }) => (row.direction === 'outbound' ? row.refused : 0));
   const histogram = latencyBoundsMs.map((_, at) => sum(({ row }) => row.latency[at] ?? 0));
   const [p50, p95, p99] = [percentile(histogram, 0.5), percentile(histogram, 0.95), percentile(histogram, 0.99)];

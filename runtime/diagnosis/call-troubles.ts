@@ -1,27 +1,33 @@
-/** Decides whether an agent is in trouble because of its calls, from what the sidecars of its running pods report. */
+/** Decides from the sidecars' reports whether an agent's calls are failing often enough to report it as a trouble. */
 
 import { conditionOf } from '../api/conditions.ts';
 import type { CallFailure, CallFault, RecentCalls } from '../api/recent-calls.ts';
 import { severities } from '../features/agent-runtime/conditions/healthy.ts';
 import type { Trouble } from './agent-state.ts';
-import { causeOf, type Explaining, remedyOf } from './call-causes.ts';
+import { type CallContext, causeOf, remedyOf } from './call-causes.ts';
 import type { CallReason } from './meanings/calls.ts';
 
-/** So many different users cannot all have a problem of their own. */
+/**
+ * A failure that may be one user's own, such as an expired session, counts against the agent once this many users have
+ * it.
+ */
 const manyUsers = 3;
 const maxTroubles = 5;
 
-/** Routes are matched by the host as it is spelt, so each spelling is judged alone. Outbound calls come first, as the likelier cause. */
-export function callTroubles(rows: readonly RecentCalls[], explaining: Explaining): readonly Trouble[] {
+/**
+ * Judges each spelling of a host separately, because routes match the host as it is spelt. Among troubles of equal
+ * severity, outbound calls come first, because they are the more likely cause.
+ */
+export function callTroubles(rows: readonly RecentCalls[], context: CallContext): readonly Trouble[] {
   const groups = Map.groupBy(rows, ({ direction, target }) => `${direction} ${target}`).values();
   const rank = ({ severity, target }: Trouble) => 2 * severities.indexOf(severity) + (target === undefined ? 1 : 0);
   return [...groups]
     .flatMap((ofPods) => {
-      const failures = failuresInARow(ofPods, explaining);
+      const failures = failuresInARow(ofPods, context);
       return (
-        lastingTrouble(failures, explaining) ??
-        intermittentTrouble(ofPods, explaining) ??
-        lastCallNote(failures, explaining) ??
+        lastingTrouble(failures, context) ??
+        intermittentTrouble(ofPods, context) ??
+        lastCallNote(failures, context) ??
         []
       );
     })
@@ -31,18 +37,21 @@ export function callTroubles(rows: readonly RecentCalls[], explaining: Explainin
 
 interface Failures {
   readonly row: RecentCalls;
-  /** The latest. */
+  /** The most recent failure. */
   readonly fault: CallFault;
   readonly count: number;
   readonly since: string;
   readonly isInSomePods: boolean;
 }
 
-/** `rows` has one row for each pod that made such calls. Callers are spread over pods, so their failures are added up. */
-function failuresInARow(rows: readonly RecentCalls[], explaining: Explaining): Failures | undefined {
+/**
+ * Finds the calls that have failed in a row since the last success in a healthy pod. `rows` has one row for each pod.
+ * Calls are spread over the pods, so their failures are added up.
+ */
+function failuresInARow(rows: readonly RecentCalls[], context: CallContext): Failures | undefined {
   const succeededAt = latest(rows.flatMap((row) => (row.fault === undefined ? (row.succeededAt ?? []) : [])));
   const faults = rows
-    .flatMap((row) => (row.fault === undefined || isFixedElsewhere(row, row.fault, explaining) ? [] : [row.fault]))
+    .flatMap((row) => (row.fault === undefined || isFixedElsewhere(row, row.fault, context) ? [] : [row.fault]))
     .filter((fault) => fault.lastAt > succeededAt)
     .filter(
       (fault) => !fault.isPersonal || fault.users >= manyUsers || rows.every((row) => row.succeededAt === undefined),
@@ -55,71 +64,82 @@ function failuresInARow(rows: readonly RecentCalls[], explaining: Explaining): F
   return { row, fault, count, since, isInSomePods: succeededAt > since };
 }
 
-function lastingTrouble(failures: Failures | undefined, explaining: Explaining): Trouble | undefined {
+function lastingTrouble(failures: Failures | undefined, context: CallContext): Trouble | undefined {
   if (failures === undefined || failures.count < callsNeeded(failures.fault)) return undefined;
   const { row, fault, count, since, isInSomePods } = failures;
   const verb = fault.kind === 'refused' ? 'were refused' : 'failed';
   const sentences = [
-    `The last ${count} ${callsOf(row)} ${verb}${isInSomePods ? ' in some of its pods' : ''}: ${causeOf(row, fault, explaining)}.`,
+    `The last ${count} ${callsOf(row)} ${verb}${isInSomePods ? ' in some of its pods' : ''}: ${causeOf(row, fault, context)}.`,
     ...(fault.isCurrent ? [] : ['There has been no call since, so this may be fixed.']),
   ];
   return {
     severity: fault.isCurrent && !isInSomePods && !mayBeIntended(fault) ? 'error' : 'warning',
-    ...described(row, fault, explaining),
+    ...described(row, fault, context),
     reason: reasonOf(row, fault),
     message: sentences.join(' '),
     since,
   };
 }
 
-/** Too few calls have failed to call it trouble, but somebody who has just tried one call wants to know why it failed. */
-function lastCallNote(failures: Failures | undefined, explaining: Explaining): Trouble | undefined {
+/**
+ * Reports a note when too few calls have failed for a warning. Somebody who has just tried one call still wants to know
+ * why it failed.
+ */
+function lastCallNote(failures: Failures | undefined, context: CallContext): Trouble | undefined {
   if (failures === undefined) return undefined;
   const { row, fault } = failures;
   if (row.direction === 'inbound' || !fault.isCurrent || fault.isPersonal || mayBeIntended(fault)) return undefined;
   const verb = fault.kind === 'refused' ? 'was refused' : 'failed';
   return {
     severity: 'note',
-    ...described(row, fault, explaining),
+    ...described(row, fault, context),
     reason: reasonOf(row, fault),
-    message: `The last call to ${row.target} ${verb}: ${causeOf(row, fault, explaining)}.`,
+    message: `The last call to ${row.target} ${verb}: ${causeOf(row, fault, context)}.`,
   };
 }
 
-function intermittentTrouble(rows: readonly RecentCalls[], explaining: Explaining): Trouble | undefined {
+function intermittentTrouble(rows: readonly RecentCalls[], context: CallContext): Trouble | undefined {
   const row = rows.find(({ intermittent }) => intermittent !== undefined);
   if (row?.intermittent === undefined) return undefined;
   return {
     severity: 'warning',
-    ...described(row, row.intermittent, explaining),
+    ...described(row, row.intermittent, context),
     reason: 'CallsOftenFail' satisfies CallReason,
-    message: `Many ${callsOf(row)} fail, while others succeed: ${causeOf(row, row.intermittent, explaining)}.`,
+    message: `Many ${callsOf(row)} fail, while others succeed: ${causeOf(row, row.intermittent, context)}.`,
   };
 }
 
-function described(row: RecentCalls, failure: CallFailure, explaining: Explaining) {
+function described(row: RecentCalls, failure: CallFailure, context: CallContext) {
   const target = row.direction === 'outbound' && { target: row.target };
-  return { type: 'Calls', ...target, remedy: remedyOf(row, failure, explaining) };
+  return { type: 'Calls', ...target, remedy: remedyOf(row, failure, context) };
 }
 
-/** A refusal or a 401 repeats until somebody changes something. Other failures also happen by chance, so they need one call more. */
+/**
+ * Returns how many calls must fail in a row. A refusal or a 401 repeats until somebody changes something. Other
+ * failures can happen by chance, so they need one more call.
+ */
 function callsNeeded({ kind, code, isPersonal }: CallFailure): number {
   return !isPersonal && (kind === 'refused' || code === 401) ? 2 : 3;
 }
 
-/** A route that denies a host does what it was written for, and an agent may have had its reasons to stop waiting. */
+/**
+ * These failures are only warnings: somebody wrote the route that denies the host, and an agent may cancel a call on
+ * purpose.
+ */
 function mayBeIntended({ kind, reason }: CallFailure): boolean {
   return kind === 'abandoned' || (kind === 'refused' && reason === 'denied');
 }
 
-/** Some fixes change nothing in this agent's pods, so its sidecars cannot know of them before the next call. */
-function isFixedElsewhere({ direction, target }: RecentCalls, fault: CallFault, explaining: Explaining): boolean {
+/**
+ * Whether the cause was probably fixed outside this agent. Its sidecars cannot notice such a fix before the next call.
+ */
+function isFixedElsewhere({ direction, target }: RecentCalls, fault: CallFault, context: CallContext): boolean {
   const isLater = (time = ''): boolean => Date.parse(time) >= Date.parse(fault.lastAt);
   if (direction === 'inbound') return false;
-  // The target has been started or replaced since.
-  if (fault.kind !== 'refused') return isLater(explaining.readySince(target));
-  // The target has given its consent since.
-  const granted = conditionOf(explaining.runtime.status, 'AudiencesGranted');
+  // The target has been started or replaced since the last failure.
+  if (fault.kind !== 'refused') return isLater(context.readySince(target));
+  // The target has allowed this caller since the last failure.
+  const granted = conditionOf(context.runtime.status, 'AudiencesGranted');
   return fault.code === 503 && granted?.status === 'True' && isLater(granted.lastTransitionTime);
 }
 

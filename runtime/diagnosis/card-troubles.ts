@@ -1,4 +1,6 @@
-/** Reports an AgentCard whose URL leads nobody to the agent, and hints at the label that an agent needs to get a card. */
+/**
+ * Reports an AgentCard whose URL does not lead to the agent, and suggests the label that an agent needs to get a card.
+ */
 
 import type { AgentCard } from '../api/agent-card.ts';
 import type { AgentRuntime } from '../api/agent-runtime.ts';
@@ -10,10 +12,10 @@ import { rowOf } from '../workload/kinds.ts';
 import { isGated } from '../workload/scheduling-gate.ts';
 import type { Trouble } from './agent-state.ts';
 
-/** Only these kinds get an AgentCard by their label. */
+/** The operator generates AgentCards only for these kinds of workload. */
 const kindsWithCards: readonly string[] = ['Deployment', 'StatefulSet'];
 
-/** `cards` are those that target the agent's workload. */
+/** `cards` are the AgentCards that target the agent's workload. */
 export function cardTroubles(cards: readonly AgentCard[]): readonly Trouble[] {
   const reachable = conditionOf(firstCard(cards)?.status, 'Reachable');
   if (reachable?.status !== 'False') return [];
@@ -21,7 +23,10 @@ export function cardTroubles(cards: readonly AgentCard[]): readonly Trouble[] {
   return [{ severity: 'error', type, reason, message, since }];
 }
 
-/** For an agent without a card. The constructs, whose templates have our gate, leave the label out only when they are told to. */
+/**
+ * Suggests the protocol label to an agent that has no card. Workloads with our scheduling gate get no hint: the
+ * constructs made them, and the constructs leave the label out only when the user asks for that.
+ */
 export function labelHint({ spec }: AgentRuntime, workload: KubeObject): string | undefined {
   const { metadata } = workload;
   const { kind, name } = spec.targetRef;

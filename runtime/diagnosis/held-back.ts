@@ -1,4 +1,7 @@
-/** Finds the workloads that wait for an AgentRuntime that does not exist yet. No condition can report them. */
+/**
+ * Finds the workloads that wait for an AgentRuntime that does not exist yet, and so have no condition that could say
+ * so.
+ */
 
 import type { Undelivered } from '../api/carried-resources.ts';
 import { protectionGate } from '../api/names.ts';
@@ -7,14 +10,17 @@ import { type ClusterView, podsByRuntime } from './agent-states.ts';
 
 export interface HeldBack {
   readonly namespace: string;
-  /** Of the AgentRuntime that is on its way, else of the workload. */
+  /** The name of the AgentRuntime that is waiting to be applied, or else the name of the workload. */
   readonly name: string;
-  /** `waiting` if it is expected to pass by itself. */
+  /** The severity is `waiting` if the problem is expected to clear by itself. */
   readonly severity: 'error' | 'waiting';
   readonly message: string;
 }
 
-/** The resources that the operator has still to apply, then the workloads whose pods wait at the scheduling gate. */
+/**
+ * Lists the resources that the operator has yet to apply, and then the workloads whose pods wait at the scheduling
+ * gate.
+ */
 export function heldBackOf(view: ClusterView, undelivered: readonly Undelivered[]): readonly HeldBack[] {
   const carried = undelivered.map(({ kind, namespace, name, refusal }): HeldBack => {
     const what = `${kind} ${namespace}/${name}`;

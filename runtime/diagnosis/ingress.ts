@@ -1,4 +1,7 @@
-/** Reports NetworkPolicies that block an agent's callers: a team's own, and leftovers of ours. No condition does, as the operator may lack access to them. */
+/**
+ * Reports NetworkPolicies that block an agent's callers, whether a team wrote them or the operator left them behind. No
+ * condition reports these, because the operator may not be allowed to read NetworkPolicies.
+ */
 
 import type { AgentCard } from '../api/agent-card.ts';
 import { conditionOf } from '../api/conditions.ts';
@@ -11,7 +14,10 @@ import type { Trouble } from './agent-state.ts';
 
 type Rule = NonNullable<NonNullable<NetworkPolicy['spec']>['ingress']>[number];
 
-/** An error if no caller is admitted, a note if only some are. `NetworkOpen` covers pods under the operator's own policy. */
+/**
+ * Reports an error if the policies admit no caller, and a note if they admit only some. Pods that the operator's own
+ * policy selects are skipped, because the condition `NetworkOpen` covers them.
+ */
 export function ingressTroubles(pods: readonly Pod[], policies: readonly NetworkPolicy[]): readonly Trouble[] {
   const governing = policies.filter(
     ({ spec }) =>
@@ -30,7 +36,10 @@ export function ingressTroubles(pods: readonly Pod[], policies: readonly Network
   return [{ severity: 'note', message: `${named} limits who reaches which port; other calls time out.` }];
 }
 
-/** With enforcement one of the agent's `cards` reports on our policy. Without it, the operator may neither update nor delete the policy. */
+/**
+ * Reports our own policies that remain after enforcement was turned off, when the operator can no longer update or
+ * delete them. Enforcement is known to be off if none of the agent's cards has the condition `NetworkPolicyReady`.
+ */
 export function leftoverPolicies(
   pods: readonly Pod[],
   policies: readonly NetworkPolicy[],

@@ -1,11 +1,14 @@
-/** Withdraws the advice to restart pods from a stored status when the reader knows of an obstacle that the operator has not reported. */
+/**
+ * Removes the advice to restart pods from a stored status when a restart would not be safe. The command line may know
+ * of an obstacle that the operator has not reported, for example because the operator is down.
+ */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import type { Condition } from '../api/conditions.ts';
 import { adviseAgainstRestart } from '../features/agent-runtime/conditions/pod-messages.ts';
 
 interface Install {
-  /** The namespaces that it should watch; none: all. */
+  /** The namespaces that the operator should watch. An empty list means all namespaces. */
   readonly namespaces: readonly string[];
 }
 
@@ -14,14 +17,17 @@ interface Operators {
   readonly unreachableOperators?: readonly Install[];
 }
 
-/** The reasons whose messages may advise a restart, each with what is wrong with the pods. */
+/** The reasons whose messages may advise a restart, each with a description of what is wrong with the pods. */
 const advising: Readonly<Record<string, string>> = {
   PodsOutdated: 'have other settings than new ones get',
   NewPodsOnly: 'have other settings than new ones get',
   PodsWithoutSidecars: 'run without sidecars',
 };
 
-/** Why the operator cannot inject a new pod of this AgentRuntime, as a sentence; undefined if it can, as far as is known. */
+/**
+ * Returns a sentence on why the operator cannot inject new pods for this AgentRuntime, or undefined if no cause is
+ * known.
+ */
 export function operatorObstacle({ metadata }: AgentRuntime, operators: Operators): string | undefined {
   const isOwn = ({ namespaces }: Install): boolean =>
     namespaces.length === 0 || namespaces.includes(metadata.namespace ?? '');
@@ -30,7 +36,10 @@ export function operatorObstacle({ metadata }: AgentRuntime, operators: Operator
   return undefined;
 }
 
-/** `refusal` is the one in the workload's own status, if that was read. */
+/**
+ * Returns the AgentRuntime with any unsafe advice replaced. `refusal` is the pod refusal in the workload's own status,
+ * if there is one.
+ */
 export function withSafeAdvice(runtime: AgentRuntime, operators: Operators, refusal?: string): AgentRuntime {
   const { status, spec } = runtime;
   const hold = holdOf(runtime, operators, refusal);

@@ -1,11 +1,11 @@
-/** Says which troubles a report may lack, so that `ok` is not taken for more than was seen. */
+/** Lists the kinds of trouble that a report could not check, so that nobody takes `ok` to mean more than it does. */
 
 import { keyText } from '../encoding/object-key.ts';
 import { andMore } from '../encoding/sentence.ts';
 import type { AgentState } from './agent-state.ts';
 import type { ClusterView } from './agent-states.ts';
 
-/** One sentence each, without a final full stop, since some end with a command. */
+/** Returns one sentence for each gap. They have no final full stop, because some end with a command. */
 export function unseenOf({ unseen = [], calls }: ClusterView, agents: readonly AgentState[]): readonly string[] {
   if (calls === undefined) return unseen;
   const unknown = agents.filter((agent) => agent.calls === undefined && agent.pods.current + agent.pods.other > 0);

@@ -1,7 +1,7 @@
-/** What the troubles mean that follow from an agent's recent calls. They are no conditions: only `status` and the fleet page show them. */
+/** Explains the problems that are derived from an agent's recent calls. They are not conditions, so only `status` and the fleet page show them. */
 
 const ending =
-  'It ends with the next call that succeeds. Without a call it becomes a warning after 90 seconds, and ends after five minutes at the latest.';
+  'The problem clears with the next successful call. If there are no further calls, it becomes a warning after 90 seconds and clears within five minutes.';
 
 export const callMeanings = {
   CallsRefused: `The agent's own sidecar keeps refusing its calls to one host. \`rossoctl why NAMESPACE/NAME\` lists them. ${ending}`,

@@ -2,7 +2,7 @@
 
 import { pageOf } from '../../api/manual.ts';
 
-/** A sentence or two for each word: what it means and what to do. */
+/** Maps each reason or code to a few sentences of Markdown that say what it means and what to do. */
 export type Meanings<Words extends string> = Readonly<Record<Words, string>>;
 
 /** Explains one condition type and its reasons. */
@@ -16,7 +16,7 @@ export type ConditionMeanings<Listed extends Readonly<Record<string, readonly st
   readonly [Type in keyof Listed]: ConditionMeaning<Listed[Type][number]>;
 };
 
-/** Markdown as a terminal shows it: a link to another page becomes the page's name. */
+/** Converts Markdown to plain text for a terminal. A link to another page is followed by that page's path. */
 export function withoutMarkdown(text: string): string {
   return text
     .replaceAll(/\[([^\]]*)\]\(([^)]*)\)/g, (_, words: string, to: string) =>

@@ -11,47 +11,48 @@ export const oauthClientMeanings: ConditionMeanings<Reasons> = {
       "Whether the operator has registered the workload's [OAuth client](../identity.md). Present only where the platform has a registrar. It stays `True` while the identity provider is down, and is `Unknown` if a registered client cannot be checked for another reason.",
     reasons: {
       Registered:
-        'The client exists as the operator states it. `status.identity.clientId` is the audience of tokens for the workload.',
+        'The client exists with the settings that the operator wants. Tokens for the workload must have `status.identity.clientId` as their audience.',
       SharedIdentity:
-        'Workloads with one ServiceAccount share a client, so a token for one is good for all, and `callers` that allow one allow all. Give each its own `serviceAccountName`; the operator creates the account.',
+        'Several workloads use the same ServiceAccount and so share one client. A token for one of them is valid for all, and `callers` that allow one allow all. Give each workload its own `serviceAccountName`. The operator creates the ServiceAccount.',
       IssuerDiffers:
-        'The provider calls itself something other than `identity.issuer`, so tokens are refused. Correct that setting, or start Keycloak with `--hostname` and `--hostname-backchannel-dynamic=true`.',
+        'The issuer that the provider reports differs from `identity.issuer`, so its tokens are refused. Correct that setting, or start Keycloak with `--hostname` and `--hostname-backchannel-dynamic=true`.',
       RealmNotServed: 'No registrar serves this realm for this namespace. Add one, or create the client yourself.',
-      ClientPending: 'The client waits for its turn, or the identity provider has asked the operator to slow down.',
+      ClientPending:
+        "The client is queued for registration, or the identity provider is limiting the operator's request rate.",
       ProviderUnavailable:
-        'The identity provider does not answer or fails, or a proxy refuses its admin API. The operator tries again by itself. Its event is a warning only if the client was registered before.',
+        'The identity provider does not respond or returns errors, or a proxy blocks its admin API. The operator retries. The event is a warning only if the client was registered before.',
       LoginRefused:
-        "The operator cannot log in with the registrar's account. The message names the Secret or the right to correct.",
+        "The operator cannot log in with the registrar's account. The message names the Secret or the permission to correct.",
       RightMissing: "The registrar's service account lacks the role `manage-clients` of the client `realm-management`.",
       RealmMissing: 'The realm does not exist. `rossoctl prepare-realm` creates it.',
       ClientRefused:
-        "A client policy of the realm refuses the client, in the words of the message; or the SPIFFE trust domain is not the platform's.",
+        "Either a client policy of the realm rejects the client, and the message quotes it, or the SPIFFE trust domain differs from the platform's.",
       ClientDisabled:
         'Somebody has [disabled the client](../identity.md#stop-a-client-after-a-leak) at the identity provider, and the operator leaves it so. With dynamic registration the client may also have been deleted. The message says how to put the workload back to work.',
       ClientTaken:
         'A client with this ID belongs to another install, or to another identity. The operator never changes it.',
       ClientConflict:
-        'Another tool keeps changing fields that the operator states. Stop it; the operator puts them back within an hour.',
+        'Another tool keeps changing fields of the client that the operator manages. Stop that tool. The operator restores the fields within an hour.',
       ClientIdTooLong:
-        'Keycloak takes client IDs of at most 239 characters. Shorten the name of the workload or its ServiceAccount.',
+        'Keycloak accepts client IDs of at most 239 characters. Shorten the name of the workload or its ServiceAccount.',
       ClientUnconfirmed:
-        'The provider has not confirmed three [dynamic registrations](dynamic-registration.md#registrations-without-an-answer), so the operator sends no more. Delete the clients that they may have made, then remove the annotation that the message names.',
+        'The provider has left three [dynamic registrations](dynamic-registration.md#registrations-without-an-answer) unanswered, so the operator has stopped sending them. Delete any clients that they created, then remove the annotation that the message names.',
       SecretExpired:
-        'The secret of the client has expired, and the operator cannot get a new one: the provider of a dynamically registered client issues none, or somebody else made the Secret. The message says what to do.',
+        "The client's secret has expired, and the operator cannot get a new one. Either the provider issues no new secrets for dynamically registered clients, or somebody else created the Secret. The message says what to do.",
       SecretTaken:
-        "Somebody else made the workload's Secret, for another client. Pods go on using it. [Hand it over](../identity.md#adopt-existing-clients), or opt out.",
+        "Somebody else created the workload's Secret for another client, and the pods keep using it. [Hand the client over to the operator](../identity.md#adopt-existing-clients), or opt out of registration.",
       SecretForbidden:
-        'The API server refuses the Secret, in the words of the message. Where only some namespaces use client secrets, set `oauthClients.writeSecrets` of the platform.',
+        "The API server refused to let the operator write the Secret, and the message quotes the error. If only some namespaces use client secrets, set the platform's `oauthClients.writeSecrets`.",
     },
   },
   AudiencesGranted: {
     about:
       'Whether the client may get tokens for the audiences that its routes name. Present only where it is registered and a route names an audience without scopes.',
     reasons: {
-      Granted: 'It may, for all of them.',
+      Granted: 'The client may get tokens for every audience that its routes name.',
       NotGranted:
-        "No enrolled workload has this client ID, or its `spec.identity.callers` do not allow this workload. For a client that is no workload, add it to the registrar's `audiences`. Routes are shared by a namespace, so this is no trouble until the agent calls the route's host.",
-      NotManaged: 'The identity provider has no interface for granting audiences. Its administrator grants them.',
+        "No enrolled workload has this client ID, or that workload's `spec.identity.callers` does not allow this one. If the target is not a workload, add its client to the registrar's `audiences`. All agents of a namespace share its routes, so this only matters once the agent calls the route's host.",
+      NotManaged: 'The identity provider has no API for granting audiences, so its administrator must grant them.',
     },
   },
 };

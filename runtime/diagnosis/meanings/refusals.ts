@@ -82,7 +82,7 @@ export const sharedRemedies = {
     'Ask whoever put the agent in [quarantine](sidecar.md#quarantine) to release it. `rossoctl status` shows the reason that they gave.',
 };
 
-/** Refusals by the processor itself, whatever the rules say. */
+/** These refusals come from the limits and failures of the external processor, in either direction. */
 const proxyRemedies = {
   deadline:
     'Try again. If it lasts, the identity provider or DNS is slow, which `rossoctl doctor` checks, or `envoy-proxy` needs more CPU.',
@@ -97,7 +97,7 @@ const remedies = {
   outbound: new Map(Object.entries({ ...outboundRemedies, ...sharedRemedies, ...proxyRemedies })),
 };
 
-/** In Markdown. The reason may have dashes or underscores. Undefined for one that this release does not know. */
+/** Returns the remedy in Markdown, or undefined if this release does not know the reason. It may be spelt with dashes or underscores. */
 export function refusalRemedy(direction: keyof typeof remedies, reason: string): string | undefined {
   return remedies[direction].get(reason.replaceAll('_', '-'));
 }

@@ -5,47 +5,51 @@ import type { Meanings } from './meanings.ts';
 
 export const signatureMeanings: Meanings<SignatureReason> = {
   'malformed-json':
-    'The card is no JSON, not UTF-8, not one object, or has a text or number that not every parser reads alike. The detail has the line; repair what writes the card.',
+    'The card is not a JSON object in UTF-8, or it contains a string or number that parsers read differently. The detail names the line. Fix the program that writes the card.',
   'duplicate-member':
-    'A member occurs twice in one object of the card or of the protected header. Remove one of them: parsers disagree about which counts.',
+    'A member occurs twice in one object of the card or of the protected header. Remove one of them, because parsers disagree about which counts.',
   'limit-exceeded':
-    'More than 1 MiB, 64 levels, 8 signatures, or 8 certificates. Make the card smaller; remove old signatures and needless certificates.',
-  'no-signature': 'The card has no usable list of signatures. Sign it, and see that the agent serves the signed file.',
+    'The card exceeds 1 MiB, 64 levels of nesting, 8 signatures or 8 certificates. Make it smaller, and remove old signatures and unneeded certificates.',
+  'no-signature':
+    'The card has no usable list of signatures. Sign it, and check that the agent serves the signed file.',
   'malformed-signature':
-    'An entry of `signatures` is not what RFC 7515 asks for: no base64url without padding, no object, a name in both headers. Sign again; look for a proxy that rewrites the card.',
+    'An entry of `signatures` does not follow RFC 7515. For example, it is not an object, a value is not unpadded base64url, or both headers have the same name. Sign the card again, and check whether a proxy rewrites it.',
   'crit-not-supported': 'A header has `crit` or `b64`. Sign without these extensions.',
   'alg-not-allowed':
-    '`alg` is missing or none of RS256, RS384, RS512, ES256, ES384 and ES512. Use ES256 or RS256; `PS*`, `HS*`, `none` and EdDSA are refused.',
+    '`alg` is missing, or is not one of RS256, RS384, RS512, ES256, ES384 and ES512. Use ES256 or RS256. `PS*`, `HS*`, `none` and EdDSA are refused.',
   'alg-key-mismatch':
-    "The leaf's key is of another kind or curve than `alg` needs. ES256 goes with P-256, ES384 with P-384, ES512 with P-521, RS* with RSA.",
+    'The key of the leaf certificate has another type or curve than `alg` needs. ES256 needs P-256, ES384 needs P-384, ES512 needs P-521, and RS* needs RSA.',
   'x5c-missing':
-    "The protected header has no certificates, so the key cannot be traced to the bundle. Put the SVID's chain into `x5c`; `jku` and `kid` are not enough.",
+    "The protected header has no certificates, so the key cannot be traced to the trust bundle. Put the SVID's chain into `x5c`. `jku` and `kid` are not enough.",
   'x5c-malformed':
-    'An entry of `x5c` is not exactly one certificate in plain base64 DER, or the chain is too long. No PEM, no line breaks, no base64url; version 3; no extension twice; leaf first.',
+    'An entry of `x5c` is not exactly one certificate as base64-encoded DER, or the chain is too long. Do not use PEM, line breaks or base64url. Each certificate must be version 3 and have no duplicate extension, and the leaf must come first.',
   'no-trust-anchors':
-    "The trust bundle holds no certificate that may end a chain. Look at the bundle's ConfigMap; an empty one is normal until SPIRE has started.",
+    "The trust bundle contains no certificate that can be the root of a chain. Check the bundle's ConfigMap. It is normal for it to be empty until SPIRE has started.",
   'untrusted-chain':
-    'The chain is out of order, lacks an intermediate, or ends at no certificate of the bundle: another SPIRE, or a root that was removed. Leaf first, then each issuer; after a rotation of the root sign again.',
-  expired: 'A certificate of the chain has ended. Sign again with the present SVID, before it ends.',
+    'The chain is out of order, lacks an intermediate, or does not lead to a certificate in the trust bundle. It may come from another SPIRE, or its root may have been removed. List the leaf first and then each issuer, and sign again after the root is rotated.',
+  expired:
+    'A certificate in the chain has expired. Sign the card again with the current SVID, and do so before each SVID expires.',
   'not-yet-valid':
-    'A certificate of the chain is valid only later; the operator judges it again each minute. Compare the clocks; there is no leeway.',
-  'weak-key': 'RSA under 2048 bits, or a key of another kind in an authority. Issue with P-256 or RSA-2048 and more.',
+    'A certificate in the chain is not valid yet. The operator checks it again every minute. Compare the clocks, because no skew is tolerated.',
+  'weak-key':
+    'A certificate has an RSA key of fewer than 2048 bits, or a certificate authority has a key of an unsupported type. Use P-256, or RSA with at least 2048 bits.',
   'weak-signature-algorithm':
-    'A certificate is signed with SHA-1, MD5 or something unknown. Issue it with SHA-256 and more.',
+    'A certificate is signed with SHA-1, MD5 or an unknown algorithm. Issue it with SHA-256 or stronger.',
   'unsupported-critical-extension':
-    'A certificate has a critical extension that is not understood. Issue it without, or not critical.',
+    'A certificate has a critical extension that the verifier does not support. Issue it without the extension, or do not mark the extension as critical.',
   'intermediate-not-ca':
-    "An issuer in the chain is no certificate authority. A workload's certificate cannot issue others; give the real intermediate.",
+    "An issuer in the chain is not a certificate authority. A workload's certificate cannot issue other certificates, so include the real intermediate.",
   'pathlen-violated':
-    'An authority allows fewer authorities below it than there are. Shorten the chain or issue the authority anew.',
+    'The chain has more intermediates than the path length of one of its authorities allows. Shorten the chain, or reissue that authority.',
   'name-constraints':
-    'An authority may not issue for such names. Sign with an SVID of the trust domain that it is for.',
-  'leaf-is-ca': "The first certificate is an authority. Sign with the workload's SVID, and list it first.",
+    'The name constraints of an authority do not permit this identity. Sign with an SVID of the trust domain that the authority covers.',
+  'leaf-is-ca': "The first certificate is a certificate authority. Sign with the workload's SVID, and list it first.",
   'leaf-key-usage':
-    'The leaf has no key usage, or not for digital signatures, or may sign certificates. Use an X.509-SVID as SPIRE issues it.',
+    'The key usage of the leaf is missing, does not allow digital signatures, or allows signing certificates. Use an X.509-SVID as SPIRE issues it.',
   'spiffe-id-invalid':
-    'The leaf has no URI or several, or it is no SPIFFE ID with a path. Use an X.509-SVID; the ID is lower case, without query, dots or a final slash.',
-  'signature-invalid': 'The signature has not the form of its algorithm. ECDSA as r and s, not DER; not cut off.',
+    'The leaf does not have exactly one URI, or that URI is not a SPIFFE ID with a path. Use an X.509-SVID. Its ID must be in lower case, without a query, dot segments or a final slash.',
+  'signature-invalid':
+    'The signature does not have the format that its algorithm requires. An ECDSA signature must be the raw values r and s, not DER. Check that it is not truncated.',
   'payload-mismatch':
-    'The signature is not one over this card by this key: the card was changed after it was signed, or the key is another. Sign what is served.',
+    'The signature does not match this card and this key. Either the card was changed after it was signed, or another key signed it. Sign exactly the card that the agent serves.',
 };

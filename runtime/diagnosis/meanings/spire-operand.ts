@@ -7,13 +7,13 @@ export const spireOperandMeanings: Meanings<OperandReason> = {
   Created: 'it was missing, and the operator created it',
   Updated: 'the operator adopted it, or set the fields that the message names',
   OperandDiffers:
-    'it was adopted with values of its own, which stay; remove a field from its annotation `rossoctl.io/left-alone` to hand it over',
+    'the operator adopted it and keeps the values that it already had; to let the operator manage a field, remove it from the annotation `rossoctl.io/left-alone`',
   OperandTaken:
     'another tool or install manages it; remove the label or annotation that the message names to hand it over',
   TrustDomainDiffers:
-    'the parent’s trust domain, which is immutable, is not the platform’s; set `spiffe.trustDomain` to it',
+    'the trust domain of the parent object, which is immutable, differs from the platform’s; set `spiffe.trustDomain` to the parent’s',
   OperandNotCreated:
-    'the parent was deleted while the operator ran, or another SPIRE has the CSI driver; set `spireOperands: false` if that is meant to last',
+    'the parent object was deleted while the operator ran, or another SPIRE installation owns the CSI driver; if that is intended, set `spireOperands: false`',
   OperandConfigInvalid:
     'the platform’s configuration is invalid, so no operand is written; correct what the message names',
   OperandUnsupported:

@@ -8,10 +8,10 @@ import { keyText } from '../../encoding/object-key.ts';
 import { hostMatcher } from '../../sidecar/outbound/routes.ts';
 import type { RemedyView } from './view.ts';
 
-/** A call of an agent to a host. */
+/** An agent's outgoing call to a host. */
 export interface OwnCall {
   readonly caller: AgentRuntime;
-  /** Checked to be a host name, so it is safe in YAML and in a command. */
+  /** The host has been checked to be a valid host name, so it is safe in YAML and in a command. */
   readonly host: string;
   /** The agent behind the host. */
   readonly callee: AgentRuntime | undefined;
@@ -21,7 +21,7 @@ export interface OwnCall {
   readonly route: RouteText | undefined;
 }
 
-/** Undefined if the host is no plain name, or if the caller or its configuration is not known. */
+/** Returns undefined if the host is not a plain host name, or if the caller or its configuration is unknown. */
 export function ownCall(agent: AgentKey, host: string, view: RemedyView): OwnCall | undefined {
   const caller = runtimeOf(agent, view);
   const effective = caller && view.configOf(caller);
@@ -32,7 +32,7 @@ export function ownCall(agent: AgentKey, host: string, view: RemedyView): OwnCal
   return { caller, host, callee, effective, route: firstRoute(effective, [host, ...asService]) };
 }
 
-/** The route of the first of these hosts that has one. */
+/** Returns the route of the first of these hosts that has one. */
 export function firstRoute({ config }: Effective, hosts: readonly string[]): RouteText | undefined {
   return hosts.flatMap((host) => config.tokenExchange.routes.find((route) => hostMatcher(route.host)(host)) ?? [])[0];
 }
@@ -56,7 +56,7 @@ export function audiencesOf(runtime: AgentRuntime, view: RemedyView): readonly s
   return [clientOf(runtime) ?? [], allowed ?? []].flat();
 }
 
-/** A value within a sentence, as Markdown's code. Characters that could end the code or start a link are replaced. */
+/** Formats a value as inline code in Markdown. Characters that could end the code span or start a link are replaced. */
 export function code(value: string): string {
   return `\`${value.replaceAll(/[^ -~]|[`\]]/g, '?')}\``;
 }

@@ -1,4 +1,7 @@
-/** The YAML and the commands that remedies end with. Each is one line, and adds to what is there without replacing it. */
+/**
+ * Builds the YAML and the commands that a user can paste to apply a remedy. Each is one line, and it adds to the
+ * existing configuration without replacing any of it.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { withPaste } from '../../api/manual.ts';
@@ -7,7 +10,10 @@ import type { RouteText } from '../../config/schema/routes.ts';
 import { unicodeEscape } from '../../encoding/plain-text.ts';
 import type { OwnCall } from './parties.ts';
 
-/** JSON, which is also YAML. Escaping the single quote lets it stand between single quotes in a shell. */
+/**
+ * Writes a value as JSON, which is also valid YAML. Single quotes are escaped, so the result is safe between single
+ * quotes in a shell.
+ */
 export function quoted(value: unknown): string {
   return JSON.stringify(value).replaceAll(/[^ -~]|['`]/g, unicodeEscape);
 }
@@ -22,7 +28,10 @@ export function routesSource({ effective }: OwnCall): string {
   return effective.origins.get('tokenExchange.routes')?.where ?? 'the configuration';
 }
 
-/** Ends `cause` with how to add a route. A namespace's list replaces the platform's, so the route joins the list that is in use. */
+/**
+ * Appends to `cause` the instructions for adding a route. A namespace's list of routes replaces the platform's, so the
+ * new route must go into whichever list is in effect.
+ */
 export function withNewRoute(cause: string, call: OwnCall, route: RouteText): string {
   const { origins } = call.effective;
   const entry = routeYaml(route);
@@ -62,7 +71,8 @@ export function addCallerCommand(runtime: AgentRuntime, caller: string, inherite
   const callers = [...inherited, caller];
   const [path, value] =
     spec.identity === undefined ? ['/spec/identity', { callers }] : ['/spec/identity/callers', callers];
-  // The test makes the command fail if somebody has written a list since it was printed.
+  // The `test` operation makes the command fail if the AgentRuntime has changed since, so it cannot overwrite a new
+  // list.
   return command([
     { op: 'test', path: '/metadata/generation', value: metadata.generation },
     { op: 'add', path, value },

@@ -1,4 +1,4 @@
-/** Says what to do about one refused call, with the names and values that the cluster has for it. */
+/** Says what to do about one refused call, using the real names and values from the cluster where they are known. */
 
 import { maxTaskMinutes } from '../../api/agent-runtime.ts';
 import { withPaste } from '../../api/manual.ts';
@@ -8,7 +8,10 @@ import { patchCommand, routesSource } from './paste.ts';
 import { missingRoute, refusedAudience, wrongAudience } from './routes.ts';
 import type { RefusedCall, RemedyView } from './view.ts';
 
-/** In Markdown, which may end with a code block to paste: see `remedyParts`. Undefined if this release knows no remedy. */
+/**
+ * Returns the remedy in Markdown, or undefined if this release knows none. It may end with a code block to paste, which
+ * `remedyParts` splits off.
+ */
 export function remedyFor(refused: RefusedCall, view: RemedyView): string | undefined {
   const { direction, agent, target } = refused;
   const reason = refused.reason.replaceAll('_', '-');
@@ -48,7 +51,7 @@ function outboundRemedy(reason: string, call: OwnCall, view: RemedyView): string
   }
 }
 
-/** Undefined if a higher limit is not the remedy. */
+/** Advises a higher `taskMinutes`. Returns undefined if the setting is already at its maximum. */
 function longerTasks(reason: string, { caller, effective }: OwnCall): string | undefined {
   const { taskMinutes } = effective.config.identity;
   const page = '[long tasks](../long-tasks.md)';
@@ -63,12 +66,15 @@ function longerTasks(reason: string, { caller, effective }: OwnCall): string | u
   );
 }
 
-/** Somebody has chosen what hosts without a route get. */
+/** Whether the configuration sets a default audience or default scopes for hosts without a route. */
 function hasDefaultAudience({ effective: { origins } }: OwnCall): boolean {
   return ['audience', 'scopes'].some((key) => origins.get(`tokenExchange.${key}`)?.layer !== 'default');
 }
 
-/** The sidecar let the call pass for `reason`, which may be empty, and the target answered 401 or 403. */
+/**
+ * Handles a call that the sidecar let through and that the target answered with 401 or 403. `reason` is why the sidecar
+ * let it through, and may be empty.
+ */
 function targetRemedy(reason: string, call: OwnCall, view: RemedyView): string | undefined {
   const { caller, host, callee, route } = call;
   const isWithoutRoute = reason === '' && route === undefined && !hasDefaultAudience(call);

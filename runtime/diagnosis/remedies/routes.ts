@@ -9,7 +9,7 @@ import { audiencesOf, clientOf, code, firstRoute, nameOf, type OwnCall } from '.
 import { addCallerCommand, quoted, routesSource, withNewRoute } from './paste.ts';
 import type { RemedyView } from './view.ts';
 
-/** For a call that no route matches. */
+/** Returns the remedy for a call that no route matches. */
 export function missingRoute(call: OwnCall, view: RemedyView): string {
   const { caller, host, callee } = call;
   const cause = `${nameOf(caller)} has no route for ${code(host)}.`;
@@ -47,7 +47,7 @@ function routeToSameAgent({ caller, host, effective }: OwnCall, view: RemedyView
   return isForAnother ? undefined : route;
 }
 
-/** Undefined unless the route's audience is known to be wrong for the agent behind the host. */
+/** Returns a remedy only if the route's audience is known to be wrong for the agent behind the host. */
 export function wrongAudience(call: OwnCall, view: RemedyView): string | undefined {
   const { callee, route } = call;
   const right = callee && clientOf(callee);
@@ -59,10 +59,13 @@ export function wrongAudience(call: OwnCall, view: RemedyView): string | undefin
   return withAudience(cause, call, route, right);
 }
 
-/** For an audience that the identity provider gave no token for. Undefined if the route looks right. */
+/**
+ * Returns the remedy when the identity provider refused a token for the route's audience, or undefined if the route
+ * looks right.
+ */
 export function refusedAudience(call: OwnCall, view: RemedyView): string | undefined {
   const { caller, callee, route } = call;
-  // With scopes, a client scope of the user's own may add the audience, and the operator has no part in that.
+  // If the route has scopes, the user's own client scope may add the audience, so the operator's grants do not apply.
   if (route?.audience === undefined || (route.scopes ?? []).length > 0) return wrongAudience(call, view);
   const { audience } = route;
   const clients = view.runtimes.flatMap((runtime) => clientOf(runtime) ?? []);
@@ -77,7 +80,10 @@ function didYouMean(call: OwnCall, route: RouteText, right: string): string {
   return withAudience(cause, call, route, right);
 }
 
-/** A route with a wildcard serves other hosts too, so it keeps its audience. */
+/**
+ * Advises the correct audience. A wildcard route serves other hosts too, so the advice is then to add a route instead
+ * of changing it.
+ */
 function withAudience(cause: string, call: OwnCall, route: RouteText, audience: string): string {
   if (route.host.includes('*')) return withNewRoute(cause, call, { ...route, host: call.host, audience });
   return withPaste(`${cause} Correct that route in ${routesSource(call)}:`, `audience: ${quoted(audience)}`);
@@ -93,7 +99,10 @@ function missingConsent(caller: AgentRuntime, audience: string, view: RemedyView
   );
 }
 
-/** The first agent with this client that does not allow the caller. Where several share a client, each of them must. */
+/**
+ * Finds the first agent with this client ID that does not allow the caller. If several agents share a client, all of
+ * them must allow it.
+ */
 function withoutConsent({ metadata, spec }: AgentRuntime, audience: string, view: RemedyView) {
   const caller = { namespace: metadata.namespace ?? '', name: spec.targetRef.name };
   return view.runtimes

@@ -41,7 +41,7 @@ test('a condition says what it is about, and its reasons', async () => {
   const { out } = await cli(['help', 'NetworkOpen']);
   assert.match(
     out,
-    /^NetworkOpen: condition of an AgentRuntime\n {2}Whether others reach the agent\. .*CardNotVerified/,
+    /^NetworkOpen: condition of an AgentRuntime\n {2}Whether other pods can reach the agent\. .*CardNotVerified/,
   );
 });
 
