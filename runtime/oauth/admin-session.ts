@@ -1,4 +1,7 @@
-/** Sends requests to Keycloak's admin API under one login, which it renews. */
+/**
+ * Sends requests to Keycloak's admin API, logging in and renewing the token as needed. It also defines `ProviderError`,
+ * which all administrative requests to an identity provider throw.
+ */
 
 import { member } from '../encoding/json.ts';
 import { type Json, parseStrictJson } from '../encoding/strict-json.ts';
@@ -6,15 +9,18 @@ import { redactedError } from './error-description.ts';
 import type { IdpAnswer, IdpRequest, NoAnswer } from './fetch.ts';
 import { type ClientAuth, type TokenRequest, tokenRequest } from './token-request.ts';
 
-/** A request without a usable answer. The message continues a sentence about the server: "refuses connections", "answers 403 …". */
+/**
+ * A request that failed. The message continues a sentence about the server, as in "refuses connections" or "answers 403
+ * …".
+ */
 export class ProviderError extends Error {
   readonly operation: string;
-  /** Undefined if there was no answer. */
+  /** Undefined if there was no response. */
   readonly status: number | undefined;
   readonly retryAfterSeconds: number | undefined;
-  /** Why there was no answer; undefined if there was one. */
+  /** Why there was no response. Undefined if there was one. */
   readonly reason: NoAnswer['reason'] | undefined;
-  /** The member `error` of the answer's JSON; empty if there is none. */
+  /** The field `error` of the JSON response. Empty if there is none. */
   readonly errorCode: string;
   /** The status and the error text of the response, with secrets redacted. Empty unless the status is an error. */
   readonly response: string;
@@ -36,18 +42,24 @@ function errorCodeOf({ body }: IdpAnswer): string {
   return typeof code === 'string' ? code : '';
 }
 
-/** Whether a 403 of the admin API is Keycloak's own, for a missing role. A proxy in front of it answers otherwise. */
+/**
+ * Whether a 403 comes from Keycloak itself because a role is missing. A proxy in front of Keycloak sends a different
+ * body.
+ */
 export function isRoleMissing({ status, errorCode }: ProviderError): boolean {
   return status === 403 && ['HTTP 403 Forbidden', 'unknown_error'].includes(errorCode);
 }
 
-/** `operation` is one word for metrics and errors, such as `login` or `create`. */
+/** `operation` names the request in metrics and errors, for example `login` or `create`. */
 export type Send = (operation: string, request: Omit<IdpRequest, 'timeoutMs'>) => Promise<IdpAnswer | NoAnswer>;
 
-/** A page of clients, each with its mappers. */
+/** Large enough for a page of clients with their mappers. */
 export const maxAnswerBytes = 4_194_304;
 
-/** The JSON of a 2xx answer; null without a body. Throws `ProviderError`, in which `secrets` are redacted. */
+/**
+ * Returns the JSON of a 2xx response, or null if it has no body. Otherwise throws a `ProviderError` with `secrets`
+ * redacted.
+ */
 export function successOf(operation: string, answer: IdpAnswer | NoAnswer, secrets: readonly string[] = []): Json {
   if (answer.kind === 'no-answer') throw new ProviderError(operation, answer, answer.why);
   if (answer.status >= 300) {
@@ -73,14 +85,14 @@ export function clientLogin(auth: ClientAuth): Login {
 
 export interface AdminSessionOptions {
   readonly send: Send;
-  /** Paths are relative to it. */
+  /** The URL to which the path of each request is appended. */
   readonly baseUrl: string;
-  /** Called for each login. `url` is the token endpoint; `secret` is redacted in errors. */
+  /** Called for each login. `url` is the token endpoint. */
   readonly login: () => Promise<Login & { readonly url: string }>;
   readonly monotonicMs: () => number;
 }
 
-/** Resolves to the answer's JSON. Throws `ProviderError`, with the operation `login` if that is what failed. */
+/** Resolves to the JSON of the response. Throws `ProviderError`, whose operation is `login` if the login failed. */
 export type AdminRequest = (
   operation: string,
   method: IdpRequest['method'],
@@ -120,7 +132,8 @@ export function createAdminSession({ send, baseUrl, login, monotonicMs }: AdminS
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
     if (answer.kind === 'answer' && [401, 403].includes(answer.status)) {
-      // The token may be revoked, or older than a role or a realm.
+      // The token may have been revoked, or may predate a new role or realm. So a cached token gets one retry with a
+      // new login.
       if (cached === token) cached = undefined;
       if (reused !== undefined) return request(operation, method, path, body);
     }

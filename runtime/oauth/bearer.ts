@@ -1,4 +1,4 @@
-/** Parses the `Authorization` header and a token's unverified claims. */
+/** Parses the `Authorization` header of a request, and reads the claims of a token without verifying it. */
 
 import { bytesOfBase64Url } from '../encoding/base64.ts';
 import { isObject } from '../encoding/json.ts';
@@ -6,10 +6,10 @@ import { type JsonObject, parseStrictJson } from '../encoding/strict-json.ts';
 
 export type Authorization =
   | { readonly kind: 'none' }
-  /** A credential of another scheme; `scheme` in lower case. */
+  /** The header uses a scheme other than Bearer. `scheme` is in lower case. */
   | { readonly kind: 'other'; readonly scheme: string }
   | { readonly kind: 'bearer'; readonly token: string }
-  /** Violates RFC 6750: several headers, no token, or invalid characters. */
+  /** The request violates RFC 6750: it has several headers, no token, or invalid characters. */
   | { readonly kind: 'malformed'; readonly why: 'several' | 'no-token' | 'characters' }
   | { readonly kind: 'too-large' };
 
@@ -19,7 +19,7 @@ export const maxTokenLength = 16_384;
 /** RFC 6750 section 2.1, `b64token`. */
 const token68 = /^[A-Za-z0-9._~+/-]+=*$/;
 
-/** Reads every value of the header in the order they came. The scheme is compared without case (RFC 9110 section 11.1). */
+/** `values` are all values of the header. The scheme is case-insensitive (RFC 9110 section 11.1). */
 export function authorizationOf(values: readonly string[]): Authorization {
   const [value, ...others] = values;
   if (value === undefined) return { kind: 'none' };
@@ -36,7 +36,7 @@ export function authorizationOf(values: readonly string[]): Authorization {
 
 const claimLimits = { bytes: maxTokenLength, depth: 32 };
 
-/** The unverified claims of a compact JWS; undefined for anything else. */
+/** Returns the claims of a compact JWS without verifying its signature. Returns undefined for any other token. */
 export function unverifiedClaims(token: string): JsonObject | undefined {
   const parts = token.split('.');
   if (parts.length !== 3) return undefined;

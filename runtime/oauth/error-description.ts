@@ -1,4 +1,4 @@
-/** Redacts an identity provider's error response for our log. */
+/** Turns an identity provider's error response into one short line, with secrets and tokens redacted. */
 
 import { isObject } from '../encoding/json.ts';
 import { plainText } from '../encoding/plain-text.ts';
@@ -13,8 +13,8 @@ const redacted = '[redacted]';
 const secretLooking = /\beyJ[\w.-]+|\w{32,}/g;
 
 /**
- * For example `400 invalid_request: Client session not found in user session`. For the log only, since it may name users and
- * sessions. Every part of `secrets` is redacted.
+ * Returns a line such as `400 invalid_request: Client session not found in user session`. It may name users and
+ * sessions, so it must not be sent to an agent's callers. Each dot-separated part of the `secrets` is redacted.
  */
 export function redactedError({ status, body }: IdpAnswer, secrets: readonly string[]): string {
   const parsed = parseStrictJson(body, limits);

@@ -1,4 +1,7 @@
-/** Talks to the identity provider: requests that are bounded in time and size, and whose failures are values. */
+/**
+ * The HTTP client for all requests to an identity provider. Each request has a timeout and a size limit, and a network
+ * failure is returned as a value instead of being thrown.
+ */
 
 import { isIP, type LookupFunction } from 'node:net';
 import { getCACertificates } from 'node:tls';
@@ -11,7 +14,7 @@ export interface IdpRequest {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** From the first byte sent to the last one received, connecting included, in milliseconds. */
+  /** The timeout for the whole request, from connecting to the last byte of the response. */
   readonly timeoutMs: number;
 }
 
@@ -22,11 +25,13 @@ export interface IdpAnswer {
   /** `Retry-After` in whole seconds from now. */
   readonly retryAfterSeconds: number | undefined;
   readonly body: Buffer;
-  /** The server's clock, from `Date`. Undefined without that header, or if a cache has answered. */
+  /**
+   * The server's time, from the `Date` header. Undefined if that header is missing or the response came from a cache.
+   */
   readonly dateMs?: number | undefined;
 }
 
-/** There is no whole answer. `why` is the second half of a sentence about the server: "does not answer within 5 s". */
+/** No complete response arrived. `why` continues a sentence about the server, as in "does not answer within 5 s". */
 export interface NoAnswer {
   readonly kind: 'no-answer';
   readonly reason: 'unreachable' | 'untrusted' | 'timeout' | 'too-large';
@@ -36,26 +41,29 @@ export interface NoAnswer {
 export interface IdpClient {
   /** Never throws. */
   ask(question: IdpRequest): Promise<IdpAnswer | NoAnswer>;
-  /** Ends every connection. */
+  /** Closes all connections. */
   close(): Promise<void>;
 }
 
 export interface IdpClientOptions {
-  /** Bytes of a body. Default 262,144: the keys of a realm are a few thousand. */
+  /**
+   * The maximum size of a response body. The default of 262,144 is ample for a realm's keys, which take a few thousand
+   * bytes.
+   */
   readonly maxBytes?: number;
   /** Concurrent connections per server. Further requests queue, and their timeouts keep running. Default 16. */
   readonly connections?: number;
-  /** PEM of CAs, roots or intermediates, to trust in addition to Node's. */
+  /** Root or intermediate CA certificates in PEM, which are trusted in addition to Node's. */
   readonly authorities?: string;
   /** Default `rossoctl-sidecar`. */
   readonly userAgent?: string;
-  /** Default: the system resolver. */
+  /** Resolves a host name to addresses. The default is the system resolver. */
   readonly resolve?: (host: string) => Promise<readonly string[]>;
 }
 
 const maxHeaderBytes = 16_384;
 
-/** One pool of connections, with no proxy, cookies or credentials of its own. */
+/** Creates a client with its own connection pool. It uses no proxy or cookies, and adds no credentials. */
 export function createIdpClient(options: IdpClientOptions = {}): IdpClient {
   const { maxBytes = 262_144, connections = 16, authorities = '', userAgent = 'rossoctl-sidecar', resolve } = options;
   const dispatcher = new Agent({
@@ -93,7 +101,10 @@ export function createIdpClient(options: IdpClientOptions = {}): IdpClient {
   };
 }
 
-/** RFC 9110 section 10.2.3: seconds or a date. A date counts from the response's `Date`, since the server's clock may differ. */
+/**
+ * Parses `Retry-After`, which is either seconds or a date (RFC 9110 section 10.2.3). A date is measured from the
+ * response's `Date` header, because the server's clock may differ from ours.
+ */
 function waitOf(headers: Readonly<Record<string, string | string[] | undefined>>): number | undefined {
   const [wait = '', sent = ''] = [headers['retry-after'], headers['date']].map((it) => [it].flat()[0]?.trim());
   if (/^\d{1,15}$/.test(wait)) return Number(wait);
@@ -101,7 +112,9 @@ function waitOf(headers: Readonly<Record<string, string | string[] | undefined>>
   return until === undefined ? undefined : Math.max(0, Math.ceil((until - (httpDate(sent) ?? Date.now())) / 1000));
 }
 
-/** All three forms begin with the weekday and are in GMT, though one does not say so. */
+/**
+ * Parses an HTTP date. All three formats begin with the weekday and are in GMT, although one of them does not say so.
+ */
 function httpDate(text: string): number | undefined {
   const ms = /^[A-Z][a-z]+,? .* \d\d:\d\d:\d\d /.test(text) ? Date.parse(text.replace(/( GMT)?$/, ' GMT')) : NaN;
   return Number.isNaN(ms) ? undefined : ms;
@@ -138,7 +151,7 @@ function noAnswer(error: unknown, limits: { readonly timeoutMs: number; readonly
   return failure('unreachable', sentences[code] ?? `cannot be asked (${code === '' ? name : code})`);
 }
 
-/** Follows `cause`. When several addresses were tried, the first error counts. */
+/** Returns the error's code or that of its cause. If several addresses were tried, the first error is used. */
 function codeOf(error: Error): string {
   if ('code' in error && typeof error.code === 'string') return error.code;
   const inner: unknown = error instanceof AggregateError ? error.errors[0] : error.cause;

@@ -1,4 +1,7 @@
-/** The URLs, requests and responses of Keycloak's admin API that client registration needs. */
+/**
+ * Builds the URLs and bodies, and interprets the responses, for a pod that registers its own client through Keycloak's
+ * admin API. `register-client.ts` sends the requests.
+ */
 
 import { isObject } from '../encoding/json.ts';
 import type { Json, JsonObject } from '../encoding/strict-json.ts';
@@ -20,7 +23,7 @@ export function clientsUrl(tokenUrl: string): KeycloakResult<string> {
   return { value: `${server}/admin/realms/${realm}/clients` };
 }
 
-/** A confidential client that logs in as itself, and to which no user logs in. */
+/** The fields of a confidential client that gets tokens for itself and cannot be used for a user's login. */
 export const serviceClientFields = {
   protocol: 'openid-connect',
   enabled: true,
@@ -31,7 +34,10 @@ export const serviceClientFields = {
   directAccessGrantsEnabled: false,
 } as const;
 
-/** An agent's client: it has a secret, gets tokens of its own, and exchanges its callers' (RFC 8693). */
+/**
+ * Returns an agent's client, which has a secret, gets tokens for itself, and may exchange its callers' tokens (RFC
+ * 8693).
+ */
 export function clientRepresentation(clientId: string): JsonObject {
   return {
     clientId,
@@ -44,7 +50,7 @@ export function clientRepresentation(clientId: string): JsonObject {
   };
 }
 
-/** The largest answer is the server's description of itself, about 300 kB. */
+/** The largest response is that of `/admin/serverinfo`, at about 300 kB. */
 export const maxAdminBytes = 2_097_152;
 
 const role = 'give the service account of its client the role manage-clients of the realm’s client realm-management';
@@ -66,7 +72,10 @@ export function problemOf({ operation, status = 0, message, response }: Provider
   return `Keycloak does not take the admin credentials: the Secret that identity.adminCredentialsSecret names must hold a client of this realm that has a service account; it answered ${response}`;
 }
 
-/** Keycloak's internal id of the client with exactly this name. It goes into URL paths, so its format is checked. */
+/**
+ * Returns Keycloak's internal ID of the client with exactly this client ID. It is used in URL paths, so its format is
+ * validated.
+ */
 export function internalId(list: Json, clientId: string): string | undefined {
   const found = Array.isArray(list)
     ? (list as readonly Json[]).find((it) => isObject(it) && it['clientId'] === clientId)
@@ -77,19 +86,19 @@ export function internalId(list: Json, clientId: string): string | undefined {
 
 export function secretIn(value: Json): KeycloakResult<string> {
   const secret = isObject(value) ? value['value'] : undefined;
-  // Printable, so that a file of one line holds it.
+  // The secret must be printable, because it is written to a file as a single line.
   if (typeof secret === 'string' && /^[\x21-\x7e]{1,4096}$/.test(secret)) return { value: secret };
   return { problem: 'Keycloak gives no secret for the client: it must be confidential, with a client secret' };
 }
 
-/** The URL of the server's description of itself, beside that of a realm's clients. */
+/** Derives the URL of `/admin/serverinfo` from the URL of a realm's clients. */
 export function serverInfoUrl(clients: string): string {
   return clients.replace(/realms\/[^/]+\/clients$/, 'serverinfo');
 }
 
 /**
- * Why this server cannot exchange tokens; undefined if it can or does not say. Recent releases hide their version from a
- * realm's accounts, but still list their features.
+ * Returns the reason why the server cannot exchange tokens, or undefined if it can or does not say. Recent releases
+ * hide their version from a realm's accounts, but still list their features.
  */
 export function exchangeProblemIn(info: Json): string | undefined {
   const { systemInfo, features } = isObject(info) ? info : {};

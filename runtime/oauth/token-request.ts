@@ -1,11 +1,11 @@
 /** Builds token requests: exchange (RFC 8693), client credentials and refresh (RFC 6749, sections 4.4 and 6). */
 
-/** What a token is asked for. */
+/** The audience and scopes that a token is requested for, and where it is requested. */
 export interface TokenTarget {
-  /** Empty: none is named, and the scopes alone decide. */
+  /** If empty, the request names no audience and the scopes alone decide. */
   readonly audience: string;
   readonly scopes: readonly string[];
-  /** Empty: the issuer's. */
+  /** If empty, the issuer's token endpoint is used. */
   readonly tokenUrl: string;
 }
 
@@ -20,7 +20,7 @@ export type ClientAuthMethod = ClientAuth['method'];
 export type TokenSpec = TokenTarget & {
   /** The caller's token to exchange. Undefined requests a token for the agent itself. */
   readonly subject: { readonly token: string; readonly expiresAtMs: number } | undefined;
-  /** `request` asks the exchange for a refresh token too. With `redeem`, the subject is such a token. */
+  /** With `request`, the exchange also asks for a refresh token. With `redeem`, `subject` is such a refresh token. */
   readonly refresh?: 'request' | 'redeem';
 };
 
@@ -32,7 +32,7 @@ export interface TokenRequest {
 const accessToken = 'urn:ietf:params:oauth:token-type:access_token';
 export const refreshTokenType = 'urn:ietf:params:oauth:token-type:refresh_token';
 
-/** The form as it is posted to the token URL. */
+/** Returns the headers and the form body to post to the token URL. */
 export function tokenRequest(spec: TokenSpec, auth: ClientAuth): TokenRequest {
   const { audience, scopes } = spec;
   const form = {
@@ -66,7 +66,10 @@ function clientFields(auth: ClientAuth): Readonly<Record<string, string>> {
   };
 }
 
-/** RFC 6749 section 2.3.1: id and secret are form-encoded first; otherwise the colon in a SPIFFE ID would end the id. */
+/**
+ * The ID and the secret are form-encoded first (RFC 6749 section 2.3.1). Otherwise the colon in a SPIFFE ID would end
+ * the ID.
+ */
 function clientHeaders(auth: ClientAuth): Readonly<Record<string, string>> {
   if (auth.method !== 'client_secret_basic') return {};
   const pair = [auth.id, auth.secret].map(formEncoded).join(':');

@@ -1,4 +1,7 @@
-/** Classifies a token endpoint's response: a token, a refused caller, a misconfiguration or an outage. */
+/**
+ * Classifies the response of a token endpoint as a token, a refused caller, a misconfiguration or an outage. The
+ * sidecar uses the result to decide how to answer the agent's call.
+ */
 
 import { isObject } from '../encoding/json.ts';
 import { type Json, type JsonObject, parseStrictJson } from '../encoding/strict-json.ts';
@@ -12,20 +15,20 @@ export type TokenOutcome =
       readonly kind: 'token';
       readonly token: string;
       readonly lifeSeconds: number | undefined;
-      /** Only if the request asked for one or redeemed one. */
+      /** Present only if the request asked for a refresh token or redeemed one. */
       readonly refreshToken?: string;
     }
   /** The issuer rejects the caller's token (401) or this use of it (403). `code` is the issuer's error code. */
   | { readonly kind: 'refused'; readonly status: 401 | 403; readonly code: string }
-  /** Nothing is wrong with the caller. `description` names what to set right. */
+  /** The configuration is at fault, not the caller. `description` says what to fix. */
   | {
       readonly kind: 'misconfigured';
       readonly code: string;
       readonly description: string;
-      /** What the provider refused, if it is the audience that was asked for or the agent's own credentials. */
+      /** Set if the provider refused the requested audience or the agent's own credentials. */
       readonly about?: 'audience' | 'credentials';
     }
-  /** `isIsolated`: the server is up and only this answer is unusable, so other requests may succeed. */
+  /** With `isIsolated`, the server is up and only this response is unusable, so other requests may succeed. */
   | {
       readonly kind: 'unavailable';
       readonly description: string;
@@ -33,7 +36,7 @@ export type TokenOutcome =
       readonly isIsolated?: true;
     };
 
-/** Of an error response, only the code reaches the outcome. */
+/** The outcome contains the code of an error response but never its description, which may name users or sessions. */
 export function tokenOutcome(spec: TokenSpec, answer: IdpAnswer | NoAnswer, nowSeconds: number): TokenOutcome {
   if (answer.kind === 'no-answer') return (answer.reason === 'too-large' ? unusable : outage)(answer.why);
   const { status, retryAfterSeconds } = answer;
@@ -51,9 +54,11 @@ export function tokenOutcome(spec: TokenSpec, answer: IdpAnswer | NoAnswer, nowS
 const limits = { bytes: 262_144, depth: 8 };
 
 const outageStatus: readonly number[] = [429, 502, 503, 504];
-/** Errors that blame neither the caller nor the configuration, whatever their status. */
+/**
+ * These errors are the server's own, whatever the HTTP status. Neither the caller nor the configuration is at fault.
+ */
 const serverCodes: readonly string[] = ['server_error', 'temporarily_unavailable'];
-/** A longer `Retry-After` is cut, so that one wrong header cannot stop an agent for hours. */
+/** Caps `Retry-After`, so that one wrong header cannot stop an agent for hours. */
 const maxRetryAfterSeconds = 300;
 
 const outage = (why: string, retryAfterSeconds?: number) =>
@@ -95,7 +100,10 @@ function granted(spec: TokenSpec, body: JsonObject, nowSeconds: number): TokenOu
   return spec.refresh !== undefined && typeof refreshToken === 'string' ? { ...outcome, refreshToken } : outcome;
 }
 
-/** Only an exchange names the issued type. Keycloak names the refresh token if it was asked for one, and sends both tokens. */
+/**
+ * Only the response to an exchange has `issued_token_type`. If a refresh token was requested, Keycloak gives that as
+ * the type and sends both tokens.
+ */
 function isAccessToken({ subject, refresh }: TokenSpec, body: JsonObject): boolean {
   if (subject === undefined || refresh === 'redeem') return true;
   const { issued_token_type: issued, refresh_token: refreshToken } = body;
@@ -105,16 +113,20 @@ function isAccessToken({ subject, refresh }: TokenSpec, body: JsonObject): boole
 }
 
 /**
- * Keycloak ignores `audience` in a client credentials request, and by default addresses the token to its own account API, so
- * every other recipient must reject it (RFC 7519 section 4.1.3). Any other `aud` may be right: Entra ID, for one, answers a
- * request for `api://NAME` with the application's id.
+ * Detects a token that only Keycloak's account API would accept. Keycloak ignores `audience` in a client credentials
+ * request and by default sets `aud` to `account`, so every other recipient must reject the token (RFC 7519 section
+ * 4.1.3). Any other `aud` may be right. For example, Entra ID answers a request for `api://NAME` with the application's
+ * ID.
  */
 function isOnlyForKeycloak({ audience }: TokenSpec, { aud }: JsonObject): boolean {
   const [first, ...others] = [aud].flat();
   return first === 'account' && others.length === 0 && audience !== '' && audience !== first;
 }
 
-/** The shorter of what the answer says and what the token says itself. Some providers send `expires_in` as text. */
+/**
+ * Returns the shorter of the lifetimes in `expires_in` and in the token's own `exp`. Some providers send `expires_in`
+ * as a string.
+ */
 function lifeOf(own: Json | undefined, expires: Json | undefined, nowSeconds: number): number | undefined {
   const stated = typeof expires === 'string' && /^\d{1,15}$/.test(expires) ? Number(expires) : expires;
   const lives = [
@@ -125,7 +137,7 @@ function lifeOf(own: Json | undefined, expires: Json | undefined, nowSeconds: nu
   return known.length === 0 ? undefined : Math.max(0, Math.min(...known));
 }
 
-/** Stricter than RFC 6749 section 5.2. */
+/** Accepts fewer characters in an error code than RFC 6749 section 5.2 allows. */
 function codeOf(error: Json | undefined): string | undefined {
   return typeof error === 'string' && /^[a-z0-9_.-]{1,64}$/i.test(error) ? error : undefined;
 }
@@ -140,8 +152,9 @@ type Fault = keyof typeof remedies;
 type Meaning = 'caller' | 'forbidden' | Fault;
 
 /**
- * Matches by code, and by description where one code has different causes. The first match wins. Of the other errors, a 401
- * is about the client (RFC 6749 section 5.2), and the rest refuse the caller.
+ * Maps an OAuth error to its meaning by its code and, where one code has several causes, by its description. The first
+ * match wins. An error without a match is about the client's credentials if its status is 401 (RFC 6749 section 5.2),
+ * and otherwise refuses the caller.
  */
 const meanings: readonly (readonly [code: RegExp, description: RegExp, meaning: Meaning])[] = [
   [/^invalid_(target|resource)$/, /^/, 'audience'],
@@ -162,7 +175,7 @@ const meanings: readonly (readonly [code: RegExp, description: RegExp, meaning: 
 
 const credentialsRefused = "the identity provider does not take this agent's own credentials";
 
-/** The identity provider did not accept the client's secret or assertion. */
+/** Whether the identity provider rejected the client's secret or assertion. */
 export function isClientRefused(outcome: TokenOutcome): boolean {
   return outcome.kind === 'misconfigured' && outcome.about === 'credentials';
 }
@@ -213,7 +226,7 @@ function refused(spec: TokenSpec, error: OAuthError): TokenOutcome {
   const row = meanings.find(([ofCode, ofText]) => ofCode.test(code) && ofText.test(text));
   const meaning = row?.[2] ?? (status === 401 ? 'credentials' : 'forbidden');
   if (meaning !== 'caller' && meaning !== 'forbidden') return misconfigured(meaning, spec, code);
-  // Without a caller, only the configuration can be wrong.
+  // A request for the agent's own token has no caller to refuse, so the configuration must be wrong.
   if (spec.subject === undefined) return misconfigured(status === 401 ? 'credentials' : 'ownRequest', spec, code);
   return { kind: 'refused', status: meaning === 'caller' ? 401 : 403, code };
 }

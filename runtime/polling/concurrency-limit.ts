@@ -1,13 +1,16 @@
-/** Limits concurrent requests, so that neither slow pods nor a crowded namespace delay the others. */
+/**
+ * Limits the poller's concurrent requests in such a way that neither slow pods nor a namespace with many pods delay the
+ * others.
+ */
 
 import { createFairQueue } from '../encoding/fair-queue.ts';
 import type { Clock } from './types.ts';
 
 export interface Requester {
   readonly namespace: string;
-  /** Its previous poll was slow, hung or hit a size limit. */
+  /** The target's previous poll was slow, hung or hit a size limit. */
   readonly isSlow: boolean;
-  /** Its previous poll succeeded. */
+  /** The target's previous poll succeeded. */
   readonly isAnswering: boolean;
 }
 
@@ -19,8 +22,9 @@ export type ConcurrencyLimit = <T>(
 ) => Promise<T | undefined>;
 
 /**
- * Slow requesters get a quarter of the slots, shared evenly between those that answer and those that do not. The rest is shared evenly between
- * namespaces. A request that outlasts `quickMs` continues in a slow slot; if none is free, it is aborted and queued for one.
+ * Slow requesters share a quarter of the slots, and those that answer take turns with those that do not. Namespaces
+ * take turns for the other slots. A request that takes longer than `quickMs` moves to a slow slot. If none is free, it
+ * is aborted and queued for one.
  */
 export function createConcurrencyLimit(limit: number, quickMs: number, time: Clock): ConcurrencyLimit {
   const slowSlots = Math.max(1, Math.floor(limit / 4));
@@ -58,7 +62,7 @@ export function createConcurrencyLimit(limit: number, quickMs: number, time: Clo
 interface Slot {
   /** Resolves when the slot is granted, or released before that. */
   readonly ready: Promise<void>;
-  /** Idempotent. */
+  /** Frees the slot, or stops waiting for it. It may be called more than once. */
   release(): void;
 }
 

@@ -1,4 +1,4 @@
-/** The reasons and messages of failed requests to pods. */
+/** Turns a failed request to a pod into a reason and a message for a condition. */
 
 import type { FetchReason } from '../api/conditions.ts';
 import { plainText } from '../encoding/plain-text.ts';
@@ -11,9 +11,9 @@ export interface FetchFailure {
 }
 
 /**
- * For example `http://10.1.0.1:8081/.well-known/agent-card.json (pod weather-1, Service weather, port a2a 80) answered 500`.
- * Omits the query, which may hold a secret and changes with each login redirect. At most 500 characters, without control
- * characters.
+ * Returns a message such as `http://10.1.0.1:8081/.well-known/agent-card.json (pod weather-1, Service weather, port a2a
+ * 80) answered 500`. It has at most 500 characters and no control characters. The query is omitted, because it may hold
+ * a secret and changes with each login redirect.
  */
 export function failureMessage(endpoint: PodEndpoint, path: string, cause: string): string {
   const { pod, via } = endpoint;
@@ -21,7 +21,7 @@ export function failureMessage(endpoint: PodEndpoint, path: string, cause: strin
   return plainText(`${url} (${plainText(`pod ${pod}, ${via}`, 200)}) ${cause}`, 500);
 }
 
-/** Address and port as they stand in a URL. */
+/** Formats an address and port for a URL, with brackets around an IPv6 address. */
 export function hostAndPort({ address, port }: Pick<PodEndpoint, 'address' | 'port'>): string {
   return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
 }
@@ -46,7 +46,7 @@ export const forbiddenAddress: FetchFailure = {
   cause: 'is not asked: the address cannot belong to a pod',
 };
 
-/** Codes of Node's errors. */
+/** The failures by the code of Node's error. */
 const causes: Readonly<Record<string, FetchFailure>> = Object.freeze({
   ECONNREFUSED: { reason: 'ConnectionFailed', cause: 'cannot be reached: the connection is refused' },
   EHOSTUNREACH: { reason: 'ConnectionFailed', cause: 'cannot be reached: there is no route to its address' },
@@ -60,6 +60,7 @@ const causes: Readonly<Record<string, FetchFailure>> = Object.freeze({
   HPE_CHUNK_EXTENSIONS_OVERFLOW: { reason: 'TooLarge', cause: 'sends chunk extensions of more than 16 KiB' },
 });
 
+/** The failures by the prefix of the code, for the codes that `causes` does not list. */
 const families: readonly (readonly [string, FetchFailure])[] = [
   [
     'HPE_',

@@ -1,4 +1,7 @@
-/** One bounded request to a possibly hostile pod, by address and on its own connection. */
+/**
+ * Sends one HTTP request to a pod. The pod may be hostile, so the request goes to its IP address on a connection of its
+ * own, with limits on time and size.
+ */
 
 import { type ClientRequest, type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
 import { BlockList, isIP, isIPv6 } from 'node:net';
@@ -6,7 +9,7 @@ import { interimGuard } from '../encoding/interim-responses.ts';
 
 export interface PodRequest {
   readonly target: { readonly address: string; readonly port: number };
-  /** With query. */
+  /** The path, including the query. */
   readonly path: string;
   readonly headers: OutgoingHttpHeaders;
   readonly signal: AbortSignal;
@@ -26,7 +29,7 @@ export async function ask<T>(options: PodRequest, read: (answer: IncomingMessage
     signal,
     headers: { 'accept-encoding': 'identity', 'user-agent': 'rossoctl-operator', ...headers },
   });
-  // The request's error names the cause of a broken response; the response's own error only says that it ended.
+  // When a response breaks off, the request's error names the cause. The response's own error only says that it ended.
   let requestError: unknown;
   sent.on('error', (error) => (requestError ??= error));
   try {
@@ -54,7 +57,7 @@ function answerTo(sent: ClientRequest): Promise<IncomingMessage> {
   });
 }
 
-/** Runs `work` with a signal that is aborted after `ms` milliseconds, or with `signal`. */
+/** Runs `work` with a signal that is aborted after `ms` milliseconds or when `signal` is aborted. */
 export async function withinMs<T>(
   ms: number,
   signal: AbortSignal,
@@ -75,7 +78,10 @@ export async function withinMs<T>(
 
 const forbidden = forbiddenAddresses();
 
-/** Loopback, link-local (cloud metadata) and multicast addresses, including their IPv4-mapped forms. */
+/**
+ * Whether the operator must not connect to this address. That holds for anything but an IP address, and for loopback,
+ * link-local (cloud metadata) and multicast addresses, including their IPv4-mapped forms.
+ */
 export function isForbidden(address: string): boolean {
   return isIP(address) === 0 || forbidden.check(address, isIPv6(address) ? 'ipv6' : 'ipv4');
 }
@@ -87,7 +93,7 @@ function forbiddenAddresses(): BlockList {
     const [network = '', bits] = subnet.split('/');
     list.addSubnet(network, Number(bits), isIPv6(network) ? 'ipv6' : 'ipv4');
   }
-  // AWS metadata: the only known metadata address in a range that pods may use.
+  // This AWS address is the only known metadata address in a range that pods may use.
   list.addAddress('fd00:ec2::254', 'ipv6');
   return list;
 }

@@ -1,4 +1,7 @@
-/** Polls many targets for a document, with one record and one timer each, and wakes a target's key only when something changed. */
+/**
+ * Polls many targets periodically for a document, such as an agent card or a sidecar's health. It keeps one record and
+ * one timer for each target, and asks the controller to reconcile only when the result has changed.
+ */
 
 import type { FetchReason } from '../api/conditions.ts';
 import { createLru } from '../encoding/lru.ts';
@@ -11,9 +14,9 @@ import type { Clock, FetchOnce, FetchResult, PodEndpoint, Poller } from './types
 export interface PollerOptions {
   readonly ask: FetchOnce;
   readonly time: Clock;
-  /** Concurrent requests. Default 64. */
+  /** The maximum number of concurrent requests. Default 64. */
   readonly limit?: number;
-  /** The deadline that `ask` enforces. Default 10,000. */
+  /** The timeout that `ask` enforces. Default 10,000. */
   readonly timeoutMs?: number;
   /** A request that takes longer counts as slow. Default 2,000. */
   readonly quickMs?: number;
@@ -30,7 +33,10 @@ interface Fetch {
   readonly isSlow: boolean;
 }
 
-/** A pod's share of the deadline while others remain to be tried: even at the shortest period, the next can answer before the target is lost. */
+/**
+ * The share of the timeout that a pod gets while other pods remain to be tried. It leaves the next pod time to answer
+ * before the target counts as lost, even at the shortest period.
+ */
 const failoverShare = 0.6;
 const smallBodyBytes = 65_536;
 const mebibyte = 1024 * 1024;
@@ -44,7 +50,7 @@ export function createPoller(options: PollerOptions): Poller {
   const largeBodies = createLru<Uint8Array>(8 * mebibyte);
   let wake: ((key: ObjectKey) => void) | undefined;
 
-  /** Sets the target's timer for its next poll or its loss, whichever comes first. */
+  /** Sets the target's timer for its next poll or for the time at which it counts as lost, whichever comes first. */
   function schedule(target: Target): void {
     const canPoll = target.running === undefined && target.request.endpoints.length > 0;
     const dueMs = canPoll ? target.dueMs : Infinity;
@@ -95,7 +101,10 @@ export function createPoller(options: PollerOptions): Poller {
     return { pod, result, startMs, isSlow: time.monotonicMs() - startMs > quickMs };
   }
 
-  /** `fetched` is the answer or, if all pods failed, the first failure, which keeps the message stable from poll to poll. */
+  /**
+   * Records the result of a poll. `fetched` is the successful request or, if all pods failed, the first failure, which
+   * keeps the message the same from poll to poll.
+   */
   function finish(target: Target, fetched: Fetch, otherFailures: readonly Fetch[]): void {
     const all = [fetched, ...otherFailures];
     const result = withOtherPods(fetched.result, otherFailures.length);

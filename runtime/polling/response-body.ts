@@ -11,16 +11,16 @@ export interface ResponseStream extends Readable {
 export type Body =
   | { readonly kind: 'whole'; readonly bytes: Uint8Array }
   | { readonly kind: 'too-large' }
-  /** Split into more than `maxPieces` chunks. */
+  /** The body arrived in more than `maxPieces` chunks. */
   | { readonly kind: 'shredded' }
   | { readonly kind: 'unknown-encoding'; readonly encoding: string };
 
-/** For comparison, a network delivers 1 MiB in about a thousand chunks. */
+/** Limits the CPU time that a pod can cost with tiny chunks. A network normally delivers 1 MiB in about a thousand. */
 export const maxPieces = 8_192;
 
 /**
- * Accepts gzip and deflate although we request neither. Refuses Brotli, whose decoder takes up to 16 MiB per response. Rejects
- * if the body is truncated or does not match its encoding.
+ * Accepts gzip and deflate, although the request asks for neither. Brotli is not accepted, because its decoder takes up
+ * to 16 MiB for each response. The promise rejects if the body is truncated or does not match its encoding.
  */
 export async function readBody(answer: ResponseStream, maxBytes: number): Promise<Body> {
   const encoding = text(answer.headers['content-encoding']).trim().toLowerCase();

@@ -1,4 +1,7 @@
-/** The poller's record of one target (an agent or a sidecar), and how requests and results change it. Times are monotonic. */
+/**
+ * The poller's record of one target, which is an agent or a sidecar, and the functions that update it. Times in
+ * milliseconds are monotonic.
+ */
 
 import { sha256Hex } from '../encoding/digest.ts';
 import type { ObjectKey } from '../engine/types.ts';
@@ -12,16 +15,19 @@ export interface Target {
   document?: { readonly hash: string; readonly path: string };
   /** The pod that answered last. It is tried first, so that replicas with different documents do not alternate. */
   preferred?: { readonly pod: PodEndpoint; readonly etag: KnownEtag | undefined } | undefined;
+  /** The request in progress. */
   running?: { readonly abort: AbortController; readonly pod: PodEndpoint } | undefined;
+  /** When the next poll starts. */
   dueMs: number;
-  /** The last answer, or the start of the wait for the first. */
+  /** The time of the last response or, before the first one, the time at which the wait began. */
   silentSinceMs: number;
+  /** When the target counts as lost, unless it responds before then. */
   lostAtMs: number;
   isLossReported?: boolean;
   /** A caller needs the body, so no ETag is sent until one arrives. */
   needsBody?: boolean;
   isSlow: boolean;
-  /** Consecutive polls that failed on a deadline or a size limit. */
+  /** The number of polls in a row that hit a timeout or a size limit. */
   hangs: number;
   cancelTimer?: (() => void) | undefined;
 }
@@ -40,13 +46,13 @@ export function updateRequest(target: Target, request: PollRequest, nowMs: numbe
   target.request = request;
   const newest = request.endpoints[0]?.revision;
   const isSuperseded = newest !== previous.endpoints[0]?.revision && newest !== pod?.revision;
-  // A removed pod's address may already belong to another pod, so neither its answer nor its ETag counts.
+  // A removed pod's address may already belong to another pod, so neither its response nor its ETag can be used.
   if (!hasPod(target, pod) || isSuperseded) restart(target, nowMs);
   if (!hasPod(target, target.preferred?.pod)) target.preferred = undefined;
   if (request.endpoints.length === 0) target.state = { answeredAt: target.state.answeredAt, isAnswered: false };
   if (request.periodMs !== previous.periodMs) target.dueMs = Math.min(target.dueMs, nowMs + intervalMs(target));
   if (request.lostAfterMs === previous.lostAfterMs || nowMs >= target.lostAtMs) return;
-  // When `lostAfterMs` shrinks, a target that answers gets the chance to be polled at the new period first.
+  // When `lostAfterMs` shrinks, a target that has been responding first gets the chance to be polled at the new period.
   const graceEndMs = target.state.isAnswered ? Math.min(target.lostAtMs, nowMs + request.lostAfterMs) : -Infinity;
   target.lostAtMs = Math.max(target.silentSinceMs + request.lostAfterMs, graceEndMs);
 }
@@ -60,7 +66,7 @@ function restart(target: Target, nowMs: number): void {
   target.dueMs = nowMs;
 }
 
-/** Returns whether the caller must be woken. A failure keeps the last document. */
+/** Returns true if the controller must be woken. A failure keeps the last document. */
 export function recordResult(target: Target, pod: PodEndpoint, result: FetchResult, at: Instant): boolean {
   const { state, document, needsBody = false } = target;
   if (result.kind === 'failed') {
@@ -99,13 +105,16 @@ function isSamePod(a: PodEndpoint, b: PodEndpoint): boolean {
   return a.pod === b.pod && a.address === b.address && a.port === b.port && a.host === b.host && a.path === b.path;
 }
 
-/** The period ±10%. While the target hangs, the interval doubles up to four periods and is at least 5 s. */
+/**
+ * Returns the period with ±10% jitter. While the target hangs, the interval doubles up to four periods, and is at least
+ * 5 s.
+ */
 export function intervalMs({ uid, hangs, request: { periodMs } }: Target): number {
   const ms = periodMs * (0.9 + 0.2 * jitter(`pace/${uid}`));
   return hangs === 0 ? ms : Math.max(5_000, Math.min(ms * 2 ** hangs, 4 * periodMs));
 }
 
-/** In [0, 1), and the same in every process. */
+/** Returns a number in [0, 1) that depends only on the seed, so it is the same in every process. */
 function jitter(seed: string): number {
   return Number.parseInt(sha256Hex(seed).slice(0, 8), 16) / 2 ** 32;
 }

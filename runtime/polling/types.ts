@@ -3,7 +3,7 @@
 import type { FetchReason } from '../api/conditions.ts';
 import type { ObjectKey, Source } from '../engine/types.ts';
 
-/** A pod to poll. Always an address, so that DNS cannot redirect the operator. */
+/** A pod to poll. It is always given by its IP address, so that DNS cannot redirect the operator. */
 export interface PodEndpoint {
   readonly pod: string;
   /** Empty for workload kinds without revisions. */
@@ -13,18 +13,18 @@ export interface PodEndpoint {
   readonly port: number;
   /** Sent as the `Host` header: `weather.team1.svc:8080`. */
   readonly host: string;
-  /** The path to ask for, with its query, where it differs from the usual ones. */
+  /** The path and query to request, if they differ from the default paths. */
   readonly path?: string;
   /** How the pod was found, for messages: `Service weather, port a2a`. */
   readonly via: string;
 }
 
-/** At least one; those of the newest revision come first. */
+/** The pods of the newest revision come first. */
 export type PodEndpoints = readonly [PodEndpoint, ...PodEndpoint[]];
 
 export type FetchResult =
   | { readonly kind: 'document'; readonly body: Uint8Array; readonly path: string; readonly etag?: string }
-  /** 304: as before. */
+  /** The pod responded with 304, so the document has not changed. */
   | { readonly kind: 'unchanged' }
   | { readonly kind: 'failed'; readonly reason: FetchReason; readonly message: string };
 
@@ -34,7 +34,7 @@ export interface KnownEtag {
   readonly etag: string;
 }
 
-/** Asks a pod once, for as long as `signal` is not aborted. Never rejects. */
+/** Sends one request to a pod, and gives up when `signal` is aborted. It never rejects. */
 export type FetchOnce = (
   endpoint: PodEndpoint,
   known: KnownEtag | undefined,
@@ -43,15 +43,15 @@ export type FetchOnce = (
 
 /** The last document received. */
 export interface ReceivedBody {
-  /** Undefined once evicted from the cache; `refresh` fetches it again. */
+  /** Undefined once the body has been evicted from the cache. `refresh` fetches it again. */
   readonly body: Uint8Array | undefined;
   /** SHA-256 of the body, hex. */
   readonly hash: string;
-  /** The path that answered, before any redirect. */
+  /** The path that was requested, before any redirect. */
   readonly path: string;
 }
 
-/** What this process knows of a target. */
+/** The results of polling a target, as far as this process has seen them. */
 export interface PollState {
   readonly received?: ReceivedBody | undefined;
   /** Why the last poll failed. Absent if it succeeded or none has finished. */
@@ -60,34 +60,51 @@ export interface PollState {
   readonly answeredAt?: Date | undefined;
   /** The target has answered since polling started or resumed. */
   readonly isAnswered: boolean;
-  /** The target has not answered for `lostAfterMs`. Only an answer resets this; a longer `lostAfterMs` does not. */
+  /**
+   * The target has not responded for `lostAfterMs`. Only a response resets this, and raising `lostAfterMs` does not.
+   */
   readonly isLost: boolean;
-  /** `via` of the pod that is tried first; empty while polling is paused. */
+  /** The `via` of the pod that is tried first. Empty while polling is paused. */
   readonly via: string;
 }
 
 export interface PollRequest {
-  /** In the order in which they are tried. An empty list pauses polling: the last answer stays and `lostAfterMs` keeps running. */
+  /**
+   * The pods in the order in which they are tried. An empty list pauses polling. The last response is then kept, and
+   * the time until the target is lost keeps running.
+   */
   readonly endpoints: readonly PodEndpoint[];
   readonly periodMs: number;
+  /** How long the target may go without responding before it counts as lost. */
   readonly lostAfterMs: number;
-  /** A new target is polled after `firstMs`. Others start anywhere in the period, so that a restart causes no burst. */
+  /**
+   * A new target is polled after `firstMs`. Other targets start anywhere in the period, so that a restart of the
+   * operator causes no burst of requests.
+   */
   readonly isNew: boolean;
-  /** Default 0. */
+  /** The delay before the first poll of a new target. Default 0. */
   readonly firstMs?: number;
-  /** How much of `lostAfterMs` passed under a previous process (NaN: all of it). Read from a target's first request only. Default 0. */
+  /**
+   * How much of `lostAfterMs` had already passed under a previous process. NaN means all of it. Only the first request
+   * for a target sets this. Default 0.
+   */
   readonly silentForMs?: number;
 }
 
 /** Polls only while its source runs, and forgets everything when the source stops. */
 export interface Poller {
-  /** Idempotent. Polls at once if the current pod is no longer an endpoint or a newer revision has appeared. */
+  /**
+   * Starts polling a target, or updates its settings. It polls at once if the current pod is no longer an endpoint, or
+   * if a newer revision has appeared.
+   */
   keep(uid: string, key: ObjectKey, request: PollRequest): void;
   /** Polls now without an ETag, and wakes the key when the body arrives, even if it is unchanged. */
   refresh(uid: string): void;
   forget(uid: string): void;
   of(uid: string): PollState | undefined;
-  /** Wakes a key on a new document, a new failure, a recovery or a loss. */
+  /**
+   * Wakes a target's key when its document changes, when it fails in a new way, when it recovers, and when it is lost.
+   */
   readonly source: Source;
 }
 

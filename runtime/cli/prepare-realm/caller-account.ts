@@ -1,4 +1,6 @@
-/** The client with which `rossoctl call` logs in by the token of a ServiceAccount. */
+/**
+ * Plans the client that `rossoctl call` uses with the bundled Keycloak. The client logs in with a ServiceAccount token.
+ */
 
 import { bundledKeycloak } from '../../api/bundled-keycloak.ts';
 import { clientStep, findClient, subjectOf } from './client-steps.ts';
@@ -6,7 +8,10 @@ import { type Keycloak, textAt } from './keycloak.ts';
 import type { RealmOptions } from './options.ts';
 import { missing, type Step } from './step.ts';
 
-/** Creates the client, or deletes it when it is no longer wanted. `alias` is that of the cluster's identity provider. */
+/**
+ * Returns the step that creates the client, or deletes it when it is no longer wanted. `alias` names the realm's
+ * identity provider for the cluster.
+ */
 export async function callerAccountSteps(
   keycloak: Keycloak,
   { callerAccount: account }: RealmOptions,

@@ -1,4 +1,7 @@
-/** Compares a client that logs in as itself, and the file with its secret, with what is wanted. */
+/**
+ * The steps of `prepare-realm` for service clients, such as the registrar: they check or create a client, and the file
+ * with its secret.
+ */
 
 import { existsSync } from 'node:fs';
 import { Readable } from 'node:stream';
@@ -14,19 +17,19 @@ import { differs, missing, ok, type Step } from './step.ts';
 export interface WantedClient {
   readonly clientId: string;
   readonly description: string;
-  /** Undefined: it has a secret. */
+  /** Set if the client logs in with a token from the identity provider `alias`. Otherwise it logs in with a secret. */
   readonly federated?: { readonly alias: string; readonly subject: string };
 }
 
 export const subjectOf = ({ namespace, name }: Account): string => `system:serviceaccount:${namespace}:${name}`;
 
-/** Undefined if the realm has none. */
+/** Resolves to undefined if the realm has no such client. */
 export async function findClient(keycloak: Keycloak, clientId: string): Promise<unknown> {
   const [found] = await keycloak.list(`/clients?clientId=${encodeURIComponent(clientId)}`);
   return found;
 }
 
-/** The path of a client that must exist. */
+/** Resolves to the client's path in the admin API. Throws if the client does not exist. */
 export async function findClientPath(keycloak: Keycloak, clientId: string): Promise<string> {
   const found = await findClient(keycloak, clientId);
   if (found === undefined) throw new CliError(`the realm has no client ${clientId}; run the command again`);
@@ -43,7 +46,7 @@ export function createClient(keycloak: Keycloak, wanted: WantedClient): Promise<
     description: wanted.description,
     attributes: attributesOf(wanted),
     fullScopeAllowed: false,
-    // Not the realm's defaults, which may lack the roles or add audiences.
+    // The realm's default scopes are not used, because they may lack `roles` or add audiences.
     defaultClientScopes: ['basic', 'roles'],
     optionalClientScopes: [],
   });
@@ -52,7 +55,7 @@ export function createClient(keycloak: Keycloak, wanted: WantedClient): Promise<
 export function clientStep(keycloak: Keycloak, wanted: WantedClient, found: unknown): Step {
   const name = `client ${wanted.clientId}`;
   if (found === undefined) return missing(name, () => createClient(keycloak, wanted));
-  // Not "delete it": the next run would create an enabled one.
+  // The message does not suggest deleting the client, because the next run would then create an enabled one.
   if (member(found, 'enabled') === false)
     return differs(`${name} is disabled, and this command does not enable it. Find out why before you enable it`);
   const wrong = [
@@ -62,7 +65,9 @@ export function clientStep(keycloak: Keycloak, wanted: WantedClient, found: unkn
   return wrong.length === 0 ? ok(name) : differs(`${name}: ${wrong.join('; ')}. Correct or delete it`);
 }
 
-/** Keycloak refuses a subject that two clients name, for both. */
+/**
+ * Reports other clients with the same subject. If two clients have one subject, Keycloak refuses the login for both.
+ */
 export async function duplicateSubjectSteps(
   keycloak: Keycloak,
   { clientId, federated }: WantedClient,
@@ -84,7 +89,7 @@ export interface SecretFile {
   readonly textOf: (secret: string) => string;
 }
 
-/** Never overwrites a file. */
+/** Checks or creates the file with a client's secret. An existing file is never overwritten. */
 export async function fileStep(keycloak: Keycloak, wanted: SecretFile, hasClient: boolean): Promise<Step> {
   const { file, clientId, textOf } = wanted;
   const name = `file ${file} with the secret of ${clientId}`;

@@ -1,4 +1,4 @@
-/** How `prepare-realm` reaches Keycloak and its admin API. */
+/** Connects `prepare-realm` to Keycloak, and gives its steps a small client for the admin API. */
 
 import { member } from '../../encoding/json.ts';
 import {
@@ -15,26 +15,26 @@ import type { ClientAuth } from '../../oauth/token-request.ts';
 import { CliError } from '../cli-error.ts';
 import type { RealmOptions } from './options.ts';
 
-/** Every request throws `ProviderError`, whose operation is its method and path. */
+/** A failed request throws `ProviderError`. For the admin API, the error's operation is the method and the path. */
 export interface Keycloak {
-  /** Whether requests carry the scheme, host and path that pods use, so that Keycloak answers as it answers them. */
+  /** Whether requests use the same scheme, host and path as pods do, so that Keycloak responds as it would to a pod. */
   readonly isAskedAsByPods: boolean;
   /** The path is relative to `/admin`. */
   server(method: IdpRequest['method'], path: string, body?: unknown): Promise<unknown>;
   /** The path is relative to the realm. */
   realm(method: IdpRequest['method'], path: string, body?: unknown): Promise<unknown>;
   list(path: string): Promise<readonly unknown[]>;
-  /** What the realm calls itself. */
+  /** Resolves to the issuer that the realm states. */
   issuer(): Promise<string>;
   /** Logs in to the realm as a client. */
   logIn(auth: ClientAuth): Promise<unknown>;
-  /** Logs in, and lists a client with that token. */
+  /** Logs in as a client, and uses that token to list one client. */
   listAs(auth: ClientAuth): Promise<unknown>;
 }
 
 const tokenPath = '/protocol/openid-connect/token';
 
-/** Throws `CliError` if no Keycloak answers, before any password is sent. */
+/** Throws `CliError` if no Keycloak responds at the address. No password has been sent at that point. */
 export async function reachKeycloak(http: IdpClient, options: RealmOptions): Promise<Keycloak> {
   const { adminUrl, url, admin } = options;
   const { send, isForwarded } = await findRoute(http, options);
@@ -67,13 +67,16 @@ export const isLoopback = (url: string): boolean => /^(localhost|127\.[\d.]+|\[:
 
 export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
-/** The text at a path of keys; empty if there is none. */
+/** Returns the string at a path of keys, or an empty string if there is none. */
 export function textAt(value: unknown, ...path: readonly string[]): string {
   const found = member(value, ...path);
   return typeof found === 'string' ? found : '';
 }
 
-/** Through a port-forward, the pods' name for Keycloak is tried first: its certificate is for that name, and its issuer may follow it. */
+/**
+ * Finds out which Host header to send. Through a port-forward, the name that pods use is tried first, because
+ * Keycloak's certificate is for that name and its issuer may depend on it.
+ */
 async function findRoute(http: IdpClient, { url, adminUrl }: RealmOptions) {
   const sendWith =
     (headers: Readonly<Record<string, string>>): Send =>

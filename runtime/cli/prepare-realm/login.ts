@@ -1,4 +1,7 @@
-/** Proves by a login that Keycloak accepts the registrar, or at least the cluster's tokens. */
+/**
+ * The last steps of `prepare-realm`, which test the realm with a real login. If the registrar cannot be tested, they at
+ * least test that Keycloak accepts the cluster's ServiceAccount tokens.
+ */
 
 import type { Transport } from '../../engine/client/transport.ts';
 import { ApiError } from '../../engine/errors.ts';
@@ -20,7 +23,7 @@ import { failed, ok, type StepResult, unknown } from './step.ts';
 
 export interface Cluster {
   readonly transport: Transport;
-  /** The `iss` of its ServiceAccount tokens. */
+  /** The `iss` claim of the cluster's ServiceAccount tokens. */
   readonly issuer: string;
 }
 
@@ -28,13 +31,18 @@ export interface Prepared {
   readonly keycloak: Keycloak;
   readonly options: RealmOptions;
   readonly registrar: WantedClient;
-  /** What the realm calls itself, which is the audience of assertions. */
+  /** The issuer that the realm states. Tokens for logging in must have it as their audience. */
   readonly issuer: string;
 }
 
-/** Every cluster has it, and no agent runs as it. */
+/**
+ * The ServiceAccount to test with if the operator's is not available. Every cluster has it, and no agent runs as it.
+ */
 const standIn: Account = { namespace: 'kube-public', name: 'default' };
-/** Always the same, so that the next run deletes what an interrupted one left. */
+/**
+ * The ID of the temporary client. It is fixed, so that the next run can delete a client that an interrupted run left
+ * behind.
+ */
 const probeClient = 'rossoctl-prepare-realm-probe';
 
 /** `cluster` is undefined if the registrar has a secret. */
@@ -90,13 +98,13 @@ export async function standInLogin(
   }
 }
 
-/** Removes the client that an interrupted `standInLogin` has left. */
+/** Deletes the temporary client of `standInLogin`, if it exists. */
 export async function deleteProbe(keycloak: Keycloak): Promise<void> {
   const found = await findClient(keycloak, probeClient);
   if (found !== undefined) await keycloak.realm('DELETE', `/clients/${textAt(found, 'id')}`);
 }
 
-/** The token, or why there is none. */
+/** Resolves to a ServiceAccount token, or to a message that says why none could be requested. */
 async function requestToken(
   { transport }: Cluster,
   { namespace, name }: Account,
@@ -121,7 +129,7 @@ async function requestToken(
   }
 }
 
-/** Undefined if the request succeeds. */
+/** Resolves to Keycloak's error response, or to undefined if the request succeeds. */
 async function refusalOf(request: Promise<unknown>): Promise<ProviderError | undefined> {
   try {
     await request;
@@ -132,7 +140,7 @@ async function refusalOf(request: Promise<unknown>): Promise<ProviderError | und
   }
 }
 
-/** Keycloak's answer is the same for all of them. */
+/** Lists the usual causes of a refused token. Keycloak gives the same response for all of them. */
 function causes({ issuer }: Cluster): readonly string[] {
   return [
     `Keycloak must read ${discoveryUrl(issuer)} and the jwks_uri in it. Its log has the cause; usually:`,

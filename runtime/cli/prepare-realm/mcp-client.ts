@@ -1,4 +1,7 @@
-/** The public client through which editors and desktop apps log in to agents and tools, and what its users paste into them. */
+/**
+ * The steps for `--mcp-client`, which set up the public client through which editors and desktop apps log in to agents
+ * and tools. The file also has the settings that users paste into those apps.
+ */
 
 import { member } from '../../encoding/json.ts';
 import { findClient, findClientPath } from './client-steps.ts';
@@ -24,7 +27,7 @@ const fields = {
 
 const attributes = { 'pkce.code.challenge.method': 'S256' } as const;
 
-/** A client that exists gets the further redirect URIs that it lacks, and keeps all that it has. */
+/** An existing client gets the redirect URIs that it lacks, and keeps those that it has. */
 export async function mcpClientSteps(
   keycloak: Keycloak,
   redirectUris: readonly string[],
@@ -66,7 +69,7 @@ async function addRedirectUri(keycloak: Keycloak, uri: string): Promise<unknown>
   return keycloak.realm('PUT', path, { clientId: mcpClient, redirectUris: [...new Set([...present, uri])] });
 }
 
-/** The lines that tell a person how to use the client. */
+/** Returns the lines that tell the user how to configure each app. */
 export function mcpClientAdvice(): readonly string[] {
   const id = JSON.stringify(mcpClient);
   return [

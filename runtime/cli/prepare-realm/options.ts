@@ -1,4 +1,4 @@
-/** Checks the flags of `prepare-realm`, and reads the files that they name. */
+/** Validates the flags of `prepare-realm`, and reads the files that they name. */
 
 import path from 'node:path';
 import { HttpUrl, Realm } from '../../api/agent-runtime.ts';
@@ -17,30 +17,31 @@ export interface Account {
 }
 
 export interface RealmOptions {
-  /** Where pods reach Keycloak. Like `adminUrl`, without a trailing slash. */
+  /** The URL at which pods reach Keycloak. Neither it nor `adminUrl` has a trailing slash. */
   readonly url: string;
   readonly adminUrl: string;
   readonly realm: string;
-  /** PEM, or empty. */
+  /** Additional CA certificates in PEM, or an empty string. */
   readonly ca: string;
   readonly admin: { readonly kind: 'user' | 'client'; readonly name: string; readonly password: string };
   readonly operator: Account;
-  /** Set if the registrar logs in with a secret. `name` is that of its client and of its Secret. */
+  /** Set if the registrar logs in with a secret. `name` is the name of both its client and its Secret. */
   readonly secret: { readonly file: string; readonly name: string } | undefined;
   readonly spiffe: { readonly trustDomain: string; readonly bundleUrl: string } | undefined;
   readonly callerFile: string | undefined;
   /** For the bundled Keycloak: the ServiceAccount that `rossoctl call` logs in as. */
   readonly callerAccount?: Account & { readonly isWanted: boolean };
-  /** Further fields of a new realm. */
+  /** Additional fields for the realm, if it has to be created. */
   readonly realmFields?: Readonly<Record<string, unknown>>;
-  /** Set if the client for editors is wanted. `redirectUris` are those besides the loopback addresses. */
+  /** Set if the client for editors is wanted. `redirectUris` are allowed in addition to the loopback addresses. */
   readonly mcpClient: { readonly redirectUris: readonly string[] } | undefined;
+  /** Whether missing things are created (`--apply`) or only reported. */
   readonly applies: boolean;
 }
 
-/** Throws `CliError`. */
+/** Throws `CliError` if a flag or a file is invalid. */
 export async function readOptions(given: Arguments, terminal: Terminal): Promise<RealmOptions> {
-  // Not quoted: it may be a password.
+  // The message does not quote the argument, because it may be a password.
   if (given.positionals.length > 0) throw new CliError('prepare-realm takes flags only');
   const url = checked(given, 'url', baseUrl) ?? required(given, 'url', 'where pods reach Keycloak');
   const instance = checked(given, 'instance', instanceText);
@@ -122,7 +123,7 @@ function mcpClientOf(given: Arguments): RealmOptions['mcpClient'] {
   return undefined;
 }
 
-/** Why a login must not be sent to this address, if it must not. */
+/** Returns the reason why the address is unsafe or invalid as a redirect URI, or undefined if it is fine. */
 function redirectUriProblem(text: string): string | undefined {
   const url = /^[\x21-\x7e]{1,255}$/.test(text) ? URL.parse(text) : null;
   if (url === null || (url.host === '' && !url.pathname.startsWith('/')))
@@ -134,7 +135,7 @@ function redirectUriProblem(text: string): string | undefined {
   return undefined;
 }
 
-/** Only the certificates: they are printed, and the file may hold a key too. */
+/** Returns only the certificates in the file. They are printed later, and the file may also hold a private key. */
 async function readAuthorities(name: string | undefined, { stdin }: Terminal): Promise<string> {
   if (name === undefined) return '';
   const { file, text } = await readInput(name, stdin);

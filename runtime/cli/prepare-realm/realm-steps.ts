@@ -1,4 +1,7 @@
-/** Compares the server, the realm, its client flow and its identity providers with what the operator needs. */
+/**
+ * The steps of `prepare-realm` that check the Keycloak server, the realm, its client authentication flow and its
+ * identity providers.
+ */
 
 import { member } from '../../encoding/json.ts';
 import { ProviderError } from '../../oauth/admin-session.ts';
@@ -6,7 +9,10 @@ import { type Keycloak, listOf, textAt } from './keycloak.ts';
 import type { RealmOptions } from './options.ts';
 import { differs, failed, missing, ok, type Step, type StepResult } from './step.ts';
 
-/** Judges by features, which a release may have and yet be started without. `server` is the answer of `/admin/serverinfo`. */
+/**
+ * Checks the enabled features instead of the version, because a release may have a feature and still run without it.
+ * `server` is the response of `/admin/serverinfo`.
+ */
 export function serverStep(server: unknown, { secret, spiffe }: Pick<RealmOptions, 'secret' | 'spiffe'>): StepResult {
   const name = `Keycloak ${textAt(server, 'systemInfo', 'version')}`.trim();
   const enabled = listOf(member(server, 'features'))
@@ -34,7 +40,7 @@ export function serverStep(server: unknown, { secret, spiffe }: Pick<RealmOption
   return unmet === undefined ? ok(name) : failed(`${name} ${unmet.problem}`);
 }
 
-/** Undefined if there is no such realm. */
+/** Resolves to undefined if there is no such realm. */
 export function findRealm(keycloak: Keycloak): Promise<unknown> {
   return keycloak.realm('GET', '').catch((error: unknown) => {
     if (error instanceof ProviderError && error.status === 404) return undefined;
@@ -49,7 +55,10 @@ export function realmStep(keycloak: Keycloak, realm: string, found: unknown, fie
   return differs(`realm ${realm} is disabled; enable it, or name another`);
 }
 
-/** A realm from before federated client authentication lacks its execution. The flow is that of every client, so it is left alone. */
+/**
+ * A realm that was created before Keycloak had federated client authentication lacks that step in its flow. All clients
+ * use the flow, so the command only explains the change and does not make it.
+ */
 export async function flowStep(keycloak: Keycloak, realm: unknown): Promise<StepResult> {
   const flow = textAt(realm, 'clientAuthenticationFlow');
   const executions = await keycloak.list(`/authentication/flows/${encodeURIComponent(flow)}/executions`);
@@ -71,16 +80,16 @@ export async function flowStep(keycloak: Keycloak, realm: unknown): Promise<Step
 export interface IdentityProvider {
   readonly alias: string;
   readonly providerId: 'kubernetes' | 'spiffe';
-  /** What one that exists must have. */
+  /** The configuration that the provider must have. */
   readonly config: Readonly<Record<string, string>>;
-  /** What only a new one gets. */
+  /** Additional configuration that is set only when the provider is created. */
   readonly defaults?: Readonly<Record<string, string>>;
 }
 
-/** In seconds. Without it Keycloak refuses a new token whenever its own clock is a second behind. */
+/** The tolerance in seconds. Without it, Keycloak refuses a new token whenever its own clock is a second behind. */
 const clockTolerance = { allowedClockSkew: '30' } as const;
 
-/** Keycloak allows one provider for an issuer, so one that exists keeps its alias. */
+/** Keycloak allows only one identity provider for each issuer, so an existing one is used under its own alias. */
 export function kubernetesProvider(issuer: string, providers: readonly unknown[]): IdentityProvider {
   const same = providers.find(
     (one) => textAt(one, 'providerId') === 'kubernetes' && textAt(one, 'config', 'issuer') === issuer,
@@ -98,13 +107,13 @@ export function spiffeProvider(
   server: unknown,
 ): IdentityProvider {
   const domain = `spiffe://${trustDomain}`;
-  // The provider's first releases read the trust domain from `issuer`.
+  // Keycloak 26.4 reads the trust domain from `issuer`.
   const isEarly = textAt(server, 'systemInfo', 'version').startsWith('26.4.');
   return {
     alias: 'spire-spiffe',
     providerId: 'spiffe',
     config: { trustDomain: domain, bundleEndpoint: bundleUrl },
-    // Otherwise Keycloak takes a JWT-SVID for 300 seconds only.
+    // By default, Keycloak accepts a JWT-SVID for only 300 seconds.
     defaults: { ...clockTolerance, fedClientAssertionMaxExp: '3600', ...(isEarly && { issuer: domain }) },
   };
 }
@@ -126,7 +135,7 @@ export function providerStep(keycloak: Keycloak, wanted: IdentityProvider, provi
   return differs(`${name}: ${wrong.join('; ')}. Correct it if nothing else relies on it, or name another realm`);
 }
 
-/** A phrase for each wanted field that has another value. */
+/** Returns a phrase for each wanted field that has a different value. */
 export function differences(found: unknown, wanted: Readonly<Record<string, unknown>>): readonly string[] {
   return Object.entries(wanted)
     .filter(([key, value]) => member(found, key) !== value)

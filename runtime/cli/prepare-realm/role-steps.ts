@@ -1,4 +1,4 @@
-/** Compares the registrar's roles with `manage-clients` alone. */
+/** The steps of `prepare-realm` that make sure that the registrar has the role `manage-clients`, and no other. */
 
 import { isObject, member } from '../../encoding/json.ts';
 import { findClient, findClientPath } from './client-steps.ts';
@@ -8,7 +8,10 @@ import { differs, failed, missing, ok, type Step, type StepResult } from './step
 const management = 'realm-management';
 const role = 'manage-clients';
 
-/** A token has a role only if the client's service account has it and the client's scope admits it. */
+/**
+ * A token has a role only if both the client's service account and the client's scope have it. The values are for
+ * messages.
+ */
 const grantees = { account: 'for the service account of', scope: 'in the scope of' } as const;
 type Grantee = keyof typeof grantees;
 
@@ -28,7 +31,10 @@ export async function roleSteps(keycloak: Keycloak, clientId: string, hasClient:
   return [differs(`client ${clientId} has more roles than ${role}: ${more.join(', ')}. Unassign them`)];
 }
 
-/** Has Keycloak compute a token of the client, which takes no login. */
+/**
+ * Checks the roles in an example token that Keycloak generates for the client. This works without logging in as the
+ * client.
+ */
 export async function tokenRoleStep(keycloak: Keycloak, clientId: string): Promise<StepResult> {
   const { client, userId } = await findPaths(keycloak, clientId);
   const token = await keycloak.realm('GET', `${client}/evaluate-scopes/generate-example-access-token?userId=${userId}`);
@@ -39,7 +45,7 @@ export async function tokenRoleStep(keycloak: Keycloak, clientId: string): Promi
 
 async function findPaths(keycloak: Keycloak, clientId: string) {
   const [client, owner] = await Promise.all([findClientPath(keycloak, clientId), findClientPath(keycloak, management)]);
-  // A later Keycloak may name the user in the client, instead of serving this path.
+  // A later Keycloak may return the user's ID with the client instead of serving this path.
   const userId =
     textAt(await findClient(keycloak, clientId), 'serviceAccountUserId') ||
     textAt(await keycloak.realm('GET', `${client}/service-account-user`), 'id');
@@ -52,7 +58,10 @@ async function findPaths(keycloak: Keycloak, clientId: string) {
   };
 }
 
-/** Administrative roles by whatever way, and any other that is assigned directly. Every user has the realm's default roles. */
+/**
+ * Returns the registrar's other roles: administrative roles, even inherited ones, and any role that is assigned
+ * directly. The realm's default roles are left out, because every user has them.
+ */
 async function findFurtherRoles(
   keycloak: Keycloak,
   { account, userId }: { readonly account: string; readonly userId: string },

@@ -1,4 +1,7 @@
-/** `rossoctl prepare-realm`: creates what the operator needs at Keycloak and never creates itself, and proves it by a login. */
+/**
+ * Runs `rossoctl prepare-realm`. The command creates what the operator needs in Keycloak and cannot create itself,
+ * tests the result with a login, and prints the settings for the stack.
+ */
 
 import { plainText } from '../../encoding/plain-text.ts';
 import { ApiError, ApiUnreachable } from '../../engine/errors.ts';

@@ -1,4 +1,4 @@
-/** The settings that a stack needs for a prepared realm. */
+/** Builds the settings that `prepare-realm` prints for the user to put into a stack file. */
 
 import { realmUrl } from '../../config/providers.ts';
 import { yamlText } from '../../encoding/yaml-text.ts';
@@ -10,12 +10,15 @@ import { callerClient } from './survey.ts';
 
 type Seen = Omit<Prepared, 'keycloak'> & { readonly keycloak: Pick<Keycloak, 'isAskedAsByPods'> };
 
-/** The YAML holds only what was seen; `doubts` name what else it may need. `realm` is Keycloak's representation. */
+/**
+ * The YAML contains only what the command could verify. `doubts` describe further settings that may be needed. `realm`
+ * is the realm as Keycloak's admin API returned it.
+ */
 export function stackConfig(prepared: Seen, realm: unknown): { yaml: string; doubts: readonly StepResult[] } {
   const { keycloak, options, issuer } = prepared;
   const { url, ca, spiffe } = options;
   const isRenamed = issuer !== realmUrl({ url, realm: encodeURIComponent(options.realm) });
-  // Without a fixed hostname, Keycloak calls itself whatever it is asked by.
+  // Without a fixed host name, Keycloak derives its issuer from the address of each request.
   const isIssuerKnown = keycloak.isAskedAsByPods || textAt(realm, 'attributes', 'frontendUrl') !== '';
   const mayNeedCa = ca !== '' && url.startsWith('https:');
   const identity = {
@@ -41,12 +44,17 @@ export function stackConfig(prepared: Seen, realm: unknown): { yaml: string; dou
   return { yaml, doubts: doubts.filter((doubt) => doubt !== false).map(unknown) };
 }
 
-/** A Service of the cluster leads straight to Keycloak. Any other address may be a proxy's, which may refuse /admin. */
+/**
+ * A Service in the cluster leads straight to Keycloak. Any other address may belong to a proxy, which may block /admin.
+ */
 function mayRefuseAdmin({ url, adminUrl }: Prepared['options']): boolean {
   return adminUrl !== url && !/\.svc(\.|$)/.test(new URL(url).hostname);
 }
 
-/** The operator cannot use a port-forward. */
+/**
+ * The operator cannot use a port-forward, so a loopback `adminUrl` is not put into the settings unless `url` is
+ * loopback too.
+ */
 function needsAdminUrl(options: Prepared['options']): boolean {
   return mayRefuseAdmin(options) && (!isLoopback(options.adminUrl) || isLoopback(options.url));
 }
@@ -61,7 +69,10 @@ function adminDoubt(options: Prepared['options']): string | false {
   );
 }
 
-/** Keycloak counts a port-forward as local, so the login of this command proves nothing about pods. A new realm is undefined. */
+/**
+ * Warns if the realm will refuse plain HTTP from pods. The command's own login would not show that, because Keycloak
+ * treats a port-forward as local. `realm` is undefined if the realm is new.
+ */
 export function plainHttpWarning({ url }: Pick<Prepared['options'], 'url'>, realm: unknown): string | undefined {
   const required = textAt(realm, 'sslRequired') || 'external';
   if (!url.startsWith('http:') || required === 'none') return undefined;

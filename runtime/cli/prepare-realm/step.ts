@@ -1,10 +1,13 @@
-/** What `prepare-realm` finds, and how it says so. */
+/**
+ * The result of each step of `prepare-realm`. A step checks one thing in Keycloak, and the command prints one line for
+ * it.
+ */
 
-/** `message` names the thing and, unless it is ok or missing, the next step. */
+/** `message` names the thing that was checked and, if there is a problem, says what to do. */
 export interface StepResult {
   readonly result: 'ok' | 'created' | 'differs' | 'failed' | 'unknown';
   readonly message: string;
-  /** Further lines. */
+  /** Additional lines to print below the message. */
   readonly details?: readonly string[];
 }
 
@@ -24,4 +27,5 @@ export const missing = (message: string, create: () => Promise<unknown>): Step =
   create,
 });
 
+/** Whether the step found a problem that a person must fix before the command can go on. */
 export const isObstacle = ({ result }: Step): boolean => result === 'differs' || result === 'failed';

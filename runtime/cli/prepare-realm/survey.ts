@@ -1,4 +1,7 @@
-/** Reads all that `prepare-realm` looks after, before anything is changed. */
+/**
+ * Reads everything in Keycloak that `prepare-realm` is responsible for, and returns the list of steps. It changes
+ * nothing.
+ */
 
 import { credentialFiles } from '../../api/names.ts';
 import { yamlText } from '../../encoding/yaml-text.ts';
@@ -29,10 +32,10 @@ import { isObstacle, type Step } from './step.ts';
 export const callerClient = 'rossoctl-caller';
 
 export interface Survey {
-  /** In the order in which what is missing can be created. */
+  /** The steps, in an order in which the missing things can be created. */
   readonly steps: readonly Step[];
   readonly registrar: WantedClient;
-  /** As Keycloak represents it; undefined if it is missing. */
+  /** The realm as Keycloak's admin API returned it. Undefined if it does not exist. */
   readonly realm: unknown;
 }
 
@@ -62,7 +65,7 @@ export async function survey(
     realmStep(keycloak, options.realm, realm, options.realmFields),
     ...(hasRealm && wanted.length > 0 ? [await flowStep(keycloak, realm)] : []),
     ...wanted.map((provider) => providerStep(keycloak, provider, providers)),
-    // Before the registrar, so that the operator finds the caller as soon as it can log in.
+    // This comes before the registrar, so that the caller's client exists by the time the operator can log in.
     ...(await callerAccountSteps(keycloak, options, { alias: kubernetes?.alias, hasRealm })),
     ...(await registrarSteps(keycloak, options, { registrar, hasRealm })),
     ...(await callerSteps(keycloak, options, hasRealm)),

@@ -1,4 +1,8 @@
-/** The controller that registers OAuth clients: AgentRuntimes in; clients, their Secrets and a condition out. Wiring only. */
+/**
+ * Wires up the controller that registers an OAuth client for each enrolled workload. A reconcile only hands the
+ * registration to its realm (`realm/realm.ts`) and writes the realm's report into the status. The realm talks to the
+ * identity provider.
+ */
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { AgentRuntime, AgentRuntimeStatus } from '../../api/agent-runtime.ts';
@@ -51,16 +55,18 @@ import { everyRuntime, triggers } from './triggers.ts';
 export interface ClientRegistrationOptions extends ObserveOptions {
   readonly layers: PlatformReader;
   readonly watches: ConfigWatches;
-  /** The mounted files by name. */
+  /** The mounted configuration files, by name. */
   readonly files: Readonly<Record<string, Live<unknown>>>;
   readonly serviceAccount: string;
   readonly instance: string;
-  /** Names this install on its clients. Empty: the cluster's and the instance's name. */
+  /**
+   * Marks the clients that belong to this install. If it is empty, the cluster's UID and the instance name are used.
+   */
   readonly owner: string;
   readonly requestsAtOnce: number;
   readonly resyncMs: number;
   readonly removalMs: number;
-  /** Whether the install has its own Keycloak, whose status the operator may watch. */
+  /** Whether the install runs its own Keycloak, whose status ConfigMap the operator may watch. */
   readonly hasBundledKeycloak?: boolean;
   /** Whether a pod's sidecar has reported that it tries a second secret. */
   readonly readsNextSecret: (podUid: string) => boolean;
@@ -72,13 +78,13 @@ export interface ClientRegistrationOptions extends ObserveOptions {
 export function createClientRegistrationController(
   options: ClientRegistrationOptions,
 ): Controller<AgentRuntime, Observed, AgentRuntimeStatus> {
-  /** Present while this replica leads. */
+  /** Defined only while this replica is the leader. */
   let realms: Realms | undefined;
   let removal: ReturnType<typeof createRemovalRequests> | undefined;
   const requests = removalRequestWatch(options.operatorNamespace);
   const counted = registrationMetrics(options.metrics, options.clock, () => realms?.all() ?? []);
 
-  /** An invalid platform configuration changes no realm. */
+  /** Opens and closes realms to match the platform's registrars. An invalid configuration leaves them as they are. */
   function configure(reader: Reader): readonly ObjectKey[] {
     const layers = options.layers.readPlatform(reader);
     if (layers.problems.length === 0) realms?.configure(registrarsOf(layers));
@@ -92,7 +98,10 @@ export function createClientRegistrationController(
     return need;
   }
 
-  /** All at once, so that no audience is taken back because its own AgentRuntime has not had its turn. */
+  /**
+   * Registers all AgentRuntimes in one go. Otherwise a realm could withdraw an audience only because the AgentRuntime
+   * of the called workload had not been reconciled yet.
+   */
   function trackAll(reader: Reader): readonly ObjectKey[] {
     for (const runtime of realms === undefined ? [] : reader.list(agentRuntimes))
       readable(() => track(runtime, reader));
@@ -156,7 +165,10 @@ export function createClientRegistrationController(
   };
 }
 
-/** The bundled Keycloak says there when it is ready, so that clients need not wait for a retry or for the next resync. */
+/**
+ * The bundled Keycloak reports in this ConfigMap when its realm is ready, so that clients need not wait for a retry or
+ * a resync.
+ */
 function realmStatusWatch(namespace: string): Watch<ConfigMap> {
   return { id: 'keycloak-status-configmap', kind: kinds.configMap, namespace, name: realmStatus.name };
 }
@@ -208,7 +220,7 @@ function realmsOf(options: Wiring, running: Running): Realms {
   });
 }
 
-/** A page of clients can take long while Keycloak's caches are cold. */
+/** Listing a page of clients can take a long time while Keycloak's caches are cold. */
 const timeoutOf = (operation: string): number => (operation === 'list' ? 30_000 : 10_000);
 
 function connect(registrar: Registrar, options: Wiring, running: Running): Connection {

@@ -1,4 +1,7 @@
-/** Plans this controller's part of the status: `ClientRegistered`, `AudiencesGranted` and the client in `identity`. */
+/**
+ * Turns a realm's report into this controller's part of an AgentRuntime's status: the conditions `ClientRegistered` and
+ * `AudiencesGranted`, and the client in `status.identity`.
+ */
 
 import type { AgentRuntime, AgentRuntimeStatus } from '../../api/agent-runtime.ts';
 import {
@@ -23,9 +26,9 @@ import type { Registered, Report } from './registration.ts';
 export interface Observed {
   readonly runtime: AgentRuntime;
   readonly need: Need;
-  /** Present if the client is wanted. */
+  /** Present only if `need.kind` is `wanted`. */
   readonly report?: Report | undefined;
-  /** The pods whose Secret has just got other values. */
+  /** The pods that have mounted a Secret whose values have just changed. */
   readonly stalePods?: readonly ObjectRef[];
 }
 
@@ -40,7 +43,7 @@ const granted = runtimeCondition('AudiencesGranted');
 export function decide(observed: Observed, now: Date): Plan<AgentRuntimeStatus> {
   const { stalePods = [] } = observed;
   const plan = statusPlan(observed, now);
-  // The kubelet refreshes a mounted Secret within a minute or two, but at once when its pod changes.
+  // The kubelet takes a minute or two to refresh a mounted Secret. Annotating the pod makes it do so at once.
   const body = { metadata: { annotations: { [annotations.credentialsWrittenAt]: now.toISOString() } } };
   const patch = stalePods.map((target) => ({ target, body, mayBeGone: true }));
   return patch.length === 0 ? plan : { ...plan, patch };
@@ -61,7 +64,7 @@ function statusPlan({ runtime, need, report }: Observed, now: Date): Plan<AgentR
   return planOf(runtime, unregistered(runtime, { reason: 'ClientPending', message }), now);
 }
 
-/** Removes this controller's fields. The client stays. */
+/** Removes this controller's fields from the status. The client itself is not deleted here. */
 export function release({ runtime }: Pick<Observed, 'runtime'>): Plan<AgentRuntimeStatus> {
   return hasOwnFields(runtime) ? { status: {} } : {};
 }
@@ -75,7 +78,7 @@ function ownIdentity({ status }: AgentRuntime): AgentRuntimeStatus['identity'] {
   return idpRegistered === undefined ? undefined : withoutUndefined({ idpRegistered, clientId, clientFor, loginScope });
 }
 
-/** Undefined while the realm has no news. An outage is no news for a client that was registered. */
+/** Returns undefined while the realm has no result yet. An outage does not change the status of a registered client. */
 function partOf(runtime: AgentRuntime, need: Wanted, report: Report): StatusPart | undefined {
   const { client, failure, waitingMs } = report;
   const isKnown = client !== undefined || need.registration.wasRegistered;
@@ -98,13 +101,14 @@ function partOf(runtime: AgentRuntime, need: Wanted, report: Report): StatusPart
     };
   }
   if (client === undefined) return undefined;
-  // An audience that is about to be sent is neither granted nor refused.
+  // An audience that is about to be sent to the provider is neither granted nor refused yet, so the condition stays as
+  // it is.
   const isSending = waitingMs !== undefined && failure === undefined;
   const audiences = isSending ? previous : audiencesCondition(need, client, failure);
   return { conditions: [registeredCondition(need, client, report), audiences], identity };
 }
 
-/** A withdrawal gets through although the client is held up. */
+/** A client that is on hold still loses withdrawn audiences, so `AudiencesGranted` must still be updated. */
 function heldAudiences(need: Wanted, { client, failure }: Report): DesiredCondition | undefined {
   const isHeld = client !== undefined && failure !== undefined && heldReasons.includes(failure.reason);
   return isHeld ? audiencesCondition(need, client, failure) : undefined;
@@ -114,16 +118,23 @@ function isDelay({ reason, scope }: RegistrationFailure): boolean {
   return reason === 'ClientPending' || (reason === 'ProviderUnavailable' && scope === 'realm');
 }
 
-/** For a client that was registered. Undefined if it cannot be taken for ours any more. */
+/**
+ * Returns the condition for a registered client that now fails, or undefined if the client no longer counts as
+ * registered.
+ */
 function conditionOfKnown({ reason, message, scope }: RegistrationFailure): DesiredCondition | undefined {
   if (heldReasons.includes(reason)) return registered('False', reason, message);
   if (['ClientTaken', 'ClientRefused', 'ClientUnconfirmed', 'RealmNotServed'].includes(reason)) return undefined;
-  // Only a client that is gone needs an initial access token again.
+  // A refused login for a single client means that the client is gone, since only creating one needs the initial access
+  // token.
   if (reason === 'LoginRefused' && scope === 'client') return undefined;
   return registered('Unknown', reason, `The client was registered, and cannot be checked now. ${message}`);
 }
 
-/** `clientFor` stays, and so tells the enrolment controller that pods are about to change their client. */
+/**
+ * Keeps the previous `clientFor`, from which the enrolment controller can tell that the pods are about to change their
+ * client.
+ */
 function unregistered(
   runtime: AgentRuntime,
   { reason, message }: Pick<RegistrationFailure, 'reason' | 'message'>,
@@ -156,7 +167,7 @@ function registeredCondition(need: Wanted, client: Registered, { issuer, sharedW
 
 const maxNamedAudiences = 8;
 
-/** The message is the same whether an audience's client exists or not. */
+/** The message does not reveal whether the client of a missing audience exists. */
 function audiencesCondition(
   { needed, registration }: Wanted,
   { audiences }: Registered,
@@ -204,7 +215,7 @@ function planOf(
   };
 }
 
-/** One event for each new reason of `ClientRegistered`. */
+/** Returns an event whenever the reason of `ClientRegistered` changes. */
 export function conditionEvents(
   before: readonly DesiredCondition[],
   after: readonly DesiredCondition[],
@@ -212,7 +223,8 @@ export function conditionEvents(
   const [old, now] = [before, after].map((all) => all.find(({ type }) => type === 'ClientRegistered'));
   if (now === undefined || now.reason === old?.reason || now.reason === 'RealmNotServed') return [];
   const { reason, message: note } = now;
-  // The first client of every new install waits for the identity provider to start.
+  // This is not a warning, because the first client of every new install has to wait for the identity provider to
+  // start.
   const isAwaited = now.status === 'False' && passingClientReasons.includes(reason);
   return [
     { type: reason === 'Registered' || isAwaited ? 'Normal' : 'Warning', reason, action: 'RegisterClient', note },

@@ -1,14 +1,19 @@
-/** The metrics of client registration: requests to identity providers, and the state of each realm. */
+/**
+ * Defines the Prometheus metrics of client registration: the requests to identity providers, and the state of each
+ * realm.
+ */
 
 import type { Registrar } from '../../config/registrars.ts';
 import type { Clock, Metrics } from '../../engine/types.ts';
 import type { Send } from '../../oauth/admin-session.ts';
 import type { Realm } from './realm/realm.ts';
 
-/** An issuer without realms goes by its URL. */
+/** A provider without realms is labelled with its URL. */
 export const realmLabel = ({ realm, url }: Registrar): string => realm || url;
 
-/** Returns the function that wraps a realm's `send` to count its requests. */
+/**
+ * Registers the metrics. Returns a function that wraps a realm's `send`, so that its requests are counted and timed.
+ */
 export function registrationMetrics(metrics: Metrics, clock: Clock, realms: () => readonly Realm[]) {
   const requests = metrics.counter<'realm' | 'operation' | 'result'>({
     name: 'rossoctl_idp_requests_total',
@@ -20,7 +25,9 @@ export function registrationMetrics(metrics: Metrics, clock: Clock, realms: () =
     help: 'Seconds that a request of the operator to an identity provider took.',
     labels: ['operation'],
   });
-  /** Realms of one name at several providers are added up; one that has been closed counts 0. */
+  /**
+   * Every label that has been reported. A realm that was closed reports 0, and realms with the same name are added up.
+   */
   const seen = new Set<string>();
   const totals = (state: keyof ReturnType<Realm['counts']>) => {
     for (const { registrar } of realms()) seen.add(realmLabel(registrar));

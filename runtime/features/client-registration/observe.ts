@@ -1,4 +1,6 @@
-/** Reads from the cache which client an AgentRuntime needs. It changes nothing. */
+/**
+ * Works out from the cache which OAuth client an AgentRuntime needs, if any, and which registrar is responsible for it.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { conditionOf } from '../../api/conditions.ts';
@@ -27,7 +29,7 @@ export interface ObserveOptions {
   readonly needsEnabledNamespace: boolean;
 }
 
-/** The realm and identity of a workload's pods. */
+/** Identifies the client that a workload's pods use. */
 export interface ClientLocation {
   readonly realmKey: string;
   readonly identity: string;
@@ -36,20 +38,24 @@ export interface ClientLocation {
 export interface Wanted extends Served {
   readonly kind: 'wanted';
   readonly location: ClientLocation;
+  /** A hash of the settings that the client is registered for. It is stored in the status. */
   readonly clientFor: string;
   /** The issuer that the pods expect. */
   readonly issuer: string;
-  /** The audiences that nothing but a grant can provide. */
+  /** The audiences that the operator must grant, because the route names no scope that could add them. */
   readonly needed: readonly string[];
 }
 
 export type Need =
-  /** The operator has no part in its client. */
+  /** The operator does not manage a client for this AgentRuntime. */
   | { readonly kind: 'none' }
-  /** There is no workload to register now, or ever. */
+  /**
+   * There is nothing to register: the workload is missing, another AgentRuntime has it, or a deletion is in progress.
+   */
   | { readonly kind: 'idle' }
-  /** Its configuration or workload cannot be read, so nothing changes. */
+  /** The configuration or the workload cannot be read, so everything stays as it is. */
   | { readonly kind: 'unknown' }
+  /** The workload needs a client that the operator will not register. */
   | { readonly kind: 'refused'; readonly location: ClientLocation; readonly failure: RegistrationFailure }
   | Wanted;
 
@@ -75,7 +81,7 @@ export function needOf(runtime: AgentRuntime, reader: Reader, by: ObserveOptions
     : needIn(registrarFor(registrars, effective.config, namespace), subject);
 }
 
-/** Undefined if the workload has opted out of credentials. */
+/** Returns undefined if the workload has opted out of getting credentials. */
 function subjectOf(
   facts: Omit<Subject, 'logsIn'>,
   namespace: KubeObject | undefined,
@@ -150,22 +156,28 @@ function needIn(registrar: Registrar | undefined, subject: Subject): Need {
   };
 }
 
-/** What the enrolment controller has made of the sidecars' reports. */
+/**
+ * Reads a refused token request from the condition `TokensReady`, which the enrolment controller derives from the
+ * sidecars' reports.
+ */
 export function refusalOf({ status }: AgentRuntime): Registration['refusal'] {
   const { reason, message = '' } = conditionOf(status, 'TokensReady') ?? {};
   const isOfRoute = reason === 'TokenRefused';
-  // A Secret that was deleted leaves the pod without its client.
+  // `OAuthClientMissing` is included because a deleted Secret leaves the pod without credentials.
   const isOfClient = ['OAuthClientRefused', 'OAuthClientMissing', 'NoAudience'].includes(reason ?? '');
   return isOfRoute || isOfClient ? { message, isOfRoute } : undefined;
 }
 
 interface Asked {
   readonly audience?: string;
-  /** A client scope that people made may add the audience. */
+  /** If the route names scopes, a client scope that an administrator created may add the audience. */
   readonly scopes?: readonly string[];
 }
 
-/** What the sidecar asks of this realm. The compiled default audience is only a placeholder. */
+/**
+ * Returns what the sidecar requests from this realm. The built-in default audience is only a placeholder, so it is left
+ * out.
+ */
 function audiencesOf({ config: { tokenExchange }, origins }: Effective): readonly Asked[] {
   const isNamed = origins.get('tokenExchange.audience')?.layer !== 'default';
   return [

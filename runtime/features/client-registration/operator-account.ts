@@ -1,4 +1,7 @@
-/** What the operator logs in with: the Secret of a registrar, or a token of its own ServiceAccount. */
+/**
+ * Provides the credentials with which the operator logs in to an identity provider: the values in the registrar's
+ * Secret, or a token of the operator's own ServiceAccount.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import type { Registrar } from '../../config/registrars.ts';
@@ -7,10 +10,13 @@ import type { SourceContext } from '../../engine/types.ts';
 import { RegistrationFailure } from './failure.ts';
 
 export interface OperatorAccount {
-  /** The values of these keys of the registrar's Secret, as it is now. */
+  /** Reads these keys from the registrar's Secret, without a cache. */
   readonly readCredentials: <Key extends string>(...keys: readonly Key[]) => Promise<Readonly<Record<Key, string>>>;
   readonly accountToken: (audience: string) => Promise<string>;
-  /** Whether a login is worth another attempt: the Secret has changed, or it was the API server that refused. Never throws. */
+  /**
+   * Whether another login is worth trying, because the Secret has changed or because it was the API server that refused
+   * a token. It never throws.
+   */
   readonly hasNewCredentials: () => Promise<boolean>;
 }
 
@@ -41,7 +47,7 @@ export function createOperatorAccount(
       if (secret === undefined)
         throw absent(`Create Secret ${namespace}/${name}, with the keys ${keys.join(' and ')}.`);
       const entries = keys.map((key) => {
-        // Also drops a byte order mark.
+        // `trim` also removes a byte order mark.
         const value = Buffer.from(secret.data?.[key] ?? '', 'base64')
           .toString()
           .trim();

@@ -1,4 +1,7 @@
-/** What the API server must allow the registration of OAuth clients, and why. Its status, its events and its annotation on pods need no further right. */
+/**
+ * The RBAC rules that client registration needs, each with its reason. They depend on the registrars that an install
+ * has. The status, the events and the annotation on pods need no rules beyond those that the operator already has.
+ */
 
 import { realmStatus } from '../../api/bundled-keycloak.ts';
 import { policies, secretPrefixes } from '../../api/names.ts';
@@ -41,7 +44,7 @@ export function permissions({
   const agents: Permission = {
     apiGroup: '',
     resources: ['secrets'],
-    // Not patch: the API server's answer to a malformed patch contains the Secret.
+    // `patch` is left out because the API server's response to a malformed patch contains the Secret.
     verbs: ['create', 'update', 'delete'],
     scope: 'watched',
     why: `The credentials of agents’ OAuth clients. The admission policy ${policies.operatorLimits} refuses writes of any other Secret.`,

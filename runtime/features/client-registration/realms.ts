@@ -1,4 +1,7 @@
-/** The realms of the platform's registrars, and which AgentRuntime is registered in which. */
+/**
+ * Keeps one `Realm` for each of the platform's registrars, and tracks the realm in which each AgentRuntime is
+ * registered.
+ */
 
 import { realmKey } from '../../config/providers.ts';
 import type { Registrar } from '../../config/registrars.ts';
@@ -10,11 +13,12 @@ import type { Realm } from './realm/realm.ts';
 import type { Registration, Report, Served } from './registration.ts';
 
 export interface Realms {
-  /** Opens, reconnects and closes realms, so that they are these. */
+  /** Opens, reconnects and closes realms to match these registrars. */
   configure(registrars: readonly Registrar[]): void;
+  /** Adds or updates an AgentRuntime's registration, and moves it if its realm or identity has changed. */
   register(served: Served): void;
   forget(key: ObjectKey): void;
-  /** For a registered AgentRuntime. */
+  /** Returns undefined for an AgentRuntime that has not been passed to `register`. */
   report(key: ObjectKey): Report | undefined;
   all(): readonly Realm[];
 }
@@ -53,7 +57,8 @@ export function createRealms({ connect, open }: RealmsOptions): Realms {
       const isMoved = before?.realm !== realm || before.registration.identity !== registration.identity;
       const secret = isMoved ? before?.realm.remove(before.registration) : undefined;
       placed.set(keyText(registration.key), { realm, registration });
-      // The Secret has one name in every realm, and pods of the old realm still read it.
+      // The workload's Secret has the same name in every realm, and pods that still use the old realm read it. So the
+      // client in the new realm gets the same secret.
       realm.add(registration, before?.registration.identity === registration.identity ? secret : undefined);
     },
     forget: (key) => {

@@ -1,4 +1,7 @@
-/** What an AgentRuntime asks of its realm, and what the realm reports back. */
+/**
+ * The data that passes between the controller and a realm: the client that an AgentRuntime needs, and the realm's
+ * report on it.
+ */
 
 import type { Registrar } from '../../config/registrars.ts';
 import type { PlatformConfig } from '../../config/schema/platform.ts';
@@ -6,45 +9,57 @@ import type { KubeEvent, ObjectKey, OwnerReference } from '../../engine/types.ts
 import type { RegistrationFailure } from './failure.ts';
 
 export interface Registration {
-  /** The AgentRuntime. */
+  /** The namespace and name of the AgentRuntime. */
   readonly key: ObjectKey & { readonly namespace: string };
   readonly workload: OwnerReference;
   readonly type: 'agent' | 'tool';
-  /** See `clientIdentity`. Registrations with one identity share a client. */
+  /** See `clientIdentity`. Registrations with the same identity share a client. */
   readonly identity: string;
   readonly method: PlatformConfig['identity']['clientAuth'];
-  /** False: the pods have no sidecar, and the client is only an audience. */
+  /** False if the pods have no sidecar. The client then only serves as an audience for callers. */
   readonly logsIn: boolean;
-  /** The pods' SPIFFE ID, which the Go operator takes as the ID of a client with a secret. */
+  /**
+   * The pods' SPIFFE ID. The Go operator uses it as the ID of a client with a secret, so it is needed to adopt such a
+   * client.
+   */
   readonly spiffeId: string;
-  /** Those that its routes ask for. */
+  /** The audiences that the workload's routes request. */
   readonly audiences: readonly string[];
+  /** Globs of the workloads that may get tokens for this one. */
   readonly callers: readonly string[];
-  /** Its sidecars ask for refresh tokens, because `identity.taskMinutes` is set. */
+  /** The sidecars request refresh tokens, because `identity.taskMinutes` is set. */
   readonly hasLongTasks: boolean;
-  /** People may get tokens for it although it is a tool. */
+  /** People may log in to the workload even if it is a tool. */
   readonly allowsToolLogin: boolean;
+  /** The client is kept when the workload is no longer enrolled. */
   readonly isRetained: boolean;
+  /** The age in days at which the secret is rotated, or 0 for never. */
   readonly secretDays: number;
-  /** The value of the annotation that asks for a rotation; empty if there is none. */
+  /** The value of the annotation that requests a rotation of the secret. Empty if it is not set. */
   readonly rotationRequest: string;
-  /** The value of the annotation that asks for a check; empty if there is none. */
+  /** The value of the annotation that requests a check of the client. Empty if it is not set. */
   readonly checkRequest: string;
-  /** Present while a sidecar reports that the provider refuses it a token. `isOfRoute`: the called client may be at fault. */
+  /**
+   * Present while a sidecar reports that the provider refuses it a token. With `isOfRoute`, the called client may be at
+   * fault.
+   */
   readonly refusal?: { readonly message: string; readonly isOfRoute: boolean } | undefined;
-  /** The status says that this client exists. */
+  /** The AgentRuntime's status already says that this client exists. */
   readonly wasRegistered: boolean;
-  /** A change retries a failed registration at once. */
+  /**
+   * Changes when the spec of the AgentRuntime or of the workload changes. A failed registration is then retried at
+   * once.
+   */
   readonly revision: string;
 }
 
-/** A registration with the realm that serves it. */
+/** A registration together with the registrar that serves it. */
 export interface Served {
   readonly registrar: Registrar;
   readonly registration: Registration;
 }
 
-/** The value of a client's attribute `rossoctl.workload`: `team1/Deployment/weather`. */
+/** Returns a path such as `team1/Deployment/weather`, which is stored with the client to name its workload. */
 export function workloadPath({ key, workload }: Registration): string {
   return `${key.namespace}/${workload.kind}/${workload.name}`;
 }
@@ -58,26 +73,26 @@ export function partsOfPath(path: string) {
 export interface Registered {
   readonly clientId: string;
   readonly logsIn: boolean;
-  /** Those for which it may get tokens; undefined if the provider cannot grant any. */
+  /** The audiences for which the client may get tokens. Undefined if the provider cannot grant any. */
   readonly audiences: readonly string[] | undefined;
-  /** Sentences on what is left undone. */
+  /** Sentences for the condition's message, mostly about what the operator could not do. */
   readonly notes: readonly string[];
-  /** The scope with which people get its audience, if there is one. */
+  /** The scope that people request to get this client's audience, if there is one. */
   readonly loginScope?: string | undefined;
 }
 
 export interface Report {
   readonly client: Registered | undefined;
-  /** Of the last attempt for this client, else of the whole realm. */
+  /** The failure of the last attempt for this client or, if there is none, the failure of the whole realm. */
   readonly failure: RegistrationFailure | undefined;
-  /** How long it has been waiting for its turn; undefined if it is not waiting. */
+  /** How long the client has been queued, including a running attempt. Undefined if it is not queued. */
   readonly waitingMs: number | undefined;
-  /** Some of the other AgentRuntimes that have this client, by name. */
+  /** The names of some of the other AgentRuntimes that share this client. */
   readonly sharedWith: readonly string[];
-  /** What the provider calls itself, once it has answered. */
+  /** The issuer that the provider states. Undefined until the provider has responded. */
   readonly issuer: string | undefined;
-  /** Each is reported once. */
+  /** The events since the last report. */
   readonly events: readonly KubeEvent[];
-  /** The Secret has got other values since the last report. */
+  /** The values in the workload's Secret have changed since the last report. */
   readonly isSecretNew: boolean;
 }

@@ -1,4 +1,7 @@
-/** Decides whether the cluster has given up a client. A missing CRD or an unreadable namespace never counts as that. */
+/**
+ * Decides whether the cluster no longer needs a client, so that `realm/orphans.ts` may remove it. A missing CRD or an
+ * unreadable namespace is never taken as proof of that.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { conditionOf } from '../../api/conditions.ts';
@@ -22,7 +25,10 @@ export interface ReleasesOptions {
 }
 
 export function createReleases({ realmKey, reader, live, needOf, secrets }: ReleasesOptions): Releases {
-  /** No AgentRuntime names its workload any more, or all pods have moved to another client. */
+  /**
+   * Whether no AgentRuntime targets the client's workload any more, or all the workload's pods have moved to another
+   * client.
+   */
   function isReleasedBy(runtimes: readonly AgentRuntime[], { identity, workload }: OwnClient): boolean {
     const { kind, name } = partsOfPath(workload);
     return runtimes
@@ -52,7 +58,7 @@ export function createReleases({ realmKey, reader, live, needOf, secrets }: Rele
       const { namespace, name } = partsOfPath(client.workload);
       if (!(await isCrdServed())) return false;
       const all = await live.list(kinds.agentRuntime, { namespace, fields: `spec.targetRef.name=${name}` });
-      // In this order: while the CRD is deleted, its objects go first.
+      // The CRD is checked again after the list, because deleting a CRD deletes its objects first.
       if (!(await isCrdServed()) || !isReleasedBy(all, client)) return false;
       const isSecretUsed = all
         .map(needOf)

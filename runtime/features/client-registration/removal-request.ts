@@ -1,4 +1,7 @@
-/** Answers `rossoctl uninstall --oauth-clients`, which asks through a ConfigMap in the operator's namespace. */
+/**
+ * Serves `rossoctl uninstall --oauth-clients`. The command creates a ConfigMap in the operator's namespace, and the
+ * operator removes the unused clients and writes the results into that ConfigMap.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import type { ConfigMap } from '../../api/kubernetes.ts';
@@ -14,21 +17,24 @@ export interface RemovalRequestOptions {
 }
 
 const { name, result } = configMaps.clientRemoval;
-/** A request that an interrupted command left behind must not cost a later install its clients. */
+/**
+ * Older requests are ignored, so that one left behind by an interrupted command cannot delete the clients of a later
+ * install.
+ */
 const validMs = 300_000;
 
 export function removalRequestWatch(namespace: string): Watch<ConfigMap> & { readonly name: string } {
   return { id: 'client-removal-configmap', kind: kinds.configMap, namespace, name };
 }
 
-/** Returns the function to call with each version of the ConfigMap. */
+/** Returns a function to call with each version of the ConfigMap. It serves each request once. */
 export function createRemovalRequests({ realms, writer, clock, log }: RemovalRequestOptions) {
   let served: string | undefined;
 
   async function answer({ metadata: { namespace = '', uid = '' } }: ConfigMap): Promise<void> {
     const removals = await Promise.all(realms.all().map((realm) => realm.removeUnused()));
     const data = { [result]: JSON.stringify(removals.flat()) };
-    // The uid keeps this answer out of a later request.
+    // With the uid, the write fails if the ConfigMap has been replaced by a later request.
     const metadata = { namespace, name, uid };
     const written = await writer.replace(kinds.configMap, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
     if (!('stored' in written)) throw new Error(written.message);

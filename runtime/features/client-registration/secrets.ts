@@ -1,4 +1,8 @@
-/** Writes the Secret of a workload's client without the right to read or patch Secrets, and never over somebody else's. */
+/**
+ * Writes the Secret that holds a workload's client credentials. The operator has no permission to read or patch these
+ * Secrets, so it compares them by a dry run of an update. It does not overwrite a Secret that somebody else created
+ * unless it is told to take it over.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import type { Secret } from '../../api/kubernetes.ts';
@@ -12,37 +16,46 @@ import type { Credentials } from './provider.ts';
 
 export interface SecretContent extends Credentials {
   readonly namespace: string;
-  /** Workloads of one name. */
+  /** The workloads that own the Secret. They all have the same name, from which the Secret's name is derived. */
   readonly owners: readonly OwnerReference[];
   readonly nextSecret?: string | undefined;
 }
 
-/** `new`: it is unlikely to exist. `keep`: it probably does. `take`: it becomes ours, whoever made it. */
+/**
+ * With `new`, the Secret probably does not exist, so creating it is tried first. With `keep`, it probably exists and is
+ * written only if it differs. With `take`, it is always written and becomes the operator's, whoever created it.
+ */
 export type WriteMode = 'new' | 'keep' | 'take';
 
 export interface Written {
-  /** The field manager of a Secret that somebody else made with these values, which is left as it is. */
+  /**
+   * Set if somebody else created the Secret with the same values. It names their field manager, and the Secret is left
+   * as it is.
+   */
   readonly maker?: string;
-  /** Pods that have mounted it have other values. */
+  /** The values have changed, so pods that have mounted the Secret are out of date. */
   readonly isChanged: boolean;
 }
 
 export interface Secrets {
   write(content: SecretContent, mode: WriteMode): Promise<Written>;
-  /** Deletes the workload's Secret if the operator made it and still may. */
+  /** Deletes the workload's Secret if the operator created it and still has permission to write it. */
   remove(namespace: string, workload: string): Promise<void>;
 }
 
 const probe = `${fieldManagers.clientRegistration}-dry-run`;
 
 export function createSecrets(writer: Writer): Secrets {
-  /** A dry run of an update answers with `managedFields`: who has written the Secret, and which fields the update would change. */
+  /**
+   * Runs an update as a dry run. The `managedFields` in the response show who has written the Secret, and the entry of
+   * the field manager `probe` shows which fields the update would change.
+   */
   async function compare(secret: Secret): Promise<WriteAnswer<Secret>> {
     const metadata = { ...secret.metadata, annotations: { [probe]: '' } };
     return writer.replace(kinds.secret, { ...secret, metadata }, { dryRun: true, fieldManager: probe });
   }
 
-  /** Files that people save often end in a line break, which the sidecar ignores. */
+  /** Ignores a trailing line break, as the sidecar does, because files that people save often have one. */
   async function hasSameValues(content: SecretContent, compared: Secret): Promise<boolean> {
     let differing: readonly string[] = [credentialFiles.id, credentialFiles.secret];
     for (const end of ['', '\n', '\r\n']) {
@@ -132,7 +145,10 @@ function makerOf(compared: Secret): string {
   return manager === undefined ? 'somebody else' : `field manager "${plainText(manager, 128)}"`;
 }
 
-/** The API server tracks no fields of an object whose `managedFields` were cleared. Then everything counts as changed. */
+/**
+ * The API server does not track the fields of an object whose `managedFields` were cleared. Everything then counts as
+ * changed.
+ */
 function wouldChange(compared: Secret, ...path: readonly string[]): boolean {
   const entry = managersOf(compared).find(({ manager }) => manager === probe);
   return entry === undefined || member(entry.fieldsV1, ...path) !== undefined;

@@ -1,4 +1,7 @@
-/** Maps a changed object to the AgentRuntimes whose client it may concern. */
+/**
+ * Maps each changed object to the AgentRuntimes whose OAuth client it may affect, so that the controller reconciles
+ * them.
+ */
 
 import { labels } from '../../api/names.ts';
 import type { ConfigWatches } from '../../config/read.ts';
@@ -20,7 +23,7 @@ const runtimesIn = (reader: Reader, namespace: string) =>
 const isSameSpec = (change: Change) =>
   isSame(change, ({ metadata }) => [metadata.uid, metadata.generation, metadata.deletionTimestamp]);
 
-/** `onPlatform` names the AgentRuntimes to reconcile after a change of the platform's configuration. */
+/** `onPlatform` returns the AgentRuntimes to reconcile after a change of the platform's configuration. */
 export function triggers(
   config: ConfigWatches,
   onPlatform: (reader: Reader) => readonly ObjectKey[],

@@ -1,4 +1,6 @@
-/** Generates the credentials of Keycloak's administrators once, and keeps them in a Secret. */
+/**
+ * Generates the credentials of the bundled Keycloak's administrators on the first start, and stores them in a Secret.
+ */
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,7 +18,10 @@ interface Where {
 const name = bundledKeycloak.adminSecret;
 const attempts = 60;
 
-/** Adds the keys that the Secret lacks, and changes none. It retries, because the pod may start before its Role exists. */
+/**
+ * Adds the keys that the Secret lacks, and never changes an existing key. It retries because the pod may start before
+ * its Role exists.
+ */
 export async function ensureAdminSecret(context: Where & { readonly log: Log }): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -41,12 +46,13 @@ async function addMissingKeys({ client, namespace }: Where): Promise<readonly st
   if (missing.length === 0) return [];
   const data = Object.fromEntries(missing.map(([key, value]) => [key, Buffer.from(value).toString('base64')]));
   const body = { apiVersion: 'v1', kind: 'Secret', metadata: { namespace, name, labels: keycloakPodLabels }, data };
-  // Each attempt is another field manager, so of two replicas that start together one gets a conflict and reads again.
+  // Each attempt uses a new field manager. If two replicas start together, one of them gets a conflict and reads the
+  // Secret again.
   await client.apply({ kind: kinds.secret, body }, { fieldManager: `${name}-${randomUUID()}`, force: false });
   return Object.keys(data);
 }
 
-/** The secret of the client with which the pod administers Keycloak. */
+/** Reads the secret of the client with which the pod administers Keycloak. */
 export async function readClientSecret({ client, namespace }: Where): Promise<string> {
   const { data } = await client.get(kinds.secret, { namespace, name });
   return Buffer.from(data?.[adminSecretKeys.clientSecret] ?? '', 'base64').toString();

@@ -5,10 +5,16 @@ import { join } from 'node:path';
 import { embeddedDatabaseDir } from '../../api/bundled-keycloak.ts';
 import type { Log } from '../../engine/types.ts';
 
-/** Exists from before the database is created until the realm is prepared. Nobody can have used the database in that time. */
+/**
+ * This file exists from before the database is created until the realm is prepared. Nobody can have used the database
+ * in that time, so it is safe to discard.
+ */
 const marker = 'first-start-unfinished';
 
-/** Call it before Keycloak starts. */
+/**
+ * Must be called before Keycloak starts. It marks a first start, or discards the database of a first start that was
+ * interrupted.
+ */
 export async function beginEmbeddedDatabase(log: Log, dir = embeddedDatabaseDir): Promise<void> {
   const names = await readdir(dir);
   const files = names.filter((name) => name.endsWith('.db'));
@@ -18,7 +24,7 @@ export async function beginEmbeddedDatabase(log: Log, dir = embeddedDatabaseDir)
   for (const name of files) await rm(join(dir, name));
 }
 
-/** Call it before the pod becomes ready. */
+/** Marks the first start as finished. It must be called before the pod becomes ready. */
 export function keepEmbeddedDatabase(dir = embeddedDatabaseDir): Promise<void> {
   return rm(join(dir, marker), { force: true });
 }

@@ -1,4 +1,7 @@
-/** The role of the operator's program in the pod of the bundled Keycloak: the step `init`, and the container `realm`. */
+/**
+ * The entry point of the operator's image in the pod of the bundled Keycloak. As `init` it creates the admin Secret
+ * before Keycloak starts. As `realm` it runs beside Keycloak, keeps the realm prepared, and serves the pod's probes.
+ */
 
 import { createServer } from 'node:http';
 import { bundledKeycloak, type RealmSetup, setupRole } from '../../api/bundled-keycloak.ts';

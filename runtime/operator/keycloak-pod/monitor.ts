@@ -1,4 +1,7 @@
-/** Decides when the realm is prepared again, whether the pod is ready, and whether Keycloak must be restarted. */
+/**
+ * Monitors the bundled Keycloak from a container in the same pod. It decides when the realm must be prepared again,
+ * whether the pod is ready, and whether Keycloak must be restarted. `realm.ts` sends the requests.
+ */
 
 import type { Clock, Log } from '../../engine/types.ts';
 import { ProviderError } from '../../oauth/admin-session.ts';
@@ -6,39 +9,42 @@ import { sentenceOf } from '../../process/errors.ts';
 
 /** The result of one attempt to prepare the realm. */
 export interface Preparation {
-  /** Whether the realm can serve logins. It may have a problem all the same. */
+  /** Whether the realm can serve logins, which it may do despite a problem. */
   readonly isUsable: boolean;
   readonly isChanged: boolean;
-  /** What a person must correct; empty if nothing. */
+  /** What a person must fix. Empty if there is no problem. */
   readonly problem: string;
 }
 
 /** The monitor's access to Keycloak and to the cluster. */
 export interface MonitoredRealm {
-  /** `down`: no process listens. `silent`: it does not answer. `busy`: it is starting, or cannot reach its database. */
+  /**
+   * Resolves to `down` if no process listens, `silent` if the health check times out, and `busy` if Keycloak is
+   * starting or cannot reach its database.
+   */
   serverState(): Promise<'down' | 'silent' | 'busy' | 'up'>;
-  /** One cheap request that reads the database. Resolves to false if the realm is gone. */
+  /** Sends one cheap request that reads the database. Resolves to false if the realm is gone. */
   exists(): Promise<boolean>;
   prepare(): Promise<Preparation>;
-  /** Why Keycloak refuses the cluster's tokens; empty if it accepts them. */
+  /** Resolves to the reason why Keycloak refuses the cluster's tokens, or to an empty string if it accepts them. */
   trustProblem(): Promise<string>;
-  /** Sets one key of the status that the operator and the command line read. */
+  /** Sets one key of the status ConfigMap, which the operator and the command line read. */
   publish(key: 'preparedAt' | 'problem', value: string): Promise<void>;
 }
 
 export interface RealmMonitor {
-  /** Looks once, and resolves to the time until the next look. Never rejects. */
+  /** Checks once, and resolves to the milliseconds until the next check. It never rejects. */
   check(): Promise<number>;
   isReady(): boolean;
   needsRestart(): boolean;
 }
 
 const waitMs = { starting: 500, unusable: 2_000, usable: 5_000 } as const;
-/** How often everything is compared while the realm exists. */
+/** How often the whole realm is compared with what it should be. */
 const surveyMs = { healthy: 300_000, withProblem: 15_000 } as const;
-/** Keycloak creates its tables only at its start, so it is restarted after this many server errors in a row. */
+/** Keycloak creates its tables only when it starts, so it is restarted after this many server errors in a row. */
 const maxServerErrors = 5;
-/** A server that has stopped answering its own health check for this long is restarted too. */
+/** Keycloak is also restarted if its health check has timed out for this long. */
 const maxSilenceMs = 120_000;
 
 export function createRealmMonitor(
@@ -51,7 +57,9 @@ export function createRealmMonitor(
   let silentSinceMs: number | undefined;
   let surveyDueMs = 0;
   let mustPublish = false;
-  /** Undefined until the problem that an earlier pod may have left is cleared. */
+  /**
+   * The last published problem. Undefined until the problem that an earlier pod may have published has been cleared.
+   */
   let reported: string | undefined;
 
   async function prepare(): Promise<void> {
@@ -66,7 +74,7 @@ export function createRealmMonitor(
     }
     const found = problem === '' ? await realm.trustProblem() : problem;
     if (found !== reported && found !== '') log.warn('the realm has a problem', { problem: found });
-    // Also when it is the same, since a replica that is gone may have written another.
+    // Publish even an unchanged value, because a replica that has since stopped may have overwritten it.
     await realm.publish('problem', found);
     reported = found;
     surveyDueMs = clock.monotonicMs() + (found === '' ? surveyMs.healthy : surveyMs.withProblem);

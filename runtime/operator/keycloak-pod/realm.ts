@@ -25,11 +25,11 @@ export interface PodContext {
   readonly log: Log;
 }
 
-/** An administrator's session, and what was found with it. */
+/** An administrator's session, with the facts about the cluster that the last preparation found. */
 interface Session {
   readonly keycloak: Keycloak;
   readonly cluster: Cluster;
-  /** Of the realm's identity provider for the cluster. */
+  /** The alias of the realm's identity provider for the cluster. */
   readonly alias: string;
 }
 
@@ -55,7 +55,7 @@ export function realmOf(context: PodContext): MonitoredRealm {
     } catch (error) {
       if (!isRefusal(error)) throw error;
       session = undefined;
-      // A realm that works must not go down because its administrators have changed.
+      // A working realm must stay in service even if the administrator's login is refused.
       return { isUsable: hasRealm, isChanged: false, problem: refusedAdmin(error, namespace) };
     }
   }
@@ -93,7 +93,7 @@ export function realmOf(context: PodContext): MonitoredRealm {
       const metadata = { namespace, name: realmStatus.name, labels: keycloakPodLabels };
       const data = { [realmStatus[key]]: value };
       const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data };
-      // A field manager for each key, so that applying one does not remove the other.
+      // Each key has its own field manager, so that applying one key does not remove the other.
       await client.apply({ kind: kinds.configMap, body }, { fieldManager: `${name}-${key}` });
     },
   };
@@ -126,7 +126,7 @@ async function optionsOf(context: PodContext): Promise<RealmOptions> {
     admin: { kind: 'client', name: adminClient, password: await readClientSecret(context) },
     operator: { namespace, name: setup.operator },
     callerAccount: { namespace, name: bundledKeycloak.caller, isWanted: setup.caller },
-    // Not every pod network has the private addresses that Keycloak would allow plain HTTP from.
+    // Keycloak's default allows plain HTTP only from private addresses, and not every pod network uses those.
     ...(form === 'development' && { realmFields: { sslRequired: 'none', attributes: { frontendUrl: url } } }),
     secret: undefined,
     spiffe: undefined,
@@ -140,7 +140,10 @@ function loopbackUrl({ form }: RealmSetup): string {
   return form === 'production' ? `https://localhost:${ports.https}` : `http://localhost:${ports.http}`;
 }
 
-/** Uses the name that pods use, so the certificate is checked as they will check it. */
+/**
+ * Requests the discovery document under the host name that pods use, so that the certificate is checked as they will
+ * check it.
+ */
 function askAsPods(http: IdpClient, setup: RealmSetup): ReturnType<IdpClient['ask']> {
   const url = `${loopbackUrl(setup)}/realms/${setup.realm}${discoveryPath}`;
   return http.ask({ method: 'GET', url, headers: { host: new URL(setup.url).host }, timeoutMs: 60_000 });

@@ -1,11 +1,14 @@
-/** Which existing clients the operator must not take for a workload, although they have its ID. */
+/**
+ * The operator adopts an existing Keycloak client that matches a workload. These checks reject the clients that it must
+ * not adopt.
+ */
 
 import type { Registrar } from '../../../config/registrars.ts';
 import { RegistrationFailure } from '../failure.ts';
 import type { DesiredClient } from '../provider.ts';
 import { aliasOf, attributeOf, federated, type KeycloakClient } from './representation.ts';
 
-/** Throws for a client of another install, or one of ours for another identity. */
+/** Throws if the client belongs to another install, or belongs to this install but to another identity. */
 export function refuseTaken(live: KeycloakClient, { identity }: DesiredClient, owner: string): void {
   const [liveOwner = owner, liveIdentity = identity] = [attributeOf(live, 'owner'), attributeOf(live, 'identity')];
   if (liveOwner === owner && liveIdentity === identity) return;
@@ -16,7 +19,9 @@ export function refuseTaken(live: KeycloakClient, { identity }: DesiredClient, o
   throw new RegistrationFailure('ClientTaken', `Client ${live.clientId} ${why}.`);
 }
 
-/** Throws for a client without an owner that evidently has another purpose. Adoption would hand its roles to the workload. */
+/**
+ * Throws if a client without an owner evidently has another purpose. Adopting it would hand its roles to the workload.
+ */
 export function refuseAdoption(
   live: KeycloakClient,
   { method }: DesiredClient,

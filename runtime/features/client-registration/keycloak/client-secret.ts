@@ -1,4 +1,7 @@
-/** Gives a client of Keycloak another secret, and reads when the realm's rotation policy lets the present one expire. */
+/**
+ * Replaces or regenerates the secret of a Keycloak client, and reads the expiry date that the realm's rotation policy
+ * gives it.
+ */
 
 import { member } from '../../../encoding/json.ts';
 import type { AdminRequest } from '../../../oauth/admin-session.ts';
@@ -11,7 +14,10 @@ export interface ClientSecretOptions {
   readonly readOwn: (client: OwnClient) => Promise<KeycloakClient | undefined>;
 }
 
-/** `served` is the last request for a rotation. */
+/**
+ * Returns the attributes that record when the secret was set. `served` is the last rotation request that was carried
+ * out.
+ */
 export function secretAttributes(now: Date, served: string): Readonly<Record<string, string>> {
   return { [attributes.secretSince]: now.toISOString(), [attributes.secretRequest]: served };
 }
@@ -19,7 +25,7 @@ export function secretAttributes(now: Date, served: string): Readonly<Record<str
 export function expiryOf(live: KeycloakClient): Expiry | undefined {
   const msOf = (name: 'secretCreated' | 'secretExpires') => Number(attributeOf(live, name)) * 1000;
   const expiresMs = new Date(msOf('secretExpires')).getTime();
-  // Keycloak records no time for a secret that the operator chose.
+  // Keycloak does not record a creation time for a secret that the operator chose.
   const issuedMs = msOf('secretCreated') || Date.parse(attributeOf(live, 'secretSince') ?? '') || 0;
   return expiresMs > 0 ? { expiresMs, issuedMs: Math.min(issuedMs, expiresMs) } : undefined;
 }
@@ -29,7 +35,7 @@ export function createSecretChanges(
 ): Required<Pick<ClientProvider, 'replaceSecret' | 'regenerateSecret'>> {
   const { request, now, readOwn } = options;
 
-  /** An administrator may have disabled the client or regenerated its secret since it was read. */
+  /** Reads the client again, and throws if an administrator has meanwhile disabled it or regenerated its secret. */
   async function readUnchanged(client: EnsuredClient): Promise<KeycloakClient> {
     const live = await readOwn(client);
     if (live === undefined) throw new Error(`client ${client.clientId} is gone`);
@@ -47,7 +53,7 @@ export function createSecretChanges(
     regenerateSecret: async (client, keepsOld) => {
       const path = `/clients/${(await readUnchanged(client)).id}/client-secret`;
       const secret = member(await request('rotate', 'POST', path), 'value');
-      // Keycloak would accept even an expired secret again, as the previous one.
+      // Keycloak keeps the previous secret valid for a while, even if that secret had already expired.
       if (!keepsOld) await request('rotate', 'DELETE', `${path}/rotated`);
       if (typeof secret !== 'string') throw new Error(`Keycloak did not return the new secret of ${client.clientId}`);
       return secret;

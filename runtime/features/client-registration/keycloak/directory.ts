@@ -1,4 +1,7 @@
-/** Finds the client of an identity in a realm: in a listing of all candidates, or by asking for it. */
+/**
+ * Finds the Keycloak client that belongs to an identity, either in a listing of the realm or with a search for that one
+ * client.
+ */
 
 import { isObject } from '../../../encoding/json.ts';
 import { type AdminRequest, ProviderError } from '../../../oauth/admin-session.ts';
@@ -13,10 +16,10 @@ import {
 } from './representation.ts';
 
 export interface Directory {
-  /** Every client that could be an agent's, and how many requests that took. */
+  /** Lists every client that could belong to a workload, and counts the requests that this took. */
   list(): Promise<{ readonly clients: readonly KeycloakClient[]; readonly requests: number }>;
   byId(clientId: string): Promise<KeycloakClient | undefined>;
-  /** `knownId`: the ID that the client had when it was last seen. */
+  /** `knownId` is the ID that the client had when it was last seen. */
   lookUp(desired: DesiredClient, knownId: string | undefined): Promise<KeycloakClient | undefined>;
 }
 
@@ -30,13 +33,13 @@ export function createDirectory(request: AdminRequest, by: StatingOptions): Dire
     return found.filter((each) => isObject(each) && typeof each['clientId'] === 'string') as readonly KeycloakClient[];
   }
 
-  /** Undefined if the page was too large, and the next attempt asks for a smaller one. */
+  /** Resolves to undefined if the response was too large. The page size is then reduced for the next request. */
   async function page(query: Readonly<Record<string, string>>, first: number) {
     try {
       return await search('list', { ...query, first: String(first), max: String(pageSize) });
     } catch (error) {
       if (!(error instanceof ProviderError)) throw error;
-      // Releases without federated clients refuse a search by their attributes.
+      // Keycloak releases without federated clients reject a search by the attributes of such clients.
       if (error.status === 400 && 'q' in query) return [];
       if (error.reason !== 'too-large' || pageSize === 1) throw error;
       pageSize = Math.ceil(pageSize / 4);
@@ -53,7 +56,8 @@ export function createDirectory(request: AdminRequest, by: StatingOptions): Dire
       const clients = new Map<string, KeycloakClient>();
       let requests = 0;
       const aliases = new Set([registrar.kubernetesAlias, registrar.spiffeAlias]);
-      // Keycloak cannot search by our own attributes. NAMESPACE/WORKLOAD and SPIFFE IDs have a slash.
+      // Keycloak cannot search by our own attributes. So we search for IDs with a slash, which both NAMESPACE/WORKLOAD
+      // and SPIFFE IDs have, and for the clients that trust the registrar's identity providers.
       const queries = [
         { search: 'true', clientId: '/' },
         ...[...aliases].map((it) => ({ q: `${attributes.issuerAlias}:${it}` })),
@@ -85,13 +89,16 @@ export function createDirectory(request: AdminRequest, by: StatingOptions): Dire
   };
 }
 
-/** Returns the function that picks an identity's client: ours, else the one that Keycloak would take for it, else the Go operator's. */
+/**
+ * Returns a function that picks the client for an identity. It prefers the operator's own client, then the client that
+ * Keycloak would authenticate the workload as, and then a client that the Go operator created.
+ */
 export function indexClients(clients: readonly KeycloakClient[], { owner, registrar }: StatingOptions) {
   const enabledLast = clients.toSorted((a, b) => Number(a.enabled === true) - Number(b.enabled === true));
   const index = (keyOf: (client: KeycloakClient) => string | undefined) =>
     new Map(enabledLast.map((client) => [keyOf(client), client]));
   const ours = index((each) => (attributeOf(each, 'owner') === owner ? attributeOf(each, 'identity') : undefined));
-  // A disabled client counts too: a new one beside it would let the workload log in again.
+  // A disabled client counts too, because creating a new one beside it would let the workload log in again.
   const bySubject = index((each) =>
     each.clientAuthenticatorType === federated
       ? `${attributeOf(each, 'issuerAlias')} ${attributeOf(each, 'subject')}`

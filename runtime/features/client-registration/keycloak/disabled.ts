@@ -1,4 +1,7 @@
-/** What an administrator has disabled in Keycloak: a client, or its service account. The operator enables neither. */
+/**
+ * Detects that an administrator has disabled a client or its service account in Keycloak. The operator reports this,
+ * and never enables either of them again.
+ */
 
 import { member } from '../../../encoding/json.ts';
 import { type AdminRequest, ProviderError } from '../../../oauth/admin-session.ts';
@@ -14,7 +17,10 @@ export function refuseDisabled({ clientId, enabled }: KeycloakClient, realm: str
 const accountNote =
   'Its service account user is disabled, and the operator does not enable it. The workload gets no tokens of its own, but can still exchange the tokens of its callers. To stop that too, disable the client.';
 
-/** Returns the function that gives a client's notes. It costs a request, so only a suspect client is asked, and one that was found disabled. */
+/**
+ * Returns a function that resolves to a note if the client's service account is disabled. The check costs a request, so
+ * it is made only for a suspect client and for one whose account was disabled last time.
+ */
 export function createAccountCheck(request: AdminRequest) {
   const disabled = new Set<string>();
   return async ({ id }: KeycloakClient, isSuspect: boolean): Promise<readonly string[]> => {

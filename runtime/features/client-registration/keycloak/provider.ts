@@ -1,4 +1,7 @@
-/** Registers clients through Keycloak's admin API, with the role `manage-clients` alone. */
+/**
+ * Implements `ClientProvider` with Keycloak's admin API: it creates, adopts, corrects and removes clients. The
+ * registrar needs only the role `manage-clients`.
+ */
 
 import { ProviderError } from '../../../oauth/admin-session.ts';
 import { RegistrationFailure } from '../failure.ts';
@@ -27,20 +30,20 @@ import { createSession, type SessionOptions } from './session.ts';
 import { readUserScopes, type UserScopes } from './user-scopes.ts';
 
 export interface KeycloakOptions extends SessionOptions {
-  /** Names this install on its clients. */
+  /** The value of the attribute that marks a client as belonging to this install. */
   readonly owner: string;
   readonly now: () => Date;
   readonly newId: () => string;
 }
 
-/** Keycloak names a client's service account `service-account-ID`, in at most 255 characters. */
+/** Keycloak names a client's service account `service-account-ID`, and that name may have at most 255 characters. */
 const maxIdLength = 239;
 
 export function createKeycloak(options: KeycloakOptions): ClientProvider {
   const { registrar, owner, now, newId } = options;
   const { request, issuer, registrarId } = createSession(options);
   const directory = createDirectory(request, options);
-  /** The IDs of our clients that differ from their identity. */
+  /** The client ID of each identity whose adopted client has a different ID. */
   const adoptedIds = new Map<string, string>();
   let scopes: UserScopes | undefined;
 
@@ -86,6 +89,7 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
     return ensured(stated, audiences, secret);
   }
 
+  /** Adopts or corrects the existing client `live`. */
   async function converge(desired: DesiredClient, steps: EnsureSteps, live: KeycloakClient): Promise<EnsuredClient> {
     refuseTaken(live, desired, owner);
     if (!isOurs(live)) refuseAdoption(live, desired, registrar, registrarId());
@@ -106,14 +110,16 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
     const { wrong, missing } = mapperChanges(live, audiences);
     const drift = [...differing, ...(wrong.length + missing.length > 0 ? ['protocolMappers'] : [])];
     if (isOurs(live) && drift.length > 0) steps.correcting(drift);
-    // Mappers first: an adopted client may owe an audience to `fullScopeAllowed`, which the update turns off.
+    // Mappers are written first, because an adopted client may get an audience only through `fullScopeAllowed`, which
+    // the update turns off.
     await removeMappers(
       live,
       wrong.filter((mapper) => !withdrawn.includes(mapper)),
     );
     const path = `/clients/${live.id}/protocol-mappers/add-models`;
     if (missing.length > 0) await request('mappers', 'POST', path, missing.map(audienceMapper));
-    // Never with protocolMappers: that list would replace people's mappers too.
+    // The body must not contain `protocolMappers`, because that list would also replace the mappers that people have
+    // added.
     const body = update(live, { ...stated, ...(differing.includes('secret') ? { secret } : {}) });
     if (differing.length > 0) await request('update', 'PUT', `/clients/${live.id}`, body);
     return {
@@ -123,7 +129,10 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
     };
   }
 
-  /** Comes before every step that can fail for another reason, such as the Secret. Resolves to the mappers that it has removed. */
+  /**
+   * Removes the permissions that have been withdrawn, and resolves to the removed mappers. It runs before the steps
+   * that can fail for other reasons, such as writing the Secret.
+   */
   async function withdraw(desired: DesiredClient, live: KeycloakClient): Promise<readonly Mapper[]> {
     const mappers = ownMappers(live).filter((mapper) => !desired.audiences.includes(audienceOf(mapper) ?? ''));
     await removeMappers(live, mappers);
@@ -136,7 +145,7 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
       await request('mappers', 'DELETE', `/clients/${id}/protocol-mappers/models/${mapper.id}`);
   }
 
-  /** Undefined if the client is gone, or no longer ours. */
+  /** Resolves to undefined if the client is gone or no longer belongs to this install. */
   async function readOwn({ clientId }: OwnClient): Promise<KeycloakClient | undefined> {
     const live = await directory.byId(clientId);
     return isOurs(live) ? live : undefined;
@@ -156,7 +165,7 @@ export function createKeycloak(options: KeycloakOptions): ClientProvider {
         clients: clients.filter(isOurs).map((client) => ownClient(client, grantedTo(client))),
         audiences,
         requests: requests + registrar.audiences.length + registrar.userClients.length + registrar.loginClients.length,
-        // A client can be missing from pages that were read while others were deleted.
+        // Paging can skip a client if others are deleted meanwhile, so an expected client that is missing is looked up.
         ensure: async (desired, steps) =>
           ensure(desired, steps, find(desired) ?? (steps.isExpected ? await lookUp(desired) : undefined)),
       };

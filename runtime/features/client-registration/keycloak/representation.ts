@@ -1,4 +1,7 @@
-/** A desired client as Keycloak's ClientRepresentation, and how an existing one differs from it. */
+/**
+ * Translates a desired client into Keycloak's ClientRepresentation, and works out how an existing client differs from
+ * it.
+ */
 
 import type { Registrar } from '../../../config/registrars.ts';
 import { sha256Hex } from '../../../encoding/digest.ts';
@@ -7,6 +10,7 @@ import type { DesiredClient, OwnClient } from '../provider.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
+/** A protocol mapper. The operator grants each audience with a mapper that adds it to the client's tokens. */
 export interface Mapper {
   readonly id?: string;
   readonly name: string;
@@ -29,6 +33,7 @@ export interface KeycloakClient {
   readonly optionalClientScopes?: readonly string[];
 }
 
+/** The names of the client attributes that the operator reads or writes. */
 export const attributes = {
   owner: 'rossoctl.owner',
   identity: 'rossoctl.identity',
@@ -38,20 +43,21 @@ export const attributes = {
   deletion: 'rossoctl.deletion',
   secretSince: 'rossoctl.secret-since',
   secretRequest: 'rossoctl.secret-request',
-  /** Keycloak keeps these two, in epoch seconds. */
+  /** Keycloak itself sets this attribute and the next one, in epoch seconds. */
   secretCreated: 'client.secret.creation.time',
   secretExpires: 'client.secret.expiration.time',
   issuerAlias: 'jwt.credential.issuer',
   subject: 'jwt.credential.sub',
 } as const;
 
+/** The authenticator of a client that logs in with a ServiceAccount token or a JWT-SVID instead of a secret. */
 export const federated = 'federated-jwt';
 
 export function attributeOf(client: KeycloakClient | undefined, name: keyof typeof attributes): string | undefined {
   return client?.attributes?.[attributes[name]];
 }
 
-/** The fields that the operator keeps. All others belong to people, among them `enabled`. */
+/** The fields that the operator manages. It leaves all others to administrators, including `enabled`. */
 export interface Stated extends Readonly<Record<string, unknown>> {
   readonly clientId: string;
   readonly attributes: Texts;
@@ -63,8 +69,8 @@ export interface StatingOptions {
 }
 
 /**
- * An existing client that only serves as an audience keeps its way of logging in: old pods may still use it, and turning its
- * service account off would delete that account's roles.
+ * Returns the managed fields as they should be. An existing client that now only serves as an audience keeps its login
+ * settings, because old pods may still use them, and turning off its service account would delete that account's roles.
  */
 export function statedFields(desired: DesiredClient, live: KeycloakClient | undefined, by: StatingOptions): Stated {
   const { identity, workloads, type, isRetained } = desired;
@@ -87,7 +93,7 @@ export function statedFields(desired: DesiredClient, live: KeycloakClient | unde
   };
 }
 
-/** The identity provider that vouches for a federated client. */
+/** Returns the alias of the realm's identity provider that verifies the tokens of a federated client. */
 export function aliasOf(method: DesiredClient['method'], { kubernetesAlias, spiffeAlias }: Registrar): string {
   return method === 'spiffe' ? spiffeAlias : kubernetesAlias;
 }
@@ -96,7 +102,7 @@ function loginFields({ identity, method, logsIn, hasLongTasks }: DesiredClient, 
   const alias = aliasOf(method, registrar);
   const proof: Texts =
     method === 'client-secret' ? {} : { [attributes.issuerAlias]: alias, [attributes.subject]: identity };
-  // Without long tasks the attribute is left as it is, since people may have set it for their own reasons.
+  // Without long tasks the attribute is left as it is, because an administrator may have set it for other reasons.
   const refresh: Texts = hasLongTasks
     ? { 'standard.token.exchange.enableRefreshRequestedTokenType': 'SAME_SESSION' }
     : {};
@@ -114,7 +120,7 @@ function loginFields({ identity, method, logsIn, hasLongTasks }: DesiredClient, 
   };
 }
 
-/** The names of the stated fields and attributes that have another value. */
+/** Returns the names of the managed fields and attributes whose live value differs. */
 export function differingFields(live: KeycloakClient, { attributes: wanted, ...fields }: Stated): readonly string[] {
   const differing = (have: object, want: object) => {
     const values = new Map<string, unknown>(Object.entries(have));
@@ -124,8 +130,9 @@ export function differingFields(live: KeycloakClient, { attributes: wanted, ...f
 }
 
 /**
- * The body of a PUT. Keycloak keeps what it leaves out, except that it would delete the client's authorization settings. A client
- * policy judges the body alone, and would refuse it or fill in another authenticator.
+ * Returns the body of a PUT. Keycloak keeps most fields that the body omits, but two must be repeated. Without
+ * `authorizationServicesEnabled` it deletes the client's authorization settings. Without `clientAuthenticatorType` a
+ * client policy, which sees only the body, would reject the request or fill in another authenticator.
  */
 export function update(live: KeycloakClient, fields: object): object {
   const { clientId, authorizationServicesEnabled, clientAuthenticatorType } = live;
@@ -157,7 +164,10 @@ export function ownMappers({ protocolMappers = [] }: KeycloakClient): readonly M
   return protocolMappers.filter(({ name }) => name.startsWith(mapperPrefix));
 }
 
-/** Our mappers that must go, and the audiences that lack one. A changed mapper is in both. */
+/**
+ * Returns the operator's mappers that must be deleted, and the audiences that lack a mapper. An edited mapper counts as
+ * both.
+ */
 export function mapperChanges(live: KeycloakClient, audiences: readonly string[]) {
   const wanted = new Map(audiences.map((audience) => [audienceMapper(audience).name, audience]));
   const isRight = ({ name, protocolMapper, config = {} }: Mapper): boolean => {
@@ -174,7 +184,7 @@ export function mapperChanges(live: KeycloakClient, audiences: readonly string[]
   return { wrong, missing: audiences.filter((audience) => !present.has(audience)) };
 }
 
-/** For a client that has our attributes. */
+/** Reads the operator's attributes from a client that has them. */
 export function ownClient(
   client: Pick<KeycloakClient, 'clientId' | 'attributes' | 'enabled'>,
   audiences: readonly string[],

@@ -1,4 +1,7 @@
-/** The registrar's session at Keycloak's admin API, by its secret or by the operator's ServiceAccount token. */
+/**
+ * Logs the registrar in to Keycloak's admin API, either with its client secret or with a token of the operator's
+ * ServiceAccount.
+ */
 
 import { realmUrl } from '../../../config/providers.ts';
 import type { Registrar } from '../../../config/registrars.ts';
@@ -17,26 +20,27 @@ export interface SessionOptions {
   readonly registrar: Registrar;
   readonly send: Send;
   readonly monotonicMs: () => number;
-  /** The values of these keys of the registrar's Secret. */
+  /** Reads these keys from the registrar's Secret. */
   readonly readCredentials: <Key extends string>(...keys: readonly Key[]) => Promise<Readonly<Record<Key, string>>>;
-  /** A token of the operator's ServiceAccount. */
+  /** Requests a token for the operator's ServiceAccount. */
   readonly accountToken: (audience: string) => Promise<string>;
 }
 
 export interface Session {
   readonly request: AdminRequest;
-  /** What the realm calls itself. */
+  /** Resolves to the issuer that the realm states at the URL that pods use. */
   readonly issuer: () => Promise<string>;
-  /** The client of the last login with a secret. */
+  /** Returns the client ID of the last login, if that login used a secret. */
   readonly registrarId: () => string | undefined;
 }
 
-/** An address of the realm, and what the realm calls itself there. */
+/** A URL of the realm, and the issuer that the realm states at that URL. */
 interface RealmAddress {
   readonly url: string;
   readonly issuer: string;
 }
 
+/** How long a discovery document is cached. */
 const discoveryMs = 3_600_000;
 
 export function createSession({ registrar, send, monotonicMs, ...own }: SessionOptions): Session {
@@ -49,7 +53,8 @@ export function createSession({ registrar, send, monotonicMs, ...own }: SessionO
     const known = discovered.get(url);
     if (known !== undefined && monotonicMs() < known.untilMs) return known;
     const { issuer } = await discover(send, url);
-    // It becomes the audience of the operator's token, which must be of no use at the API server.
+    // The issuer becomes the audience of the operator's token. Requiring a realm URL keeps a hostile server from
+    // getting a token that the API server would accept.
     if (!/^https?:\/\/[!-~]{1,2000}\/realms\/[!-~]{1,800}$/.test(issuer)) {
       const message = `${url} does not describe itself as a realm of Keycloak. Check url in oauthClients.registrars.`;
       throw new RegistrationFailure('ProviderUnavailable', message, 'realm');
@@ -58,7 +63,10 @@ export function createSession({ registrar, send, monotonicMs, ...own }: SessionO
     return { url, issuer };
   }
 
-  /** A Keycloak without a fixed host name takes a token only where it was issued. But an admin address may serve /admin alone. */
+  /**
+   * Prefers the admin URL for the login, because a Keycloak without a fixed host name accepts a token only at the
+   * address that issued it. Falls back to the pods' URL if the admin URL serves nothing but /admin.
+   */
   async function loginUrl(): Promise<string> {
     if (forAdmins === forPods) return forPods;
     try {
@@ -83,7 +91,7 @@ export function createSession({ registrar, send, monotonicMs, ...own }: SessionO
     monotonicMs,
     send: async (operation, question) => {
       const answer = await send(operation, question);
-      // Keycloak may have been given another host name.
+      // The cached issuer may be stale, because Keycloak may have been given another host name.
       if (operation === 'login' && answer.kind === 'answer' && answer.status === 400) discovered.clear();
       return answer;
     },

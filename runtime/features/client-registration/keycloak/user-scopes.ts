@@ -1,4 +1,7 @@
-/** The client scopes that put a workload's audience into the tokens of the registrar's `userClients` and `loginClients`. */
+/**
+ * Manages the client scopes through which people get tokens for a workload. Each scope adds one workload's audience,
+ * and is linked to the clients that people log in with: the registrar's `userClients` and `loginClients`.
+ */
 
 import type { Registrar } from '../../../config/registrars.ts';
 import { sha256Hex } from '../../../encoding/digest.ts';
@@ -11,9 +14,9 @@ import { audienceMapper, audienceOf, type Mapper } from './representation.ts';
 type Wanted = Pick<DesiredClient, 'type' | 'allowsToolLogin'>;
 
 export interface UserScopes {
-  /** Takes the scope away from a tool that people may not log in to. */
+  /** If the client is a tool that people may not log in to, takes its scope away. */
   withdraw(client: OwnClient, wanted: Wanted): Promise<void>;
-  /** Does the same, and for any other client creates and links its scope. */
+  /** Does the same as `withdraw`. For any other client, creates its scope and links it to the user clients. */
   ensure(client: OwnClient, wanted: Wanted): Promise<Pick<EnsuredClient, 'notes' | 'loginScope'>>;
   remove(client: OwnClient): Promise<void>;
 }
@@ -43,10 +46,16 @@ export interface UserScopesOptions {
 
 const lists = ['userClients', 'loginClients'] as const;
 
-/** The Go operator's names. Two workloads can give one name, so a scope is found by its audience. */
+/**
+ * Matches the names of audience scopes, which the Go operator uses too. Two workloads can map to the same name, so a
+ * scope is looked up by its audience instead.
+ */
 const scopeName = /^agent-.+-aud(-[0-9a-f]{8})?$/;
 
-/** The description of a tool's scope tells it from one that a person or the Go operator made, which is not ours to delete. */
+/**
+ * The description marks a tool's scope as the operator's, which it deletes when people may no longer log in to the
+ * tool. A scope that a person or the Go operator created is then only unlinked from the `loginClients`.
+ */
 const descriptions = {
   agent: 'Audience of an agent, kept by rossoctl',
   tool: 'Audience of a tool, kept by rossoctl',
@@ -57,7 +66,10 @@ const isClosedTool = ({ type, allowsToolLogin }: Wanted): boolean => type === 't
 const closedToolNote =
   'People cannot log in to this tool with an MCP client; spec.identity.toolLogin: true lets every user of the realm do so.';
 
-/** Reads the scopes and the user clients once, and follows its own changes. If the registrar lists no such client, it sends no request. */
+/**
+ * Reads the scopes and the user clients once, and from then on tracks its own changes in memory. It sends no request if
+ * the registrar lists no user or login clients.
+ */
 export async function readUserScopes(options: UserScopesOptions): Promise<UserScopes> {
   const { request, registrar, newId } = options;
   if (lists.every((list) => registrar[list].length === 0))
@@ -132,14 +144,20 @@ async function readUserClients({ directory, registrar }: UserScopesOptions) {
   return { users, notes };
 }
 
-/** The operator never puts a tool's audience into tokens that did not ask for it. It keeps such a link if somebody else made it. */
+/**
+ * A `default` scope is in every token, and an `optional` one only in tokens that request it. The operator never makes a
+ * tool's scope a default, but keeps such a link if somebody else made it.
+ */
 function kindFor({ list, links }: UserClient, { name }: Scope, type: Wanted['type'], registrar: Registrar): LinkKind {
   if (list === 'loginClients') return 'optional';
   if (type === 'agent') return registrar.userScopes;
   return links.default.has(name) ? 'default' : 'optional';
 }
 
-/** Leaves the client with a link of this kind, or with none. Keycloak ignores a new link while one of the other kind exists. */
+/**
+ * Links the scope as `kind`, or unlinks it if `kind` is undefined. A link of the other kind is deleted first, because
+ * Keycloak would otherwise ignore the new one.
+ */
 async function link(request: AdminRequest, user: UserClient, scope: Scope, kind: LinkKind | undefined): Promise<void> {
   const pathOf = (of: LinkKind): string => `/clients/${user.id}/${of}-client-scopes/${scope.id}`;
   for (const other of ['default', 'optional'] as const) {

@@ -1,4 +1,7 @@
-/** The metadata that the operator registers, and what it keeps of a provider's client information response (RFC 7591, section 3.2.1). */
+/**
+ * Builds the client metadata for a dynamic registration, and extracts what the operator needs from the provider's
+ * client information response (RFC 7591, section 3.2.1).
+ */
 
 import { isEqualJson, isObject, member } from '../../../encoding/json.ts';
 import type { Json } from '../../../encoding/strict-json.ts';
@@ -9,7 +12,7 @@ export function statedMetadata(identity: string) {
   return {
     client_name: identity,
     grant_types: ['client_credentials', tokenExchange],
-    // Left out, this would be `code`, which needs a redirect URI.
+    // The default would be `code`, which needs a redirect URI.
     response_types: [],
     redirect_uris: [],
     token_endpoint_auth_method: 'client_secret_basic',
@@ -18,15 +21,18 @@ export function statedMetadata(identity: string) {
 
 export interface IssuedClient {
   readonly id: string;
-  /** Empty if the provider gave none. */
+  /** Empty if the provider did not issue a secret. */
   readonly secret: string;
-  /** Epoch milliseconds. `expiresMs` is 0 if the secret does not expire. */
+  /** `sinceMs` and `expiresMs` are in epoch milliseconds. `expiresMs` is 0 if the secret does not expire. */
   readonly sinceMs: number;
   readonly expiresMs: number;
   /** The client configuration endpoint and its token (RFC 7592). Empty if the provider has none. */
   readonly uri: string;
   readonly token: string;
-  /** The stated fields as the provider accepted them. It may replace any value, which is no drift. */
+  /**
+   * The managed fields as the provider accepted them. A provider may replace any value, so drift is measured against
+   * these.
+   */
   readonly accepted: Readonly<Record<string, unknown>>;
 }
 
@@ -35,7 +41,10 @@ export function textIn(answer: Json, name: string): string {
   return typeof value === 'string' ? value : '';
 }
 
-/** Any answer may bring a new secret or token, which ends the old one. What it leaves out stays (RFC 7592, section 3). */
+/**
+ * Merges a response into what was known `before`. Any response may carry a new secret or token, which invalidates the
+ * old one. Values that the response omits are kept (RFC 7592, section 3).
+ */
 export function issuedClient(answer: Json, nowMs: number, before?: IssuedClient): IssuedClient {
   const none = { id: textIn(answer, 'client_id'), secret: '', sinceMs: nowMs, expiresMs: 0, uri: '', token: '' };
   const old = before ?? { ...none, accepted: statedPart(answer) };
@@ -52,10 +61,13 @@ export function issuedClient(answer: Json, nowMs: number, before?: IssuedClient)
   };
 }
 
-/** The last moment of a `Date`. */
+/** The latest time that a `Date` can hold. */
 const latestMs = 8.64e15;
 
-/** Lists are sorted, and an empty one is the same as none. */
+/**
+ * Returns the managed fields of a response in comparable form: lists are sorted, and a missing field equals an empty
+ * list.
+ */
 export function statedPart(answer: Json): IssuedClient['accepted'] {
   const entries = Object.keys(statedMetadata('')).map((name) => {
     const value = member(answer, name) ?? [];
@@ -70,6 +82,7 @@ export function driftOf(answer: Json, { accepted }: IssuedClient): readonly stri
   );
 }
 
+/** The fields that the provider sets, and that an update must not contain. */
 const providersOwn = [
   'registration_access_token',
   'registration_client_uri',
@@ -77,18 +90,27 @@ const providersOwn = [
   'client_id_issued_at',
 ];
 
-/** An update replaces the whole client, so it repeats what people have added (RFC 7592, section 2.2). */
+/**
+ * Returns the body of an update. An update replaces the whole client, so it repeats the fields that people have added
+ * (RFC 7592, section 2.2).
+ */
 export function updateOf(answer: Json, identity: string): object {
   const fields = Object.entries(isObject(answer) ? answer : {}).filter(([name]) => !providersOwn.includes(name));
   return { ...Object.fromEntries(fields), ...statedMetadata(identity) };
 }
 
-/** In the last fifth of a secret's life. No request asks for a new one, but providers issue it with an update. */
+/**
+ * Whether the secret is in the last fifth of its lifetime. There is no request for a new secret, but providers may
+ * issue one in the response to an update.
+ */
 export function isRenewalDue({ sinceMs, expiresMs }: IssuedClient, nowMs: number): boolean {
   return expiresMs > 0 && nowMs >= expiresMs - (expiresMs - sinceMs) / 5;
 }
 
-/** The grants that the provider has left out of its answer, if it names any. */
+/**
+ * Returns the requested grant types that the provider did not give. Returns none if its response lists no grant types
+ * at all.
+ */
 export function withheldGrants({ accepted: { grant_types: granted } }: IssuedClient): readonly string[] {
   if (!Array.isArray(granted) || granted.length === 0) return [];
   return statedMetadata('').grant_types.filter((grant) => !granted.includes(grant));

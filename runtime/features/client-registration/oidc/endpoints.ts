@@ -1,4 +1,7 @@
-/** The requests of dynamic client registration. Tokens and secrets go only to origins that the platform has named. */
+/**
+ * Sends the HTTP requests of dynamic client registration. Tokens and secrets are sent only to the registrar's URL and
+ * `origins`, whatever URLs the provider's responses contain.
+ */
 
 import type { Registrar } from '../../../config/registrars.ts';
 import { plainText } from '../../../encoding/plain-text.ts';
@@ -13,9 +16,9 @@ import { type IssuedClient, textIn } from './client-information.ts';
 export interface Endpoints {
   discover(): Promise<Discovered>;
   isTrusted(url: string): boolean;
-  /** With a bearer token. Throws `ProviderError`. */
+  /** Sends a request to `uri` with `token` as the bearer token. Throws `ProviderError`. */
   ask(operation: keyof typeof methods, at: Pick<IssuedClient, 'uri' | 'token'>, body?: object): Promise<Json>;
-  /** Whether the token endpoint refuses the client's credentials. False if it cannot be asked. */
+  /** Whether the token endpoint rejects the client's credentials. Resolves to false if that endpoint is not trusted. */
   isUnknown(client: IssuedClient): Promise<boolean>;
 }
 
@@ -64,7 +67,7 @@ export function createEndpoints({ url, origins }: Registrar, send: Send): Endpoi
       const answer = await send('login', { method: 'POST', url: tokenUrl, ...form });
       if (answer.kind === 'no-answer' || answer.status === 429 || answer.status >= 500)
         successOf('login', answer, [secret]);
-      // RFC 6749, section 5.2. Other errors, such as a missing scope, come after the client was authenticated.
+      // See RFC 6749, section 5.2. Other errors, such as a missing scope, mean that the client was authenticated.
       return (
         answer.kind === 'answer' &&
         (answer.status === 401 || (answer.status === 400 && answer.body.includes('"invalid_client"')))

@@ -1,4 +1,7 @@
-/** What the condition of a dynamically registered client tells people. `secret` is the name of its record's Secret. */
+/**
+ * The sentences that the condition of a dynamically registered client can contain. The parameter `secret` is always the
+ * name of the Secret that holds the client's record.
+ */
 
 import { annotations } from '../../../api/names.ts';
 import { plainText } from '../../../encoding/plain-text.ts';
@@ -12,7 +15,7 @@ export function unconfirmedNote({ identity, unconfirmed }: ClientRecord, secret:
 export const replacement = (secret: string): string =>
   `To register a new client, with another ID, delete Secret ${secret}, and the old client at the provider.`;
 
-/** Why the operator cannot read, correct or delete a client. */
+/** The reasons why the operator may be unable to read, correct or delete a client. */
 export const obstacles = {
   unsupported: 'The provider does not offer client management (RFC 7592).',
   refused: 'The provider refuses its registration access token.',

@@ -1,4 +1,7 @@
-/** Registers clients by RFC 7591 at any provider, and reads, corrects and deletes them by RFC 7592 where it offers that. */
+/**
+ * Implements `ClientProvider` with dynamic client registration (RFC 7591). If the provider also offers client
+ * management (RFC 7592), the operator reads, corrects and deletes its clients too.
+ */
 
 import type { Registrar } from '../../../config/registrars.ts';
 import type { Json } from '../../../encoding/strict-json.ts';
@@ -29,12 +32,15 @@ export interface DynamicRegistrationOptions extends Pick<OperatorAccount, 'readC
 }
 
 type Registered = ClientRecord & { readonly client: IssuedClient };
-/** `obstacle`: why the client could not be checked. */
+/** `obstacle` says why the client could not be checked. */
 type Checked = { readonly record: Registered; readonly obstacle?: string };
 type Managed = { readonly answer: Json } | { readonly obstacle: string } | 'gone';
 
 const tokenKey = 'initial-access-token.txt';
-/** A registration has no idempotency key, so each one without an answer may have made a client. */
+/**
+ * A registration has no idempotency key, so each request without a response may have created a client. This caps how
+ * many can.
+ */
 const maxUnconfirmed = 3;
 
 export function createDynamicRegistration(options: DynamicRegistrationOptions): ClientProvider {
@@ -49,7 +55,7 @@ export function createDynamicRegistration(options: DynamicRegistrationOptions): 
       throw new RegistrationFailure('ClientUnconfirmed', message);
     }
     const { [tokenKey]: token } = await options.readCredentials(tokenKey).catch(forOneClient);
-    // Asked each time, so that an outage uses up no attempt.
+    // Discovery comes first each time, so that an outage fails here and does not count as an unconfirmed registration.
     const { registrationUrl: uri } = await endpoints.discover();
     await records.claim({ ...record, unconfirmed: unconfirmed + 1 });
     const answer = await endpoints
@@ -75,7 +81,10 @@ export function createDynamicRegistration(options: DynamicRegistrationOptions): 
     return endpoints.isTrusted(client.uri) ? undefined : { obstacle: obstacles.foreign(client) };
   }
 
-  /** 401 stands both for a client that is gone or disabled and for a token that is no longer valid. Some providers say 404. */
+  /**
+   * Reads or deletes a client. A 401, or a 404 at some providers, can mean either that the client is gone or disabled,
+   * or that its registration access token is no longer valid. A login as the client tells the two apart.
+   */
   async function manage(operation: 'read' | 'delete', client: IssuedClient): Promise<Managed> {
     try {
       return unmanaged(client) ?? { answer: await endpoints.ask(operation, client) };
@@ -101,12 +110,13 @@ export function createDynamicRegistration(options: DynamicRegistrationOptions): 
       const answer = await endpoints.ask('update', read.client, updateOf(found.answer, record.identity));
       return { record: await learn({ ...read, client: { ...read.client, accepted: statedPart(answer) } }, answer) };
     } catch (error) {
-      // A secret that is not renewed works until it expires.
+      // A failed renewal is not an error yet, because the secret works until it expires.
       if (drift.length === 0 && (isRefusal(error) || hasStatus(error, 501))) return { record: read };
       throw error;
     }
   }
 
+  /** Saves the new secret or token that a response may contain. */
   async function learn(record: Registered, answer: Json): Promise<Registered> {
     if (textIn(answer, 'client_id') !== record.client.id) {
       throw new Error(`${registrar.url} does not answer with client ${record.client.id}`);
@@ -147,7 +157,8 @@ export function createDynamicRegistration(options: DynamicRegistrationOptions): 
     explain: (error) => explainOidcError(error, registrar),
     list: async () => {
       const { issuer } = await endpoints.discover();
-      // A listing spares no client its read.
+      // The listing has no client metadata, so `ensure` must still read each client. `Infinity` says that listing saves
+      // no requests.
       return { issuer, clients: (await records.list()).map(ownClient), audiences: [], requests: Infinity, ensure };
     },
     remove: async ({ identity }) => {
@@ -164,12 +175,16 @@ export function createDynamicRegistration(options: DynamicRegistrationOptions): 
   };
 }
 
-/** Only a 4xx proves that the request had no effect. A gateway may send any 5xx after it has passed the request on. */
+/**
+ * Only a 4xx proves that the request had no effect. A gateway may return any 5xx after it has forwarded the request.
+ */
 function isRefusal(error: unknown): boolean {
   return error instanceof ProviderError && Math.floor((error.status ?? 0) / 100) === 4;
 }
 
-/** Clients that exist need no initial access token. */
+/**
+ * Limits a failure to one client. Existing clients do not need the initial access token, so the realm must not pause.
+ */
 function forOneClient(error: unknown): never {
   throw error instanceof RegistrationFailure ? new RegistrationFailure(error.reason, error.message) : error;
 }
@@ -184,7 +199,7 @@ function refuseUnusable({ id, secret, expiresMs }: IssuedClient, nowMs: number, 
   throw new RegistrationFailure('SecretExpired', message);
 }
 
-/** A record of unconfirmed clients alone goes by their name. */
+/** A record that only counts unconfirmed clients has no client ID, so the identity is used in its place. */
 function ownClient({ identity, workload, isRetained, client }: ClientRecord): OwnClient {
   return { identity, clientId: client?.id ?? identity, workload, isRetained, audiences: undefined };
 }

@@ -1,4 +1,7 @@
-/** Keeps a record of each dynamic registration in a Secret of the operator's namespace, since a provider lists no clients. */
+/**
+ * Stores a record of each dynamic registration in a Secret in the operator's namespace. The protocol has no way to list
+ * clients, so these records are the operator's only knowledge of them.
+ */
 
 import { kinds } from '../../../api/kinds.ts';
 import type { Secret } from '../../../api/kubernetes.ts';
@@ -15,24 +18,30 @@ import type { IssuedClient } from './client-information.ts';
 
 export interface ClientRecord {
   readonly identity: string;
-  /** See `workloadPath`. */
+  /** See `workloadPath` for the format. */
   readonly workload: string;
   readonly isRetained: boolean;
-  /** How many further clients the provider may hold for this identity. People reset it by removing its annotation. */
+  /**
+   * The number of registration requests whose result is unknown, each of which may have left a client at the provider.
+   * An administrator resets it by removing an annotation from the Secret.
+   */
   readonly unconfirmed: number;
   readonly client?: IssuedClient | undefined;
 }
 
 export interface Records {
-  /** Without those that cannot be parsed. */
+  /** Skips the records that cannot be parsed. */
   list(): Promise<readonly ClientRecord[]>;
-  /** Every write of an identity must follow a read of it. */
+  /** Must be called for an identity before `claim` or `save`. */
   read(identity: string): Promise<ClientRecord | undefined>;
-  /** Fails if somebody else has written the record since it was read. */
+  /** Writes the record, and fails if somebody else has written it since it was read. */
   claim(record: ClientRecord): Promise<void>;
-  /** For what the provider says only once: if the write fails, the next read repeats it. An empty record is deleted. */
+  /**
+   * Writes the record unconditionally, or deletes it if it is empty. The provider returns some values only once, so
+   * after a failed write the record stays in memory and the next `read` writes it again.
+   */
   save(record: ClientRecord): Promise<void>;
-  /** `NAMESPACE/NAME` of the Secret. */
+  /** Returns `NAMESPACE/NAME` of the record's Secret. */
   nameOf(identity: string): string;
 }
 

@@ -1,4 +1,7 @@
-/** Has clients checked between resyncs: when a sidecar's token request was refused, and when a person asks. */
+/**
+ * Requests a check of a client between resyncs, when a sidecar reports that the provider refused its token request or
+ * when a person changes the annotation for a check. The checks are rate limited.
+ */
 
 import { isEqualJson } from '../../../encoding/json.ts';
 import { keyText } from '../../../encoding/object-key.ts';
@@ -15,15 +18,24 @@ export interface ChecksOptions {
 }
 
 export interface Checks {
-  /** `before` is the same AgentRuntime's previous registration. */
+  /**
+   * Requests a check if the registration has a new refusal or a new check request. `before` is its previous version.
+   */
   follow(registration: Registration, before: Registration | undefined): void;
+  /** Stops repeating the checks for this registration. */
   forget(registration: Registration): void;
   stop(): void;
 }
 
-/** A second fault changes nothing in a report that still stands, so the check is repeated for as long as it does. */
+/**
+ * A second fault would not change a refusal that is already reported, so the check repeats for as long as the refusal
+ * lasts.
+ */
 const repetition: BackOff = { baseMs: 5_000, capMs: 30_000, jitter: 0.1 };
-/** However many sidecars complain, a realm gets five checks a second on average, and a client one a second at most. */
+/**
+ * The pause after a batch of checks. However many sidecars report refusals, a realm gets at most five checks a second
+ * on average, and one client gets at most one a second.
+ */
 const spacingMs = { perClient: 200, min: 1_000 } as const;
 
 export function createChecks({ members, clock, random, check }: ChecksOptions): Checks {
@@ -40,7 +52,10 @@ export function createChecks({ members, clock, random, check }: ChecksOptions): 
     identities.forEach(check);
   }
 
-  /** A client that only receives calls has no sidecar that is refused. Its callers' are. */
+  /**
+   * The called clients are checked too, because a fault in one of them shows only as a refusal at the sidecars of its
+   * callers.
+   */
   function requestCheck({ identity, refusal }: Registration): void {
     for (const each of [identity, ...(refusal?.isOfRoute ? members.calleesOf(identity) : [])]) due.add(each);
     if (cancelPause === undefined) flush();

@@ -1,4 +1,7 @@
-/** The registrations of one realm, grouped by identity, and the client that each group asks for. */
+/**
+ * Holds the registrations of one realm, grouped by identity, and the clients that are known to exist there. From both
+ * it computes the client that each identity should have, including the audiences that it may be granted.
+ */
 
 import { sha256Hex } from '../../../encoding/digest.ts';
 import type { DesiredClient, Listing, OwnClient } from '../provider.ts';
@@ -6,30 +9,33 @@ import { partsOfPath, type Registration, workloadPath } from '../registration.ts
 import { type Caller, consents } from './consent.ts';
 
 export interface Members {
-  /** Returns the identities whose desired client may have changed. So do `remove` and `learn`. */
+  /** Like `remove` and `learn`, this returns the identities whose desired client may have changed. */
   add(registration: Registration): readonly string[];
   remove(registration: Registration): readonly string[];
   /** Records a client that now exists. */
   learn(client: OwnClient): readonly string[];
-  /** Replaces all that is known of the realm's clients. */
+  /** Replaces the known clients with those of a new listing. */
   reset(listing: Listing): void;
-  /** Sorted by the name of the AgentRuntime. */
+  /** Returns the registrations that share an identity, sorted by the name of the AgentRuntime. */
   of(identity: string): readonly Registration[];
+  /** Merges the registrations of an identity into one client. Returns undefined if there are none. */
   desired(identity: string): DesiredClient | undefined;
-  /** The identities of the workloads for which it is granted tokens. */
+  /** Returns the identities of the clients for which this identity is granted tokens. */
   calleesOf(identity: string): readonly string[];
-  /** The known clients that have no registration. */
+  /** Returns the known clients that have no registration. */
   unused(): readonly OwnClient[];
-  /** The audiences of a client without registrations to which the called side no longer consents. */
+  /** For an unused client, returns the audiences that it has although the called workload no longer allows it. */
   revoked(client: OwnClient): readonly string[];
 }
 
 export function createMembers(): Members {
   const byIdentity = new Map<string, readonly Registration[]>();
   const byWorkload = new Map<string, Registration>();
-  /** The identities that ask for an audience, or did since the last listing. */
+  /** For each audience, the identities that request it or have requested it since the last listing. */
   let callersByAudience = new Map<string, Set<string>>();
+  /** The known clients, by client ID. */
   let clients = new Map<string, OwnClient>();
+  /** The client ID of each identity. */
   let clientIds = new Map<string, string>();
   let platformAudiences: readonly string[] = [];
 
@@ -46,7 +52,7 @@ export function createMembers(): Members {
     if (audience === identity || platformAudiences.includes(audience)) return true;
     const callee = clients.get(audience);
     if (callee === undefined || callee.identity === identity) return callee !== undefined;
-    // A workload that moves to another client still decides for its old one.
+    // While a workload moves to another client, its `callers` still apply to its old client.
     const moved = byWorkload.get(callee.workload);
     return consents(byIdentity.get(callee.identity) ?? (moved === undefined ? [] : [moved]), caller);
   }

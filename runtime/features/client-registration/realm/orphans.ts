@@ -1,14 +1,20 @@
-/** Removes our clients that no workload has needed for a while, a few at a time. There is no finalizer for them. */
+/**
+ * Removes the operator's clients that no workload has needed for a while. AgentRuntimes have no finalizer for their
+ * client, so each resync sweeps the realm for unused ones instead.
+ */
 
 import type { Clock, Log } from '../../../engine/types.ts';
 import type { ClientProvider, OwnClient } from '../provider.ts';
 import type { Members } from './members.ts';
 
-/** What the cluster says about a client that has no registration. */
+/** Tells whether the cluster still needs a client that has no registration. `../releases.ts` implements it. */
 export interface Releases {
-  /** By the cache. False in doubt. */
+  /** Answers from the cache, and returns false in doubt. */
   isReleased(client: OwnClient): boolean;
-  /** Asks the API server, and if it agrees, deletes the Secret that goes with the client. */
+  /**
+   * Confirms with the API server that the client is not needed. If so, it deletes the workload's Secret and resolves to
+   * true.
+   */
   release(client: OwnClient): Promise<boolean>;
 }
 
@@ -21,16 +27,20 @@ export interface OrphansOptions {
 }
 
 export interface Orphans {
+  /**
+   * Revokes withdrawn audiences from the unused ones among `clients`, and removes those that have been released for
+   * `removalMs`.
+   */
   sweep(clients: readonly OwnClient[], provider: ClientProvider): Promise<void>;
-  /** Takes from an unused client the audiences to which the called side no longer consents. */
+  /** Takes from an unused client the audiences whose workloads no longer allow it as a caller. */
   revoke(client: OwnClient, provider: ClientProvider): Promise<void>;
-  /** The identity is in use again. */
+  /** Records that the identity is in use again, which resets the wait before its removal. */
   spare(identity: string): void;
-  /** Clients without a registration, at the last sweep. */
+  /** The number of unused clients that the last sweep left. */
   readonly count: number;
 }
 
-/** A mistake that releases everything costs few clients before somebody notices. */
+/** Limits the damage of a mistake that makes every client look unused. */
 const maxRemovalsPerSweep = 20;
 
 export function createOrphans({ members, releases, removalMs, clock, log }: OrphansOptions): Orphans {
@@ -38,7 +48,10 @@ export function createOrphans({ members, releases, removalMs, clock, log }: Orph
   let count = 0;
   const isUnused = ({ identity }: OwnClient) => members.of(identity).length === 0;
 
-  /** A client that the provider will not delete must not hold up the others. */
+  /**
+   * Resolves to false instead of throwing if the provider will not delete the client, so that the others are still
+   * removed.
+   */
   async function remove(client: OwnClient, provider: ClientProvider): Promise<boolean> {
     const fields = { client: client.clientId, workload: client.workload };
     const obstacle = await provider.remove(client);
@@ -47,7 +60,7 @@ export function createOrphans({ members, releases, removalMs, clock, log }: Orph
     return obstacle === undefined;
   }
 
-  /** Opting out must not let a workload keep an audience that the called side has taken back. */
+  /** A workload that leaves the platform must not keep an audience that the called workload has withdrawn. */
   async function revoke(client: OwnClient, provider: ClientProvider): Promise<void> {
     const audiences = members.revoked(client);
     if (audiences.length > 0 && isUnused(client)) await provider.revoke?.(client, audiences);

@@ -1,4 +1,6 @@
-/** Removes all of a realm's unused clients at once, for an uninstall, and says what became of each. */
+/**
+ * Removes all unused clients of a realm at once, for `rossoctl uninstall`, and reports what happened to each client.
+ */
 
 import type { ClientRemoval } from '../../../api/client-removal.ts';
 import { whereOf } from '../../../config/providers.ts';
@@ -6,7 +8,7 @@ import { failureOf } from '../failure.ts';
 import type { OwnClient } from '../provider.ts';
 import type { RealmContext } from './context.ts';
 
-/** Ends at the first error, so a provider that is down costs one timeout. Never throws. */
+/** Stops at the first error, so that a provider that is down costs only one timeout. It never throws. */
 export async function removeUnused({ connection, releases, log }: RealmContext): Promise<readonly ClientRemoval[]> {
   const { provider, registrar } = connection;
 
@@ -29,7 +31,7 @@ export async function removeUnused({ connection, releases, log }: RealmContext):
   } catch (error) {
     const { reason, message } = failureOf(error, connection);
     const text = `the remaining clients ${whereOf(registrar)}: ${message}`;
-    // An implied registrar without its Secret is none.
+    // A registrar that is only implied by the settings, and whose Secret does not exist, has no clients to report.
     if (reason !== 'RealmNotServed') removals.push({ outcome: 'failed', text });
   }
   return removals;
