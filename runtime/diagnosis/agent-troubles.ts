@@ -39,7 +39,7 @@ export interface AgentFacts {
  * Returns the troubles, most severe first. Duplicate messages are dropped, because `Ready` repeats other conditions.
  */
 export function agentTroubles(facts: AgentFacts): readonly Trouble[] {
-  const { runtime, isRolling } = seen;
+  const { runtime, isRolling } = facts;
   const { conditions } = runtime.status ?? {};
   if (conditions === undefined) return [unobserved('it')];
   const ofPods = podTrouble(facts, conditions);
