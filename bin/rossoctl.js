@@ -25,7 +25,7 @@ if (!process.env['KUBECONFIG'] && existsSync(demo) && !existsSync(`${homedir()}/
 const kept = isSources ? undefined : keptBundle();
 if (isSources) {
   console.error(
-    'rossoctl: only its sources were installed, which Node does not run below node_modules; install it without --ignore-scripts, or from the file that npm run package makes in a checkout',
+    'rossoctl: only its sources were installed, and Node does not run TypeScript below node_modules. Install it without --ignore-scripts, or from the file that npm run package makes in a checkout',
   );
   process.exitCode = 2;
 } else if (kept !== undefined && (isNewEnough || onlyAsks)) await import(kept);

@@ -60,7 +60,7 @@ function add(values: Map<string, string[]>, flag: Flag, value: string | undefine
   if (value === undefined || value === '' || value.startsWith('--'))
     throw new CliError(`--${flag.name} needs a value: --${flag.name} ${flag.value}`);
   const given = values.get(flag.name) ?? [];
-  if (given.length > 0 && flag.multiple !== true) throw new CliError(`--${flag.name} can be given once only`);
+  if (given.length > 0 && flag.multiple !== true) throw new CliError(`--${flag.name} can be given only once`);
   values.set(flag.name, [...given, value]);
 }
 
@@ -95,7 +95,7 @@ export function givenNamespace(given: Arguments, flag = 'namespace'): string | u
   const namespace = valueOf(given, flag);
   if (namespace === undefined || /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(namespace)) return namespace;
   throw new CliError(
-    `--${flag}: ${JSON.stringify(namespace)} is no name of a namespace: lower-case letters, digits and dashes`,
+    `--${flag}: ${JSON.stringify(namespace)} is not a valid namespace name; use lower-case letters, digits and dashes`,
   );
 }
 

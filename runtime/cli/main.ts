@@ -14,7 +14,7 @@ import { canReadCluster } from './node-version.ts';
 
 const commonFlags: readonly Flag[] = [
   { name: 'help', short: 'h', help: 'show this text' },
-  { name: 'debug', help: 'on an internal error, print the stack' },
+  { name: 'debug', help: 'print a stack trace after an internal error' },
 ];
 const commands = declared.map((command) => ({ ...command, flags: [...command.flags, ...commonFlags] }));
 const names = commands.map(({ name }) => name);
@@ -35,7 +35,7 @@ export async function main(argv: readonly string[], terminal: Terminal): Promise
 }
 
 async function dispatch([first, ...rest]: readonly string[], terminal: Terminal): Promise<number> {
-  if (first === undefined) throw new CliError(`no command; one of ${names.join(', ')}. See rossoctl --help`);
+  if (first === undefined) throw new CliError(`no command given; use one of ${names.join(', ')}. See rossoctl --help`);
   if (first === '--help' || first === '-h' || first === 'help') return help(rest[0], terminal);
   if (first === '--version' || first === '-V' || first === 'version') {
     terminal.out(`${version()}\n`);
@@ -93,8 +93,9 @@ function overview(): string {
     '',
     ...list,
     '',
-    'rossoctl COMMAND --help says more; rossoctl help REASON says what a reason means, such as ImagePullFailed;',
-    'rossoctl --version prints the version.',
+    'Run "rossoctl COMMAND --help" for the details of a command.',
+    'Run "rossoctl help REASON" to look up a reason, such as ImagePullFailed.',
+    'Run "rossoctl --version" to print the version.',
     '',
   ].join('\n');
 }

@@ -213,8 +213,8 @@ export async function faultsOneByOne(bed: OperatorBed): Promise<void> {
     await sound.stopOperator();
     const { code, out } = await doctor('--wait', '1ms');
     assert.equal(code, 1);
-    assert.match(out, /^No operator is at work\..*\n\n\w+ +operator /);
-    assert.match(out, /^unknown +rights, .*issuer.* +Not checked: no operator is at work\.$/m);
+    assert.match(out, /^No operator is running\..*\n\n\w+ +operator /);
+    assert.match(out, /^unknown +rights, .*issuer.* +Not checked: no operator is running\.$/m);
     assert.doesNotMatch(out, /^ok +workloads/m);
   });
 }

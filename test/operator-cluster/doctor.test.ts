@@ -91,12 +91,12 @@ test('an operator that has ended fails doctor and status, and shows in status -w
   watching.stdout.setEncoding('utf8').on('data', (text: string) => (shown += text));
   await eventually(() => assert.match(shown, /^default +idle /m));
   await operator.stop();
-  await eventually(() => assert.match(shown, /^No operator is at work/m));
+  await eventually(() => assert.match(shown, /^No operator is running/m));
   assert.match(await checked('leader'), /^failed: Nobody holds the Lease/);
   assert.match(await checked('webhook-reachable'), /^failed: New pods of agents are refused: .*port 9443/);
   const { code, out } = await rossoctl('status', '--exit-code');
   assert.equal(code, 1);
-  assert.match(out, /^No operator is at work/m);
+  assert.match(out, /^No operator is running/m);
 });
 
 test('a control plane that cannot reach the operator is reported everywhere, restarts no pod, and recovers', async (t) => {

@@ -211,7 +211,7 @@ describe('without an operator', () => {
       await client.mergePatch({ kind, namespace, name }, { spec: running });
       const { code, err } = await cli(['quarantine', name, '--reason', 'leaks', '--wait', '1ms', ...admin]);
       assert.equal(code, 1);
-      assert.match(err, /No operator is at work in rossoctl-system, so the agent may still be open.*\n.*Argo CD/);
+      assert.match(err, /No operator is running in rossoctl-system, so the agent may still be open.*\n.*Argo CD/);
       await shell(/^kubectl .*/m.exec(err)?.[0] ?? assert.fail(err));
       assert.match(JSON.stringify(member(await client.get(kind as Kind, { namespace, name }), 'spec')), stopped);
     });
@@ -219,7 +219,7 @@ describe('without an operator', () => {
 
   test('release says so too', async () => {
     const { code, err } = await cli(['release', 'weather', '--wait', '1ms', ...admin]);
-    assert.deepEqual([code, /No operator is at work.*may still be closed/.test(err)], [1, true], err);
+    assert.deepEqual([code, /No operator is running.*may still be closed/.test(err)], [1, true], err);
   });
 
   test('a list that cannot be changed, or a cluster that cannot be reached, comes with another way', async () => {

@@ -40,7 +40,7 @@ export async function readOptions(given: Arguments, terminal: Terminal): Promise
     );
   if (!/^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/.test(name))
     throw new CliError(
-      `${JSON.stringify(name)} is no name of an AgentRuntime; a namespace goes into -n, and a path into --path`,
+      `${JSON.stringify(name)} is not a valid AgentRuntime name; a namespace goes into -n, and a path into --path`,
     );
   const body = await readBody(given, terminal);
   return {

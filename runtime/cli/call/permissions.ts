@@ -43,9 +43,9 @@ export async function requirePermissions(
   ]);
   const problems = [
     forToken &&
-      `you may not ${forToken} in namespace ${operatorNamespace}. Where the platform has a caller, an administrator grants that with: kubectl create rolebinding NAME -n ${operatorNamespace} --role ${caller} --user YOU`,
+      `you may not ${forToken} in namespace ${operatorNamespace}. If the platform has keycloak.caller on, an administrator grants that with: kubectl create rolebinding NAME -n ${operatorNamespace} --role ${caller} --user YOU`,
     forPod &&
-      `you may not ${forPod} in namespace ${namespace}, where the calling pod runs. The ClusterRole edit includes these rights`,
+      `you may not ${forPod} in namespace ${namespace}, where the calling pod runs. The ClusterRole edit includes these permissions`,
   ].filter((problem) => problem !== '');
   if (problems.length > 0) throw new CliError(problems.join('; and '));
 }

@@ -169,7 +169,7 @@ async function remove(name: string, { client, target: { namespace }, onLeftBehin
   } catch (error) {
     if (!isNotFound(error))
       onLeftBehind(
-        `Pod ${namespace}/${name} is left: ${sentenceOf(error)}. Remove it: kubectl delete pod ${name} -n ${namespace}`,
+        `Pod ${namespace}/${name} could not be deleted: ${sentenceOf(error)}. Remove it: kubectl delete pod ${name} -n ${namespace}`,
       );
   }
 }

@@ -52,7 +52,7 @@ export async function awaitTarget(api: Api, options: CallOptions, onWait: (why: 
     const head = `${options.name} cannot be called`;
     if (found.kind === 'permanent' || nowMs - (suspectSinceMs ?? nowMs) > suspectGraceMs)
       throw new CallFailure(`${head}. ${found.message}`);
-    if (nowMs >= endMs) throw new CallFailure(`${head} yet, and the time of --wait is up. ${found.message}`);
+    if (nowMs >= endMs) throw new CallFailure(`${head} yet, and --wait has timed out. ${found.message}`);
     onWait(found.message);
     await sleep(pollMs);
   }
@@ -110,7 +110,7 @@ async function installOf(
   if (config.oauthClients.registrars.some(({ loginClients = [] }) => loginClients.includes(bundledKeycloak.caller)))
     return { operatorNamespace, config };
   throw new CliError(
-    `the Keycloak in namespace ${operatorNamespace} has no caller, as is the default for production. Set keycloak.caller: true, which lets everybody with the Role ${bundledKeycloak.caller} get a token for every agent`,
+    `the Keycloak in namespace ${operatorNamespace} has no caller client, which is the default in production. Set keycloak.caller: true, which lets everyone with the Role ${bundledKeycloak.caller} get a token for every agent`,
   );
 }
 

@@ -3,6 +3,6 @@
 import type { Flag } from '../arguments.ts';
 
 export const clusterFlags: readonly Flag[] = [
-  { name: 'context', value: 'NAME', help: 'context of the kubeconfig (default: its current one)' },
-  { name: 'kubeconfig', value: 'FILE', help: 'default: the files of KUBECONFIG, merged, else ~/.kube/config' },
+  { name: 'context', value: 'NAME', help: 'kubeconfig context to use (default: the current context)' },
+  { name: 'kubeconfig', value: 'FILE', help: 'kubeconfig file (default: the files in KUBECONFIG, or ~/.kube/config)' },
 ];

@@ -11,7 +11,7 @@ export type OutputFormat = 'json' | 'yaml';
 export function selectedNamespace(given: Arguments): string | undefined {
   const namespace = givenNamespace(given);
   if (namespace !== undefined && given.switches.has('all-namespaces')) {
-    throw new CliError('--namespace and --all-namespaces say two things; give one');
+    throw new CliError('--namespace and --all-namespaces cannot be used together');
   }
   return namespace;
 }
@@ -34,7 +34,7 @@ export function waitMsOf(given: Arguments, unit = ''): number | undefined {
   const wait = valueOf(given, 'wait');
   const waitMs = wait === undefined ? undefined : parseDuration(wait.replace(/^\d+$/, `$&${unit}`));
   if (wait !== undefined && (waitMs === undefined || waitMs > maxWaitMs)) {
-    throw new CliError(`--wait: ${JSON.stringify(wait)} is no duration of up to 24h, such as 90s or 5m`);
+    throw new CliError(`--wait: ${JSON.stringify(wait)} is not a duration of up to 24h, such as 90s or 5m`);
   }
   return waitMs;
 }

@@ -6,16 +6,20 @@ export const completion: Command = {
   name: 'completion',
   summary: 'print the completion script for bash, zsh or fish',
   usage: 'rossoctl completion bash|zsh|fish',
-  help: `Prints a script that completes commands, flags and their values. rossoctl must be on the PATH: it does not work through npx.
+  help: `Prints a script that completes commands, flags and their values. Completion needs rossoctl on the PATH and does not work
+through npx.
 
-In this shell:
+To load it in the current shell, run one of these:
   source <(rossoctl completion bash)
   source <(rossoctl completion zsh)
   rossoctl completion fish | source
-In every shell: put that line into ~/.bashrc, or into ~/.zshrc below compinit; for fish
+
+To load it in every shell, add that line to ~/.bashrc, or to ~/.zshrc after compinit. For fish, run:
   rossoctl completion fish > ~/.config/fish/completions/rossoctl.fish
 
-Exit code: 0 printed, 2 wrong usage.`,
+Exit codes:
+  0  The script was printed.
+  2  The usage is wrong.`,
   argument: 'bash|zsh|fish',
   flags: [],
   load: () => import('./run.ts'),

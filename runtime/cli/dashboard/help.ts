@@ -9,19 +9,25 @@ export const defaultPort = 7677;
 
 export const dashboard: Command = {
   name: 'dashboard',
-  summary: 'open a page of the agents: which need you, who calls whom, what was refused and why',
+  summary: "open the fleet page, which shows the agents' health, who calls whom, and refused calls",
   usage: 'rossoctl dashboard [-n NAMESPACE] [--port N] [--no-open] [flags]',
-  help: `Serves the operator's fleet page on 127.0.0.1 until you press Ctrl-C, and opens it in your browser (or in $BROWSER).
-It reaches the operator through the API server, so nothing is exposed. The page only reads.
+  help: `Serves the operator's fleet page on 127.0.0.1 and opens it in your browser, or in $BROWSER if that is set. Press Ctrl-C
+to stop. The command reaches the operator through the API server, so the operator need not be exposed. The page is
+read-only. See docs/observability.md for the permissions that you need.
 
-The printed address has a key. Whoever has it and can reach this machine's loopback sees what you see, until the command ends.
-Over SSH, forward the port: ssh -L ${defaultPort}:127.0.0.1:${defaultPort} HOST. See docs/fleet-page.md for the permissions that you need.
+The printed address contains a key. Until the command ends, anyone who has the key and can connect to 127.0.0.1 on this
+machine sees what you see.
 
-Exit code: 0 you ended it, 2 wrong usage, the port is taken, or the operator cannot be asked.`,
+If you run the command over SSH, forward the port:
+  ssh -L ${defaultPort}:127.0.0.1:${defaultPort} HOST
+
+Exit codes:
+  0  You stopped the command.
+  2  The usage is wrong, the port is in use, or the operator cannot be reached.`,
   flags: [
-    { name: 'namespace', short: 'n', value: 'NAME', help: "only this namespace, with its team's account" },
-    { name: 'port', value: 'N', help: `port on 127.0.0.1; 0 takes a free one (default: ${defaultPort} if it is free)` },
-    { name: 'no-open', help: 'print the address and open no browser' },
+    { name: 'namespace', short: 'n', value: 'NAME', help: "show only this namespace, using its team's viewer account" },
+    { name: 'port', value: 'N', help: `port on 127.0.0.1; 0 picks a free one (default: ${defaultPort} if it is free)` },
+    { name: 'no-open', help: 'print the address without opening a browser' },
     { name: 'operator-namespace', value: 'NAME', help: `namespace of the operator (default: ${install.namespace})` },
     ...clusterFlags,
   ],

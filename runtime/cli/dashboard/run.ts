@@ -42,7 +42,7 @@ function chosenPort(given: Arguments): number | undefined {
   const text = valueOf(given, 'port');
   if (text === undefined) return undefined;
   if (/^\d+$/.test(text) && Number(text) <= 65_535) return Number(text);
-  throw new CliError(`--port: ${JSON.stringify(text)} is no port; give a number from 0 to 65535`);
+  throw new CliError(`--port: ${JSON.stringify(text)} is not a port; give a number from 0 to 65535`);
 }
 
 /** Sends a first request, so that a permanent error is reported in the terminal and not in the browser. */

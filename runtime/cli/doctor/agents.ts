@@ -44,7 +44,8 @@ export async function protectedAsAsked(cluster: Cluster): Promise<Finding> {
     ({ type, reason }) => type === 'Protected' || reason === 'ProxyBypassed',
   );
   return (
-    worstCondition(open) ?? ok('No workload that asks for protection lacks its proxy, and no Service leads past one.')
+    worstCondition(open) ??
+    ok('Every workload that asks for protection has its proxy, and no Service bypasses a proxy.')
   );
 }
 

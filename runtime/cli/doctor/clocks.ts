@@ -27,7 +27,7 @@ export async function nodeClocks({ reader, operatorNamespace }: Cluster): Promis
   const measured = leases
     .map((lease) => ({ node: lease.metadata.name, ms: skewOf(lease) }))
     .filter(({ ms }) => !Number.isNaN(ms));
-  if (measured.length === 0) return unknown('No node has a Lease that tells its time.');
+  if (measured.length === 0) return unknown('No node has a Lease from which its clock can be read.');
   const [worst, ...more] = measured
     .filter(({ ms }) => Math.abs(ms) > toleratedSkewMs(config))
     .sort((a, b) => Math.abs(b.ms) - Math.abs(a.ms));

@@ -66,7 +66,7 @@ export async function installPermissions({
   const denied = (
     await Promise.all([...deniedOf(installed.clusterWide), ...deniedOf(installed.namespaced, operatorNamespace)])
   ).flat();
-  if (denied.length === 0) return ok('You may create each kind of an install.');
+  if (denied.length === 0) return ok('You may create every kind of object that an install needs.');
   return failed(`You may not create ${denied.join(', ')}. Install as a cluster administrator.`);
 }
 
@@ -94,7 +94,7 @@ export async function spire(cluster: Cluster): Promise<Outcome> {
 /** `asking` names the setting or AgentRuntime that requires a SPIFFE identity, if there is one. */
 function withoutSpire(cause: string, asking: string | undefined): Outcome {
   const lack = `${cause}, so pods get no SPIFFE identity`;
-  if (asking === undefined) return ok(`${lack}. No setting needs one; mutual TLS and signed cards would.`);
+  if (asking === undefined) return ok(`${lack}. No setting needs one. Only mutual TLS and signed cards would.`);
   return warning(
     `${lack}, although ${asking} asks for one. Install SPIRE with its CSI driver and leave the feature gate spiffeHelper on, or remove that setting.`,
   );

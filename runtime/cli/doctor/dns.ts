@@ -11,7 +11,7 @@ import { readPlatformSettings } from '../cluster/configuration.ts';
 import type { Cluster } from './check.ts';
 
 const setting = 'networkPolicy.dns';
-const noNames = 'so restricted agents resolve no name';
+const noNames = 'so restricted agents cannot resolve names';
 
 /**
  * Compares the configured DNS profile with the DNS pods that are running. Cloud DNS on GKE has no pods, so it cannot be
@@ -23,7 +23,7 @@ export async function dns(cluster: Cluster): Promise<Outcome> {
     return ok('No agent has a NetworkPolicy of the operator, so none restricts DNS.');
   const { profile, peers } = (await readPlatformSettings(reader, operatorNamespace)).config.networkPolicy.dns;
   if (peers.length > 0)
-    return unknown(`${setting}.peers is set. Resolve a name in a restricted agent's pod to try it.`);
+    return unknown(`${setting}.peers is set. To test it, resolve a name in a restricted agent's pod.`);
   const podsOf = async (matchLabels: Readonly<Record<string, string>>) =>
     (await reader.list(kinds.pod, { labels: selectorText({ matchLabels }) })).filter(isRunning);
   const [openShift, caches, kubeDns] = await Promise.all([
@@ -44,7 +44,7 @@ export async function dns(cluster: Cluster): Promise<Outcome> {
   if (profile === 'cloud-dns')
     return unknown('The cluster has no DNS pods, and nothing shows whether it uses Cloud DNS.');
   return warning(
-    `The cluster has no DNS pods that a profile knows, as on EKS Auto Mode, ${noNames}. Add the nameserver of a pod's /etc/resolv.conf to ${setting}.peers.`,
+    `The cluster has no DNS pods that any profile covers, as on EKS Auto Mode, ${noNames}. Add the nameserver of a pod's /etc/resolv.conf to ${setting}.peers.`,
   );
 }
 

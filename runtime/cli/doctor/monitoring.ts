@@ -25,7 +25,9 @@ export async function monitoring(cluster: Cluster): Promise<Outcome> {
   }
   const { config } = await readPlatformSettings(reader, operatorNamespace);
   if (config.networkPolicy.scrapers.length === 0 && (await hasOwnPolicies(cluster))) {
-    return warning("The agents' NetworkPolicies keep Prometheus from their sidecars. Name it in monitoring.scrapers.");
+    return warning(
+      "The agents' NetworkPolicies keep Prometheus from scraping their sidecars. Add it to monitoring.scrapers.",
+    );
   }
   return ok('The PodMonitors of the platform are installed.');
 }

@@ -5,15 +5,15 @@ import { kinds } from '../../api/kinds.ts';
 import { labels } from '../../api/names.ts';
 import { layersOf } from '../../config/namespace-layers.ts';
 import { suggestion } from '../../config/suggest.ts';
+import { shortClauses } from '../../encoding/sentence.ts';
 import { eachPage } from '../../engine/client/client.ts';
 import type { ObjectMeta } from '../../engine/types.ts';
 import { readPlatformConfigMaps } from '../cluster/configuration.ts';
 import type { Cluster } from './check.ts';
 
 export async function namespaceDefaults(cluster: Cluster): Promise<Outcome> {
-  const [problem, ...further] = await invalidDefaults(cluster);
-  if (problem === undefined) return misspeltLabels(cluster);
-  return failed(`${problem.message}${further.length === 0 ? '' : `; and ${further.length} more`}`);
+  const problems = (await invalidDefaults(cluster)).map(({ message }) => message);
+  return problems.length === 0 ? misspeltLabels(cluster) : failed(shortClauses(problems, 1));
 }
 
 async function invalidDefaults({ reader, namespace: only, operatorNamespace }: Cluster) {

@@ -21,7 +21,7 @@ export async function oauthClients(cluster: Cluster): Promise<Finding> {
   const unserved = all.find(({ reason }) => reason === 'RealmNotServed');
   if (unserved !== undefined) return unknown(`AgentRuntime ${unserved.of}: RealmNotServed: ${unserved.message}`);
   return unknown(
-    'The operator has registered none. It needs an AgentRuntime, and a registrar: rossoctl prepare-realm --help',
+    'The operator has registered no OAuth client. It needs an AgentRuntime and a registrar. See: rossoctl prepare-realm --help',
   );
 }
 

@@ -1,4 +1,4 @@
-/** Checks of the operator: its CRDs, its pods and what they report, its Lease and its configuration. */
+/** The checks of `rossoctl doctor` that examine the operator: its CRDs, pods, health reports, Lease and configuration. */
 
 import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
 import { crdManifest, crdSources } from '../../api/crds.ts';
@@ -52,12 +52,12 @@ export async function operatorReady(cluster: Cluster): Promise<Outcome> {
   return (ready === 0 ? failed : warning)(`${counted} ${why}`);
 }
 
-/** Reported at once: after an install this is far more often a taint than a node that is on its way. */
+/** This is reported without a grace period. After an install, the cause is usually a taint and not a node that is still starting. */
 function unschedulable(pods: readonly Pod[]): string | undefined {
   const found = pods.flatMap(({ status }) => status?.conditions ?? []).find(({ reason }) => reason === 'Unschedulable');
   return (
     found &&
-    `No node takes the others: ${plainText(found.message ?? '', 400)} See tolerations and nodeSelector in the platform's settings.`
+    `The other pods cannot be scheduled: ${plainText(found.message ?? '', 400)} See tolerations and nodeSelector in the platform's settings.`
   );
 }
 
@@ -96,7 +96,9 @@ export async function leader({ reader, operatorNamespace: namespace }: Cluster):
   const lease = await reader.get(kinds.lease, { namespace, name: install.lease });
   if (lease === undefined) return unknown(`There is no Lease ${name}: no operator has run with leader election.`);
   if (isHeld(lease, new Date())) return ok(`${lease.spec?.holderIdentity} holds the Lease.`);
-  return failed(`Nobody holds the Lease ${name}, so no controller runs. A ready pod of the operator takes it.`);
+  return failed(
+    `Nobody holds the Lease ${name}, so no controller runs. An operator pod becomes the leader as soon as it is ready.`,
+  );
 }
 
 export async function configuration({ reader, operatorNamespace }: Cluster): Promise<Outcome> {

@@ -73,7 +73,7 @@ export async function networkEnforced(cluster: Cluster, probe: Probe): Promise<O
 function reportLeftBehind({ kind, namespace, name }: ObjectRef, error: unknown, { onLeftBehind }: Probe): void {
   if (isNotFound(error)) return;
   onLeftBehind(
-    `${kind.kind} ${namespace}/${name} is left: ${sentenceOf(error)}. Remove it: kubectl delete ${kind.plural} ${name} -n ${namespace}`,
+    `${kind.kind} ${namespace}/${name} could not be deleted: ${sentenceOf(error)}. Remove it: kubectl delete ${kind.plural} ${name} -n ${namespace}`,
   );
 }
 
@@ -104,7 +104,7 @@ async function runProbe(probeRun: ProbeRun): Promise<Outcome> {
   const policy = await create(kinds.networkPolicy, denyIngressPolicy(objects, server));
   if (isReady(await waitForReadiness(caller, false, limitsMs.change, probeRun))) {
     return failed(
-      `A pod was still reached ${limitsMs.change / 1_000} s after a NetworkPolicy closed it. The network plug-in enforces no policies, so networkPolicies.enforce closes nothing. Turn on its enforcement, or use one that has it.`,
+      `A pod was still reached ${limitsMs.change / 1_000} s after a NetworkPolicy closed it. The network plug-in enforces no policies, so networkPolicies.enforce has no effect. Turn on its enforcement, or use a plug-in that supports it.`,
     );
   }
   probe.onStep('4 of 4: opening it again');
@@ -112,7 +112,7 @@ async function runProbe(probeRun: ProbeRun): Promise<Outcome> {
   if (isReady(await waitForReadiness(caller, true, limitsMs.change, probeRun))) {
     return ok(`A NetworkPolicy closed a pod in namespace ${objects.namespace}, and its removal opened it.`);
   }
-  return unknown('The connection ended, but did not come back without the policy. Try again.');
+  return unknown('The connection was blocked, but did not come back after the policy was deleted. Try again.');
 }
 
 /** Returns the pod once its readiness equals `wanted`, it cannot start, or the time is up. */

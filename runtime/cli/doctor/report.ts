@@ -13,7 +13,7 @@ export function isOperatorAway(checks: readonly Checked[]): boolean {
 }
 
 const away =
-  'No operator is at work. Running agents go on with the settings they have, but no change reaches them, and their status may be out of date.';
+  'No operator is running. Agents keep their current settings, but no change reaches them, and their status may be out of date.';
 
 export function reportLines(checks: readonly Checked[], isVerbose: boolean): readonly string[] {
   const isAway = isOperatorAway(checks);

@@ -37,7 +37,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   if (checks.some(({ result }) => result === 'failed')) return exitCodes.denied;
   if (checks.every(({ result, isIncidental }) => result === 'unknown' || isIncidental)) {
     throw new CliError(
-      'nothing of the platform could be checked; give -n with your namespace, or ask an administrator',
+      'no part of the platform could be checked; give -n with your namespace, or ask an administrator',
     );
   }
   return exitCodes.ok;
@@ -50,7 +50,7 @@ function optionsOf(given: Arguments) {
   if (unexpected !== undefined) throw new CliError(`unexpected argument ${unexpected}; doctor takes flags only`);
   const [probed, image] = [givenNamespace(given, 'probe'), valueOf(given, 'probe-image')];
   if (probed === undefined && image !== undefined)
-    throw new CliError('--probe-image says nothing without --probe NAMESPACE');
+    throw new CliError('--probe-image has no effect without --probe NAMESPACE');
   return {
     namespace: givenNamespace(given),
     operatorNamespace: givenNamespace(given, 'operator-namespace') ?? install.namespace,
@@ -133,7 +133,7 @@ async function runAllChecks(
   });
   const checks = (await Promise.all(results)).flat();
   if (!isOperatorAway(checks)) return checks;
-  const notChecked = unknown('Not checked: no operator is at work.');
+  const notChecked = unknown('Not checked: no operator is running.');
   return checks.map((check) => {
     const dependsOnOperator =
       check.source === 'status' ? check.result === 'ok' : check.source === 'operator' && check.isPending;

@@ -39,7 +39,7 @@ export const probeRow: Row = {
   id: 'network-enforced',
   group: 'network',
   description: 'Only with `--probe`: whether a NetworkPolicy cuts the connection between two pods within 30 s.',
-  remedy: 'Use a network plug-in that enforces policies. Without one, `networkPolicies.enforce` closes nothing.',
+  remedy: 'Use a network plug-in that enforces policies. Without one, `networkPolicies.enforce` has no effect.',
 };
 
 export const rows: readonly Row[] = [
@@ -56,7 +56,7 @@ export const rows: readonly Row[] = [
     id: 'install-rights',
     group: 'cluster',
     runBeforeInstall: installPermissions,
-    description: 'Whether you may create each kind that the manifests hold.',
+    description: 'Whether you may create every kind of object in the manifests.',
     remedy: 'Install as a cluster administrator.',
   },
   {
@@ -75,7 +75,7 @@ export const rows: readonly Row[] = [
     runBeforeInstall: nodeClocks,
     isIncidental: true,
     description:
-      "Nodes against the API server, by their Leases. If the issuer sends a `Date` header, which Keycloak itself does not: also the issuer against the API server, and agents' pods against their issuer. `identity.clockSkewSeconds` is tolerated, and 10 s at least.",
+      "Whether the nodes' clocks agree with the API server's. If the issuer sends a `Date` header (Keycloak itself does not), its clock is also compared with those of the API server and of agents' pods. A difference of `identity.clockSkewSeconds` or 10 s, whichever is more, is tolerated.",
     remedy: 'Synchronize the named node or server by NTP.',
   },
   {
@@ -89,29 +89,30 @@ export const rows: readonly Row[] = [
     id: 'operator-ready',
     group: 'operator',
     run: operatorReady,
-    description: "The operator's pods.",
-    remedy: 'Mend the named reason, such as an image that cannot be pulled.',
+    description: "Whether the operator's pods are ready.",
+    remedy: 'Fix the cause in the message, such as an image that cannot be pulled.',
   },
   {
     id: 'operator-health',
     group: 'operator',
     run: operatorHealth,
     description: '`/readyz?verbose` of each replica.',
-    remedy: 'Do what the named check of the replica says.',
+    remedy: 'Follow the message of the failing health check.',
   },
   {
     id: 'leader',
     group: 'operator',
     run: leader,
     description: "Whether a replica holds the operator's Lease.",
-    remedy: 'A ready replica takes it: see `operator-ready`.',
+    remedy: 'A replica becomes the leader once it is ready, so see `operator-ready`.',
   },
   {
     id: 'rights',
     group: 'operator',
     source: 'operator',
     run: byOperator('rights'),
-    description: "Each permission that the operator declares, except that to write agents' Secrets.",
+    description:
+      "Whether the operator has every permission that it declares. The permission to write agents' Secrets is not checked.",
     remedy: 'Apply the named role and its binding again.',
   },
   {
@@ -119,14 +120,15 @@ export const rows: readonly Row[] = [
     group: 'operator',
     source: 'operator',
     run: byOperator('webhook-certificate'),
-    description: 'The end of the serving certificate, and whether each `caBundle` trusts it.',
-    remedy: 'Look at who renews it: the operator, or the issuer of a mounted certificate.',
+    description: 'When the serving certificate expires, and whether each `caBundle` trusts it.',
+    remedy:
+      'Find out why it is not renewed. The operator renews its own certificate, and a mounted one is renewed by its issuer.',
   },
   {
     id: 'webhook-reachable',
     group: 'operator',
     run: webhookReachable,
-    description: "A dry run of an agent's pod: the API server must bring the webhook's answer.",
+    description: "Whether the API server reaches the injection webhook, by creating an agent's pod as a dry run.",
     remedy: 'Open the webhook port to the API server, or set `webhookPort` or `hostNetwork`.',
   },
   {
@@ -141,7 +143,7 @@ export const rows: readonly Row[] = [
     group: 'settings',
     run: namespaceDefaults,
     description:
-      'The defaults of namespaces, and ConfigMaps with a label or annotation that is nearly `rossoctl.io/defaults: "true"`.',
+      'Whether the defaults of namespaces are valid, and whether a ConfigMap has the label `rossoctl.io/defaults: "true"` misspelt or as an annotation.',
     remedy: 'Correct the named line, or the label.',
   },
   {
@@ -158,7 +160,7 @@ export const rows: readonly Row[] = [
     run: dns,
     isIncidental: true,
     description: "Whether the agents' NetworkPolicies admit the DNS pods that run.",
-    remedy: 'Set `networkPolicy.dns` as named.',
+    remedy: 'Set `networkPolicy.dns` as the message says.',
   },
   {
     id: 'issuer',
@@ -166,14 +168,15 @@ export const rows: readonly Row[] = [
     source: 'operator',
     run: byOperator('issuer'),
     description: 'The discovery document at `identity.url`. A default address that does not resolve is a warning.',
-    remedy: 'Start the provider, or correct the named one of `identity.url`, `realm`, `issuer` and `ca`.',
+    remedy: 'Start the provider, or correct the setting in the message: `identity.url`, `realm`, `issuer` or `ca`.',
   },
   {
     id: 'issuer-keys',
     group: 'identity',
     source: 'operator',
     run: issuerKeys,
-    description: "The issuer's keys, where sidecars fetch them; and the condition `TokensReady`.",
+    description:
+      "Whether the issuer's keys can be fetched from the URL that sidecars use, and the condition `TokensReady`.",
     remedy: 'Correct `identity.jwksUrl`, or let agents reach the provider.',
   },
   {
@@ -183,7 +186,7 @@ export const rows: readonly Row[] = [
     run: oauthClients,
     description:
       'The bundled Keycloak, if there is one, and the condition `ClientRegistered`. An audience that is not granted shows under `agents`, once a call needs it.',
-    remedy: 'Do what the named reason says: `rossoctl help REASON`.',
+    remedy: 'Look up the reason in the message with `rossoctl help REASON`.',
   },
   {
     id: 'spire',
@@ -201,7 +204,7 @@ export const rows: readonly Row[] = [
     source: 'operator',
     run: byOperator('trust-bundle'),
     description:
-      'Where signatures of cards are verified: the ConfigMap of the trust bundle, its key and its certificates.',
+      'If the signatures of cards are verified, the ConfigMap of the trust bundle, its key and its certificates.',
     remedy: 'Install SPIRE, or set `verification.trustBundle`.',
   },
   {
@@ -210,7 +213,7 @@ export const rows: readonly Row[] = [
     source: 'operator',
     run: byOperator('collector'),
     description:
-      'An export without spans to `trace.endpoint`. If no `trace` setting is changed, the cluster need not have a collector.',
+      'Whether `trace.endpoint` accepts an empty export. If all `trace` settings have their defaults, the cluster need not have a collector.',
     remedy: 'Correct `trace.endpoint` or `trace.protocol`, or set `trace.sampling.type: never`.',
   },
   {
@@ -219,7 +222,7 @@ export const rows: readonly Row[] = [
     run: monitoring,
     isIncidental: true,
     description:
-      "Where PodMonitors are served: whether the platform has its own, and the agents' NetworkPolicies admit a scraper.",
+      "If the cluster supports PodMonitors, whether the platform has its own and whether the agents' NetworkPolicies admit a scraper.",
     remedy: 'Set `monitoring.prometheusOperator` or `monitoring.scrapers`.',
   },
   {
@@ -236,7 +239,7 @@ export const rows: readonly Row[] = [
     source: 'status',
     run: protectedAsAsked,
     description:
-      'Whether a workload that asks for protection lacks its proxy (`ProxyMissing`), or has a Service that leads past it (`ProxyBypassed`).',
+      'Whether a workload that asks for protection lacks its proxy (`ProxyMissing`), or has a Service that bypasses it (`ProxyBypassed`).',
     remedy: 'Turn on the named gate, label the namespace, or correct the Service.',
   },
   {
@@ -253,7 +256,7 @@ export const rows: readonly Row[] = [
     source: 'status',
     run: agents,
     description:
-      'The state of each AgentRuntime, with its recent calls and the URL of its card; and workloads that wait for their AgentRuntime. It sums up, so it also shows the faults that other checks name.',
+      'The state of each AgentRuntime, with its recent calls and the URL of its card; and workloads that wait for their AgentRuntime. This check is a summary, so it repeats problems that other checks report.',
     remedy: 'See why with `rossoctl status`.',
   },
 ];

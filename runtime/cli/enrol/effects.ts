@@ -57,7 +57,7 @@ export function warningsOf(situation: Situation): readonly string[] {
     ],
     [
       (workload.serviceAccount ?? 'default') === 'default',
-      `Its pods use the ServiceAccount default, so an identity that follows from the account is shared with other pods of the namespace, and changes if you set an account later. ${ownAccountAdvice(workload)}`,
+      `Its pods use the ServiceAccount default, so an identity based on that account is shared with other pods of the namespace, and would change if you set an account later. ${ownAccountAdvice(workload)}`,
     ],
     [
       owner !== undefined,
@@ -85,8 +85,11 @@ function rolloutWarnings({ row, object }: Workload): readonly string[] {
       spec('strategy', 'type') === 'Recreate' || (row.kind !== 'Deployment' && wanted === 1),
       'Its pods end before their replacements start, so it will not answer for a moment.',
     ],
-    [spec('paused') === true, 'The Deployment is paused, so its pods stay open until you resume it.'],
-    [isManual, 'Its updateStrategy does not replace every pod by itself. The others stay open until you replace them.'],
+    [spec('paused') === true, 'The Deployment is paused, so its pods stay unprotected until you resume it.'],
+    [
+      isManual,
+      'Its updateStrategy does not replace every pod by itself. The others stay unprotected until you replace them.',
+    ],
   ] as const;
   return rows.filter(([holds]) => holds).map(([, message]) => message);
 }

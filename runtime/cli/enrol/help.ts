@@ -5,23 +5,28 @@ import type { Command } from '../command.ts';
 
 export const enrol: Command = {
   name: 'enrol',
-  summary: 'print or apply the AgentRuntime for a workload that already runs, after checking that this is safe',
+  summary: 'check that a running workload can be enrolled safely, then print or apply its AgentRuntime',
   usage: 'rossoctl enrol NAME|KIND/NAME [-n NAMESPACE] [--type agent|tool] [--apply] [flags]',
-  help: `Finds the Deployment, StatefulSet, DaemonSet, Job or CronJob, and sends its AgentRuntime to the API server as a dry run. Standard error
-then says what enrolment will change for the workload and its callers, and standard output has the AgentRuntime:
+  help: `Finds the Deployment, StatefulSet, DaemonSet, Job or CronJob and submits an AgentRuntime for it as a dry run. The
+command then prints the AgentRuntime on standard output. Standard error says what enrolment will change for the workload
+and its callers.
 
+Examples:
   rossoctl enrol weather -n team1 > weather-runtime.yaml
   rossoctl enrol statefulset/notes -n team1 --type tool --caller team1/weather --apply
 
-It prints and applies nothing if the workload would stay open or would stop serving: for example if no operator is running, a tool would
-get no proxy, a Service would lead past the proxy, or no token could be issued for the workload. Each such line begins with "problem".
+If the workload would stay unprotected or would stop serving, the command reports each reason on a line that begins with
+"problem", and prints or applies no AgentRuntime. This happens, for example, if no operator is running, a tool would get
+no proxy, a Service would bypass the proxy, or no token could be issued for the workload.
 
-With --apply it creates the AgentRuntime and then waits like rossoctl status --wait. Where the operator registers OAuth clients, it
-registers the client before it replaces any pod. The command changes no other object and can be repeated: if the workload has an
-AgentRuntime already, it uses that one.
+With --apply, the command creates the AgentRuntime and then waits like rossoctl status --wait. If the operator registers
+OAuth clients, it registers this workload's client before it replaces any pod. The command changes no other object and
+is safe to repeat. If the workload already has an AgentRuntime, that one is used.
 
-Exit code: 0 printed, or applied and healthy; 1 there is a problem, or the workload did not become healthy in time; 2 wrong usage, or the
-cluster cannot be read.`,
+Exit codes:
+  0  The AgentRuntime was printed, or it was applied and the workload is healthy.
+  1  There is a problem, or the workload did not become healthy in time.
+  2  The usage is wrong, or the cluster cannot be read.`,
   argument: 'NAME',
   flags: [
     {
@@ -40,13 +45,13 @@ cluster cannot be read.`,
       name: 'caller',
       value: 'NAMESPACE/WORKLOAD',
       multiple: true,
-      help: 'a workload that may get tokens for this one; can be repeated',
+      help: 'a workload that may get tokens for this one; repeatable',
     },
     {
       name: 'audience',
       value: 'AUDIENCE',
       multiple: true,
-      help: 'also accept tokens with this audience; can be repeated',
+      help: 'also accept tokens with this audience; repeatable',
     },
     { name: 'apply', help: 'create the AgentRuntime instead of printing it' },
     {
@@ -54,8 +59,8 @@ cluster cannot be read.`,
       value: 'DURATION',
       help: 'with --apply, how long to wait until the workload is healthy (default: 5m; 0s does not wait)',
     },
-    { name: 'force', help: 'go on despite problems, unless the API server refuses the AgentRuntime' },
-    { name: 'operator-namespace', value: 'NAME', help: 'namespace of the operator (default: that of the install)' },
+    { name: 'force', help: 'continue despite problems, unless the API server rejects the AgentRuntime' },
+    { name: 'operator-namespace', value: 'NAME', help: 'namespace of the operator (default: detected)' },
     ...clusterFlags,
   ],
   load: () => import('./run.ts'),

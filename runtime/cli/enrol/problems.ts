@@ -49,7 +49,7 @@ export function problemsOf(situation: Situation): readonly string[] {
     ],
     [
       isToolLeftOpen,
-      'This platform gives tools no proxy, so callers would need no token. Have featureGates.injectTools set to true, or use --type agent.',
+      'This platform gives tools no proxy, so callers would need no token. Set featureGates.injectTools to true on the platform, or use --type agent.',
     ],
   ] as const;
   const found = [
@@ -125,7 +125,7 @@ function noClient(
     hasCredentials !== false
   )
     return undefined;
-  return `Every call would be refused, because no token could be for this workload: the operator registers no OAuth clients here, and Secret ${credentialsSecretName(namespace, name)} does not exist. Name the audience of your callers' tokens with --audience, or set up a registrar (rossoctl prepare-realm --help).`;
+  return `Every call would be refused, because no token could be valid for this workload. The operator registers no OAuth clients here, and Secret ${credentialsSecretName(namespace, name)} does not exist. Name the audience of your callers' tokens with --audience, or set up a registrar (rossoctl prepare-realm --help).`;
 }
 
 function sharedClient(
@@ -135,7 +135,7 @@ function sharedClient(
   const id = clientIdentity(config, workload);
   const other = others.find(({ status }) => status?.identity?.clientId === id);
   if (other === undefined || config.identity.clientAuth === 'client-secret') return undefined;
-  return `It would share the identity ${id} with AgentRuntime ${other.metadata.name}, so a token for one would open both. ${ownAccountAdvice(workload)}`;
+  return `It would share the identity ${id} with AgentRuntime ${other.metadata.name}, so a token for one would be accepted by both. ${ownAccountAdvice(workload)}`;
 }
 
 export function ownAccountAdvice({ name }: Situation['workload']): string {

@@ -67,7 +67,7 @@ async function configured(given: Arguments, options: OfflineOptions, terminal: T
 }
 
 const notInInput =
-  'is not in the input, so that nothing is known of what a cluster sets there. To explain a cluster: rossoctl explain NAME -n NAMESPACE';
+  'is not in the input, so any values that a cluster sets there are not shown. To explain a cluster: rossoctl explain NAME -n NAMESPACE';
 const notInCluster = 'is not in the cluster; if the operator is elsewhere, give --operator-namespace';
 
 async function fromFiles(given: Arguments, options: OfflineOptions, terminal: Terminal): Promise<Configured> {

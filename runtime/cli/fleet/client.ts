@@ -57,7 +57,7 @@ export async function openFleet(api: Api, choice: FleetChoice = {}): Promise<Fle
   const get: FleetClient['get'] = async (path, headers = {}) => {
     // The API server resolves `..`, so such a path could reach any other API with the user's permissions.
     if (/(^|\/|%2f)(\.|%2e){2}|[\s#\\]/i.test(path.split('?')[0] ?? '')) {
-      throw new CliError(`${JSON.stringify(path)} is no path of the fleet page`);
+      throw new CliError(`${JSON.stringify(path)} is not a path of the fleet page`);
     }
     const answer = Date.now() < token.renewAtMs ? await send(path, headers) : undefined;
     if (answer !== undefined && answer.status !== 401) return answer;
@@ -86,7 +86,7 @@ function describeFailure(error: unknown, namespace: string): unknown {
   if (error.status === 403) {
     const role = fleet.roles.reach;
     return new CliError(
-      `you may not reach ${service}: that takes get on services/proxy. An administrator grants it with: kubectl create rolebinding NAME -n ${namespace} --role ${role} --user YOU`,
+      `you may not reach ${service}: you need get on services/proxy. An administrator grants it with: kubectl create rolebinding NAME -n ${namespace} --role ${role} --user YOU`,
     );
   }
   if (error.status === 404) {

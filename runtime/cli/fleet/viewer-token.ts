@@ -66,9 +66,9 @@ function problemOf(error: ApiError | ApiUnreachable, namespace: string, isPlatfo
   const status = error instanceof ApiError ? error.status : undefined;
   if (status === 403) {
     const role = isPlatform ? fleet.roles.all : fleet.roles.team;
-    return `you may not get a token of ${account}: that takes create on serviceaccounts/token. An administrator grants it with: kubectl create rolebinding NAME -n ${namespace} --role ${role} --user YOU`;
+    return `you may not get a token of ${account}: you need create on serviceaccounts/token. An administrator grants it with: kubectl create rolebinding NAME -n ${namespace} --role ${role} --user YOU`;
   }
-  if (status !== 404) return `no token of ${account} can be had: ${error.message}`;
+  if (status !== 404) return `a token of ${account} cannot be created: ${error.message}`;
   return isPlatform
     ? `${account} does not exist: apply the manifests of this release without fleet: false, or name another install with --operator-namespace`
     : `${account} does not exist: give the namespace an AgentNamespace with fleetViewer: true`;

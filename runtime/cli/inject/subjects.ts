@@ -29,7 +29,7 @@ export function subjectsOf(cluster: OfflineCluster): Subjects {
     const isTargeted = cluster.runtimeFor(owner, namespace) !== undefined;
     if (hasApplication && isHelmTest(placed) && !isTargeted) return 'only helm test runs it';
     if (isPod) return undefined;
-    if (reviews.length > 0) return 'beside an AdmissionReview it stands for the state of the cluster';
+    if (reviews.length > 0) return 'the input has an AdmissionReview, so it only stands for the state of the cluster';
     const controller = declaredController(object);
     const parent = controller && subjectName(controller.kind, namespace, controller);
     if (parent !== undefined && titles.has(parent)) return `it belongs to ${parent}`;

@@ -85,7 +85,7 @@ type DocumentOrigin = Pick<InputDocument, 'origin' | 'isJson'>;
  * and kind from it.
  */
 function expandList(value: unknown, source: DocumentOrigin): readonly InputDocument[] {
-  if (!isObject(value)) throw new CliError(`${source.origin} is no Kubernetes object: it is ${typeName(value)}`);
+  if (!isObject(value)) throw new CliError(`${source.origin} is not a Kubernetes object: it is ${typeName(value)}`);
   const { apiVersion, kind, items } = value;
   if (!isName(kind)) throw notAnObject(source, 'kind', kind);
   if (!isName(apiVersion)) throw notAnObject(source, 'apiVersion', apiVersion);
@@ -110,7 +110,7 @@ function isName(value: unknown): value is string {
 function notAnObject({ origin }: DocumentOrigin, field: string, value: unknown): CliError {
   const what =
     value === undefined || value === null || value === '' ? 'is missing' : `must be text, not ${shownValue(value)}`;
-  return new CliError(`${origin} is no Kubernetes object: ${field} ${what}`);
+  return new CliError(`${origin} is not a Kubernetes object: ${field} ${what}`);
 }
 
 function typeName(value: unknown): string {

@@ -33,7 +33,7 @@ export async function inputDocuments(
 }
 
 export function refuseRepeatedStdin(files: readonly string[]): void {
-  if (files.filter((file) => file === '-').length > 1) throw new CliError('standard input can be read once only');
+  if (files.filter((file) => file === '-').length > 1) throw new CliError('standard input can be read only once');
 }
 
 /** Expands a folder recursively to its manifests, sorted by path. Any other name is returned as it is. */
@@ -109,7 +109,7 @@ const common: Readonly<Record<string, string>> = {
   EPERM: 'the system does not permit it',
   ENOTDIR: 'a part of its path is a file, not a directory',
   ENAMETOOLONG: 'its name is too long',
-  ELOOP: 'its links lead in a circle',
+  ELOOP: 'its symbolic links form a loop',
   ENXIO: 'nothing is behind this device or socket; name a file, or - for standard input or output',
   EIO: 'the device fails',
 };
@@ -126,7 +126,7 @@ const writing: Readonly<Record<string, string>> = {
   EROFS: 'its file system is read-only',
   ENOSPC: 'no space is left on its device',
   EDQUOT: 'the quota of its user is used up',
-  ETXTBSY: 'it is a program that runs',
+  ETXTBSY: 'it is a running program',
 };
 
 /** Describes a file system error. An unknown error is described by its code. */

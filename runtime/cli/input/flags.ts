@@ -11,8 +11,13 @@ export const inputFlags: readonly Flag[] = [
     multiple: true,
     help: 'a file, a folder (recursive), or - for standard input; repeatable',
   },
-  { name: 'namespace', short: 'n', value: 'NAME', help: 'namespace of objects that have none (default: default)' },
+  {
+    name: 'namespace',
+    short: 'n',
+    value: 'NAME',
+    help: 'namespace for objects that do not set one (default: default)',
+  },
   { name: 'operator-namespace', value: 'NAME', help: `namespace of the operator (default: ${install.namespace})` },
-  { name: 'config', value: 'FILE', help: "the operator's mounted config.yaml" },
-  { name: 'gates', value: 'FILE', help: "the operator's mounted feature-gates.yaml" },
+  { name: 'config', value: 'FILE', help: "a copy of the config.yaml that is mounted in the operator's pod" },
+  { name: 'gates', value: 'FILE', help: "a copy of the feature-gates.yaml that is mounted in the operator's pod" },
 ];

@@ -122,7 +122,7 @@ function oddNumber(document: Document): { readonly at: number; readonly message:
     Scalar: (_, node, above) => {
       if (typeof node.value !== 'number' || Number.isFinite(node.value)) return undefined;
       const what = [titleOf(document), pathOf(node, above)].filter((each) => each !== '').join(': ');
-      const message = `${what} is ${node.source ?? String(node.value)}, which is no number in JSON; put it in quotes if it is text`;
+      const message = `${what} is ${node.source ?? String(node.value)}, which is not a valid number in JSON; put it in quotes if it is text`;
       found = { at: node.range?.[0] ?? 0, message };
       return visit.BREAK;
     },

@@ -85,7 +85,7 @@ async function classProblem(
       ? 'Install a storage provisioner with such a class'
       : `Set keycloak.storage.className to one of ${names}`;
   const first = hasClaim
-    ? ` After you add a class, delete Keycloak's pod, or it may wait five more minutes. A claim cannot change its class, so delete the unbound PersistentVolumeClaim ${bundledKeycloak.name} before you apply another.`
+    ? ` After you add a class, delete Keycloak's pod, or it may wait five more minutes. A claim cannot change its class, so delete the unbound PersistentVolumeClaim ${bundledKeycloak.name} before you set another class.`
     : '';
   return `Keycloak needs a volume for its database, and the cluster has ${lacks}. ${choose}, or give Keycloak a PostgreSQL database with keycloak.database.${first}`;
 }

@@ -33,7 +33,7 @@ export function otherObjectOf({ origin, apiVersion, kind, object }: InputDocumen
 export function summaryOf(others: readonly OtherObject[]): string {
   const byKind = Map.groupBy(others, ({ kind }) => kind);
   const counted = [...byKind].map(([kind, all]) => (all.length === 1 ? kind : `${kind} (${all.length})`));
-  return `${others.length} objects have no part in injection and are passed over: ${counted.join(', ')}; --explain names each`;
+  return `${others.length} objects play no part in injection and are skipped: ${counted.join(', ')}; --explain names each`;
 }
 
 /**
@@ -43,7 +43,7 @@ export function summaryOf(others: readonly OtherObject[]): string {
 export function whyPassedOver(other: OtherObject, isTargeted: boolean): string {
   const { origin, apiVersion, kind, name, namespace, templateFrom } = other;
   if (!other.makesPods && !isTargeted) {
-    return `${origin}: ${[apiVersion, kind, name].join(' ').trim()} has no part in injection and is passed over`;
+    return `${origin}: ${[apiVersion, kind, name].join(' ').trim()} plays no part in injection and is skipped`;
   }
   const start = `${subjectName(kind, namespace, other)}: not injected (TargetUnsupported)`;
   if (templateFrom !== undefined) {

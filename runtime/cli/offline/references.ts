@@ -103,7 +103,7 @@ function remedy(wanted: Candidate, candidates: readonly Candidate[]): string {
   const otherKind = namesakes.find(({ namespace }) => namespace === wanted.namespace);
   if (otherKind !== undefined) return `did you mean ${otherKind.apiVersion} ${title(otherKind)}?`;
   const [elsewhere] = namesakes;
-  if (elsewhere !== undefined) return `${title(elsewhere)} is, but both must be in one namespace`;
+  if (elsewhere !== undefined) return `there is ${title(elsewhere)}, but both must be in one namespace`;
   const near = candidates.filter(({ namespace, kind }) => namespace === wanted.namespace && kind === wanted.kind);
   const renamed = near.find(({ name }) => name.includes(wanted.name));
   if (renamed !== undefined) {

@@ -6,39 +6,49 @@ import type { Command } from '../command.ts';
 
 export const proxyStatus: Command = {
   name: 'proxy-status',
-  summary: 'show which version of its settings each running sidecar has, or wait until a change is in force',
+  summary: 'show which version of its settings each sidecar has, or wait for a change to reach them all',
   usage: 'rossoctl proxy-status [NAME…] [-n NAMESPACE] [--wait [DURATION]] [flags]',
-  help: `Asks the operator about each pod of the AgentRuntimes. VERSION is what the sidecar has confirmed, WANTED what it should have.
-CURRENT says whether the pod is known to have everything that is wanted. STATE is one of:
-  in-force       it has confirmed the wanted version
-  starting       it was created with the current settings, and has not connected yet
-  behind         it has not confirmed the wanted version yet
-  waiting        it keeps its version until the new SETTINGS work, such as a URL that does not answer
-  refused        it keeps its version, because it cannot use the new SETTINGS
-  needs-restart  only a new pod takes the new SETTINGS
-  disconnected   it has no connection to the operator
-  unheard        it has not connected yet to the replica that has just taken the Lease
-  older          its sidecar is of an earlier release, and takes no change while it runs
-  no-proxy       it has no envoy-proxy
-  held-back      the operator sends nothing, for the reason below the table
+  help: `Asks the operator about every pod of the selected AgentRuntimes. VERSION is the version that the sidecar has confirmed,
+and WANTED is the version that it should have. CURRENT says whether the pod is known to be up to date.
 
-It needs get on leases and pods/proxy, and list on pods, in the operator's namespace. Without them, read the condition ConfigPropagated.
+Examples:
+  rossoctl proxy-status -n team1
+  rossoctl proxy-status weather -n team1 --wait
 
-For scripts, -o json prints {"isCurrent": true, "unread": […], "runtimes": […]}. unread names the objects whose last change the operator
-has not read. Each runtime has namespace, name, obstacle (if any), unenrolledPods and pods [{name, state, isCurrent, since, settings,
-topics {settings {inForce, wanted}, …}}].
+States:
+  in-force       The sidecar has confirmed the wanted version.
+  starting       The pod was created with the current settings and has not connected yet.
+  behind         The sidecar has not confirmed the wanted version yet.
+  waiting        The sidecar keeps its version until the new SETTINGS work, for example until a URL responds.
+  refused        The sidecar keeps its version because it cannot use the new SETTINGS.
+  needs-restart  Only a new pod can use the new SETTINGS.
+  disconnected   The sidecar has no connection to the operator.
+  unheard        The operator has a new leader, and the sidecar has not connected to it yet.
+  older          The sidecar is from an earlier release and cannot change its settings while it runs.
+  no-proxy       The pod has no envoy-proxy container.
+  held-back      The operator is not sending changes. The reason is printed below the table.
 
-Exit code: 0 shown, 2 wrong usage or the operator cannot be asked. With --exit-code or --wait, 0 only if the operator has read the
-ConfigMaps and AgentRuntimes as they are now and every pod is current; otherwise 1, also if there is no AgentRuntime.`,
+In the operator's namespace, you need get on leases and pods/proxy, and list on pods. Without these permissions, read
+the AgentRuntime's condition ConfigPropagated instead.
+
+With -o json, the output is {"isCurrent": true, "unread": […], "runtimes": […]}. unread lists the objects whose last
+change the operator has not read yet. Each runtime has namespace, name, obstacle (if any), unenrolledPods and pods
+[{name, state, isCurrent, since, settings, topics {settings {inForce, wanted}, …}}].
+
+Exit codes:
+  0  The table was shown.
+  1  Only with --exit-code or --wait: a pod is not current, the operator has not read the latest ConfigMaps and
+     AgentRuntimes, or there is no AgentRuntime.
+  2  The usage is wrong, or the operator cannot be reached.`,
   argument: 'NAME',
   flags: [
     { name: 'namespace', short: 'n', value: 'NAME', help: 'only this namespace (default: all)' },
-    { name: 'all-namespaces', short: 'A', help: 'all namespaces, as without -n' },
+    { name: 'all-namespaces', short: 'A', help: 'all namespaces, which is the default' },
     {
       name: 'wait',
       value: 'DURATION',
       implied: '1m',
-      help: 'wait at most this long until every pod is current; without a duration, 1m',
+      help: 'wait up to this long until every pod is current (1m if no duration is given)',
     },
     { name: 'exit-code', help: 'exit with 1 unless every pod is current' },
     { name: 'output', short: 'o', value: 'json|yaml', help: 'machine-readable output' },

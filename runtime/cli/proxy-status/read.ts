@@ -27,7 +27,7 @@ export async function readSidecarsPage(api: Api, operatorNamespace: string, name
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 403) throw error;
     return {
-      forbidden: `you may not ask the operator: that takes get on leases and pods/proxy, and list on pods, in namespace ${operatorNamespace}`,
+      forbidden: `you may not ask the operator: you need get on leases and pods/proxy, and list on pods, in namespace ${operatorNamespace}`,
     };
   }
 }

@@ -16,6 +16,7 @@ import {
 } from '../../api/sidecars-page.ts';
 import { keyText } from '../../encoding/object-key.ts';
 import { plainText } from '../../encoding/plain-text.ts';
+import { shortList } from '../../encoding/sentence.ts';
 import { columns } from '../columns.ts';
 
 /** The objects as they are in the API server now. */
@@ -105,8 +106,7 @@ function notesOn({ status }: AgentRuntime, seen: RuntimeSidecars): readonly stri
 }
 
 export function awaitedLine({ unread, runtimes }: SidecarsReport): string {
-  const andMore = ({ length }: readonly unknown[]) => (length > 1 ? ` and ${length - 1} more` : '');
-  if (unread.length > 0) return `waiting for the operator to read ${unread[0]}${andMore(unread)}`;
+  if (unread.length > 0) return `waiting for the operator to read ${shortList(unread, 1)}`;
   const rows = rowsOf(runtimes);
   const awaited = [
     ...runtimes
@@ -117,7 +117,7 @@ export function awaitedLine({ unread, runtimes }: SidecarsReport): string {
       .map(({ runtime, pod }) => `${runtime.namespace}/${pod.name} (${pod.state})`),
   ];
   if (awaited.length === 0) return 'waiting for an AgentRuntime';
-  return `${summary(rows)}; waiting for ${awaited[0]}${andMore(awaited)}`;
+  return `${summary(rows)}; waiting for ${shortList(awaited, 1)}`;
 }
 
 interface Row {

@@ -89,7 +89,7 @@ function parseArguments(given: Arguments): Pick<QuarantineContext, 'namespace' |
   if (namespace === undefined) throw new CliError("name the agent's namespace with --namespace");
   const wait = valueOf(given, 'wait') ?? '2m';
   const waitMs = parseDuration(wait);
-  if (waitMs === undefined) throw new CliError(`--wait: ${JSON.stringify(wait)} is no duration, such as 90s or 5m`);
+  if (waitMs === undefined) throw new CliError(`--wait: ${JSON.stringify(wait)} is not a duration, such as 90s or 5m`);
   return { namespace, name, waitMs };
 }
 

@@ -34,7 +34,7 @@ async function quarantineAgent(context: QuarantineContext, reasonText: string, t
   const agent = keyText(context);
   const target = targetOf(context);
   const { reason } = await putOnList(context, target, reasonText);
-  terminal.err(`${agent} is on the list of closed agents`);
+  terminal.err(`${agent} is on the quarantine list`);
   const { isConfirmed, line } = await awaitPods(context, terminal, {
     meanwhile: 'the agent may still be open',
     advice: stopAdvice(context.namespace, target),
@@ -47,7 +47,7 @@ async function quarantineAgent(context: QuarantineContext, reasonText: string, t
   });
   if (isConfirmed !== true) {
     terminal.err(
-      `${agent} is not known to be closed. It stays on the list; run the command again to see how far it is`,
+      `${agent} is not known to be closed. It stays on the list; run the command again to check its progress`,
     );
     return exitCodes.denied;
   }

@@ -79,9 +79,9 @@ async function readOnce(
     return { line: `AgentRuntime ${namespace}/${name} cannot be read: ${sentenceOf(error)}`, isBlocked: true };
   }
   if (progress?.isConfirmed !== undefined) return progress;
-  const next = 'The change takes effect when the operator is at work; rossoctl doctor says what it lacks.';
+  const next = 'The change takes effect once the operator is running. See why it is not: rossoctl doctor';
   if (await isOperatorAbsent(context)) {
-    return { line: `No operator is at work in ${operatorNamespace}, so ${meanwhile}. ${next}`, isBlocked: true };
+    return { line: `No operator is running in ${operatorNamespace}, so ${meanwhile}. ${next}`, isBlocked: true };
   }
   if (progress !== undefined) return progress;
   if (!isLate) return { line: `waiting for the operator in ${operatorNamespace}` };

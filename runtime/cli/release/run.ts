@@ -25,11 +25,11 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
       .map(({ key }) => key);
     if (keys.length > 0) await patchList(context, Object.fromEntries(keys.map((key) => [key, null])));
     else if (runtime === undefined)
-      throw new CliError(`${agent} is neither an AgentRuntime nor on the list of closed agents`);
-    terminal.err(`${agent} is ${keys.length > 0 ? 'off' : 'not on'} the list of closed agents`);
+      throw new CliError(`${agent} is neither an AgentRuntime nor on the quarantine list`);
+    terminal.err(`${agent} is ${keys.length > 0 ? 'off' : 'not on'} the quarantine list`);
     if (runtime === undefined) {
       terminal.err(
-        'no AgentRuntime is left to confirm it. If the operator saw it deleted, the pods are replaced by ones without sidecars. Otherwise they stay closed until it is back',
+        'no AgentRuntime is left to confirm it. If the operator saw it deleted, the pods are replaced by ones without sidecars. Otherwise they stay closed until the AgentRuntime is created again',
       );
       return exitCodes.denied;
     }
@@ -41,7 +41,7 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
       },
     });
     if (isConfirmed === true) terminal.out(`${agent} is open in every pod\n`);
-    else terminal.err(`${agent} is not known to be open in every pod; run the command again to see how far it is`);
+    else terminal.err(`${agent} is not known to be open in every pod; run the command again to check its progress`);
     return isConfirmed === true ? exitCodes.ok : exitCodes.denied;
   });
 }

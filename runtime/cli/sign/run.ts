@@ -88,7 +88,8 @@ function dateWarnings(chain: string): readonly string[] {
   const now = Date.now();
   return certificatesOf(chain).flatMap(({ notBefore, notAfter }, index) => {
     const which = index === 0 ? 'the certificate' : `certificate ${index + 1} of the chain`;
-    if (now > notAfter) return [`${which} ended at ${new Date(notAfter).toISOString()}: nobody will verify this card`];
+    if (now > notAfter)
+      return [`${which} expired at ${new Date(notAfter).toISOString()}: nobody will verify this card`];
     return now < notBefore ? [`${which} is valid only from ${new Date(notBefore).toISOString()} on`] : [];
   });
 }

@@ -5,35 +5,56 @@ import type { Command } from '../command.ts';
 
 export const status: Command = {
   name: 'status',
-  summary: 'show the agents of a cluster, their pods, their problems and how to fix them',
+  summary: 'show the agents of a cluster, their problems and how to fix them',
   usage: 'rossoctl status [NAME…] [-n NAMESPACE] [flags]',
-  help: `Reads AgentRuntimes, their workloads and pods and shows them on one screen: errors first, then waiting agents, then warnings.
-CURRENT, OTHER and BARE count pods with the current settings, with other settings, and without sidecars.
-CLIENT-ID, where the operator registers OAuth clients, is the audience that a caller's token or a route needs.
-PODS-READY is ready pods / desired pods. PHASE and READY describe the enrolment, STATE the agent:
-  error    calls keep failing, the card's URL leads nowhere, pods have older settings or no sidecars, callers need no token although
-           the workload asks for protection, or a person must act
-  waiting  pods are starting, or their sidecars have not reported yet
-  warning  it answers but lacks something, such as a SPIFFE identity that a setting asks for
-  ok       it lacks nothing; a line that begins with - notes something that may be intended, such as an agent without a Service
+  help: `Shows each AgentRuntime with its pods and any problems. Agents in error come first, then waiting agents, then those with
+warnings.
 
-A second table has the calls of the last five minutes, to each agent and from it to each target: success rate, rate and latency.
-The operator supplies them, which takes the rights of rossoctl dashboard. Without those a line says what cannot be seen.
+Examples:
+  rossoctl status
+  rossoctl status weather -n team1 --wait 5m
 
-For scripts, -o json prints {"agents": […], "unread": […], "operatorAway": false}, and "unseen": […] if troubles may be missing.
-Each agent has namespace, name, type, target {kind, name}, phase, ready, state, clientId (if it has one), pods {ready, wanted, current,
-other, bare}, hint, troubles [{severity, type, reason, message, since, target, remedy}] and calls {inbound, targets, unmeasuredPods}.
-"heldBack": [{namespace, name, severity, message}] lists workloads that wait for their AgentRuntime, if there are any.
+Columns:
+  PHASE, READY  The progress of the enrolment.
+  CURRENT       The number of pods with the current settings.
+  OTHER         The number of pods with other settings.
+  BARE          The number of pods without sidecars.
+  PODS-READY    Ready pods and desired pods.
+  STATE         The health of the agent, as described below.
+  CLIENT-ID     The audience that a caller's token or a route needs. It is shown if the operator registers OAuth
+                clients.
 
-Exit code: 0 shown, 2 wrong usage or the cluster cannot be read. With --exit-code or --wait also 1: an agent is in error or waiting,
-a workload waits for its AgentRuntime, there is no agent, or no operator is running. With --strict a warning counts as well.`,
+States:
+  error    Someone must act. For example, calls keep failing, the card's URL is unreachable, pods have older settings or
+           no sidecars, or callers need no token although the workload asks for protection.
+  waiting  Pods are starting, or their sidecars have not reported yet.
+  warning  The agent responds but lacks something, such as a SPIFFE identity that a setting asks for.
+  ok       Nothing is wrong. A line that begins with - notes something that may be intended, such as a missing Service.
+
+A second table shows the success rate, request rate and latency of the last five minutes, for calls to each agent and
+from it to each target. These figures come from the operator and need the same permissions as rossoctl dashboard.
+Without those permissions, a line says what cannot be seen.
+
+With -o json, the output is {"agents": […], "unread": […], "operatorAway": false}. Each agent has namespace, name, type,
+target {kind, name}, phase, ready, state, clientId (if it has one), pods {ready, wanted, current, other, bare}, hint,
+troubles [{severity, type, reason, message, since, target, remedy}] and calls {inbound, targets, unmeasuredPods}. These
+members appear only if they are not empty:
+  unseen           Sentences that say which problems cannot be seen.
+  heldBack         Workloads that wait for their AgentRuntime, as [{namespace, name, severity, message}].
+  webhookFailures  The reasons why the API server cannot reach an operator.
+
+Exit codes:
+  0  The status was shown.
+  1  Only with --exit-code, --wait or --strict: an agent is in error or waiting, a workload waits for its AgentRuntime,
+     there is no agent, or no operator is running and reachable. With --strict, a warning counts too.
+  2  The usage is wrong, or the cluster cannot be read.`,
   argument: 'NAME',
   flags: [
     { name: 'namespace', short: 'n', value: 'NAME', help: 'only this namespace (default: all)' },
-    { name: 'all-namespaces', short: 'A', help: 'all namespaces, as without -n' },
+    { name: 'all-namespaces', short: 'A', help: 'all namespaces, which is the default' },
     { name: 'output', short: 'o', value: 'json|yaml', help: 'machine-readable output' },
-    { name: 'watch', short: 'w', help: 'show it again after each change' },
-    { name: 'wait', value: 'DURATION', help: 'wait at most this long, such as 5m, until every agent works' },
+    { name: 'watch', short: 'w', help: 'print the status again after each change' },
+    { name: 'wait', value: 'DURATION', help: 'wait up to this long, such as 5m, until every agent is healthy' },
     { name: 'exit-code', help: 'exit with 1 if an agent is in error or waiting' },
     { name: 'strict', help: 'like --exit-code, but warnings count too; also applies to --wait' },
     ...clusterFlags,

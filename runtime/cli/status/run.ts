@@ -69,7 +69,7 @@ function optionsOf(given: Arguments): StatusOptions {
   const { positionals: names, switches } = given;
   const [namespace, format, waitMs] = [selectedNamespace(given), outputFormatOf(given), waitMsOf(given)];
   const isWatching = switches.has('watch');
-  if (isWatching && waitMs !== undefined) throw new CliError('--watch goes on for ever, --wait ends; give one');
+  if (isWatching && waitMs !== undefined) throw new CliError('--watch and --wait cannot be used together');
   return { names, namespace, format, isWatching, waitMs, ...healthCriteriaOf(given) };
 }
 

@@ -7,6 +7,7 @@ import { remedyParts } from '../../api/manual.ts';
 import { type AgentState, type PodNumbers, states, type Trouble } from '../../diagnosis/agent-state.ts';
 import { withoutMarkdown } from '../../diagnosis/meanings/meanings.ts';
 import { plainText } from '../../encoding/plain-text.ts';
+import { counted } from '../../encoding/sentence.ts';
 import { columns } from '../columns.ts';
 import { callRows } from './calls-table.ts';
 
@@ -27,7 +28,7 @@ const header = [
 /** Beyond this many rows, only agents in error or waiting are listed. The others are counted. */
 const maxRows = 40;
 const operatorAway =
-  'No operator is at work: conditions may be out of date, and new pods of agents may be refused. See why: rossoctl doctor';
+  'No operator is running: conditions may be out of date, and new pods of agents may be refused. See why: rossoctl doctor';
 const maxTroubleLength = 1_000;
 
 export interface ScreenOptions {
@@ -151,7 +152,7 @@ export function summary(agents: readonly AgentState[]): string {
   ] as const;
   const troubled = parts.reduce((sum, [number]) => sum + number, 0);
   const named = parts.filter(([number]) => number > 0).map(([number, what]) => `${number} ${what}`);
-  return `${agents.length} AgentRuntime${agents.length === 1 ? '' : 's'}, ${troubled} with trouble${troubled === 0 ? '' : ` (${named.join(', ')})`}`;
+  return `${counted(agents.length, 'AgentRuntime')}, ${troubled} with trouble${troubled === 0 ? '' : ` (${named.join(', ')})`}`;
 }
 
 /** Shows only the first hint, however many agents have one. */

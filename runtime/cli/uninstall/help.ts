@@ -8,21 +8,32 @@ export const uninstall: Command = {
   name: 'uninstall',
   summary: 'remove the platform from a cluster, even if its operator is gone',
   usage: 'rossoctl uninstall [--yes] [flags]',
-  help: `Without --yes it only lists what it would delete. With --yes it deletes, in this order: webhook registrations and admission policies,
-the operator, every AgentRuntime and AgentCard, its NetworkPolicies and Istio labels. Workloads stay: the command removes their labels
-in the operator's place, and they roll once to drop their sidecars. Afterwards remove the CRDs, RBAC and the namespace with the tool
-that installed them: kubectl delete -R -f DIR, or pulumi destroy.
+  help: `Without --yes, the command only lists what it would delete. With --yes, it deletes these in order:
+  - the webhook registrations and admission policies
+  - the operator
+  - every AgentRuntime and AgentCard
+  - the operator's NetworkPolicies and Istio labels
 
-OAuth clients and their Secrets stay. With --oauth-clients the AgentRuntimes are deleted first, and the running operator removes its
-clients, except those with oauthClients.deletion: retain. If that fails, the command stops there and the operator stays installed.
+Your workloads stay. The command removes the platform's labels from them, so their pods are replaced once by pods
+without sidecars. Afterwards, remove the CRDs, RBAC objects and the namespace with the tool that installed them: kubectl
+delete -R -f DIR, or pulumi destroy.
 
-If the cluster has several installs, only the chosen one is removed, from the namespaces that it watches. Shared objects stay.
-While an agent is in quarantine nothing is deleted, because its pods would come back without sidecars.
+OAuth clients and their Secrets stay by default. With --oauth-clients, the AgentRuntimes are deleted first and the
+running operator removes its clients, except those with oauthClients.deletion: retain. If that fails, the command stops
+and the operator stays installed.
 
-Exit code: 0 nothing is left or --yes was not given, 1 something is left, 2 wrong usage or the cluster cannot be read.`,
+If the cluster has several installs, only the chosen one is removed, and only from the namespaces that it watches.
+Objects that the installs share stay.
+
+Nothing is deleted while an agent is in quarantine, because its pods would come back without sidecars.
+
+Exit codes:
+  0  Everything was removed, or --yes was not given.
+  1  Something is left.
+  2  The usage is wrong, or the cluster cannot be read.`,
   flags: [
-    { name: 'yes', help: 'delete, instead of listing' },
-    { name: 'namespace', short: 'n', value: 'NAME', help: `namespace of the operator (default ${install.namespace})` },
+    { name: 'yes', help: 'delete the objects instead of listing them' },
+    { name: 'namespace', short: 'n', value: 'NAME', help: `namespace of the operator (default: ${install.namespace})` },
     { name: 'instance', value: 'NAME', help: 'the install to remove, if there are several' },
     {
       name: 'namespaces',
@@ -30,7 +41,7 @@ Exit code: 0 nothing is left or --yes was not given, 1 something is left, 2 wron
       help: 'the watched namespaces, if the operator and its webhooks are already gone',
     },
     { name: 'oauth-clients', help: 'also remove the OAuth clients that the operator has registered' },
-    { name: 'within', value: 'SECONDS', help: 'how long to wait for deletions (default 300)' },
+    { name: 'within', value: 'SECONDS', help: 'how long to wait for deletions (default: 300)' },
     ...clusterFlags,
   ],
   load: () => import('./run.ts'),

@@ -77,7 +77,7 @@ async function removeAll(uninstaller: Uninstaller, found: InstalledObjects, with
 /** Warns that deleting this install's manifests can remove objects that other installs need. */
 function reportOtherInstalls({ namespaces, others }: Chosen, terminal: Terminal): void {
   if (namespaces !== undefined) {
-    const none = 'none, others watch all of them, so that their agents stay as they are';
+    const none = 'none, because other installs watch all of them; their agents stay as they are';
     terminal.err(`namespaces of this install: ${namespaces.length === 0 ? none : namespaces.join(', ')}`);
   }
   if (others.length === 0) return;
@@ -120,7 +120,7 @@ function reportRemovals(removals: readonly ClientRemoval[], terminal: Terminal):
   terminal.err(`OAuth clients: ${count('removed')} removed, ${count('kept')} kept`);
   if (count('failed') === 0) return true;
   terminal.err(
-    'others may be left, so the operator stays installed. Run it again, or without --oauth-clients to leave them',
+    'some OAuth clients may be left, so the operator stays installed. Run it again, or without --oauth-clients to leave them',
   );
   return false;
 }
@@ -132,7 +132,7 @@ function reportRemaining(left: readonly ObjectRef[], terminal: Terminal): number
   }
   terminal.out(`${left.map(textOf).join('\n')}\n`);
   terminal.err(
-    `${left.length} objects are left; the lines above say why. Run it again, with a longer --within if it only takes long`,
+    `${left.length} objects are left; the lines above say why. Run it again, with a longer --within if the deletions are just slow`,
   );
   return exitCodes.denied;
 }

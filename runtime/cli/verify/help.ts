@@ -4,13 +4,19 @@ import type { Command } from '../command.ts';
 
 export const verify: Command = {
   name: 'verify',
-  summary: 'verify the signature of an agent card, step by step; offline',
+  summary: 'verify the signature of an agent card, step by step (offline)',
   usage: 'rossoctl verify CARD|- --bundle FILE --trust-domain NAME [flags]',
-  help: `Reads a card as an agent serves it and verifies its signatures as the operator does: the certificate chain in the protected header
-against the trust bundle, the SPIFFE ID, the key, and the signature over the canonical card. Prints each step with what it found
-and why it failed. Nothing is fetched. See docs/reference/conditions.md for every reason.
+  help: `Verifies the signatures of an agent card in the same way as the operator. The command checks the certificate chain in
+the protected header against the trust bundle, then the SPIFFE ID, the key, and the signature over the canonical card.
+It prints the result of each step and fetches nothing. docs/reference/conditions.md explains every reason for a failure.
 
-Exit code: 0 verified and bound, 1 not, 2 wrong usage or unreadable input.`,
+Example:
+  rossoctl verify card.json --bundle bundle.pem --trust-domain example.org
+
+Exit codes:
+  0  The signature is valid, and the signer's identity matches the trust domain or workload.
+  1  The card is not verified.
+  2  The usage is wrong, or the input cannot be read.`,
   argument: 'FILE',
   flags: [
     {
@@ -21,13 +27,13 @@ Exit code: 0 verified and bound, 1 not, 2 wrong usage or unreadable input.`,
     {
       name: 'bundle-key',
       value: 'KEY',
-      help: 'key of that ConfigMap (default: bundle.crt, bundle.spiffe, or the only one)',
+      help: 'key in that ConfigMap (default: bundle.crt, bundle.spiffe, or its only key)',
     },
     { name: 'trust-domain', value: 'NAME', help: 'trust domain whose identities may sign' },
     {
       name: 'now',
       value: 'TIME',
-      help: 'verify as of this time, for example 2026-12-15T12:00:00Z (default: the clock)',
+      help: 'verify as of this time, for example 2026-12-15T12:00:00Z (default: now)',
     },
     {
       name: 'scope',

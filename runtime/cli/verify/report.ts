@@ -128,7 +128,7 @@ const notes: Readonly<Record<VerificationStep, (attempt: Attempt) => string>> = 
     `${path?.certificates.length} certificates with the anchor, valid until ${kubeTime(new Date(path?.expires ?? 0))}`,
   identity: ({ identity }) => plainText(identity?.text ?? '', 300),
   key: ({ header, path }) => `the ${keyName(path?.leaf.publicKey)} key of the leaf fits ${header?.algorithm.name}`,
-  payload: ({ payload }) => (payload === undefined ? 'made in every form that counts' : `profile ${payload.profile}`),
+  payload: ({ payload }) => (payload === undefined ? 'computed in every accepted form' : `profile ${payload.profile}`),
   input: () => 'the protected header as served, and the payload',
   signature: () => 'made by the key of the leaf certificate',
 };

@@ -29,7 +29,7 @@ function settingsOf(given: Arguments): Omit<VerifyOptions, 'bundle'> {
   const trustDomain = required(given, 'trust-domain', 'the trust domain whose identities may sign');
   if (!new RegExp(trustDomainPattern).test(trustDomain)) {
     throw new CliError(
-      `--trust-domain: ${JSON.stringify(trustDomain)} is no trust domain: lower-case letters, digits, dots, dashes and underscores, without spiffe://`,
+      `--trust-domain: ${JSON.stringify(trustDomain)} is not a valid trust domain; use lower-case letters, digits, dots, dashes and underscores, without spiffe://`,
     );
   }
   const profiles = oneOf(given, 'profiles', ['all', 'jcs']);
@@ -40,7 +40,7 @@ function workloadOf(given: Arguments): Pick<VerifyOptions, 'workload'> {
   const scope = oneOf(given, 'scope', bindingScopes);
   if (scope === 'trustDomain') {
     const idle = ['namespace', 'service-account'].find((name) => valueOf(given, name) !== undefined);
-    if (idle !== undefined) throw new CliError(`--${idle} says nothing without --scope workload`);
+    if (idle !== undefined) throw new CliError(`--${idle} has no effect without --scope workload`);
     return {};
   }
   const namespace = required(given, 'namespace', 'the namespace of the workload');
@@ -49,7 +49,7 @@ function workloadOf(given: Arguments): Pick<VerifyOptions, 'workload'> {
   if (!/^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/.test(serviceAccount)) {
     const allowed = 'lower-case letters, digits, dashes and dots';
     throw new CliError(
-      `--service-account: ${JSON.stringify(serviceAccount)} is no name of a ServiceAccount: ${allowed}`,
+      `--service-account: ${JSON.stringify(serviceAccount)} is not a valid ServiceAccount name; use ${allowed}`,
     );
   }
   return { workload: { namespace, serviceAccount } };
@@ -59,7 +59,7 @@ function workloadOf(given: Arguments): Pick<VerifyOptions, 'workload'> {
 function oneOf<T extends string>(given: Arguments, flag: string, values: readonly [T, ...(readonly T[])]): T {
   const value = valueOf(given, flag) ?? values[0];
   const found = values.find((each) => each === value);
-  if (found === undefined) throw new CliError(`--${flag}: ${JSON.stringify(value)} is none of ${values.join(', ')}`);
+  if (found === undefined) throw new CliError(`--${flag}: ${JSON.stringify(value)} is not one of ${values.join(', ')}`);
   return found;
 }
 
@@ -75,7 +75,7 @@ function timeOf(text: string | undefined): Date {
   if (text === undefined) return new Date();
   const time = new Date(text);
   if (!rfc3339.test(text) || Number.isNaN(time.getTime()) || !isOnCalendar(text)) {
-    throw new CliError(`--now: ${JSON.stringify(text)} is no time; write 2026-12-15T12:00:00Z`);
+    throw new CliError(`--now: ${JSON.stringify(text)} is not a valid time; write it like 2026-12-15T12:00:00Z`);
   }
   return time;
 }
@@ -86,7 +86,7 @@ function timeOf(text: string | undefined): Date {
  */
 function bundleOf(source: SourceText, key: string): TrustBundle {
   if (!isManifest(source.text)) {
-    if (key !== '') throw new CliError(`--bundle-key is for a ConfigMap; ${source.file} is none`);
+    if (key !== '') throw new CliError(`--bundle-key is for a ConfigMap, and ${source.file} is not one`);
     return parseTrustBundle(source.text);
   }
   const maps = documentsOf([source]).filter(({ kind }) => kind === 'ConfigMap');

@@ -5,6 +5,7 @@ import { suggestion } from '../../config/suggest.ts';
 import { parseDuration } from '../../encoding/duration.ts';
 import { keyText } from '../../encoding/object-key.ts';
 import { plainText } from '../../encoding/plain-text.ts';
+import { counted } from '../../encoding/sentence.ts';
 import { type Arguments, givenNamespace, valueOf } from '../arguments.ts';
 import { CliError, exitCodes } from '../cli-error.ts';
 import { asCliError, ifForbidden, withApi } from '../cluster/connection.ts';
@@ -22,7 +23,7 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
   const where = { namespace: givenNamespace(given), operatorNamespace: givenNamespace(given, 'operator-namespace') };
   const since = valueOf(given, 'since') ?? '1h';
   const sinceMs = parseDuration(since);
-  if (!sinceMs) throw new CliError(`--since: ${JSON.stringify(since)} is no duration, such as 30m or 24h`);
+  if (!sinceMs) throw new CliError(`--since: ${JSON.stringify(since)} is not a duration, such as 30m or 24h`);
   return withApi(given, async (api) => {
     const context = { ...where, api, terminal, sinceMs, wantsLogs: given.switches.has('logs') };
     const result = await (subject instanceof URL
@@ -48,7 +49,7 @@ interface WhyResult {
 async function explainRequest(context: WhyContext, id: string, given: Arguments): Promise<WhyResult> {
   const request = await findRequest(context, id);
   const { read, pods, ...json } = request;
-  const searched = `${read} ${read === 1 ? 'pod' : 'pods'} of the last ${valueOf(given, 'since') ?? '1h'}`;
+  const searched = `${counted(read, 'pod')} of the last ${valueOf(given, 'since') ?? '1h'}`;
   if (request.steps.length > 0) return { json, lines: requestLines(request), emptyMessage: '' };
   const { oldest, rotation } = await logCoverage(context, pods);
   const sentences = [
@@ -65,7 +66,7 @@ async function explainUrl(context: WhyContext, url: URL): Promise<WhyResult> {
   return {
     json: { agents },
     lines: agents.flatMap((agent) => agentLines(url, agent)),
-    emptyMessage: `${url.host} is no Service, pod or card's URL of an agent. If a gateway serves it, ask for the Service behind it: rossoctl why http://SERVICE.NAMESPACE.svc`,
+    emptyMessage: `${url.host} does not match the Service, a pod or the card of any agent. If a gateway serves it, ask for the Service behind it: rossoctl why http://SERVICE.NAMESPACE.svc`,
   };
 }
 

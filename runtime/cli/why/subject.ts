@@ -32,12 +32,12 @@ export function subjectOf(words: readonly string[]): NameOrId | URL {
   // Some clients' error messages omit the id but contain the URL.
   const url = /https?:\/\/[^\s"'<>]+/.exec(text)?.[0];
   if (url !== undefined) return urlOf(url);
-  throw new CliError(`${JSON.stringify(pasted.slice(0, 100))} is no name, URL or id. ${read.problem}`);
+  throw new CliError(`${JSON.stringify(pasted.slice(0, 100))} is not a name, URL or id. ${read.problem}`);
 }
 
 function urlOf(text: string): URL {
   const url = URL.parse(text);
-  if (url === null || url.hostname === '') throw new CliError(`${JSON.stringify(text)} is no URL`);
+  if (url === null || url.hostname === '') throw new CliError(`${JSON.stringify(text)} is not a URL`);
   return url;
 }
 

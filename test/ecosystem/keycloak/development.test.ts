@@ -128,7 +128,7 @@ it('what waiting cannot mend ends the command with its cause', async () => {
     Object.entries(causes).map(async ([name, cause]) => {
       const { code, err } = await bed.rossoctl(['call', name]);
       assert.match(err, cause);
-      assert.doesNotMatch(err, /--wait is up/);
+      assert.doesNotMatch(err, /--wait has timed out/);
       assert.equal(code, 1);
     }),
   );

@@ -212,9 +212,9 @@ test('keys that agents fetched earlier do not vouch for an issuer that nobody ha
 });
 
 test('wrong flags are refused before the cluster is read', async () => {
-  assertUsageError(await cli(['doctor', '--wait', 'soon']), /--wait: "soon" is no duration/);
-  assertUsageError(await cli(['doctor', '--probe', 'Team 1']), /--probe: "Team 1" is no name of a namespace/);
-  assertUsageError(await cli(['doctor', '--probe-image', 'node']), /says nothing without --probe/);
+  assertUsageError(await cli(['doctor', '--wait', 'soon']), /--wait: "soon" is not a duration/);
+  assertUsageError(await cli(['doctor', '--probe', 'Team 1']), /--probe: "Team 1" is not a valid namespace name/);
+  assertUsageError(await cli(['doctor', '--probe-image', 'node']), /has no effect without --probe/);
 });
 
 test('--wait goes on while a pod is awaited, but not for a workload that needs none', async (t) => {

@@ -80,7 +80,7 @@ for (const text of ['.inf', '-.inf', '+.Inf', '.INF', '.nan', '.NaN', '!!int 5.5
 test('a number that JSON does not have is refused with the object, the field and what to do', async () => {
   assertUsageError(
     await inject(stream(runtimeYaml, podYaml.replace('image:', 'args: [a, .inf], image:'))),
-    /document 2, line \d+: Pod team1: spec\.containers\[0\]\.args\[1\] is \.inf, which is no number in JSON; put it in quotes if it is text/,
+    /document 2, line \d+: Pod team1: spec\.containers\[0\]\.args\[1\] is \.inf, which is not a valid number in JSON; put it in quotes if it is text/,
   );
 });
 

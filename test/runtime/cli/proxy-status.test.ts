@@ -211,6 +211,9 @@ test('a namespace of another install, an unknown name and wrong flags are refuse
   const run = await serving(t, [pageOf({ namespaces: ['team1'] })]);
   assertUsageError(await run('proxy-status', '-n', 'team2'), /does not watch namespace team2/);
   assertUsageError(await run('proxy-status', 'nobody'), /has no AgentRuntime nobody/);
-  assertUsageError(await cli(['proxy-status', '--wait', 'weather']), /"weather" is no duration/);
-  assertUsageError(await cli(['proxy-status', '-A', '-n', 'team1']), /say two things/);
+  assertUsageError(await cli(['proxy-status', '--wait', 'weather']), /"weather" is not a duration/);
+  assertUsageError(
+    await cli(['proxy-status', '-A', '-n', 'team1']),
+    /--namespace and --all-namespaces cannot be used together/,
+  );
 });

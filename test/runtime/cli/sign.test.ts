@@ -123,7 +123,7 @@ test('wrong usage and files: exit code 2', async (t) => {
     [[], /name the file with the card/],
     [[card], /name the file with the private key with --key/],
     [[card, '--key', key], /name the file with the certificates with --chain/],
-    [['-', '--key', '-', '--chain', chain], /standard input can be read once only/],
+    [['-', '--key', '-', '--chain', chain], /standard input can be read only once/],
     [[card, '--key', '/none', '--chain', chain], /\/none cannot be read/],
     [[card, '--key', chain, '--chain', chain], /^rossoctl: .*svid.pem: the key cannot be read/m],
     [[card, '--key', key, '--chain', key], /^rossoctl: .*leaf-p256.pem: the chain holds no PEM block CERTIFICATE/m],

@@ -62,15 +62,15 @@ const refused: readonly (readonly [flags: readonly string[], says: RegExp | stri
   [['nobody'], /^rossoctl: the cluster has no AgentRuntime nobody; see all with: rossoctl status\n$/],
   [['nobody', '-n', 'team1'], /namespace team1 has no AgentRuntime nobody/],
   [['-o', 'wide'], /--output: "wide" is neither json nor yaml/],
-  [['--wait', '5'], /--wait: "5" is no duration of up to 24h, such as 90s or 5m/],
-  [['--wait', '25h'], /no duration of up to 24h/],
-  [['-w', '--wait', '5m'], /--watch goes on for ever, --wait ends; give one/],
-  [['-A', '-n', 'team1'], /say two things; give one/],
+  [['--wait', '5'], /--wait: "5" is not a duration of up to 24h, such as 90s or 5m/],
+  [['--wait', '25h'], /not a duration of up to 24h/],
+  [['-w', '--wait', '5m'], /--watch and --wait cannot be used together/],
+  [['-A', '-n', 'team1'], /--namespace and --all-namespaces cannot be used together/],
   ...['a/b', 'Team2', '-', 'a.b', 'x'.repeat(64)].map(
     (name) =>
       [
         ['-n', name],
-        `--namespace: "${name}" is no name of a namespace: lower-case letters, digits and dashes`,
+        `--namespace: "${name}" is not a valid namespace name; use lower-case letters, digits and dashes`,
       ] as const,
   ),
 ];
@@ -139,6 +139,6 @@ const withoutLease: readonly (readonly [what: string, operator: object, agents: 
 for (const [what, operator, agentruntimes, isAway] of withoutLease) {
   test(`an operator ${what} is ${isAway ? '' : 'not '}reported`, async (t) => {
     const run = await serving(t, { agentruntimes, deployments: [operator] });
-    assert.equal(/^No operator is at work/m.test((await run('status')).out), isAway);
+    assert.equal(/^No operator is running/m.test((await run('status')).out), isAway);
   });
 }

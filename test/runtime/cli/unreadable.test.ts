@@ -16,7 +16,7 @@ const unreadable: readonly (readonly [string, string, RegExp])[] = [
   ['two objects without ---', deploymentYaml + runtimeYaml, /line 13: kind is set twice; put a line with ---/],
   ['a kind in another case', 'apiVersion: v1\nkind: Configmap\n', /no v1 Configmap; did you mean v1 ConfigMap/],
   ['a version in another case', 'apiVersion: V1\nkind: ConfigMap\n', /no V1 ConfigMap; did you mean v1 ConfigMap/],
-  ['a scalar', 'just text\n', /no Kubernetes object: it is the string/],
+  ['a scalar', 'just text\n', /not a Kubernetes object: it is the string/],
   ['a list of things', '[1, 2]', /it is a list/],
   ['no kind', 'apiVersion: v1\n', /kind is missing/],
   ['no metadata', podWith('spec: {}'), /Pod: metadata is missing/],
@@ -134,7 +134,7 @@ for (const number of ['.inf', '-.inf', '.nan']) {
   test(`YAML: ${number} is not a number that Kubernetes accepts`, async () => {
     assertUsageError(
       await inject(`apiVersion: v1\nkind: Pod\nmetadata: {name: p}\nspec: {a: [${number}]}\n`),
-      /document 1, line 4: Pod p: spec\.a\[0\] is -?\.(inf|nan), which is no number in JSON; put it in quotes/,
+      /document 1, line 4: Pod p: spec\.a\[0\] is -?\.(inf|nan), which is not a valid number in JSON; put it in quotes/,
     );
   });
 }

@@ -177,7 +177,7 @@ for (const [url, code, said] of [
   ['front.team1.svc.cluster.local.', 0, /is the agent team1\/weather/],
   ['10.0.0.7:8080', 0, /is the agent team1\/weather/],
   ['https://weather.example/', 0, /team1\/weather \(Deployment weather\), by its own card/],
-  ['http://front.team2.svc', 1, /is no Service, pod or card's URL of an agent/],
+  ['http://front.team2.svc', 1, /does not match the Service, a pod or the card of any agent/],
   ['https://front.example.com', 1, /ask for the Service behind it/],
 ] as const) {
   test(`why ${url} exits with ${code}`, async (t) => {
@@ -189,10 +189,10 @@ for (const [url, code, said] of [
 
 test('wrong usage is told before the cluster is asked', async () => {
   assertUsageError(await cli(['why']), 'give the name or URL of an agent, a request id or a trace id');
-  assertUsageError(await cli(['why', 'the weather agent']), /is no name, URL or id\. An id has no blanks/);
+  assertUsageError(await cli(['why', 'the weather agent']), /is not a name, URL or id\. An id has no blanks/);
   assertUsageError(await cli(['why', 'AB12']), /Give at least 8 characters of the id/);
-  assertUsageError(await cli(['why', 'http://']), /is no URL/);
-  assertUsageError(await cli(['why', requestId, '--since', 'yesterday']), /--since: "yesterday" is no duration/);
+  assertUsageError(await cli(['why', 'http://']), /is not a URL/);
+  assertUsageError(await cli(['why', requestId, '--since', 'yesterday']), /--since: "yesterday" is not a duration/);
 });
 
 test('for an unknown id it says how far back the logs go, and suggests --since only where that can help', async (t) => {

@@ -41,7 +41,7 @@ test('a token that the operator refuses is replaced once, and the answer to the 
 test('a path that leads out of the page is not sent', async () => {
   const { client, sent } = await clientOf(() => 200);
   for (const path of ['../x', 'api/../../x', 'api/%2E%2e/x', 'api%2f../x', 'a\\b', 'a b']) {
-    await assert.rejects(client.get(path), /is no path of the fleet page/, path);
+    await assert.rejects(client.get(path), /is not a path of the fleet page/, path);
   }
   assert.deepEqual(sent, []);
 });

@@ -23,7 +23,12 @@ const beside: readonly (readonly [string, readonly string[], kinds: readonly str
   ['its ReplicaSet', [replicaSet], ['Deployment'], /ReplicaSet .*: left out: it belongs to Deployment team1\/weather/],
   ['its enrolled pod', [replicaSet, podYaml], ['Pod'], /Deployment team1\/weather-agent: left out: its Pod team1\//],
   ['its pod from before', [podYaml.replace(', rossoctl.io/type: agent', '')], ['Pod', 'Deployment'], injected],
-  ['a review', [JSON.stringify(review(parse(podYaml)))], ['AdmissionReview'], /Deployment .*: left out: beside an/],
+  [
+    'a review',
+    [JSON.stringify(review(parse(podYaml)))],
+    ['AdmissionReview'],
+    /Deployment .*: left out: the input has an AdmissionReview/,
+  ],
   ['its AgentCard', [cardYaml], ['Deployment'], injected],
 ];
 for (const [what, documents, kinds, says] of beside) {
@@ -44,7 +49,11 @@ const missing: readonly (readonly [string, workload: string, remedy: string])[] 
     'did you mean dev-weather-agent? If Kustomize',
   ],
   ['mistyped', changed('name: weather-agent', 'name: wether-agent'), 'did you mean wether-agent?'],
-  ['in another namespace', changed('team1', 'team2'), 'Deployment team2/weather-agent is, but both must be in one'],
+  [
+    'in another namespace',
+    changed('team1', 'team2'),
+    'there is Deployment team2/weather-agent, but both must be in one',
+  ],
   ['of another kind', changed('Deployment', 'DaemonSet'), 'did you mean apps/v1 DaemonSet team1/weather-agent?'],
   ['absent', debugPod(), 'correct the reference, or add the workload'],
 ];
@@ -112,9 +121,9 @@ test('many objects that concern no pod are counted in one line, and named by --e
   const input = stream(deploymentYaml, runtimeYaml, ...others, borrower);
   assert.match(
     (await inject(input)).err,
-    /^4 objects have no part .*: Service \(3\), Secret; .*\nRollout team1\/canary/,
+    /^4 objects play no part .*: Service \(3\), Secret; .*\nRollout team1\/canary/,
   );
-  assert.equal((await inject(input, '--explain')).err.match(/is passed over/g)?.length, 4);
+  assert.equal((await inject(input, '--explain')).err.match(/is skipped/g)?.length, 4);
 });
 
 test('an AgentRuntime that declares an exemption from Pod Security is injected in a restricted namespace', async () => {
