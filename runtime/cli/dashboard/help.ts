@@ -13,7 +13,7 @@ export const dashboard: Command = {
   usage: 'rossoctl dashboard [-n NAMESPACE] [--port N] [--no-open] [flags]',
   help: `Serves the operator's fleet page on 127.0.0.1 and opens it in your browser, or in $BROWSER if that is set. Press Ctrl-C
 to stop. The command reaches the operator through the API server, so the operator need not be exposed. The page is
-read-only. See docs/observability.md for the permissions that you need.
+read-only. See docs/fleet-page.md for the permissions that you need.
 
 The printed address contains a key. Until the command ends, anyone who has the key and can connect to 127.0.0.1 on this
 machine sees what you see.

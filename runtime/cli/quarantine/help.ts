@@ -35,7 +35,7 @@ If no operator is running or the pods do not confirm, standard error says so and
 immediately.
 
 A quarantine does not block probes, excluded ports, UDP or calls inside the pod, and does not revoke tokens that others
-already hold. See docs/live-configuration.md.
+already hold. See docs/quarantine.md.
 
 ${quarantinePermissions}
 
