@@ -3,13 +3,16 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
-import { importedBy } from './package/inlined.ts';
+import { importedBy, inlinedIn } from './package/inlined.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
 const program = 'runtime/cli/run.ts';
 
-/** Packages of many small modules that every offline command needs. The others are imported from where they are installed. */
-const inlined: readonly string[] = ['typebox', 'yaml'];
+/**
+ * These packages become part of the bundle, and all others are imported from where they are installed. Every offline
+ * command needs the many small modules of the first two. Of the third, port forwarding needs only one module.
+ */
+const inlined: readonly string[] = ['typebox', 'yaml', '@kubernetes/client-node'];
 
 export interface CliBundle {
   /** Name → content, in one folder. The program reads its version two folders above. */
@@ -47,6 +50,8 @@ export function bundleCli(entryNames: 'run' | 'run-[hash]'): CliBundle {
     minifyWhitespace: true,
     legalComments: 'none',
     metafile: true,
+    // Keeps the WebSocket client `ws` from looking for its optional native add-ons.
+    define: { 'process.env.WS_NO_BUFFER_UTIL': 'true', 'process.env.WS_NO_UTF_8_VALIDATE': 'true' },
     // CommonJS packages need `require` for Node's built-in modules.
     banner: { js: "import{createRequire as __cr}from'node:module';const require=__cr(import.meta.url);" },
     logLevel: 'silent',
@@ -58,7 +63,7 @@ export function bundleCli(entryNames: 'run' | 'run-[hash]'): CliBundle {
     files: new Map(outputFiles.map(({ path: file, contents }) => [path.basename(file), contents])),
     entry: path.basename(entry),
     inputs: Object.keys(metafile.inputs),
-    inlined,
+    inlined: inlinedIn(metafile),
     imported: importedBy(metafile),
   };
 }

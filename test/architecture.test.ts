@@ -162,6 +162,23 @@ test('the parts of the sidecar import only from lower layers', () => {
   assert.deepEqual(upward, []);
 });
 
+test('only port forwarding loads @kubernetes/client-node, so the operator and the sidecar do not contain it', () => {
+  const loading = sources.filter((file) => {
+    const text = readFileSync(path.join(root, file), 'utf8');
+    const values = [...text.matchAll(importPattern)].filter(([statement]) => !/^\w+ type /.test(statement));
+    return (
+      !file.startsWith('examples/') && values.some((match) => specifier(match).startsWith('@kubernetes/client-node'))
+    );
+  });
+  assert.deepEqual(loading, ['runtime/cli/config/port-forward.ts']);
+  const reached = new Set(['runtime/operator/main.ts', 'runtime/sidecar/main.ts']);
+  for (const file of reached) for (const { to } of imports(file)) reached.add(to);
+  assert.deepEqual(
+    loading.filter((file) => reached.has(file)),
+    [],
+  );
+});
+
 test('there are no import cycles', () => {
   const edges = new Map(sources.map((file) => [file, imports(file).map(({ to }) => to)]));
   const state = new Map<string, 'open' | 'done'>();

@@ -1,19 +1,18 @@
-/** The proof of a change through the whole operator: `ConfigPropagated`, `rossoctl proxy-status` by the pod proxy, and `config diff`. */
+/**
+ * How users see that a change has reached the pods, with the whole operator running: the condition `ConfigPropagated`,
+ * `rossoctl proxy-status`, `rossoctl config diff` and the official Kubernetes client.
+ */
 
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { chmodSync, readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { install, operatorPodLabels } from '../../runtime/api/names.ts';
 import type { Outcome } from '../../runtime/api/sidecar-stream.ts';
-import { portOf } from '../../runtime/process/listen.ts';
 import { findFreePort } from '../lab/ports.ts';
 import { assertUsageError, cli } from '../runtime/cli/run-cli.ts';
-import { scratch } from '../runtime/cli/scratch.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { eventsOf } from '../support/events.ts';
 import { type Follower, followAsPod } from '../support/followers.ts';
@@ -21,6 +20,7 @@ import { useOperatorBed } from '../support/operator-bed.ts';
 import { applyAll, tokenOf } from '../support/operator-platform.ts';
 import type { OperatorProcess } from '../support/operator-process.ts';
 import { ownAddress } from '../support/own-address.ts';
+import { httpOk, startPortForwardServer } from '../support/port-forward-server.ts';
 import { untilSucceeds } from '../support/until.ts';
 import {
   createNamespace,
@@ -30,6 +30,7 @@ import {
   workload,
 } from '../support/workload-objects.ts';
 import { enrol, markReady } from './objects.ts';
+import { assertExampleWorks, assertOfficialClientWorks } from './official-client.ts';
 
 const bed = await useOperatorBed('propagation');
 const { client } = bed;
@@ -49,6 +50,7 @@ const untilSays = (says: RegExp) =>
 describe('the proof that a change is in force', () => {
   let operator: OperatorProcess;
   let follower: Follower;
+  let kubelet: Awaited<ReturnType<typeof standInForKubelet>>;
   let answer = (): Outcome | Promise<Outcome> => ({ outcome: 'in-force' });
   const inForce = answer;
   const untilInForce = () => untilSays(new RegExp(`^InForce: Version ${follower.settings.version()} `));
@@ -73,10 +75,12 @@ describe('the proof that a change is in force', () => {
     const pod = await untilSucceeds(() => client.get(kinds.pod, { namespace, name: 'weather-0' }));
     follower = await followAsPod(bed, pod, { port, answer: () => answer() });
     await eventually(() => assert.equal(follower.problem(), undefined));
+    kubelet = await standInForKubelet(follower);
     await markReady(client, pod);
     await untilInForce();
   });
   after(() => follower.stop());
+  after(() => kubelet.close());
 
   test('--wait ends only with the answer of the pod, and the change costs one status write', async () => {
     await eventually(async () =>
@@ -114,7 +118,14 @@ describe('the proof that a change is in force', () => {
     assert.ok(page.includes(version) && !page.includes('hidden-value'), page);
   });
 
-  test('a refusal is in the condition, an event, status, explain and proxy-status, and config diff shows the value', async (t) => {
+  test('the official client creates an AgentRuntime and reads its status, its events and the Lease', async () => {
+    await createNamespace(client, 'team2');
+    await assertOfficialClientWorks(bed.plane.kubeconfigPath, 'team2', operator.name);
+  });
+
+  test('the example lists AgentRuntimes with their conditions', () => assertExampleWorks(bed.plane.kubeconfigPath));
+
+  test('a refusal is in the condition, an event, status, explain and proxy-status, and config diff shows the value', async () => {
     answer = () => ({ outcome: 'refused', fault: { setting: 'ALLOWED_AUDIENCES', sentence: 'it is not welcome' } });
     await client.mergePatch(
       { kind: kinds.agentRuntime, ...key },
@@ -133,17 +144,15 @@ describe('the proof that a change is in force', () => {
       /refused +no .* spec\.identity\.allowedAudiences\n! .*not welcome/,
     );
 
-    const forwarded = await standInForKubectl(follower);
-    t.after(forwarded.close);
     const differing = await rossoctl('config', 'diff', 'pod/weather-0');
     assert.deepEqual([differing.code, differing.err], [1, '']);
     assert.match(
       differing.out,
       /^\+ identity\.allowedAudiences .* = \["new"\] .*AgentRuntime team1\/weather\)\n(.*\n)*1 setting differs/m,
     );
-    assert.equal(
-      forwarded.args(),
-      `--kubeconfig=${bed.plane.kubeconfigPath} port-forward --namespace=team1 --address=127.0.0.1 pod/weather-0 :9901\n`,
+    assert.deepEqual(
+      kubelet.requests.map(({ url }) => url),
+      ['/portForward/team1/weather-0?port=9901'],
     );
     answer = inForce;
     await client.mergePatch(
@@ -154,11 +163,12 @@ describe('the proof that a change is in force', () => {
     assert.equal((await rossoctl('config', 'diff', 'weather-0')).code, 0);
     await untilInForce();
     assert.match((await rossoctl('status')).out, /StatefulSet\/weather +Active +True +1 +0 +0 /);
-    forwarded.script('echo "error: pod is not running" >&2; exit 1');
+    kubelet.failWith('pod is not running');
     assertUsageError(
       await rossoctl('config', 'diff', 'weather-0'),
-      /port 9901 of pod team1\/weather-0 cannot be asked: error: pod is not running/,
+      /port 9901 of pod team1\/weather-0: pod is not running/,
     );
+    kubelet.failWith(undefined);
   });
 
   test('a typo is held back, and no wait takes it for a success', async () => {
@@ -187,6 +197,21 @@ describe('the proof that a change is in force', () => {
     await eventually(async () => assert.equal((await ask()).code, 0));
   });
 
+  test('config diff names the permissions for port forwarding, and those suffice', async () => {
+    const kubeconfig = bed.kubeconfigOf(await tokenOf(bed.transport, { namespace, name: 'default' }));
+    const ask = () => cli(['config', 'diff', 'weather-0', '-n', namespace, '--kubeconfig', kubeconfig]);
+    const reading = {
+      apiGroups: ['', 'agent.rossoctl.dev'],
+      resources: ['pods', 'configmaps', 'agentruntimes'],
+      verbs: ['get', 'list'],
+    };
+    const forwarding = (verbs: readonly string[]) => ({ apiGroups: [''], resources: ['pods/portforward'], verbs });
+    await grant(namespace, [reading, forwarding(['create'])]);
+    await eventually(async () => assertUsageError(await ask(), /is forbidden.*get and create on pods\/portforward/));
+    await grant(namespace, [reading, forwarding(['get', 'create'])]);
+    await eventually(async () => assert.equal((await ask()).code, 0));
+  });
+
   test('with the port for sidecars turned off, --wait still learns that a change is read', async () => {
     await operator.stop();
     operator = await bed.startWorking('holder', { flags: { 'health-port': operator.healthPort } });
@@ -206,23 +231,23 @@ function grant(place: string, rules: readonly object[]): Promise<unknown> {
   ]);
 }
 
-/** There is no kubelet to forward a port, so a `kubectl` on the PATH announces a server with the follower's page. */
-async function standInForKubectl({ settings }: Follower) {
-  const server = createServer((_, response) =>
-    response.end(JSON.stringify({ version: settings.version(), settings: settings.inForce(), quarantine: null })),
+/** Binds the pod to a node whose kubelet is a stand-in. It answers forwarded requests with the follower's settings page. */
+async function standInForKubelet({ settings }: Follower) {
+  const [cert, key] = ['crt', 'key'].map((end) =>
+    readFileSync(path.join(bed.plane.certificatesDir, `kube-apiserver.${end}`)),
   );
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { directory, file } = scratch();
-  const script = (text: string) => chmodSync(file('kubectl', `#!/bin/sh\n${text}\n`), 0o755);
-  script(`echo "$@" > ${directory}/args; echo "Forwarding from 127.0.0.1:${portOf(server)} -> 9901"; exec sleep 600`);
-  const { PATH } = process.env;
-  process.env['PATH'] = `${directory}${path.delimiter}${PATH}`;
-  return {
-    script,
-    args: () => readFileSync(path.join(directory, 'args'), 'utf8'),
-    close: () => {
-      process.env['PATH'] = PATH;
-      server.close();
-    },
+  const page = () => JSON.stringify({ version: settings.version(), settings: settings.inForce(), quarantine: null });
+  let error: string | undefined;
+  const server = await startPortForwardServer({ cert, key }, () =>
+    error === undefined ? { response: httpOk(page()) } : { error },
+  );
+  const target = { apiVersion: 'v1', kind: 'Node', name: 'stand-in' };
+  const status = {
+    addresses: [{ type: 'InternalIP', address: '127.0.0.1' }],
+    daemonEndpoints: { kubeletEndpoint: { Port: server.port } },
   };
+  const post = (path: string, body: object) => bed.transport.request({ method: 'POST', path, body });
+  await post('/api/v1/nodes', { metadata: { name: target.name }, status });
+  await post(`/api/v1/namespaces/${namespace}/pods/weather-0/binding`, { metadata: { name: 'weather-0' }, target });
+  return { ...server, failWith: (message: string | undefined) => (error = message) };
 }

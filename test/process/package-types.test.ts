@@ -36,6 +36,7 @@ test('the declarations import nothing but peers, so TypeBox, undici and yaml are
 test('the types that are written out from schemas are identical to those of the sources, and released programs compile', () => {
   const compared = {
     '': ['constructs/index.ts', 'AgentPlatformProps', 'AgentProps', 'FeatureGates', 'NamespaceConfig', 'PartialConfig'],
+    '/api': ['runtime/api/index.ts', 'AgentCard', 'AgentRuntime', 'Condition'],
     '/stacks/settings': ['stacks/settings.ts', 'AgentsLayer', 'PlatformLayer'],
   };
   const lines = Object.entries(compared).flatMap(([entry, [source = '', ...names]]) =>

@@ -16,9 +16,10 @@ export interface Api {
 }
 
 /** Connects to the cluster that the flags select, calls `use`, and closes the connection afterwards. */
-export async function withApi<T>(given: Arguments, use: (api: Api) => Promise<T>): Promise<T> {
+export async function withApi<T>(given: Arguments, use: (api: Api, connection: Connection) => Promise<T>): Promise<T> {
+  const connection = await connectionOf(given);
   const transport = createTransport({
-    connection: await connectionOf(given),
+    connection,
     clock: systemClock,
     metrics: createMetrics({ process: false }),
     limiter: unlimited,
@@ -26,7 +27,7 @@ export async function withApi<T>(given: Arguments, use: (api: Api) => Promise<T>
     deadlineMs: 15_000,
   });
   try {
-    return await use({ client: createClient(transport), transport });
+    return await use({ client: createClient(transport), transport }, connection);
   } finally {
     await transport.close();
   }

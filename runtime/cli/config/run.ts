@@ -21,15 +21,16 @@ import type { Terminal } from '../command.ts';
 import { layersByNamespace, offlineOptionsOf } from '../offline/offline-snapshot.ts';
 import { withProgress } from '../progress.ts';
 import { diffLines, parseSettingsPage, settingsDiff } from './diff.ts';
-import { fetchThroughKubectl } from './port-forward.ts';
+import { fetchPodPage } from './pod-page.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {
   const key = { namespace: namespaceOf(given), name: podNameOf(given) };
   const form = outputFormatOf(given);
   const flags = await offlineOptionsOf(given, terminal);
-  const { pod, sidecar, runtime, configMaps } = await withApi(given, ({ client }) =>
-    withProgress(terminal, 'reading the cluster', readPod(liveReader(client), key, flags.operatorNamespace)),
-  ).catch((error: unknown) => {
+  const { pod, sidecar, runtime, configMaps, connection } = await withApi(given, async ({ client }, connection) => {
+    const reading = readPod(liveReader(client), key, flags.operatorNamespace);
+    return { ...(await withProgress(terminal, 'reading the cluster', reading)), connection };
+  }).catch((error: unknown) => {
     throw asCliError(error, key.namespace);
   });
   if (!configMaps.some(({ metadata }) => metadata.namespace === flags.operatorNamespace)) {
@@ -39,7 +40,7 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   }
   const runtimeClass = pod.spec.runtimeClassName;
   const page = { namespace: key.namespace, pod: key.name, port: sidecar.port, path: '/settings', runtimeClass };
-  const running = parseSettingsPage(await withProgress(terminal, 'asking the pod', fetchThroughKubectl(given, page)));
+  const running = parseSettingsPage(await withProgress(terminal, 'asking the pod', fetchPodPage(connection, page)));
   if (running === undefined)
     throw new CliError(`port ${page.port} of pod ${key.name} does not answer as a sidecar does`);
   const layers = layersByNamespace(configMaps, flags)(key.namespace);
