@@ -10,7 +10,10 @@ async function askTool(request) {
 
 const server = createServer(async (request, response) => {
   response.setHeader('content-type', 'application/json');
-  if (request.url === '/.well-known/agent-card.json') return response.end(JSON.stringify(card));
+  if (request.url === '/.well-known/agent-card.json') {
+    response.end(JSON.stringify(card));
+    return;
+  }
   const { status, body } = await askTool(request).catch((error) => ({
     status: 502,
     body: JSON.stringify({ error: String(error.cause ?? error) }),
