@@ -37,7 +37,7 @@ export class SettingsInvalid extends CodedError {
   readonly problems: readonly VariableProblem[];
 
   constructor(problems: readonly VariableProblem[]) {
-    const message = `${problems.map((each) => each.message).join('; ')}. They are written by the operator's webhook when the pod is made`;
+    const message = `${problems.map((each) => each.message).join('; ')}. The operator's webhook sets these variables when the pod is created`;
     super('SIDECAR_SETTINGS_INVALID', message);
     this.problems = problems;
   }
@@ -73,7 +73,7 @@ export function readerOf(env: Environment): Reader {
         name,
         text === undefined
           ? `${name} is not set`
-          : `${name}: ${JSON.stringify(text)} is no whole number from ${min} to ${max}`,
+          : `${name}: ${JSON.stringify(text)} is not a whole number from ${min} to ${max}`,
       );
       return min;
     },
@@ -81,7 +81,7 @@ export function readerOf(env: Environment): Reader {
       const text = optional(name);
       const known = values.find((value) => value === text);
       if (known !== undefined || text === undefined) return known ?? otherwise;
-      problem(name, `${name}: ${JSON.stringify(text)} is none of ${values.join(', ')}`);
+      problem(name, `${name}: ${JSON.stringify(text)} is not one of ${values.join(', ')}`);
       return otherwise;
     },
     parsed: (name, read) => {

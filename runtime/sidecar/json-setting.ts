@@ -21,7 +21,7 @@ export function readJsonSetting<T>(
 ): Setting<T> {
   if (text === undefined || text.trim() === '') return { value: empty };
   const parsed = parseStrictJson(Buffer.from(text), limits);
-  if ('violation' in parsed) return { problem: `${name}: no JSON: ${parsed.violation.message}` };
+  if ('violation' in parsed) return { problem: `${name}: invalid JSON: ${parsed.violation.message}` };
   const root = { type: 'object', properties: { [name]: schema } } as TSchema;
   const schemaViolations = violationsOf(root, { [name]: parsed.value });
   if (schemaViolations.length > 0) return { problem: sentence(schemaViolations) };

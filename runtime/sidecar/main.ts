@@ -14,15 +14,15 @@ import type { Running } from './running.ts';
 
 const usage = `usage: rossoctl-sidecar ROLE
 
-Roles, by the name of the injected container that has each:
-  proxy-init     redirects the pod's traffic to the proxy, reads the rules back, and ends
+Each role has the name of the injected container that runs it:
+  proxy-init     redirects the pod's traffic to the proxy, verifies the rules, and exits
   envoy-proxy    supervises Envoy and decides the pod's calls
   spiffe-helper  keeps the pod's SPIFFE identity in files
-  client-registration  registers the agent at Keycloak, and keeps its client in files
+  client-registration  registers the agent in Keycloak and writes its credentials to files
 
-${quarantineFlag} after envoy-proxy changes nothing here; an image without quarantine exits on it.
+${quarantineFlag} is accepted after envoy-proxy and has no effect. It makes an older image that cannot quarantine exit.
 All other settings are environment variables, which the operator's webhook sets.
-Exit codes: 0 ended as asked, 1 failed, 2 usage.
+Exit codes: 0 on success, 1 on failure, 2 on a usage error.
 `;
 
 /**
@@ -65,7 +65,9 @@ async function main([role = '', ...args]: readonly string[]): Promise<void> {
   const run = Object.hasOwn(roles, role) ? roles[role] : undefined;
   if (run === undefined || extraArgs.length > 0) {
     const wrong =
-      run === undefined ? `${JSON.stringify(role)} is no role` : `${JSON.stringify(extraArgs[0])} is one word too many`;
+      run === undefined
+        ? `unknown role ${JSON.stringify(role)}`
+        : `unexpected argument ${JSON.stringify(extraArgs[0])}`;
     process.stderr.write(`rossoctl-sidecar: ${wrong}\n\n${usage}`);
     process.exit(2);
   }

@@ -236,7 +236,7 @@ export function clientIdOf(
 }
 
 function unavailable({ mtls }: ProxySettings, identity: Identity | undefined): string | undefined {
-  if (mtls === 'disabled') return 'mutual TLS is off here (MTLS_MODE), or SPIFFE is';
+  if (mtls === 'disabled') return 'mutual TLS (MTLS_MODE) or SPIFFE is turned off in this pod';
   return identity === undefined ? 'it has no SPIFFE identity' : readyLine(identity.state);
 }
 

@@ -22,6 +22,6 @@ export function cardPathOf(all: Readonly<Record<string, string>> | undefined): C
   const isPlain = plainForm(beforeQuery) !== undefined && !/[^\x21-\x7e]|#|^[^?]*(?:\\|%2f|%5c)/i.test(path);
   if (isPlain && path.length <= maxLength) return { path };
   return {
-    problem: `annotation ${annotations.cardPath} says ${JSON.stringify(path.slice(0, 64))}, which is no plain path. Write one like /a2a/weather/.well-known/agent-card.json, of at most ${maxLength} characters, without a host, spaces, "//", "..", ";" or "#"; a query may follow`,
+    problem: `annotation ${annotations.cardPath} says ${JSON.stringify(path.slice(0, 64))}, which is not a plain path. Use a path such as /a2a/weather/.well-known/agent-card.json, with an optional query. It may have at most ${maxLength} characters, and no host, spaces, "//", "..", ";" or "#"`,
   };
 }

@@ -101,7 +101,7 @@ function available(spiffe: Choice, { config }: Effective, csiDriver: boolean): C
 }
 
 function proxyInit(envoyProxy: Choice, { config }: Effective): Choice {
-  if (!envoyProxy.inject) return no(`it serves envoy-proxy alone, and ${envoyProxy.reason}`);
+  if (!envoyProxy.inject) return no(`it is needed only for envoy-proxy, and ${envoyProxy.reason}`);
   if (config.authBridge.mode === 'proxy-sidecar')
     return no('mode proxy-sidecar redirects no traffic: a client that ignores the proxy variables bypasses it');
   return yes(`mode ${config.authBridge.mode} redirects the traffic of the pod to envoy-proxy`);

@@ -116,7 +116,7 @@ function podSecurity(facts: ConflictFacts): string | undefined {
   const where = `namespace ${namespace} enforces Pod Security "${level}" (PodSecurityConflict), which forbids`;
   const unless = `If the API server exempts these pods, annotate the AgentRuntime ${annotations.podSecurityExempt}: "true"`;
   if (redirects(facts))
-    return `${where} proxy-init its capabilities NET_ADMIN and NET_RAW; ${noRedirection}. ${unless}`;
+    return `${where} the capabilities NET_ADMIN and NET_RAW that proxy-init needs; ${noRedirection}. ${unless}`;
   if (!components.spiffe.inject || effective.config.spiffe.volume === 'csi') return undefined;
   return `${where} hostPath volumes; set spiffe.volume: csi in the platform configuration. ${unless}`;
 }

@@ -23,7 +23,8 @@ export function markerOf(pod: Pick<Pod, 'metadata' | 'spec'>): Marker {
   if (marker === undefined || marker === '' || present.length === 0) return { state: 'none' };
   const claimed = marker.split(',').map((name) => name.trim());
   const unknown = claimed.find((name) => !isOurContainer(name));
-  if (unknown !== undefined) return forged(`it names ${JSON.stringify(unknown)}, which is no container of ours`);
+  if (unknown !== undefined)
+    return forged(`it names ${JSON.stringify(unknown)}, which is not one of the injected containers`);
   const names = containerNames.filter((name) => claimed.includes(name));
   const missing = names.find((name) => !present.includes(name));
   if (missing !== undefined) return forged(`the pod has no container ${missing}`);
@@ -37,7 +38,7 @@ function forged(how: string): Marker {
 
 export function forgedNote(how: string): string {
   const remedy =
-    'remove the annotation and those containers from the pod template, as they are added at admission; a template that `rossoctl inject` printed is printed again from its source with the release of the operator';
+    'remove the annotation and those containers from the pod template, because they are added at admission. If `rossoctl inject` printed the template, it must be printed again from its source with the release of the operator';
   return `annotation ${annotations.injected} is not true: ${how}; ${remedy}`;
 }
 

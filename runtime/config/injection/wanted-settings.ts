@@ -118,7 +118,9 @@ interface Fit {
   readonly level: number;
   readonly hasIdentity: boolean;
   readonly hasClient: boolean;
+  /** The pod cannot take the changed client variables, so its document omits them. */
   readonly keepsClient: boolean;
+  /** The pod has no SPIFFE identity and cannot switch to strict mutual TLS, so its document omits `MTLS_MODE`. */
   readonly keepsMtls: boolean;
 }
 

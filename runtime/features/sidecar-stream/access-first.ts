@@ -39,6 +39,7 @@ export function createAccessFirst(follower: Follower, ledger: Pick<Ledger, 'of'>
    */
   let attempt: { readonly whole: string; readonly blamed: readonly unknown[]; part?: string | undefined } | undefined;
 
+  /** Sends the access settings without the blamed variables. Returns false if there is nothing new to send. */
   function send(whole: string, blamed: readonly unknown[]): boolean {
     const part = accessPartOf(wanted()?.body, blamed);
     attempt = { whole, blamed };

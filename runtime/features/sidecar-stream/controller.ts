@@ -63,6 +63,10 @@ function start(
     onReport: options.onReport,
     observe: (pod) => observe(pod, context.reader, options),
   });
+  /**
+   * The versions of changed ConfigMaps. The ledger gets them only after the documents of all affected pods have been
+   * rebuilt.
+   */
   const sources = new Map<string, string | undefined>();
   const debouncer = createDebouncer<Follower>({
     clock,

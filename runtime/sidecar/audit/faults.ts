@@ -24,10 +24,13 @@ export interface Faults {
   readonly report: (nowMs: number) => Pick<RecentCalls, 'succeededAt' | 'fault' | 'intermittent'>;
 }
 
+/** Failures in a row. */
 interface Streak {
   readonly failure: CallFailure;
   readonly count: number;
+  /** Up to `maxUsers` distinct users whose calls failed. */
   readonly users: readonly string[];
+  /** The highest `weightOf` among the failed calls. */
   readonly weight: number;
   readonly sinceMs: number;
   readonly lastMs: number;
@@ -66,6 +69,10 @@ function extended(before: Streak | undefined, { head, user, atMs }: Attempt, fai
   };
 }
 
+/**
+ * Returns true for a refusal by the sidecar, HTTP 401 or 403, and gRPC's UNAUTHENTICATED (16). New settings may fix
+ * those.
+ */
 function dependsOnSettings({ kind, code }: CallFailure): boolean {
   return kind === 'refused' || (kind === 'status' && [401, 403].includes(code)) || (kind === 'grpc' && code === 16);
 }

@@ -11,6 +11,10 @@ export interface OpenCalls {
   /** Call this for every inbound call that is forwarded to the application. */
   readonly begun: (decided: Decided, nowMs: number) => void;
   readonly ended: (decided: Decided, nowMs: number) => void;
+  /**
+   * Returns true if the outbound call is not tied to a verified token, and a call without a token is in flight or has
+   * just ended.
+   */
   readonly mayHaveCaused: (outbound: Decided, nowMs: number) => boolean;
 }
 

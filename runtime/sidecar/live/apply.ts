@@ -82,8 +82,9 @@ export function settingsHandler(parts: SettingsParts): TopicHandler<Variables> {
 }
 
 /** The outcome of an attempt that was aborted. It is never sent to the operator. */
-const withdrawn: Outcome = { outcome: 'refused', fault: { sentence: 'another change has taken its place' } };
+const withdrawn: Outcome = { outcome: 'refused', fault: { sentence: 'a newer change has replaced this one' } };
 
+/** Fetches the keys that the new rules need. Returns undefined on success, and otherwise the outcome to report. */
 async function awaitKeys(
   { clock }: SettingsParts,
   { fetchKeys }: PreparedRules,
@@ -98,8 +99,12 @@ async function awaitKeys(
   return problem === undefined ? undefined : { outcome: 'waiting', fault: fault(problem) };
 }
 
+/**
+ * Gives Envoy the new settings. Resolves to undefined once Envoy has accepted them, and otherwise to the outcome to
+ * report.
+ */
 function awaitEnvoy({ envoy }: SettingsParts, next: ProxySettings, { signal, waitingFor }: AttemptContext) {
-  waitingFor({ sentence: 'Envoy has not taken its new configuration yet' });
+  waitingFor({ sentence: 'Envoy has not accepted its new configuration yet' });
   envoy.configure(next);
   return envoy.settled(signal);
 }

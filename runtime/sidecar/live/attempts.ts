@@ -40,7 +40,7 @@ export function createAttempts({ clock, log }: { readonly clock: Clock; readonly
     current = new AbortController();
     const { signal } = current;
     let lastReported = '';
-    let awaited: Fault = { sentence: 'the change before is being taken back' };
+    let awaited: Fault = { sentence: 'the previous change is being rolled back' };
     const cancel = clock.after(answerMs, () => report({ outcome: 'waiting', fault: awaited }));
 
     function report(outcome: Outcome): void {

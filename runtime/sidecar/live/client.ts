@@ -52,6 +52,7 @@ export interface Following {
   stop(): void;
 }
 
+/** The objects that all connections of one sidecar share. */
 interface StreamContext extends Pick<FollowOptions, 'clock' | 'reports'> {
   readonly dispatcher: Dispatcher;
   readonly sendHealth: SendHealth | undefined;

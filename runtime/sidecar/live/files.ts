@@ -39,7 +39,7 @@ export function savedIn(folder: string, log: Log): Saved {
     read: <S extends TSchema>({ name, schema }: SavedFile<S>) => {
       try {
         const state: unknown = JSON.parse(readFileSync(fileOf(name), 'utf8'));
-        if (!Check(schema, state)) throw new Error('it has another format');
+        if (!Check(schema, state)) throw new Error('it has an unexpected format');
         return state as Static<S>;
       } catch (error) {
         if (errorCode(error) === 'ENOENT') return 'none';

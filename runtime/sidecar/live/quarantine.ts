@@ -15,6 +15,7 @@ import type { Saved } from './files.ts';
 import type { TopicHandler } from './handler.ts';
 
 export interface QuarantineState {
+  /** Null if the agent is not in quarantine. */
   quarantine: TopicBodies['quarantine'];
 }
 
@@ -55,7 +56,7 @@ export function quarantineHandler(parts: QuarantineParts): TopicHandler<TopicBod
 
   async function confirm({ signal, waitingFor }: AttemptContext): Promise<Outcome> {
     const isClosed = state.quarantine !== null;
-    waitingFor({ sentence: isClosed ? 'Envoy is being replaced' : 'Envoy has not taken its new configuration yet' });
+    waitingFor({ sentence: isClosed ? 'Envoy is being replaced' : 'Envoy has not accepted its new configuration yet' });
     const obstacle = await envoy.settled(signal, isClosed ? replacementTimeoutMs : undefined);
     return isClosed || obstacle === undefined ? { outcome: 'in-force' } : obstacle;
   }

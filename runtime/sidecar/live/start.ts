@@ -17,6 +17,7 @@ export interface SettingsState {
   inForce: InForce;
 }
 
+/** The settings that are in effect, as variables and in parsed form. */
 interface InForce {
   readonly version: string;
   /** These override the container's environment. */

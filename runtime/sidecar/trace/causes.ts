@@ -18,8 +18,14 @@ export interface Clues {
   readonly begunMs: number;
 }
 
+/**
+ * The ways in which a call can be joined to a trace. `context`, `request-id` and `token` name the value that matched.
+ * With `trace`, several calls of one trace had the token, so the trace is known but the parent is not. With `links`,
+ * the trace is uncertain too, and the candidates are only linked.
+ */
 export const joins = ['context', 'request-id', 'token', 'trace', 'links', 'none'] as const;
 
+/** Where a call belongs in a trace, and how that was found. */
 export interface Join {
   readonly by: (typeof joins)[number];
   readonly parent?: SpanContext;

@@ -152,6 +152,6 @@ function failureOf(error: unknown): Failure {
 }
 
 const pauseMessages: Readonly<Record<Failure, string>> = {
-  'no-collector': 'no spans are sent, since the host of trace.endpoint has no address; it is looked up again later',
-  failed: 'no spans are sent, since the collector at trace.endpoint takes none; it is tried again later',
+  'no-collector': 'no spans are sent, because the host of trace.endpoint does not resolve; the lookup is retried later',
+  failed: 'no spans are sent, because exports to the collector at trace.endpoint fail; they are retried later',
 };

@@ -22,6 +22,7 @@ export interface Span {
   readonly hasFailed: boolean;
 }
 
+/** The span of a call that has been decided but has not ended. */
 export interface Draft extends Omit<Span, 'begunAtMs' | 'tookMs' | 'hasFailed'> {
   /** The start time by the monotonic clock. */
   readonly begunMs: number;

@@ -67,7 +67,7 @@ function failureReporter({ sink, clock, log }: TracerOptions): (error: unknown) 
     sink.drop();
     if (clock.monotonicMs() < silentUntilMs) return;
     silentUntilMs = clock.monotonicMs() + 60_000;
-    log.error('a call could not be traced; it went on as decided', { error });
+    log.error('a call could not be traced; the call itself was not affected', { error });
   };
 }
 

@@ -215,7 +215,7 @@ test('invalid settings are reported with their path', () => {
   assert.deepEqual(readBypassPaths('["/a","/*"]'), {
     problem: 'BYPASS_PATHS[1]: "/*" would open every path; write out the first segment',
   });
-  assert.match(JSON.stringify(readBypassPaths('["/a"')), /BYPASS_PATHS: no JSON: it ends too early/);
+  assert.match(JSON.stringify(readBypassPaths('["/a"')), /BYPASS_PATHS: invalid JSON: it ends too early/);
   assert.deepEqual(readProbes('[{"port":80,"path":"/x"}]'), { value: [{ port: 80, path: '/x' }] });
   assert.match(JSON.stringify(readProbes('[{"port":"80"}]')), /PROBES\[0\]\.port/);
   assert.match(JSON.stringify(readProbes('[{"port":80}]')), /PROBES\[0\]\.path: is missing/);

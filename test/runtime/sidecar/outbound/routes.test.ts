@@ -125,8 +125,8 @@ test('the first matching route applies, and unset fields have their defaults', (
 
 const problems: readonly (readonly [text: string, expected: RegExp])[] = [
   ['{}', /^ROUTES: is a section; must be/],
-  ['[', /^ROUTES: no JSON: it ends too early/],
-  ['[{"host":"a","host":"b"}]', /^ROUTES: no JSON: the member "host" occurs twice/],
+  ['[', /^ROUTES: invalid JSON: it ends too early/],
+  ['[{"host":"a","host":"b"}]', /^ROUTES: invalid JSON: the member "host" occurs twice/],
   ['[{"audience":"a"}]', /^ROUTES\[0\]\.host: is missing$/],
   ['[{"host":"a","audiense":"b"}]', /^ROUTES\[0\]\.audiense: unknown key; did you mean audience\?/],
   ['[{"host":"a"}]', /^ROUTES\[0\]\.audience: is missing: an exchange needs/],

@@ -46,6 +46,6 @@ test('a path that is not plain is reported with its object', () => {
       /^The pods of Deployment weather: annotation rossoctl\.io\/card-path/,
       path,
     );
-    assert.match(pathWith('', path) ?? '', /^Service weather-svc: .* no plain path/, path);
+    assert.match(pathWith('', path) ?? '', /^Service weather-svc: .* not a plain path/, path);
   }
 });
