@@ -18,8 +18,8 @@ function bed() {
 test('what takes long is answered within a second with what it waits for, and again when it is in force', async () => {
   const { clock, answers, answer, attempts } = bed();
   const done = Promise.withResolvers<Outcome>();
-  attempts.begin(({ awaits }) => {
-    awaits({ sentence: 'keys' });
+  attempts.begin(({ waitingFor }) => {
+    waitingFor({ sentence: 'keys' });
     return done.promise;
   }, answer);
   await clock.advance(999);
