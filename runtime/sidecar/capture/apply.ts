@@ -1,4 +1,7 @@
-/** The role `proxy-init`: writes the rules into the pod's network namespace, reads them back, and says what it did or why it could not. */
+/**
+ * The `proxy-init` container. It installs the iptables rules that redirect the pod's traffic to Envoy, reads them back
+ * to verify them, and logs the result.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -12,7 +15,10 @@ import { checkText, removalText, restoreText } from './restore.ts';
 import { captureRules, type Extras, type Family, families, type Rule } from './rules.ts';
 import { deviations, type Holds, savedTables } from './saved.ts';
 
-/** Runs the role and returns the process's exit code: 0 only when every rule was read back, so that no application starts uncaptured. */
+/**
+ * Returns the exit code of the container. It is 0 only if every rule was verified, so that the application never starts
+ * without traffic capture.
+ */
 export function proxyInit(env: Readonly<Record<string, string | undefined>>, log: Log): 0 | 1 {
   try {
     capture(captureSettings(env), log);
@@ -60,16 +66,19 @@ function capture(settings: CaptureSettings, log: Log): void {
 interface Captured {
   readonly ipv6: Ipv6;
   readonly extras: Extras;
-  /** Rules of both families, without the jumps. */
+  /** The number of IPv4 and IPv6 rules, not counting the jumps into our chains. */
   readonly rules: number;
-  /** Why IPv6, which the pod does not use, has no rules. */
+  /** Why the IPv6 rules could not be installed. This is only a warning, because the pod has no IPv6 address. */
   readonly warning?: string;
 }
 
-/** Failures that a missing module can cause. */
+/** The failures that a missing kernel module can cause. */
 const ofModules: readonly FailureKind[] = ['no-match', 'no-table', 'no-backend', 'other'];
 
-/** With as many extras as the kernel takes. If it takes no rules at all, the failure is that of the fewest. */
+/**
+ * Installs the rules with as many optional features as the kernel supports. If every attempt fails, returns the last
+ * failure.
+ */
 function captureWithMost(backend: Backend, settings: CaptureSettings, saved: string): Captured | Failure {
   const [most, ...fewer] = extrasToTry(savedTables(saved));
   let outcome = captureWith(backend, settings, most);
@@ -91,7 +100,7 @@ function captureWith(backend: Backend, settings: CaptureSettings, extras: Extras
   return ipv6 === 'unused' ? { ipv6, extras, rules: v4, warning: v6.sentence } : v6;
 }
 
-/** How many rules the family has now, each of them read back. */
+/** Installs and verifies the rules of one IP family. Returns the number of rules, or the failure. */
 function captureFamily(backend: Backend, family: Family, rules: readonly Rule[]): number | Failure {
   const before = save(backend, family);
   if ('command' in before) return failureOf(before);
@@ -106,7 +115,9 @@ function captureFamily(backend: Backend, family: Family, rules: readonly Rule[])
   return { kind: 'other', sentence };
 }
 
-/** Removes our chains from an unused backend. Errors are ignored: a backend that does not work holds no rules of ours. */
+/**
+ * Removes our chains from a backend. Errors are ignored, because a backend that does not work has none of our rules.
+ */
 function clear(backend: Backend): void {
   for (const family of families) {
     const there = save(backend, family);
@@ -125,7 +136,7 @@ function savedRules(): Evidence['saved'] {
 
 const prefix = { ipv4: 'iptables', ipv6: 'ip6tables' } as const;
 const timeoutMs = 30_000;
-/** How long to wait for another program that holds the lock, seconds. */
+/** How long to wait if another program holds the iptables lock. */
 const lockSeconds = 10;
 
 function save(backend: Backend, family: Family): { readonly text: string } | Ended {
@@ -149,7 +160,7 @@ function run(program: string, args: readonly string[], input = ''): { readonly t
   return { command: [program, ...args].join(' '), output: `${stderr}\n${stdout}`, errorCode: errorCode(error) };
 }
 
-/** A file of `/proc`, or undefined where the kernel has none of that name. */
+/** Reads a file in `/proc`. Returns undefined if this kernel does not have the file. */
 function contents(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8');
@@ -159,10 +170,16 @@ function contents(file: string): string | undefined {
   }
 }
 
-/** `off`: the kernel has none. `unused`: there is no address but loopback. `on`: rules are needed. */
+/**
+ * The state of IPv6 in the pod. It is `off` if the kernel has no IPv6, `unused` if the only address is loopback, and
+ * `on` otherwise.
+ */
 type Ipv6 = 'off' | 'unused' | 'on';
 
-/** From `/proc/net/if_inet6` (undefined: there is no such file). A link-local address counts: a neighbour on the same bridge can dial it. */
+/**
+ * Parses `/proc/net/if_inet6`; pass undefined if that file does not exist. A link-local address counts as `on`, because
+ * another pod on the same bridge can connect to it.
+ */
 export function ipv6In(addresses: string | undefined): Ipv6 {
   if (addresses === undefined) return 'off';
   const scopes = addresses

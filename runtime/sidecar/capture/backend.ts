@@ -1,27 +1,31 @@
-/** Which of iptables' two backends, nf_tables or the older x_tables, is the live one in this network namespace. */
+/**
+ * Chooses between the two backends of iptables, nf_tables (`nft`) and the older x_tables (`legacy`), by looking at
+ * which one is already in use.
+ */
 
 export const backends = ['nft', 'legacy'] as const;
 export type Backend = (typeof backends)[number];
 
-/** What can be seen without changing anything. */
+/** What proxy-init can find out about the backends without changing anything. */
 export interface Evidence {
-  /** The backend that was asked for. */
+  /** The backend that `IPTABLES_BACKEND` names, if it is set. */
   readonly wanted: Backend | undefined;
-  /** The rules each backend holds here (IPv4, `iptables-save`); undefined where it cannot be read. */
+  /** The IPv4 output of `iptables-save` for each backend, or undefined if the command failed. */
   readonly saved: Readonly<Record<Backend, string | undefined>>;
-  /** `/proc/modules`; undefined where the kernel has no modules. */
+  /** The contents of `/proc/modules`, or undefined if the kernel does not support modules. */
   readonly modules: string | undefined;
 }
 
-/** Backends to try, best first, and why the first is. */
+/** The backends in the order in which to try them, and the reason for the first choice. */
 export interface Choice {
   readonly order: readonly [Backend, ...Backend[]];
   readonly because: string;
 }
 
 /**
- * The first matching clue picks the backend to try first. The kernel honours either, even side by side, so the other is the
- * fallback. Reading the rules back proves that a backend works.
+ * The first clue that applies picks the backend to try first. The kernel obeys the rules of both backends, even at the
+ * same time, so the other backend is the fallback. Whether a backend really works is checked later, by reading the
+ * rules back.
  */
 export function backendChoice({ wanted, saved, modules }: Evidence): Choice {
   if (wanted !== undefined) return { order: [wanted], because: 'IPTABLES_BACKEND says so' };
@@ -34,7 +38,7 @@ export function backendChoice({ wanted, saved, modules }: Evidence): Choice {
   return { order: [first, first === 'nft' ? 'legacy' : 'nft'], because };
 }
 
-/** The backend with more matches; undefined when they are equal. */
+/** Returns the backend whose saved rules match `pattern` more often, or undefined for a tie. */
 function richest(saved: Evidence['saved'], pattern: RegExp): Backend | undefined {
   const count = (backend: Backend) => saved[backend]?.match(pattern)?.length ?? 0;
   const difference = count('nft') - count('legacy');
@@ -42,7 +46,7 @@ function richest(saved: Evidence['saved'], pattern: RegExp): Backend | undefined
   return difference > 0 ? 'nft' : 'legacy';
 }
 
-/** An unlisted module may be built in, so this decides only if exactly one is listed. */
+/** Returns a backend only if it is the only one listed. A module that is not listed may be built into the kernel. */
 function loadedAlone(modules: string | undefined): Backend | undefined {
   const has = (name: RegExp) => name.test(modules ?? '');
   const nft = has(/^nf_tables /m);
@@ -52,8 +56,8 @@ function loadedAlone(modules: string | undefined): Backend | undefined {
 }
 
 /**
- * True in the network namespace of a node: the kubelet and kube-proxy keep chains there that no pod has. Rules of ours would capture the
- * traffic of every pod and of the node itself.
+ * Detects the network namespace of a node by the chains of the kubelet and kube-proxy, which no pod has. Installing our
+ * rules there would capture the traffic of the node and of all its pods.
  */
 export function isNode({ saved }: Evidence): boolean {
   return backends.some((backend) => /^:KUBE-/m.test(saved[backend] ?? ''));

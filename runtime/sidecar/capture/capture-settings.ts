@@ -1,27 +1,33 @@
-/** The environment of proxy-init: the proxy's ports and user, and the excluded ports. */
+/**
+ * Reads and validates the environment variables of the `proxy-init` container: the proxy's ports and user, and the
+ * ports that are excluded from capture.
+ */
 
 import { CodedError } from '../../process/errors.ts';
 import type { Environment } from '../environment.ts';
 import { type Backend, backends } from './backend.ts';
 
 export interface CaptureSettings {
-  /** Where outbound TCP goes. */
+  /** The port of Envoy to which outbound TCP is redirected. */
   readonly outboundPort: number;
-  /** Where inbound TCP goes. */
+  /** The port of Envoy to which inbound TCP is redirected. */
   readonly inboundPort: number;
-  /** Where the sidecar answers the kubelet's probes: never captured. */
+  /** The port on which the sidecar responds to the kubelet's probes. It is never captured. */
   readonly healthPort: number;
-  /** The user whose own connections are never captured. */
+  /** The user that the proxy runs as. Connections of this user are never captured. */
   readonly proxyUid: number;
   /** Destination ports that the pod reaches without the proxy. */
   readonly outboundExclude: readonly number[];
   /** The pod's ports that callers reach without the proxy, TCP and UDP alike. */
   readonly inboundExclude: readonly number[];
-  /** The only backend to use; undefined: the live one. */
+  /** The only backend to use. If it is undefined, the backend is detected. */
   readonly backend: Backend | undefined;
 }
 
-/** Reads `PROXY_PORT`, `INBOUND_PROXY_PORT`, `ADMIN_PORT`, `HEALTH_PORT`, `PROXY_UID` (all needed), the two lists of excluded ports and `IPTABLES_BACKEND`. */
+/**
+ * Throws `CAPTURE_SETTINGS_INVALID` with every problem that it finds. The four ports and `PROXY_UID` are required. The
+ * excluded ports and `IPTABLES_BACKEND` are optional.
+ */
 export function captureSettings(env: Environment): CaptureSettings {
   const problems: string[] = [];
   const settings: CaptureSettings = {
@@ -43,7 +49,10 @@ const highestPort = 65_535;
 /** The last value, 2³² − 1, means "no user". */
 const highestUid = 4_294_967_294;
 
-/** At least 1: with user 0 as the proxy, all of root's traffic would bypass capture. */
+/**
+ * Parses a number from 1 to `highest`. Zero is also rejected as a user id, because all of root's traffic would then
+ * bypass capture.
+ */
 function numberIn(env: Environment, name: string, highest: number, problems: string[]): number {
   const text = env[name] ?? '';
   const value = /^\d{1,10}$/.test(text) ? Number(text) : 0;
@@ -71,7 +80,10 @@ function backendIn(env: Environment, problems: string[]): Backend | undefined {
   return named;
 }
 
-/** Two roles on one port would send traffic to the wrong one, and an excluded port of the sidecar's own would open it to the network. */
+/**
+ * Finds ports that are used for two purposes, which would misroute traffic. Also finds ports of the sidecar that are
+ * excluded from capture, which would expose them to the network.
+ */
 function portConflicts({ outboundPort, inboundPort, healthPort, inboundExclude }: CaptureSettings, adminPort: number) {
   const own = { PROXY_PORT: outboundPort, INBOUND_PROXY_PORT: inboundPort, ADMIN_PORT: adminPort };
   const roles = Object.entries({ ...own, HEALTH_PORT: healthPort });

@@ -1,10 +1,16 @@
-/** Which optional rules to try, so that a node without their kernel modules still captures traffic. */
+/**
+ * Decides which optional rules ("extras") proxy-init tries. They need additional kernel modules, and a node without
+ * those modules must still be able to capture traffic.
+ */
 
 import { ztunnel } from './matches.ts';
 import type { Extras } from './rules.ts';
 import type { Saved } from './saved.ts';
 
-/** Best first. Where Istio cannot be tested for with each call, the rules that it has written so far decide for the life of the pod. */
+/**
+ * Returns the combinations of extras to try, best first. The best ones detect Istio's ambient mesh for each connection.
+ * The fallbacks look for Istio's rules now, and keep that result for the life of the pod.
+ */
 export function extrasToTry(saved: Saved): readonly [Extras, ...Extras[]] {
   const ofOthers = (table: string) => (saved.get(table) ?? []).filter((rule) => !rule.includes('ROSSOCTL_'));
   const isRedirecting = ofOthers('nat').some(
@@ -20,7 +26,7 @@ export function extrasToTry(saved: Saved): readonly [Extras, ...Extras[]] {
   return [{ mesh: 'tested', notesRefusals: true }, { mesh: 'tested', notesRefusals: false }, ...fixed];
 }
 
-/** One warning for each extra that the pod goes without. */
+/** Returns a warning for each extra that could not be installed. */
 export function lackOf({ mesh, notesRefusals }: Extras): readonly string[] {
   const lacks = [
     mesh !== 'tested' &&

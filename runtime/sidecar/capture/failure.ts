@@ -1,12 +1,14 @@
-/** Why iptables refused, as one sentence that says what to do. */
+/** Turns the output of a failed iptables command into a message that tells the user what to do. */
 
-/** How one program ended. */
+/** A command that failed. */
 export interface Ended {
   /** The program and its arguments. */
   readonly command: string;
   /** Standard error and standard output. */
   readonly output: string;
-  /** A code of the operating system when it could not run at all, such as `ENOENT` or `ETIMEDOUT`. */
+  /**
+   * The operating system's error code, such as `ENOENT` or `ETIMEDOUT`, if the command could not start or timed out.
+   */
   readonly errorCode?: string | undefined;
 }
 
@@ -76,7 +78,7 @@ const rows: readonly Row[] = [
   },
 ];
 
-/** One attempt that failed. */
+/** A failed attempt to install the rules. */
 export interface Failure {
   readonly kind: FailureKind;
   /** What failed, why and what to do. */
@@ -90,7 +92,10 @@ export function failureOf({ command, output, errorCode }: Ended): Failure {
   return { kind: found?.kind ?? 'other', sentence: `${command} failed: ${todo} (${errorCode ?? said})` };
 }
 
-/** Picks the most informative failure; a missing backend explains least. */
+/**
+ * Picks the failure to report. A missing backend or program says least about the cause, so any other failure is
+ * preferred.
+ */
 export function mostInformative(failures: readonly Failure[]): Failure | undefined {
   return failures.find(({ kind }) => kind !== 'no-backend' && kind !== 'no-program') ?? failures[0];
 }

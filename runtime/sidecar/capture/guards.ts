@@ -1,4 +1,7 @@
-/** The filter rules that refuse what was not redirected to the proxy. They hold when our redirects are gone, or another one comes first. */
+/**
+ * The guards are iptables filter rules that reject connections which were not redirected to the proxy. They keep the
+ * application protected if our redirects are removed, or if another program's redirect takes a connection first.
+ */
 
 import type { CaptureSettings } from './capture-settings.ts';
 import {
@@ -23,7 +26,7 @@ export interface Guard {
 export interface Guarded {
   readonly settings: CaptureSettings;
   readonly family: keyof typeof loopback;
-  /** The kernel has xt_recent. */
+  /** Whether to record rejected connections. This needs the kernel module xt_recent. */
   readonly notesRefusals: boolean;
 }
 
@@ -32,21 +35,28 @@ const unreachable = { ipv4: 'icmp-port-unreachable', ipv6: 'icmp6-port-unreachab
 const everyAddress = { ipv4: '0.0.0.0', ipv6: '::' } as const;
 const redirected = '-m conntrack --ctstate DNAT';
 const direct = '-m conntrack ! --ctstate DNAT';
-/** The port that was dialled, whatever it was redirected to. */
+/** Matches the original destination port, before any redirect. */
 const dialled = (number: number): string => `-m conntrack --ctorigdstport ${number}`;
-/** Istio's sidecar runs as this user, whatever ours is. */
+/** The user of Istio's sidecar, which does not depend on our settings. */
 const istioProxyUid = 1337;
 
 const pass = (match: string, why: string): Guard => ({ match, target: 'RETURN', why });
 const refuse = (match: string, why: string): Guard => ({ match, target: reset, why });
 
-/** For refusals that no caller can cause while the redirects work. Each list has one entry, which changes with every refusal. */
+/**
+ * Extends `match` so that the kernel records the rejection in an xt_recent list, which `monitor.ts` reads. Use it only
+ * for rejections that no caller can cause while the redirects work. The mask gives each list a single entry, which
+ * changes with every rejection.
+ */
 function noted({ family, notesRefusals }: Guarded, direction: keyof typeof refusalLists, match: string): string {
   const note = `-m recent --set --name ${refusalLists[direction]} --mask ${everyAddress[family]} --rsource`;
   return notesRefusals ? `${match} ${note}` : match;
 }
 
-/** From outside, a TCP connection must end at the proxy, at ztunnel, or at a port that is open. */
+/**
+ * Returns the guards for incoming packets. A TCP connection from outside must end at the proxy, at ztunnel, or at a
+ * port that is not captured.
+ */
 export function arrivalGuards(guarded: Guarded): readonly Guard[] {
   const { settings, family } = guarded;
   const { outboundPort, inboundPort, inboundExclude } = settings;
@@ -67,7 +77,10 @@ export function arrivalGuards(guarded: Guarded): readonly Guard[] {
   ];
 }
 
-/** From inside, a TCP connection must be the proxy's or ztunnel's, stay in the pod, be excluded, or end at the proxy. */
+/**
+ * Returns the guards for outgoing packets. A TCP connection must come from the proxy or ztunnel, stay inside the pod,
+ * go to an excluded port, or end at the proxy.
+ */
 export function departureGuards(guarded: Guarded): readonly Guard[] {
   const { settings, family } = guarded;
   const { outboundPort, inboundPort, healthPort, outboundExclude } = settings;
@@ -94,8 +107,9 @@ export function departureGuards(guarded: Guarded): readonly Guard[] {
 }
 
 /**
- * Istio's sidecar listens on the same port as ztunnel, but delivers without the mark, so its calls would reach the application unchecked.
- * It is known by its user, and cannot answer a call that it got ahead of us.
+ * Istio's sidecar listens on the same port as ztunnel, but does not mark the packets that it delivers, so its calls
+ * would reach the application unchecked. These guards recognise it by its user id, and stop it from responding to a
+ * connection that it received ahead of our proxy.
  */
 function istioSidecarGuards(guarded: Guarded): readonly Guard[] {
   const answer = `! -o lo -p tcp -m tcp --sport ${ztunnel.plainPort}`;

@@ -1,4 +1,7 @@
-/** Watches whether the capture rules still work in the running pod, for the sidecar's health. It needs no capability. */
+/**
+ * Checks every few seconds that the pod's iptables rules still work, and reports the result in the sidecar's health
+ * checks. It only opens test connections and reads `/proc`, so it needs no Linux capability.
+ */
 
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -15,9 +18,9 @@ export interface CaptureWatch {
   readonly pod: { readonly addresses: readonly string[] };
   readonly ports: { readonly inbound: number };
   readonly healthPort: number;
-  /** Outlives the container, and not the pod. */
+  /** A folder that survives a restart of the container, but not the deletion of the pod. */
   readonly folder: string;
-  /** Set in mode `proxy-sidecar`, which has no rules. */
+  /** Set in `proxy-sidecar` mode. That mode has no iptables rules, so there is nothing to check. */
   readonly explicit: unknown;
 }
 
@@ -28,7 +31,7 @@ interface Parts {
 }
 
 const periodMs = 3_000;
-/** For how long a refused connection is reported. */
+/** How long the health check keeps reporting a rejected connection. */
 const reportedMs = 45_000;
 
 const remedy = 'Find the program that changes the packet filter of the pod and keep it out, then delete the pod';
@@ -39,7 +42,10 @@ const faults = {
   outbound: `calls of the application are refused, because they were not redirected to the proxy. ${remedy}`,
 } as const;
 
-/** Adds the checks `capture-rules` and `capture-refusals`, and keeps them current until the signal. */
+/**
+ * Adds the health checks `capture-rules` and `capture-refusals`, and updates them in the background until `signal`
+ * aborts.
+ */
 export async function watchCapture(watch: CaptureWatch, parts: Parts, signal: AbortSignal): Promise<void> {
   const { health, clock, log } = parts;
   if (!(await hasSelfTest(watch, log))) return;
@@ -61,7 +67,10 @@ export async function watchCapture(watch: CaptureWatch, parts: Parts, signal: Ab
   void follow();
 }
 
-/** The rules of an earlier release have none. A file tells a restarted container that the rules had one, should they be gone now. */
+/**
+ * Returns whether the pod's rules support the self-test; those of older releases do not. The result is saved in a file,
+ * so that a restarted container does not mistake removed rules for old ones.
+ */
 async function hasSelfTest({ pod, healthPort, folder, explicit }: CaptureWatch, log: Log): Promise<boolean> {
   const [address] = pod.addresses;
   if (explicit !== undefined || address === undefined) return false;
@@ -74,7 +83,11 @@ async function hasSelfTest({ pod, healthPort, folder, explicit }: CaptureWatch, 
 
 const loopbackOf = (address: string): string => (net.isIPv6(address) ? '::1' : '127.0.0.1');
 
-/** Three connections for each address family, each of which one chain treats specially. All go to loopback, so none can leave the pod. */
+/**
+ * Opens three test connections for each address of the pod, and returns the problem, if any. The departure guards must
+ * reject the first, the arrival guards must reject the second, and the outbound chain must redirect the third. All go
+ * to loopback, so none can leave the pod.
+ */
 async function selfTest({ pod, ports, healthPort }: CaptureWatch): Promise<string | undefined> {
   const results = await Promise.all(
     pod.addresses.map(async (address) => {
@@ -91,7 +104,7 @@ async function selfTest({ pod, ports, healthPort }: CaptureWatch): Promise<strin
   return results.some(({ isClosed }) => isClosed) ? faults.closed : undefined;
 }
 
-/** A busy process or a lack of sockets says nothing about the rules, and gives `unknown`. */
+/** A timeout or a lack of sockets says nothing about the rules, so both give `unknown`. */
 function dial(localAddress: string, host: string, port: number): Promise<'connected' | 'refused' | 'unknown'> {
   return new Promise((resolve) => {
     const socket = net.connect({ localAddress, host, port, timeout: 10_000 });
@@ -105,7 +118,10 @@ function dial(localAddress: string, host: string, port: number): Promise<'connec
   });
 }
 
-/** The self-test cannot see a rule that takes only real connections. The guards note each one that they refuse in a list of the kernel. */
+/**
+ * Watches the xt_recent lists in which the guards record rejected connections. This detects another program's rule that
+ * takes real connections but leaves those of the self-test alone.
+ */
 async function followRefusals(clock: Clock) {
   const lists = await Promise.all(
     (['inbound', 'outbound'] as const).map(async (direction) => {

@@ -4,8 +4,8 @@ import { type Chain, chains, chainsOf, jump, line, type Rule, type Table, tables
 import { hasChain, rulesOf, type Saved } from './saved.ts';
 
 /**
- * Makes our chains (empties those of an earlier run), fills them and puts the jumps first. Rules of others stay as they are; applied a second
- * time it changes nothing.
+ * Returns the input that creates or empties our chains, fills them, and inserts the jumps to them at the top of the
+ * built-in chains. It leaves other programs' rules alone, and applying it twice has no further effect.
  */
 export function restoreText(rules: readonly Rule[], saved: Saved): string {
   return tablesOf(chainsOf(rules), (table, own) => [
@@ -16,12 +16,12 @@ export function restoreText(rules: readonly Rule[], saved: Saved): string {
   ]);
 }
 
-/** Changes nothing, and fails unless the table holds the rule. */
+/** Returns input that changes nothing, and that fails unless the table contains the rule. */
 export function checkText(table: Table, rule: string): string {
   return `*${table}\n${rule.replace(/^-A/, '-C')}\nCOMMIT\n`;
 }
 
-/** Removes our chains and jumps. Empty if there are none. */
+/** Returns the input that removes our chains and jumps, or an empty string if there are none. */
 export function removalText(saved: Saved): string {
   return tablesOf(chains, (table, own) => {
     const there = own.filter(({ name }) => hasChain(saved, table, name));

@@ -1,4 +1,7 @@
-/** Which packets go to the proxy: the pod's packet filter as a table of rules, for IPv4 and IPv6 alike. */
+/**
+ * Defines the iptables rules that redirect a pod's IPv4 and IPv6 traffic to Envoy. The comment on `captureRules`
+ * explains the design, and `apply.ts` installs the rules.
+ */
 
 import { ambientProbeRanges } from '../../api/istio.ts';
 import type { CaptureSettings } from './capture-settings.ts';
@@ -8,7 +11,7 @@ import { claimed, claimMark, loopback, marked, opening, openPorts, port, proxy, 
 export const families = ['ipv4', 'ipv6'] as const;
 export type Family = (typeof families)[number];
 
-/** In the order in which they are written. Table raw is last, since its rules rely on the others. */
+/** The tables in the order in which they are written. The raw table is last, because its rules rely on the others. */
 export const tables = ['nat', 'mangle', 'filter', 'raw'] as const;
 export type Table = (typeof tables)[number];
 
@@ -28,12 +31,15 @@ const meshTest: Chain = { table: 'raw', name: 'ROSSOCTL_MESH_TEST', from: 'PRERO
 const meshTestEnd: Chain = { table: 'mangle', name: 'ROSSOCTL_MESH_TEST_END', from: 'INPUT' };
 export const chains: readonly Chain[] = [inbound, outbound, delivery, meshTestEnd, arrival, departure, meshTest];
 
-/** The chains that hold any of these rules. */
+/** Returns the chains that contain any of these rules. */
 export function chainsOf(rules: readonly Rule[]): readonly Chain[] {
   return chains.filter((chain) => rules.some((rule) => rule.chain === chain));
 }
 
-/** Spelled as `iptables-save` prints it, so that it can be verified. */
+/**
+ * An iptables rule. `match` and `target` are spelled as `iptables-save` prints them, so that the rule can be verified.
+ * `why` is only for the reader.
+ */
 export interface Rule {
   readonly chain: Chain;
   readonly match: string;
@@ -41,47 +47,57 @@ export interface Rule {
   readonly why: string;
 }
 
-/** The parts of the rules that need more of the kernel than capture itself does. */
+/** The optional rules, which need kernel modules that basic capture does not. */
 export interface Extras {
-  /** Whether plain calls go to ztunnel first. `tested` decides for each call, and needs the table raw and xt_connmark. */
+  /**
+   * Whether plaintext inbound calls go to Istio's ztunnel first. With `tested`, the rules decide for each connection,
+   * which needs the raw table and xt_connmark.
+   */
   readonly mesh: 'tested' | 'present' | 'absent';
-  /** Refusals are noted for the sidecar's health, which needs xt_recent. */
+  /** Whether rejected connections are recorded for the sidecar's health check, which needs xt_recent. */
   readonly notesRefusals: boolean;
 }
 
 const allExtras: Extras = { mesh: 'tested', notesRefusals: true };
 
 /**
- * The rules in order; within a chain the first that matches decides.
+ * Returns the rules in order. Within a chain, the first matching rule decides.
  *
- * **Inbound.** Every TCP port of the pod is redirected to the inbound port, whoever dials and whichever port it is, the proxy's own included. Left
- * alone are the health port, ports excluded by annotation, and port 15008, where a node proxy of Istio's ambient mode takes its tunnels (an
- * application that listens there is not protected). A direct dial of the inbound or outbound port is refused by a reset: a connection that was not
- * redirected to them has no business there, also from inside the pod, so a connection can never loop through the proxy. In both directions
- * `guards.ts` refuses a connection that should have been redirected to the proxy and was not.
+ * **Inbound.** TCP to any port of the pod, including the proxy's own ports, is redirected to Envoy's inbound port. The
+ * exceptions are the health port, ports excluded by annotation, and port 15008, where Istio's ambient mode receives its
+ * tunnels. An application that listens on 15008 is therefore not protected. A connection that reaches the inbound or
+ * outbound port without a redirect is reset, even from inside the pod, so that nothing can loop through the proxy. In
+ * both directions, `guards.ts` rejects a connection that should have been redirected and was not.
  *
- * **Outbound.** Every TCP connection of every user but the proxy's is redirected to the outbound port. Left alone are connections inside the pod
- * (loopback and the pod's own addresses: the pod is one zone of trust) and excluded ports. A pod that calls its own Service leaves it and comes
- * back as anybody's call does. Link-local addresses are no exception: metadata servers speak HTTP and are asked through the proxy.
+ * **Outbound.** TCP from every user except the proxy's is redirected to Envoy's outbound port. The exceptions are
+ * excluded ports and connections within the pod (to loopback or the pod's own addresses), because the containers of a
+ * pod trust each other. A call to the pod's own Service leaves the pod and comes back like any other call. Link-local
+ * addresses are captured too, so requests to cloud metadata servers go through the proxy.
  *
- * **What is not TCP.** From outside, UDP (so HTTP/3 too) and SCTP would reach the application without a token, and the proxy cannot read them: new
- * flows are refused, except those to excluded ports and the answers to what the pod asked. From inside they pass: name resolution, metrics and time
- * need them, and QUIC is TLS, which passes over TCP as well; where an agent may go is a NetworkPolicy's to say. DNS over TCP is captured and passed
- * on like any TCP that is not HTTP. ICMP is left alone.
+ * **Other protocols.** The proxy cannot read UDP (including HTTP/3) or SCTP, so they would reach the application
+ * without a token. New inbound flows are therefore rejected, except for UDP to excluded ports. Replies to the pod's own
+ * requests pass. Outbound, both protocols pass, because DNS, metrics and time synchronisation need them. QUIC is
+ * encrypted like TLS over TCP, which also passes; use a NetworkPolicy to limit where an agent may connect. DNS over TCP
+ * is captured and forwarded like other TCP that is not HTTP. ICMP is left alone.
  *
- * **Istio's ambient mode.** Its node proxy works inside the pod's namespace and marks its packets `0x539`. Marked packets to the pod itself are calls
- * from outside, already unwrapped: they go to the inbound port (by port alone: the address must stay, for the caller's is the real one and loopback
- * would drop it). Marked packets to elsewhere are ours already. The proxy's packets to the application get the mark, so that they are not wrapped again.
- * The address `169.254.7.127`, from which that mode's probes come, is *not* left alone: a neighbour on the same bridge can take it, and probes pass by
- * what they ask for, as everywhere.
+ * **Istio's ambient mode.** Istio's node proxy, ztunnel, works inside the pod's network namespace and marks its packets
+ * with `0x539`. A marked packet to the pod itself is a call from outside that ztunnel has taken out of its tunnel, so
+ * it goes to the inbound port. Only the port is rewritten, because the packet has the caller's real source address and
+ * would be dropped if it were sent to loopback. A marked packet to any other address has already passed our proxy. The
+ * proxy's packets to the application get the mark too, so that ztunnel does not tunnel them again. The kubelet's probes
+ * come from `169.254.7.127` in this mode. That address is not exempt, because another pod on the same bridge could use
+ * it. Probes are let in by their path, as they are without Istio.
  *
- * Whether Istio's redirects or ours run first depends on the backends and on who came later, and Istio may come and go while the pod runs. So new
- * connections get `claimMark`, which Istio's redirects pass over, and our chains decide in every order. The application's go to the outbound port.
- * On a call from outside, Istio's table mangle answers that mark with a connection mark. Then the mesh is here, and the call goes to ztunnel, which
- * applies Istio's policies and delivers it to the inbound port. Both marks are removed before the call reaches a socket.
+ * Whether Istio's redirects or ours run first depends on the backends and on which were installed later, and a running
+ * pod may join or leave the mesh. New connections therefore get `claimMark`, which Istio's redirects skip, so that our
+ * chains decide in either order. The application's connections go to the outbound port. For a connection from outside,
+ * Istio's mangle table reacts to that mark by setting a connection mark, which shows that the pod is in the mesh. The
+ * connection then goes to ztunnel, which applies Istio's policies and delivers it to the inbound port. Both marks are
+ * removed before the connection reaches a socket.
  *
- * An application that may set marks (`NET_RAW`) or become another user (`SETUID`) can call out past the proxy, though nobody can call it so; one that
- * has `NET_ADMIN` can undo everything. Pod Security "restricted" takes all three away.
+ * **Limits.** An application that can set marks (`NET_RAW`) or change its user (`SETUID`) can bypass the proxy for
+ * outbound calls, but inbound calls are still checked. With `NET_ADMIN` it can remove all rules. The Pod Security level
+ * "restricted" forbids all three capabilities.
  */
 export function captureRules(settings: CaptureSettings, family: Family, extras: Extras = allExtras): readonly Rule[] {
   const guarded = { settings, family, notesRefusals: extras.notesRefusals };
@@ -163,12 +179,15 @@ function meshTestRules(settings: CaptureSettings, family: Family): readonly Rule
   ];
 }
 
-/** The rule as `iptables-save` prints it. */
+/** Formats the rule as `iptables-save` prints it. */
 export function line({ chain, match, target }: Rule): string {
   return `-A ${chain.name} ${match} -j ${target}`;
 }
 
-/** The jump into the chain, as `iptables-save` prints it: all protocols for arrivals, else TCP only. */
+/**
+ * Formats the jump into the chain as `iptables-save` prints it. The arrival chain sees all protocols, and the others
+ * only TCP.
+ */
 export function jump({ name, from }: Chain): string {
   return `-A ${from} ${name === arrival.name ? '' : '-p tcp '}-j ${name}`;
 }

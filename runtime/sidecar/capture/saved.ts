@@ -1,4 +1,4 @@
-/** Reads what `iptables-save` prints, and compares it with the rules that were written. */
+/** Parses the output of `iptables-save`, and compares it with the rules that proxy-init wrote. */
 
 import { chainsOf, jump, line, type Rule, type Table } from './rules.ts';
 /** Each table's `:CHAIN POLICY […]` and `-A CHAIN …` lines, in order. */
@@ -17,7 +17,7 @@ export function savedTables(text: string): Saved {
   return tables;
 }
 
-/** The rules of one chain, in order. */
+/** Returns the rules of one chain, in order. */
 export function rulesOf(saved: Saved, table: string, chain: string): readonly string[] {
   return (saved.get(table) ?? []).filter((line) => line.startsWith(`-A ${chain} `));
 }
@@ -32,8 +32,9 @@ export type Holds = (table: Table, rule: string) => boolean;
 const targetOf = (rule: string): string | undefined => / -j (\S+)/.exec(rule)?.[1];
 
 /**
- * One sentence per difference. Each chain must hold exactly its rules, in order, and be the first target of its built-in chain.
- * Releases of iptables spell some rules differently, so an unknown line with the right target counts if iptables confirms the rule.
+ * Returns a message for each difference between `rules` and `saved`. Each chain must contain exactly its rules, in
+ * order, and its built-in chain must jump to it first. Some versions of iptables print a rule differently, so an
+ * unknown line is accepted if it has the right target and `holds` confirms that the rule exists.
  */
 export function deviations(rules: readonly Rule[], saved: Saved, holds: Holds = () => false): readonly string[] {
   return chainsOf(rules).flatMap((chain) => {

@@ -1,4 +1,7 @@
-/** Envoy's access log: one JSON line a request or connection, without queries, headers or anything else that may be a secret. */
+/**
+ * Configures Envoy's access log, which has one JSON line for each request or TCP connection. It leaves out query
+ * strings and any header that may contain a secret.
+ */
 
 import type { Direction } from '../decision.ts';
 import type { Intent } from './intent.ts';
@@ -6,7 +9,7 @@ import { extension, type JsonObject } from './names.ts';
 
 const stdout = 'envoy.extensions.access_loggers.stream.v3.StdoutAccessLog';
 
-/** Fields of both logs. `flags` and `details` are Envoy's failure reasons. */
+/** The fields that request lines and connection lines share. `flags` is Envoy's code for the cause of a failure. */
 const connection: JsonObject = {
   time: '%START_TIME%',
   source: '%DOWNSTREAM_DIRECT_REMOTE_ADDRESS%',
@@ -21,7 +24,10 @@ const connection: JsonObject = {
   durationMs: '%DURATION%',
 };
 
-/** Cut, so that no caller fills the log with lines of 60 KiB. */
+/**
+ * The additional fields of a request line. Values are truncated, so that a caller cannot fill the log with 60 KiB
+ * lines.
+ */
 const request: JsonObject = {
   method: '%REQ(:METHOD):32%',
   authority: '%REQ(:AUTHORITY):256%',
@@ -32,12 +38,12 @@ const request: JsonObject = {
   requestId: '%REQ(X-REQUEST-ID):64%',
 };
 
-/** The logs of an HTTP listener; none when the pod's configuration says so. */
+/** Returns the access loggers for HTTP requests. The list is empty if the access log is turned off. */
 export function accessLog(direction: Direction, intent: Intent): JsonObject[] {
   return lines(intent, { log: 'access', direction, ...connection, ...request });
 }
 
-/** The logs of connections that are proxied or refused as plain TCP. */
+/** Returns the access loggers for connections that are proxied or refused as plain TCP. */
 export function connectionLog(direction: Direction, intent: Intent): JsonObject[] {
   return lines(intent, { log: 'connection', direction, ...connection, serverName: '%REQUESTED_SERVER_NAME%' });
 }

@@ -1,10 +1,12 @@
-/** Envoy's bootstrap: node identity, admin socket and discovery source. */
+/**
+ * Builds Envoy's bootstrap configuration: the node id, the admin socket, the overload protection and the address of our
+ * discovery server. Envoy gets its listeners, traffic clusters and certificates from that server (`server.ts`).
+ */
 
 import { ownClusters } from './clusters.ts';
 import { type Intent, type Limits, limitsOf } from './intent.ts';
 import { clusters, extension, type JsonObject, type Sockets } from './names.ts';
 
-/** Envoy's bootstrap configuration as JSON: the same for every pod but for the node's id. All else comes by ADS from our own socket. */
 export function bootstrap(intent: Intent, sockets: Sockets): JsonObject {
   const { namespace, pod, uid } = intent.node;
   return {
@@ -32,23 +34,29 @@ export function bootstrap(intent: Intent, sockets: Sockets): JsonObject {
   };
 }
 
-/** No timeout: without its listeners Envoy would call itself ready and refuse everything. */
+/**
+ * The initial fetch has no timeout. After a timeout, Envoy would report ready without any listeners and refuse every
+ * connection.
+ */
 const fromAds: JsonObject = { resourceApiVersion: 'V3', initialFetchTimeout: '0s', ads: {} };
 
-/** Enables the addressless listener that receives tunnelled connections. */
+/** Enables internal listeners, which the explicit proxy uses for CONNECT tunnels. */
 const internalListeners = extension(
   'envoy.bootstrap.internal_listener',
   'envoy.extensions.bootstrap.internal_listener.v3.InternalListener',
 );
 
-/** Counts allocated memory only. Otherwise Envoy would keep refusing after a burst, because of freed memory that it has not returned. */
+/**
+ * Makes the heap monitor count only allocated memory. Otherwise Envoy would keep refusing requests after a burst,
+ * because of memory that it has freed but not yet returned to the system.
+ */
 const switches: JsonObject = { 'envoy.reloadable_features.fixed_heap_use_allocated': true };
 
 const resources = 'envoy.extensions.resource_monitors';
 const heapMonitor = 'envoy.resource_monitors.fixed_heap';
 const endingMonitor = 'envoy.resource_monitors.injected_resource';
 
-/** Overload protection: closes connections beyond the limit and sheds load as the heap fills. */
+/** Configures overload protection, which limits the number of connections and sheds load as the heap fills. */
 function overload({ connections, heapMiB }: Limits, { ending }: Sockets): JsonObject {
   const heap = (action: string, part: number): JsonObject => ({
     name: `envoy.overload_actions.${action}`,
@@ -92,7 +100,10 @@ const reduceTimeouts: JsonObject = {
   },
 };
 
-/** Unused statistics that cost memory. The remaining names come from our configuration, never from traffic. */
+/**
+ * Statistics that are turned off, because we do not use them and they cost memory. The names of the remaining ones come
+ * from our configuration and never from traffic, so their number is bounded.
+ */
 const unusedStats: JsonObject[] = [
   { prefix: 'vhost.' },
   { prefix: 'runtime.' },

@@ -1,43 +1,54 @@
-/** How Envoy tells the end of a call: a line of an access log on standard error, which the supervisor reads anyway. */
+/**
+ * Lets the sidecar learn when and how a forwarded call ended. Envoy writes a special access log line to standard error
+ * for each call, and `process.ts`, which reads that stream anyway, passes the line to this file's parser.
+ */
 
 import type { Direction } from '../decision.ts';
 import { extension, type JsonObject, metadata } from './names.ts';
 
 export interface CallEnd {
-  /** When Envoy got the first byte, by the wall clock. */
+  /** The wall-clock time at which Envoy received the first byte of the request. */
   readonly begunAtMs: number;
   readonly tookMs: number;
-  /** Until the answer's headers were sent. Undefined: they never were, or the sidecar itself answered. */
+  /**
+   * The time until the response headers were sent. It is undefined if they were never sent, or if the sidecar itself
+   * responded.
+   */
   readonly firstByteMs?: number | undefined;
-  /** 0: there was no answer. */
+  /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
   readonly grpcStatus: number | undefined;
   /** Envoy's response flags, such as `UF,URX`. */
   readonly flags: string | undefined;
   /** `1.1` or `2`. */
   readonly httpVersion: string | undefined;
-  /** Of the caller, or of what was called. */
+  /** The address of the caller for an inbound call, and of the destination for an outbound call. */
   readonly peerAddress: string | undefined;
 }
 
-/** Who is told of ends. */
+/** Receives the ends of all calls. */
 export interface CallEnds {
-  /** `key` is what the processor put into the call's dynamic metadata. No caller, application or called host sees or sets it. */
+  /**
+   * The processor put `key` into the call's dynamic metadata, where no caller, application or destination can see or
+   * set it.
+   */
   ended(key: string, end: CallEnd): void;
-  /** Envoy's process has ended, and every call with it. */
+  /** Called when Envoy's process has exited, which ends every call. */
   allEnded(): void;
 }
 
 /** Waits for the end of one call. Exactly one of its methods is called, once, and none may throw. */
 export interface CallEndListener {
   ended(end: CallEnd): void;
-  /** Envoy's process ended during the call. */
+  /** Called if Envoy's process exited during the call. */
   cut(): void;
-  /** The end was not told in time, and the call is forgotten. */
+  /** Called if the sidecar stops tracking the call before Envoy has reported its end. */
   lost(): void;
 }
 
-/** No level of Envoy's own log is called so. */
+/**
+ * Marks the lines that report the end of a call. Envoy's own log lines begin with a level, and no level has this name.
+ */
 const prefix = 'call ';
 
 const peers: Readonly<Record<Direction, string>> = {
@@ -45,12 +56,15 @@ const peers: Readonly<Record<Direction, string>> = {
   outbound: '%UPSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%',
 };
 
-/** It depends on no setting, since a changed listener would end its connections. */
+/**
+ * Returns the access logger that reports call ends. It must not depend on any setting, because changing a listener
+ * closes its connections.
+ */
 export function callEndLog(direction: Direction): JsonObject {
   const fields = [
     `%DYNAMIC_METADATA(${metadata.namespace}:${metadata.call})%`,
     '%START_TIME(%s%6f)%',
-    // The finer one is missing if the answer was cut short.
+    // The duration in microseconds is missing if the response was cut short, so the one in milliseconds is logged too.
     '%COMMON_DURATION(DS_RX_BEG:DS_TX_END:us)% %DURATION%',
     '%RESPONSE_CODE% %GRPC_STATUS_NUMBER% %RESPONSE_FLAGS% %PROTOCOL%',
     peers[direction],
@@ -65,7 +79,9 @@ export function callEndLog(direction: Direction): JsonObject {
   };
 }
 
-/** False if the line is one of Envoy's own log. */
+/**
+ * If the line reports the end of a call, passes it to `ends` and returns true. Returns false for Envoy's own log lines.
+ */
 export function tellCallEnd(line: string, ends: CallEnds): boolean {
   if (!line.startsWith(prefix)) return false;
   const [, key = '', ...fields] = line.split(' ').map((field) => (field === '-' ? undefined : field));

@@ -1,4 +1,7 @@
-/** Where Envoy connects to: original destinations in both directions, and our own program. */
+/**
+ * Builds Envoy's clusters, the upstreams that it connects to. The traffic clusters connect to the original destination
+ * of a captured connection. The other clusters connect to the sidecar's own discovery server and processor.
+ */
 
 import { callLimits, type Intent, isReadyForMtls, limitsOf, seconds } from './intent.ts';
 import { clusters, type JsonObject, metadata, type Named, type Sockets } from './names.ts';
@@ -6,36 +9,43 @@ import type { TlsIdentity } from './secrets.ts';
 import { outboundTls } from './tls.ts';
 import { http1 } from './transparency.ts';
 
-/** What CDS serves where traffic is captured. */
+/** Returns the clusters for a pod whose traffic is captured. */
 export function trafficClusters(intent: Intent, identity: TlsIdentity | undefined): readonly Named[] {
   return [originalDestination(clusters.inbound, intent), ...outboundClusters(intent, identity)];
 }
 
-/** Connects to the original destination, or to the one that the processor sets. The mutual TLS cluster exists only with an identity. */
+/**
+ * Returns the clusters that connect to the original destination, or to the address that the processor sets. The mutual
+ * TLS cluster exists only while the pod has an identity.
+ */
 export function outboundClusters(intent: Intent, identity: TlsIdentity | undefined): readonly Named[] {
   const outbound = originalDestination(clusters.outbound, intent, elsewhere);
   if (!isReadyForMtls(intent) || identity === undefined) return [outbound];
   return [outbound, { ...outbound, name: clusters.outboundMtls, transportSocket: outboundTls(identity) }];
 }
 
-/** What the bootstrap holds: our discovery server and our processor. */
+/**
+ * Returns the static clusters of the bootstrap configuration: our discovery server and the processor of each direction.
+ */
 export function ownClusters(sockets: Sockets): JsonObject[] {
   const processors = (['inbound', 'outbound'] as const).map((direction) => ({
-    // The limit holds from the first request on, before the processor's SETTINGS arrive.
+    // Setting the limit here makes it apply from the first request, before the processor's SETTINGS frame arrives.
     ...own(clusters.processor[direction], sockets.processor[direction], { maxConcurrentStreams: callLimits.calls }),
     altStatName: 'processor',
   }));
   return [own(clusters.discovery, sockets.discovery), ...processors];
 }
 
-/** Lets the processor, but no header, override the destination. Outbound only. */
+/**
+ * Lets the processor override the destination of an outbound request through dynamic metadata. No header can do that.
+ */
 const elsewhere: JsonObject = {
   metadataKey: { key: metadata.namespace, path: [{ key: metadata.destination }] },
 };
 
 /**
- * Shorter than the keep-alive of common servers (gunicorn 2 s, Node and uvicorn 5 s): a request on a connection that the server
- * is closing would get a 503.
+ * The idle timeout of pooled connections. It is shorter than the keep-alive time of common servers (gunicorn 2 s, Node
+ * and uvicorn 5 s), because a request on a connection that the server is closing would get a 503.
  */
 const pooledIdle = seconds(1);
 
@@ -61,7 +71,7 @@ export function connections(intent: Intent): JsonObject {
       [httpOptions]: {
         '@type': `type.googleapis.com/${httpOptions}`,
         commonHttpProtocolOptions: { idleTimeout: pooledIdle, maxHeadersCount: headersCount },
-        // What came as HTTP/2 goes on as HTTP/2, so gRPC works, and HTTP/1.1 stays what it is.
+        // Keeps the client's HTTP version, so that gRPC stays on HTTP/2 and HTTP/1.1 is not upgraded.
         useDownstreamProtocolConfig: { httpProtocolOptions: http1, http2ProtocolOptions: http2 },
       },
     },
@@ -70,7 +80,7 @@ export function connections(intent: Intent): JsonObject {
 
 const httpOptions = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
 
-/** Bytes buffered a connection and direction before the sender has to wait. */
+/** How many bytes Envoy buffers for each direction of a connection before the sender has to wait. */
 export const connectionBuffer = 256 * 1024;
 
 /** Small windows keep a slow stream from filling memory. */
@@ -82,7 +92,10 @@ export const http2: JsonObject = Object.freeze({
 
 const most = 4_294_967_295;
 
-/** Envoy's own limits (1,024 requests at once) are for load balancers: an agent may hold more streams open, and the connections are limited. */
+/**
+ * Turns Envoy's circuit breakers off. Their default of 1,024 concurrent requests suits a load balancer, but an agent
+ * may keep more streams open. The overload protection already limits connections.
+ */
 const unlimited: JsonObject = {
   thresholds: [{ maxConnections: most, maxPendingRequests: most, maxRequests: most, maxRetries: most }],
 };

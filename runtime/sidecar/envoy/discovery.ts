@@ -1,4 +1,8 @@
-/** The state machine of one ADS stream (state of the world): which responses to send, and which Envoy accepted. */
+/**
+ * The state machine of one stream of Envoy's Aggregated Discovery Service (ADS), in its "state of the world" variant.
+ * It decides which responses to send, and records which ones Envoy accepted (ACK) or rejected (NACK). `server.ts` does
+ * the I/O.
+ */
 
 import { types, typeUrl } from './names.ts';
 import { type Resource, versionOf, type XdsSnapshot } from './snapshot.ts';
@@ -8,9 +12,9 @@ export interface DiscoveryRequest {
   readonly typeUrl: string;
   readonly versionInfo: string;
   readonly responseNonce: string;
-  /** Empty for listeners and clusters: all of them. */
+  /** Empty for listeners and clusters, where Envoy wants all resources. */
   readonly resourceNames: readonly string[];
-  /** Present when the response of that nonce was refused. */
+  /** Set if Envoy rejects the response that `responseNonce` names. */
   readonly errorDetail?: { readonly message: string } | undefined;
 }
 
@@ -23,20 +27,20 @@ export interface DiscoveryResponse {
 
 /** The state of one resource type on this stream. */
 export interface TypeState {
-  /** What is asked for; undefined: everything. */
+  /** The resources that Envoy subscribes to. Undefined means all of them. */
   readonly names: readonly string[] | undefined;
-  /** Of the last response; empty before the first. */
+  /** The nonce of the last response. Both it and the version in `sent` are empty before the first response. */
   readonly nonce: string;
   readonly sent: string;
   /** The last version that Envoy acknowledged. A listener may still be waiting for a secret. */
   readonly accepted: string;
-  /** Why Envoy refused what was sent last, in its own words; undefined while it did not. */
+  /** Envoy's error message, if it rejected the last response. */
   readonly refusal: string | undefined;
 }
 
 export interface StreamState {
   readonly types: ReadonlyMap<string, TypeState>;
-  /** Responses so far: the nonces. */
+  /** The number of responses so far, which is also the latest nonce. */
   readonly count: number;
 }
 
@@ -50,8 +54,9 @@ export interface DiscoveryStep {
 export const newStream: StreamState = Object.freeze({ types: new Map(), count: 0 });
 
 /**
- * Responds to the first request of a type, to changed resource names, and to an ACK or NACK while a newer version is pending.
- * Ignores a stale nonce; Envoy repeats its names in the next request.
+ * Handles a request from Envoy. It responds to the first request of a type, to changed resource names, and to an ACK or
+ * NACK while a newer version is pending. A request with a stale nonce is ignored, because Envoy repeats its resource
+ * names in the next request.
  */
 export function receive(before: StreamState, request: DiscoveryRequest, now: XdsSnapshot): DiscoveryStep {
   const known = before.types.get(request.typeUrl);
@@ -67,7 +72,7 @@ export function receive(before: StreamState, request: DiscoveryRequest, now: Xds
   return { ...answer(before, request.typeUrl, type, now), verdict };
 }
 
-/** Responds for each type whose requested resources differ from those last sent. */
+/** Handles a new snapshot. It responds for each type whose subscribed resources differ from those last sent. */
 export function update(before: StreamState, now: XdsSnapshot): DiscoveryStep {
   const responses: DiscoveryResponse[] = [];
   let state = before;
@@ -81,14 +86,17 @@ export function update(before: StreamState, now: XdsSnapshot): DiscoveryStep {
   return { state, responses };
 }
 
-/** Envoy's outstanding NACKs, one sentence each. */
+/** Returns a message for each resource type whose last response Envoy rejected. */
 export function refusalsOf({ types: known }: StreamState): readonly string[] {
   return [...known].flatMap(([url, { refusal }]) =>
     refusal === undefined ? [] : [`${shortName(url)} refused by Envoy: ${refusal}`],
   );
 }
 
-/** Envoy has listeners and clusters, and has acknowledged the latest version of everything it requested. */
+/**
+ * Returns true if Envoy has requested listeners and clusters, and has accepted the latest version of everything that it
+ * requested.
+ */
 export function isSettled({ types: known }: StreamState): boolean {
   const hasAll = [...wildcards].every((url) => known.has(url));
   return (
@@ -96,7 +104,7 @@ export function isSettled({ types: known }: StreamState): boolean {
   );
 }
 
-/** The last word of a type's URL, as a label: `Listener`. */
+/** Returns the last part of a type URL, such as `Listener`. */
 export function shortName(url: string): string {
   return url.slice(url.lastIndexOf('.') + 1);
 }
@@ -115,8 +123,9 @@ function wanted({ typeUrl: url, resourceNames }: DiscoveryRequest): readonly str
 }
 
 /**
- * Never repeats a version, whether it was accepted or refused. Sends nothing while no named resource exists, because an empty
- * response would stop a listener from waiting for its secret.
+ * Responds unless this version was the last one sent, whether Envoy accepted or rejected it. It also sends nothing
+ * while none of the named resources exists, because an empty response would stop a listener from waiting for its
+ * secret.
  */
 function answer(before: StreamState, url: string, type: TypeState, now: XdsSnapshot): DiscoveryStep {
   const all = now.get(url) ?? [];

@@ -1,4 +1,7 @@
-/** Listeners and clusters of the explicit proxy, for pods whose traffic is not captured. */
+/**
+ * Builds Envoy's listeners and clusters for `proxy-sidecar` mode. Traffic is not captured in that mode. Instead, the
+ * application uses Envoy as an explicit HTTP proxy.
+ */
 
 import { connectionBuffer, connections, outboundClusters } from './clusters.ts';
 import { http, type Variant } from './http.ts';
@@ -8,18 +11,24 @@ import { inbound, undrained, untouched } from './listeners.ts';
 import { clusters, extension, type JsonObject, metadata, type Named } from './names.ts';
 import type { TlsIdentity } from './secrets.ts';
 
-/** Where the proxy listens for the application. The network never reaches it. */
+/** The outbound proxy listens on loopback, so that nothing outside the pod can use it. */
 const loopback = '127.0.0.1';
 
-/** The listener that gets what comes out of tunnels; it has no address. */
+/** The name of the internal listener that receives the contents of CONNECT tunnels. It has no network address. */
 const tunnelListener = 'tunnel';
 
-/** A listener for callers, one for the application's own calls, and one inside for what it tunnels. */
+/**
+ * Returns the inbound listener and, if the pod has an outbound proxy, the proxy's listener and the internal listener
+ * for its tunnels.
+ */
 export function explicitListeners(intent: Intent, { isOutbound }: Explicit, hasIdentity: boolean): readonly Named[] {
   return [inbound(intent, hasIdentity), ...(isOutbound ? [proxy(intent), tunnel(intent)] : [])];
 }
 
-/** To the application, to wherever it calls, and into tunnels. */
+/**
+ * Returns the cluster for the application and, if the pod has an outbound proxy, the clusters for outbound calls and
+ * for tunnels.
+ */
 export function explicitClusters(
   intent: Intent,
   { application, isOutbound }: Explicit,
@@ -42,7 +51,10 @@ function toApplication(intent: Intent, port: number | undefined): Named {
   };
 }
 
-/** HTTP only: absolute form, origin form or CONNECT. */
+/**
+ * Builds the listener of the HTTP proxy. It accepts requests with an absolute URL, requests with only a path, and
+ * CONNECT.
+ */
 function proxy(intent: Intent): Named {
   return {
     name: 'outbound',
@@ -56,8 +68,9 @@ function proxy(intent: Intent): Named {
 }
 
 /**
- * A tunnel goes to the address decided for its CONNECT. TLS passes untouched, HTTP goes through the processor, and the codec
- * refuses the rest. This is stricter than capture, since other protocols have no reason to use an HTTP proxy.
+ * Builds the listener for the contents of a tunnel, which go to the address that the processor chose for the CONNECT
+ * request. TLS passes unchanged, HTTP goes through the processor, and the HTTP codec rejects everything else. This is
+ * stricter than traffic capture, because other protocols have no reason to use an HTTP proxy.
  */
 function tunnel(intent: Intent): Named {
   return {
@@ -79,7 +92,10 @@ function tunnel(intent: Intent): Named {
 
 const filterState = 'envoy.extensions.filters.http.set_filter_state.v3.Config';
 
-/** Terminates CONNECT and opens an internal connection whose original destination is the decided address. */
+/**
+ * Terminates CONNECT and opens an internal connection, whose original destination is the address that the processor
+ * chose.
+ */
 const tunnelling: Variant = {
   filters: [
     extension('envoy.filters.http.set_filter_state', filterState, {

@@ -1,4 +1,7 @@
-/** Envoy's HTTP handling: the processor decides every request, no body is held back, and streams have no total timeout. */
+/**
+ * Configures Envoy's HTTP connection manager for both directions. Envoy asks our processor (`ext-proc/`) about the
+ * headers of every request. Bodies are streamed, and a request has no overall timeout.
+ */
 
 import type { Direction } from '../decision.ts';
 import { accessLog } from './access-log.ts';
@@ -11,10 +14,13 @@ import { http1, ignoredUpgrades, noteRequest, removeForgedTrailers, restoreReque
 
 const manager = 'envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager';
 
-/** Envoy needs a host, and HTTP/1.0 does not. This one resolves nowhere (RFC 6761), so no token is sent to it. */
+/**
+ * The host of an HTTP/1.0 request that has no Host header, since Envoy needs one. The name never resolves (RFC 6761),
+ * so no token is sent to it.
+ */
 const noHost = 'unknown.invalid';
 
-/** Listener-specific handling of requests that pass. */
+/** Extra configuration with which the explicit proxy handles CONNECT. */
 export interface Variant {
   /** Filters between the processor and the router. */
   readonly filters: readonly JsonObject[];
@@ -22,7 +28,7 @@ export interface Variant {
   readonly connect: JsonObject;
 }
 
-/** The network filter that speaks HTTP/1 and HTTP/2, for connections of that direction. */
+/** Returns the network filter that handles HTTP/1 and HTTP/2 for one direction. */
 export function http(direction: Direction, intent: Intent, variant?: Variant): JsonObject {
   const { idleSeconds, restSeconds, headersSeconds, headersKb, headersCount } = limitsOf(intent);
   const isInbound = direction === 'inbound';
@@ -30,7 +36,7 @@ export function http(direction: Direction, intent: Intent, variant?: Variant): J
     statPrefix: direction,
     codecType: 'AUTO',
     ...headerHandling[direction],
-    // Without these, x-envoy headers of a client in a private network would be obeyed.
+    // Without this setting, Envoy would obey the x-envoy headers of a client in a private network.
     internalAddressConfig: {},
     serverHeaderTransformation: 'PASS_THROUGH',
     commonHttpProtocolOptions: {
@@ -62,12 +68,13 @@ export function http(direction: Direction, intent: Intent, variant?: Variant): J
     routeConfig: {
       name: direction,
       virtualHosts: [{ name: direction, domains: ['*'], routes: routes(direction, variant?.connect) }],
-      // The cluster of mutual TLS comes and goes with the identity.
+      // Outbound routes refer to the mutual TLS cluster, which exists only while the pod has an identity.
       validateClusters: isInbound,
     },
     httpFilters: [
       closeAfterUpstreamFailure,
-      // The inbound rules read X-Forwarded-Proto as it was sent. The outbound ones may have the route chosen again.
+      // Inbound, the request is restored first, because the rules read X-Forwarded-Proto as it was sent. Outbound, it
+      // is restored last, because the processor may make Envoy choose a route again.
       ...(isInbound
         ? [restoreRequest(direction), processor(direction, intent)]
         : [processor(direction, intent), restoreRequest(direction)]),
@@ -81,14 +88,16 @@ export function http(direction: Direction, intent: Intent, variant?: Variant): J
 }
 
 /**
- * An inbound request gets the caller's address as the last entry of X-Forwarded-For. Servers believe that header from a local peer,
- * which the sidecar is, so the last entry must not be the caller's own claim. Outbound, the pod's address must not leak.
- * Envoy leaves paths alone: the inbound rules open a path only in its normal form.
+ * Envoy appends the caller's address to X-Forwarded-For of an inbound request. Servers trust that header when it comes
+ * from a local peer such as the sidecar, so its last entry must not be the caller's own claim. Outbound, nothing is
+ * appended, so that the pod's address does not leak. Envoy does not normalise paths, because the inbound rules do that
+ * before they treat a path as open.
  */
 const headerHandling: Readonly<Record<Direction, JsonObject>> = {
   inbound: {
     useRemoteAddress: true,
-    // Keeps a gateway's X-Forwarded-Proto. Envoy's own idea of the remote address then comes from a header, so nothing may use it.
+    // Keeps a gateway's X-Forwarded-Proto. As a side effect, Envoy takes the remote address from a header, so nothing
+    // may rely on that address.
     xffNumTrustedHops: 1,
     preserveExternalRequestId: true,
   },
@@ -102,8 +111,9 @@ const upgrades: Readonly<Record<Direction, readonly string[]>> = {
 };
 
 /**
- * An HTTP/2 server that goes away refuses the streams it has not begun, and a client without a proxy would repeat them.
- * `reset-before-request` is left out: it also repeats failed connects, which doubles the wait for a closed network.
+ * Retries once if an HTTP/2 server refuses a stream, as it does when it shuts down. A client without a proxy would
+ * retry too. `reset-before-request` is left out because it also retries failed connects, which doubles the wait when
+ * the network drops packets.
  */
 const retryPolicy: JsonObject = { retryOn: 'refused-stream', numRetries: 1, retryBackOff: { baseInterval: '0.001s' } };
 
@@ -111,9 +121,12 @@ const retryPolicy: JsonObject = { retryOn: 'refused-stream', numRetries: 1, retr
 const retryBytes = 16 * 1024;
 
 /**
- * The processor's metadata selects the cluster. Envoy has already picked a route by then, so the processor sets `clear_route_cache`.
- * The routes of mutual TLS exist in every mode, because a connection keeps its routes when the mode changes: without them it would
- * send in plain HTTP what the new rules want encrypted. Without their cluster the answer is 503.
+ * The processor selects the cluster through dynamic metadata. Envoy has already picked a route by then, so the
+ * processor also sets `clear_route_cache`.
+ *
+ * The mutual TLS routes exist in every mode, because an open connection keeps its routes when the mode changes. Without
+ * them, Envoy would send a request in plaintext although the new rules require encryption. If their cluster does not
+ * exist, Envoy responds with 503.
  */
 function routes(direction: Direction, tunnel: JsonObject = {}): JsonObject[] {
   const to = (cluster: string, match: JsonObject = {}, connecting: JsonObject = {}): JsonObject[] => {
@@ -130,7 +143,9 @@ function routes(direction: Direction, tunnel: JsonObject = {}): JsonObject[] {
   return [...mtls, ...to(clusters[direction], {}, tunnel)];
 }
 
-/** Sends request headers to our processor. Fails closed. */
+/**
+ * Returns the filter that sends request headers to our processor. If the processor fails, Envoy refuses the request.
+ */
 function processor(direction: Direction, intent: Intent): JsonObject {
   const { processorSeconds } = limitsOf(intent);
   return extension('envoy.filters.http.ext_proc', 'envoy.extensions.filters.http.ext_proc.v3.ExternalProcessor', {

@@ -1,4 +1,7 @@
-/** How Envoy finds out what a captured connection is: where it was going, and what its first bytes say. */
+/**
+ * Envoy's listener filters, which find the original destination of a captured connection and detect its protocol from
+ * its first bytes.
+ */
 
 import { extension, type JsonObject } from './names.ts';
 
@@ -10,7 +13,10 @@ export const originalDestination: JsonObject = extension(
   `${filters}.original_dst.v3.OriginalDst`,
 );
 
-/** Ports of server-first protocols, where waiting for the client's first bytes would only stall. */
+/**
+ * Ports of protocols in which the server speaks first, such as SSH, SMTP and MySQL. Waiting for the client's first
+ * bytes would only delay them.
+ */
 const serverFirstPorts: readonly number[] = [21, 22, 25, 110, 143, 587, 3306, 5900];
 
 /** Detects TLS on all ports, since no server-first protocol is allowed inbound. */
@@ -19,7 +25,7 @@ export const inboundTlsInspector: JsonObject = extension(
   `${filters}.tls_inspector.v3.TlsInspector`,
 );
 
-/** Ends are exclusive. */
+/** Disables a listener filter on the server-first ports. The end of a port range is exclusive. */
 const notFor: JsonObject = {
   filterDisabled: {
     orMatch: {
@@ -31,7 +37,7 @@ const notFor: JsonObject = {
 /** Detects TLS, except on server-first ports. */
 export const tlsInspector: JsonObject = { ...inboundTlsInspector, ...notFor };
 
-/** Tells HTTP/1 and HTTP/2 from the rest. */
+/** Detects HTTP/1 and HTTP/2, except on server-first ports. */
 export const httpInspector: JsonObject = {
   ...extension('envoy.filters.listener.http_inspector', `${filters}.http_inspector.v3.HttpInspector`),
   ...notFor,

@@ -1,4 +1,7 @@
-/** The inbound and outbound listeners and their filter chains. */
+/**
+ * Builds Envoy's inbound and outbound listeners. A listener picks a filter chain for each connection, by its original
+ * port and its protocol.
+ */
 
 import type { Direction } from '../decision.ts';
 import { connectionLog } from './access-log.ts';
@@ -9,7 +12,7 @@ import { type Intent, isReadyForMtls, limitsOf, seconds } from './intent.ts';
 import { clusters, extension, type JsonObject, type Named } from './names.ts';
 import { inboundTls } from './tls.ts';
 
-/** What LDS serves where traffic is captured. */
+/** Returns the listeners for a pod whose traffic is captured. */
 export function listeners(intent: Intent, hasIdentity: boolean): readonly Named[] {
   return [inbound(intent, hasIdentity), outbound(intent)];
 }
@@ -70,7 +73,10 @@ function plainPorts({ plainTcpPorts = [], ports, isClosed = false }: Intent): re
   return [...new Set(plainTcpPorts)].filter((port) => port !== ports.inbound && port !== ports.outbound);
 }
 
-/** The TLS and HTTP chains. Envoy matches the port first and does not backtrack, so each port needs its own. */
+/**
+ * Returns the TLS and HTTP filter chains. Envoy matches on the port first and does not backtrack, so each port that has
+ * a chain needs its own copy of these two.
+ */
 function known(intent: Intent, match: { readonly destinationPort?: number } = {}): JsonObject[] {
   const name = (kind: string): string =>
     match.destinationPort === undefined ? kind : `${kind}-${match.destinationPort}`;
@@ -109,8 +115,9 @@ function listener(direction: Direction, intent: Intent, rest: JsonObject): Named
 }
 
 /**
- * Closes connections to our listener ports: they were dialled directly or would loop. Matching the port is enough, since no
- * legitimate call targets a sidecar's port.
+ * Returns filter chains that close a connection whose original destination is one of our listener ports. Such a
+ * connection was not redirected, or would loop. Matching the port is enough, because no legitimate call targets a
+ * sidecar's port.
  */
 function refusals(intent: Intent): JsonObject[] {
   return (['inbound', 'outbound'] as const).map((own) => ({
@@ -126,7 +133,7 @@ function refused(intent: Intent): JsonObject {
   return untouched('outbound_refused', intent, clusters.refused);
 }
 
-/** Passes a connection on as it is. */
+/** Returns a TCP proxy filter, which forwards a connection unchanged. */
 export function untouched(statPrefix: string, intent: Intent, cluster: string = clusters.outbound): JsonObject {
   return extension('envoy.filters.network.tcp_proxy', 'envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy', {
     statPrefix,

@@ -1,11 +1,18 @@
-/** Envoy's local replies, formatted as JSON like our refusals so that callers do not mistake them for the application's. */
+/**
+ * Formats the error responses that Envoy generates itself ("local replies"), for example when the destination is down.
+ * They get the same JSON body as the sidecar's refusals, so that callers do not mistake them for responses of the
+ * application.
+ */
 
 import { type Direction, requestIdHeader, requestIdLength } from '../decision.ts';
 import { type ErrorForm, errorBody, errorForms } from '../error-forms.ts';
 import { type Intent, limitsOf } from './intent.ts';
 import { extension, type JsonObject, metadata } from './names.ts';
 
-/** For `localReplyConfig`: the first that fits counts. The processor's refusals fit none. */
+/**
+ * Returns the mappers of Envoy's `localReplyConfig`. Envoy uses the first one that matches. The processor's refusals
+ * are left as they are.
+ */
 export function answers(direction: Direction, intent: Intent): JsonObject[] {
   return [
     ...(direction === 'outbound' ? mtlsFailures(intent) : []),
@@ -25,7 +32,10 @@ const withHeader = (name: string, regex: string): JsonObject => ({
   headerFilter: { header: { name, stringMatch: { safeRegex: { regex } } } },
 });
 
-/** A request whose headers Envoy could not read has none: the member is then null, and the header is left out. */
+/**
+ * If Envoy could not read a request's headers, there is no request id. `request_id` is then null, and the header is
+ * left out.
+ */
 const requestId = `%REQ(X-REQUEST-ID):${requestIdLength}%`;
 
 const asJson = (jsonFormat: JsonObject): JsonObject => ({ contentType: 'application/json', jsonFormat });
@@ -60,7 +70,10 @@ const letThrough = (why: string): string => `The request was let through, and ${
 const upstreamFailure = (filter: JsonObject, why: string): JsonObject =>
   failed(filter, 'destination_unavailable', letThrough(why));
 
-/** A destination that is down is what SDKs meet most, so that answer comes in each form of a refusal. The usual form is last. */
+/**
+ * Returns one mapper for each error format in `error-forms.ts`, with the default format last. Only this failure gets
+ * every format, because an unavailable destination is the one that SDKs see most often.
+ */
 function inEachForm(filter: JsonObject, why: string): readonly JsonObject[] {
   const usual = upstreamFailure(filter, why);
   const facts = { status: 503, error: 'destination_unavailable', description: letThrough(why), requestId };
@@ -74,7 +87,10 @@ function inEachForm(filter: JsonObject, why: string): readonly JsonObject[] {
 
 const noDestination = flagged('UF', 'UC', 'UH', 'NC');
 
-/** No NetworkPolicy is between a sidecar and its own application. */
+/**
+ * Only the outbound mappers mention NetworkPolicies, because no policy applies between a sidecar and its own
+ * application.
+ */
 const unreachable: Readonly<Record<Direction, (intent: Intent) => readonly JsonObject[]>> = {
   inbound: () => [...inEachForm(noDestination, "the agent's own application does not answer: %RESPONSE_CODE_DETAILS%")],
   outbound: (intent) => [
@@ -83,7 +99,10 @@ const unreachable: Readonly<Record<Direction, (intent: Intent) => readonly JsonO
   ],
 };
 
-/** Envoy answers 507 if a body outgrows its copy while the retry is pending. */
+/**
+ * Envoy responds with 507 if a request body outgrows the retry buffer while a retry is pending. This turns it into a
+ * 503.
+ */
 const notRepeated: JsonObject = {
   ...upstreamFailure(
     withStatus(507),
@@ -126,7 +145,11 @@ function mtlsFailures(intent: Intent): readonly JsonObject[] {
 /** Envoy's limit on response headers. */
 const answerKb = 80;
 
-/** Envoy's own rejections, matched by status. The processor returns only 431 of them, for the same cause. Application responses are unaffected. */
+/**
+ * Returns the mappers for Envoy's size limits and timeouts, which are matched by status. They do not affect the
+ * application's responses. The only one of these statuses that the processor also returns is 431, and it has the same
+ * cause.
+ */
 function unfit(direction: Direction, intent: Intent): readonly JsonObject[] {
   const { headersKb, headersCount, headersSeconds, idleSeconds, processorSeconds } = limitsOf(intent);
   const whose = direction === 'inbound' ? "the agent's application" : 'the destination';
@@ -151,7 +174,7 @@ function unfit(direction: Direction, intent: Intent): readonly JsonObject[] {
       'answer_timeout',
       `The request was let through, and for ${idleSeconds} s nothing came from ${whose}.`,
     ),
-    // A silent processor gives 504 whatever `statusOnError` says.
+    // If the processor times out, Envoy responds with 504 regardless of `statusOnError`.
     {
       ...answer(
         withStatus(504),

@@ -10,21 +10,21 @@ export type { JsonObject };
 export type Named = JsonObject & { readonly name: string };
 
 export const clusters = {
-  /** To the application, on the address and port that the caller dialled. */
+  /** Connects to the application, at the address and port that the caller used. */
   inbound: 'inbound',
-  /** To wherever the application was going. */
+  /** Connects to the original destination of an outbound call. */
   outbound: 'outbound',
-  /** To the internal listener for the explicit proxy's CONNECT tunnels. */
+  /** Connects to the internal listener for the explicit proxy's CONNECT tunnels. */
   tunnel: 'tunnel',
   /** Like `outbound`, with mutual TLS. */
   outboundMtls: 'outbound_mtls',
-  /** Deliberately undefined, so that Envoy logs and closes connections routed to it. */
+  /** No cluster of this name is ever defined, so Envoy logs and closes the connections that are routed to it. */
   refused: 'refused',
   processor: { inbound: 'processor_inbound', outbound: 'processor_outbound' },
   discovery: 'discovery',
 } as const;
 
-/** Names of what SDS serves. */
+/** The names of the secrets that the discovery server sends to Envoy. */
 export const secretNames = {
   /** Our certificate and key. */
   identity: 'identity',
@@ -32,11 +32,17 @@ export const secretNames = {
   trust: 'trust',
 } as const;
 
-/** Where the sockets are: in a folder that only the sidecar's containers mount. A path may have 107 bytes at most, as the kernel wants it. */
+/**
+ * The paths of the Unix sockets, in a folder that only the sidecar's containers mount. The kernel limits each path to
+ * 107 bytes.
+ */
 export interface Sockets {
   readonly admin: string;
   readonly discovery: string;
-  /** One a direction. Envoy's configuration chooses it, so no client can. */
+  /**
+   * The processor has one socket for each direction. Envoy's configuration chooses the socket, so a client cannot forge
+   * the direction.
+   */
   readonly processor: Readonly<Record<Direction, string>>;
   /** A file that changes from 0 to 1 when the pod terminates, which makes Envoy close idle connections. */
   readonly ending: string;
@@ -53,30 +59,31 @@ export function socketsIn(folder: string): Sockets {
 }
 
 /**
- * Dynamic metadata with which the processor overrides the destination, requires mutual TLS, and names a call for the line that tells
- * its end: `{ rossoctl: { destination: "ip:port", mtls: true, call: "1z" } }`. Clients cannot set it.
+ * The keys of the dynamic metadata that the processor attaches to a request, as in `{ rossoctl: { destination:
+ * "ip:port", mtls: true, call: "1z" } }`. `destination` overrides where the request goes, `mtls` requires mutual TLS,
+ * and `call` identifies the request when Envoy reports its end. Clients cannot set this metadata.
  */
 export const metadata = { namespace: 'rossoctl', destination: 'destination', mtls: 'mtls', call: 'call' } as const;
 
-/** The connection attributes sent to the processor. Only callers can come by mutual TLS. */
+/** The connection attributes that Envoy sends to the processor. Only inbound connections can arrive over mutual TLS. */
 export const requestAttributes: Readonly<Record<Direction, readonly string[]>> = {
   inbound: ['destination.address', 'connection.mtls', 'connection.uri_san_peer_certificate'],
   outbound: ['destination.address'],
 };
 
-/** Kinds of what the discovery server serves. */
+/** The resource types that the discovery server serves. */
 export const types = {
   cluster: 'envoy.config.cluster.v3.Cluster',
   listener: 'envoy.config.listener.v3.Listener',
   secret: 'envoy.extensions.transport_sockets.tls.v3.Secret',
 } as const;
 
-/** The URL by which a packed message names its type. */
+/** Returns the URL that identifies the type of a packed message. */
 export function typeUrl(name: string): string {
   return `type.googleapis.com/${name}`;
 }
 
-/** An extension as Envoy's JSON has it: its name and its configuration with the type. */
+/** Returns the JSON that configures an Envoy extension, such as a filter. */
 export function extension(name: string, type: string, config: JsonObject = {}): JsonObject {
   return { name, typedConfig: { '@type': typeUrl(type), ...config } };
 }

@@ -22,7 +22,9 @@ const levels: Readonly<Record<string, Level>> = {
   critical: 'error',
 };
 
-/** One line of standard error. What is not of the format (an abort, the C library) is an error. */
+/**
+ * Parses one line of Envoy's standard error. A line in another format, such as a crash message, is treated as an error.
+ */
 export function logLine(text: string): LogLine {
   const [word = '', component = '', ...rest] = text.split(' ');
   const level = levels[word];

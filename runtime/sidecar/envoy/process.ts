@@ -1,4 +1,7 @@
-/** Supervises Envoy: start, readiness, logs, drain and exit. */
+/**
+ * Runs one Envoy process. It starts the process, polls its readiness, forwards its log, and drains and stops it.
+ * `supervisor.ts` decides when to do these things.
+ */
 
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { renameSync, writeFileSync } from 'node:fs';
@@ -15,11 +18,10 @@ import { logFormat, logLine } from './output.ts';
 import { versionProblem } from './version.ts';
 
 export interface EnvoyOptions {
-  /** Path of the binary. */
   readonly binary: string;
-  /** The bootstrap configuration; the sockets in it must be served already. */
+  /** The bootstrap configuration. The sockets that it names must already be listening. */
   readonly bootstrap: JsonObject;
-  /** Folder for `envoy.json`: the bootstrap as a file. */
+  /** The folder in which the bootstrap configuration is written to `envoy.json`. */
   readonly folder: string;
   readonly admin: AdminClient;
   readonly ends: CallEnds;
@@ -37,23 +39,30 @@ export interface Envoy {
   readonly failure: string | undefined;
   /** Resolves with the reason when Envoy exits, expectedly or not. */
   readonly ended: Promise<string>;
-  /** Makes callers reconnect: a connection closes after each response or three idle seconds. New connections are still accepted. */
+  /**
+   * Encourages callers to reconnect, so that they reach another pod. Envoy closes a connection after each response, or
+   * after three idle seconds. It still accepts new connections.
+   */
   discourage(): void;
   /**
-   * Accepts requests for `drainSeconds` more while closing their connections, then stops Envoy once both directions are idle or
-   * the budget is spent. After `discourage` it skips the first phase, because the application has already exited.
+   * Keeps accepting requests for `drainSeconds`, but closes their connections afterwards. Then stops Envoy as soon as
+   * both directions are idle, or when `budgetMs` has passed. The first phase is skipped after `discourage`, because the
+   * application has already exited.
    */
   drain(budgetMs: number): Promise<void>;
-  /** Ends it at once. It has `graceMs` to flush its access log; default 3,000. */
+  /**
+   * Stops Envoy without draining. Envoy has `graceMs` (default 3,000) to flush its access log before it gets SIGKILL.
+   */
   kill(graceMs?: number): Promise<void>;
 }
 
-/** One worker and no shared memory. */
+/** Envoy runs with one worker thread, and without hot restart, which would need shared memory. */
 const flags: readonly string[] = [
   ['--concurrency', '1'],
   ['--disable-hot-restart'],
   ['--drain-strategy', 'immediate'],
-  // Until its end is told, a call may be taken for the cause of another.
+  // Flushes call ends quickly. Until the sidecar knows that a call has ended, tracing may treat it as the cause of
+  // another call.
   ['--file-flush-interval-msec', '50'],
   ['--log-level', 'warning'],
   // ext_proc warns on every failed request, which the access log already records.
@@ -149,7 +158,10 @@ const settledMs = 1_000;
 const busyMs = 200;
 const lateMs = 3_000;
 
-/** Why Envoy does not serve, or undefined. Its own `/ready` does not count listeners that came later and wait for a certificate. */
+/**
+ * Returns why Envoy is not ready, or undefined if it is. Envoy's own `/ready` is not enough, because it ignores
+ * listeners that were added later and are still waiting for a certificate.
+ */
 export async function readinessProblem(admin: AdminClient): Promise<string | undefined> {
   try {
     const { status, body } = await admin.get('/ready');
@@ -164,13 +176,19 @@ export async function readinessProblem(admin: AdminClient): Promise<string | und
   }
 }
 
-/** Counts inbound requests and outbound connections; an application that has exited has none of the latter. */
+/**
+ * Returns true while there is an inbound request or an outbound connection. An application that has exited has no
+ * outbound connections.
+ */
 async function isBusy(admin: AdminClient): Promise<boolean> {
   const stats = await admin.stats('^(http\\.inbound\\.downstream_rq|listener\\.outbound\\.downstream_cx)_active$');
   return [...stats.values()].some((count) => count > 0);
 }
 
-/** Envoy's own log becomes ours; its access log is JSON and stays as it is. */
+/**
+ * Forwards Envoy's own log to ours, and reports call ends. The access log is already JSON, so it is passed on
+ * unchanged.
+ */
 function follow({ stdout, stderr }: ChildProcess, { log, onAccess, ends }: EnvoyOptions): void {
   if (stdout !== null && onAccess !== undefined) createInterface({ input: stdout }).on('line', onAccess);
   if (stderr === null) return;

@@ -1,4 +1,7 @@
-/** The pod's identity as Envoy takes it by SDS. */
+/**
+ * Converts the pod's SPIFFE identity into the secrets that Envoy gets through its Secret Discovery Service (SDS): a
+ * certificate with its key, and the trust bundles.
+ */
 
 import { extension, type JsonObject, type Named, secretNames } from './names.ts';
 
@@ -8,13 +11,18 @@ export interface TlsIdentity {
   readonly chain: string;
   /** PEM, PKCS #8. */
   readonly key: string;
-  /** PEM of the authorities by trust domain (`example.org`): ours, and those it is federated with. */
+  /**
+   * The CA certificates in PEM, keyed by trust domain (such as `example.org`), for our own domain and the federated
+   * ones.
+   */
   readonly bundles: ReadonlyMap<string, string>;
 }
 
 const validator = 'envoy.extensions.transport_sockets.tls.v3.SPIFFECertValidatorConfig';
 
-/** Empty without an identity. SDS then sends nothing, and listeners keep waiting. */
+/**
+ * Returns an empty list if there is no identity. The discovery server then sends nothing, and listeners keep waiting.
+ */
 export function secrets(identity: TlsIdentity | undefined): readonly Named[] {
   if (identity === undefined) return [];
   return [
@@ -23,14 +31,14 @@ export function secrets(identity: TlsIdentity | undefined): readonly Named[] {
   ];
 }
 
-/** A `TlsCertificate`. */
+/** Builds Envoy's `TlsCertificate`. */
 export function certificateOf({ chain, key }: TlsIdentity): JsonObject {
   return { certificateChain: { inlineString: chain }, privateKey: { inlineString: key } };
 }
 
 /**
- * A `CertificateValidationContext`: a peer's certificate must have one SPIFFE ID, of a domain named here, and be issued by that very domain's
- * authorities.
+ * Builds Envoy's `CertificateValidationContext`. A peer's certificate must have exactly one SPIFFE ID, in one of the
+ * listed trust domains, and must be issued by a CA of that same domain.
  */
 export function trustOf(identity: TlsIdentity): JsonObject {
   const bundles = [...identity.bundles].sort(([a], [b]) => (a < b ? -1 : 1));

@@ -1,4 +1,7 @@
-/** The discovery server: Envoy's only source of listeners, clusters and certificates, on a Unix socket. */
+/**
+ * The discovery (xDS) server, from which Envoy gets its listeners, clusters and certificates over a Unix socket. The
+ * protocol logic is in `discovery.ts`.
+ */
 
 import { create, type Message } from '@bufbuild/protobuf';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
@@ -22,7 +25,7 @@ import type { XdsSnapshot } from './snapshot.ts';
 export interface DiscoveryOptions {
   /** An existing file at this path is replaced. */
   readonly socket: string;
-  /** What is served from the start. */
+  /** The configuration to serve until `publish` is called. */
   readonly snapshot: XdsSnapshot;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -31,7 +34,7 @@ export interface DiscoveryOptions {
 export interface DiscoveryServer {
   /** Replaces the snapshot and sends Envoy the changes. */
   publish(snapshot: XdsSnapshot): void;
-  /** Envoy's outstanding NACKs. */
+  /** A message for each resource type whose latest version Envoy has rejected. */
   readonly refusals: readonly string[];
   /** Envoy is connected and has acknowledged the latest version of everything it requested. */
   readonly isSettled: boolean;

@@ -1,4 +1,7 @@
-/** Everything the discovery server has for Envoy at one moment, packed. */
+/**
+ * Builds a snapshot: all the clusters, secrets and listeners that the discovery server offers Envoy at one moment,
+ * serialised and ready to send.
+ */
 
 import type { Any } from '@bufbuild/protobuf/wkt';
 import { sha256Hex } from '../../encoding/digest.ts';
@@ -19,8 +22,8 @@ export interface Resource {
 export type XdsSnapshot = ReadonlyMap<string, readonly Resource[]>;
 
 /**
- * Inbound TLS stays enabled after the identity expires (`servesTls` without `identity`): Envoy keeps its certificate, and callers
- * see that it expired. Throws on an invalid field, naming it.
+ * Pass `servesTls` without an `identity` to keep inbound TLS enabled after the identity has expired. Envoy then keeps
+ * its old certificate, and callers can see that it has expired. Throws an error that names any invalid field.
  */
 export function snapshot(
   intent: Intent,
@@ -34,21 +37,19 @@ export function snapshot(
   ]);
 }
 
-/** What CDS serves. */
 export function clustersOf(intent: Intent, identity: TlsIdentity | undefined): readonly Named[] {
   return intent.explicit === undefined
     ? trafficClusters(intent, identity)
     : explicitClusters(intent, intent.explicit, identity);
 }
 
-/** What LDS serves. */
 export function listenersOf(intent: Intent, hasIdentity: boolean): readonly Named[] {
   return intent.explicit === undefined
     ? listeners(intent, hasIdentity)
     : explicitListeners(intent, intent.explicit, hasIdentity);
 }
 
-/** A content hash. */
+/** Returns a hash of the resources, so that the version changes only when their content does. */
 export function versionOf(resources: readonly Resource[]): string {
   return sha256Hex(resources.map(({ name, any }) => `${name} ${sha256Hex(any.value)}`).join('\n')).slice(0, 16);
 }

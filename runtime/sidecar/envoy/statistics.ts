@@ -1,17 +1,29 @@
-/** Exports what became of calls from Envoy's own statistics. They are read at the scrape, so no call pays for them. */
+/**
+ * Exports the response counts and durations from Envoy's statistics as metrics of the sidecar. They are read when
+ * Prometheus scrapes, so they add no work to a call.
+ */
 
 import type { Metrics, Sample } from '../../process/metrics.ts';
 import type { AdminClient } from './admin/client.ts';
 
 const responses = String.raw`^http\.(inbound|outbound)\.downstream_rq_([2-5]xx)$`;
 const durations = String.raw`^http\.(inbound|outbound)\.downstream_rq_time$`;
-/** A line of that histogram in Envoy's text format: part, direction, bound and value. */
+/**
+ * Matches a line of the duration histogram in Envoy's Prometheus output. It captures the suffix, the direction, the
+ * bucket bound and the value.
+ */
 const durationLine =
   /^envoy_http_downstream_rq_time_(bucket|sum|count)\{envoy_http_conn_manager_prefix="(\w+)"(?:,le="(.+)")?\} (.+)$/gm;
-/** Some of Envoy's own bounds. An agent may answer at once, or think for minutes. */
+/**
+ * The subset of Envoy's buckets that we export. The range is wide, because an agent may respond at once or take
+ * minutes.
+ */
 const boundsMs: readonly number[] = [5, 25, 100, 500, 2_500, 10_000, 30_000, 60_000, 300_000, Infinity];
 
-/** The series are absent while Envoy does not answer, and start again when a quarantine replaces it. */
+/**
+ * The series are absent while Envoy does not respond. They restart from zero when a quarantine replaces the Envoy
+ * process.
+ */
 export function relayStatistics(metrics: Metrics, admin: Pick<AdminClient, 'get' | 'stats'>): void {
   metrics.relay({
     type: 'counter',

@@ -1,4 +1,7 @@
-/** Keeps an Envoy running with the configuration of the moment: settings, identity and quarantine. */
+/**
+ * Runs Envoy and its discovery server, and updates Envoy's configuration when the settings, the SPIFFE identity or the
+ * quarantine change.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Outcome } from '../../api/sidecar-stream.ts';
@@ -19,10 +22,10 @@ import { snapshot, type XdsSnapshot } from './snapshot.ts';
 
 export interface SupervisorOptions {
   readonly intent: Intent;
-  /** Undefined: the pod has no SPIFFE identity. */
+  /** Undefined if the pod does not use SPIFFE. */
   readonly identity: Identity | undefined;
   readonly binary: string;
-  /** Of the sockets. The processor must be served there already. */
+  /** The folder of the Unix sockets. The processor must already be listening there. */
   readonly folder: string;
   readonly admin: AdminClient;
   readonly ends: CallEnds;
@@ -34,20 +37,21 @@ export interface SupervisorOptions {
 }
 
 export interface Supervisor extends Pick<Envoy, 'discourage'> {
-  /** Why Envoy does not serve, or what it has refused. */
+  /** Why Envoy is not ready, or which configuration it has rejected. Undefined if all is well. */
   readonly failure: string | undefined;
   /** Resolves with the reason when Envoy exits, unless it is being replaced. */
   readonly ended: Promise<string>;
-  /** Envoy hears only of what differs. */
+  /** Applies new settings. Only the resource types that change are sent to Envoy. */
   configure(settings: Pick<Intent, 'mtls' | 'plainTcpPorts'>): void;
   /**
-   * Closing replaces the process, because only that ends every connection at once: a drain leaves them five seconds, and leaves
-   * unchanged filter chains alone.
+   * Starts or lifts a quarantine. Starting one replaces the Envoy process, because nothing else closes every connection
+   * at once. A drain would give connections five more seconds, and would not touch unchanged filter chains.
    */
   setClosed(isClosed: boolean): void;
   /**
-   * Undefined once Envoy has accepted everything and no listener is warming. It always waits for the end of a process that is being
-   * replaced, and gives up `withinMs` after that; default 10,000.
+   * Waits until Envoy has accepted its configuration and all listeners are active, and then resolves with undefined.
+   * Otherwise it resolves with the problem. If the process is being replaced, `withinMs` (default 10,000) starts when
+   * the old one has exited.
    */
   settled(signal: AbortSignal, withinMs?: number): Promise<Outcome | undefined>;
   /** See `Envoy.drain`. */
@@ -55,19 +59,25 @@ export interface Supervisor extends Pick<Envoy, 'discourage'> {
 }
 
 const pollMs = 10;
-/** For a replaced Envoy to flush its access log, which is evidence. */
+/** How long an Envoy that is replaced for a quarantine has to flush its access log, which may be needed as evidence. */
 const graceMs = 300;
 
-/** Starts discovery, then Envoy. */
+/** Starts the discovery server, and then Envoy. */
 export async function superviseEnvoy(options: SupervisorOptions): Promise<Supervisor> {
   const { identity, folder, log, metrics } = options;
   const sockets = socketsIn(folder);
   let { intent } = options;
   let servesTls = false;
-  /** The last intent that Envoy was seen to serve. Most changes leave it as it is, and then Envoy is not asked. */
+  /**
+   * The last intent that Envoy is known to have applied. Most live changes do not alter the intent, so `settled` need
+   * not ask Envoy again.
+   */
   let served: Intent | undefined;
 
-  /** An Envoy that has a certificate keeps it when it expires. Any other would wait for one, and not serve meanwhile. */
+  /**
+   * Builds the current snapshot. After the identity expires, TLS stays on only if this Envoy process already has the
+   * certificate. Otherwise its listener would wait for one, and serve nothing in the meantime.
+   */
   function now(): XdsSnapshot {
     const state = identity?.state;
     servesTls = intent.mtls !== 'disabled' && (state?.kind === 'held' || (state?.kind === 'expired' && servesTls));
@@ -115,7 +125,10 @@ export async function superviseEnvoy(options: SupervisorOptions): Promise<Superv
   };
 }
 
-/** One process at a time. Once it drains, it gets no successor. */
+/**
+ * Runs one Envoy process at a time, and can replace it with a new one. No new process is started once draining has
+ * begun.
+ */
 function replaceable(start: () => Envoy) {
   const ended = Promise.withResolvers<string>();
   let replacing: Promise<void> | undefined;
@@ -150,7 +163,10 @@ function replaceable(start: () => Envoy) {
   };
 }
 
-/** A refusal is final. Lateness is not, since a throttled pod may take the same configuration later. */
+/**
+ * A rejected configuration gives `refused`, which is final. A timeout gives `waiting`, because a CPU-throttled pod may
+ * still accept the same configuration later.
+ */
 async function settled(
   { discovery, admin, clock }: SupervisorOptions & { readonly discovery: DiscoveryServer },
   signal: AbortSignal,
@@ -169,7 +185,7 @@ async function settled(
   }
 }
 
-/** Undefined after the identity expires; Envoy then keeps its last certificate. */
+/** Returns undefined unless the pod has a valid identity. After an expiry, Envoy keeps its last certificate. */
 function tlsIdentity(state: IdentityState | undefined): TlsIdentity | undefined {
   if (state?.kind !== 'held') return undefined;
   const { trustDomain, chainPem, keyPem, bundle, federated } = state.svid;

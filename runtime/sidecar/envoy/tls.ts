@@ -1,4 +1,7 @@
-/** Mutual TLS with other pods: our SVID, and a peer's that some trusted domain vouches for. */
+/**
+ * Configures mutual TLS between pods. Envoy presents the pod's X.509-SVID, and accepts a peer whose SVID comes from a
+ * trusted domain.
+ */
 
 import { extension, type JsonObject, secretNames } from './names.ts';
 import { certificateOf, type TlsIdentity, trustOf } from './secrets.ts';
@@ -10,7 +13,8 @@ const tlsParams: JsonObject = { tlsMinimumProtocolVersion: 'TLSv1_2', tlsMaximum
 /** Certificates come by SDS, so a rotation affects new handshakes and leaves open connections alone. */
 export const inboundTls: JsonObject = extension(socket, `${contexts}.DownstreamTlsContext`, {
   requireClientCertificate: true,
-  // A resumed session would skip the check of a certificate that may have ended, or of a domain that is no longer trusted.
+  // A resumed session would skip the certificate check, although the certificate may have expired or its domain may no
+  // longer be trusted.
   disableStatelessSessionResumption: true,
   disableStatefulSessionResumption: true,
   commonTlsContext: {
@@ -28,7 +32,7 @@ export const inboundTls: JsonObject = extension(socket, `${contexts}.DownstreamT
  */
 export function outboundTls(identity: TlsIdentity): JsonObject {
   return extension(socket, `${contexts}.UpstreamTlsContext`, {
-    // No session is kept: see above.
+    // Turns session resumption off, for the same reason as in `inboundTls`.
     maxSessionKeys: 0,
     commonTlsContext: {
       tlsParams,

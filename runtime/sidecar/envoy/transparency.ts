@@ -1,9 +1,15 @@
-/** The settings that keep Envoy from changing a call. `docs/enrolment.md` lists the changes that remain. */
+/**
+ * Envoy settings and filters that keep the proxy transparent, so that requests and responses arrive as they were sent.
+ * `docs/enrolment.md` lists the changes that remain.
+ */
 
 import type { Direction } from '../decision.ts';
 import { extension, type JsonObject, metadata } from './names.ts';
 
-/** For both sides of an HTTP/1 call. By default Envoy lowers header names, drops trailers and replaces the reason phrase. */
+/**
+ * The HTTP/1 options for both clients and servers. By default Envoy converts header names to lower case, drops trailers
+ * and replaces the reason phrase.
+ */
 export const http1: JsonObject = {
   enableTrailers: true,
   headerKeyFormat: {
@@ -15,31 +21,37 @@ export const http1: JsonObject = {
   },
 };
 
-/** Envoy's regular expressions cannot negate, so there is one for each place at which a text can first differ from the word. */
+/**
+ * Returns patterns that together match every text except `word`. Envoy's regular expressions have no negation, so there
+ * is one pattern for each position at which a text can first differ.
+ */
 function anyTextBut(word: string): JsonObject[] {
   const differing = Array.from(word, (letter, at) => `${word.slice(0, at)}([^${letter}].*)?`);
   return [...differing, `${word}.+`].map((pattern) => ({ safeRegex: { regex: `(?i)${pattern}` } }));
 }
 
 /**
- * Offers of an upgrade that Envoy removes from a request, which then goes on as plain HTTP. Otherwise it would answer 403, and
- * Apache HttpClient offers TLS by default. They cannot be passed on: requests within the new protocol would not be checked.
+ * Envoy removes every `Upgrade` offer except WebSocket, and forwards the request as plain HTTP. By default it would
+ * respond with 403, which would break Apache HttpClient, since that offers TLS by default. The offers cannot be
+ * forwarded, because requests inside the new protocol would not be checked.
  */
 export const ignoredUpgrades: JsonObject[] = anyTextBut('websocket');
 
 const forwardedProto = 'x-forwarded-proto';
 const notSent = 'not-sent';
 const sentEmpty = 'sent-empty';
-/** Not one of the reserved names, because the processor removes those. */
+/** A temporary header. It avoids the `x-rossoctl-` prefix, because the processor removes headers with that prefix. */
 const sentScheme = 'rossoctl-sent-scheme';
 
 /**
- * Notes two things before Envoy rewrites them, so that `restoreRequest` can undo that:
+ * Records two things before Envoy rewrites them, so that `restoreRequest` can undo the rewriting.
  *
- * - Envoy needs `X-Forwarded-Proto` to choose a route, and fills in the scheme of its own connection if the header is missing. Under
- *   mutual TLS that is `https`, although the caller used `http`. With an empty one it finds no route. So both get a placeholder.
- * - Envoy shortens `GET http://host/path` to `GET /path`, which a forward proxy refuses. At this point an HTTP/1 request has a scheme
- *   only if it was written in the long form.
+ * The first is `X-Forwarded-Proto`, which Envoy needs to choose a route. If the header is missing, Envoy fills in the
+ * scheme of its own connection, which is `https` under mutual TLS although the caller used `http`. If the header is
+ * empty, Envoy finds no route. Both cases get a placeholder.
+ *
+ * The second is whether an outbound request had an absolute URL. Envoy shortens `GET http://host/path` to `GET /path`,
+ * which a forward proxy rejects. At this stage an HTTP/1 request has a scheme only if its URL was absolute.
  */
 export function noteRequest(direction: Direction): JsonObject {
   const add = (key: string, value: string) => ({ append: { header: { key, value }, appendAction: 'ADD_IF_ABSENT' } });
@@ -61,7 +73,10 @@ const restoreForwardedProto = `
     headers:replace("${forwardedProto}", "")
   end`;
 
-/** A request that the processor sends to the host itself is no longer on its way to a proxy, and keeps the short form. */
+/**
+ * Restores the absolute URL, unless the processor has set a destination or required mutual TLS. Such a request goes
+ * directly to its host and not to a forward proxy.
+ */
 const restoreAbsoluteUrl = `
   local scheme = headers:get("${sentScheme}")
   if scheme == nil then return end
@@ -73,7 +88,10 @@ const restoreAbsoluteUrl = `
     headers:replace(":path", scheme .. "://" .. headers:get(":authority") .. headers:get(":path"))
   end`;
 
-/** No route can be chosen after this filter. */
+/**
+ * Returns the Lua filter that undoes the rewriting described at `noteRequest`. Envoy cannot choose a route again after
+ * this filter.
+ */
 export function restoreRequest(direction: Direction): JsonObject {
   const steps = restoreForwardedProto + (direction === 'outbound' ? restoreAbsoluteUrl : '');
   const inlineString = `function envoy_on_request(handle)\n  local headers = handle:headers()${steps}\nend\n`;
@@ -83,7 +101,10 @@ export function restoreRequest(direction: Direction): JsonObject {
   });
 }
 
-/** Some servers merge a request's trailers into its headers, so a trailer must not bring in what the sidecar checks or removes there. */
+/**
+ * Removes request trailers that have the name of a header which the sidecar checks or strips. Some servers merge
+ * trailers into the headers, so a caller could otherwise use them to bypass the sidecar.
+ */
 export const removeForgedTrailers: JsonObject = extension(
   'envoy.filters.http.header_mutation',
   'envoy.extensions.filters.http.header_mutation.v3.HeaderMutation',

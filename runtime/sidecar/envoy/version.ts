@@ -1,11 +1,17 @@
-/** Which releases of Envoy the sidecar runs. */
+/** Checks that the Envoy binary is recent enough for the sidecar. */
 
-/** Older releases normalise some paths differently, which the open paths rely on, and lack fields of our configuration. */
+/**
+ * Older releases lack fields that our configuration uses. They also normalise some paths differently, which matters for
+ * the paths that need no token.
+ */
 const least = { major: 1, minor: 40 };
 
 const remedy = `use this release's sidecar image, or build yours with ENVOY_IMAGE=envoyproxy/envoy:v${least.major}.${least.minor}-latest`;
 
-/** Why the Envoy that printed this for `--version` is refused, if it is. The format is `version: COMMIT/1.40.0/Clean/RELEASE/…`. */
+/**
+ * Takes the output of `envoy --version`, which looks like `version: COMMIT/1.40.0/Clean/RELEASE/…`. Returns why that
+ * Envoy is not supported, or undefined if it is.
+ */
 export function versionProblem(printed: string): string | undefined {
   const [, version, major, minor] = /version: [^/\s]*\/((\d+)\.(\d+)\.[^/\s]+)\//.exec(printed) ?? [];
   const needed = `the sidecar needs Envoy ${least.major}.${least.minor} or later`;

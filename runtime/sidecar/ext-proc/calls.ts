@@ -1,12 +1,21 @@
-/** The gRPC calls of one connection: each takes one message, and sends one answer as the peer's windows allow. */
+/**
+ * Tracks the gRPC calls on one HTTP/2 connection from Envoy. Each call receives one message and sends one response,
+ * subject to HTTP/2 flow control. `connection.ts` parses the frames and calls into this file.
+ */
 
 import { callLimits } from '../envoy/intent.ts';
 import { frame, frameFlags, frameTypes, maxPayload, protocolError, uint32 } from './frames.ts';
 
-/** Ends a call with a message in Latin 1, or with the gRPC status of a failure. Does nothing once the call is gone. */
+/**
+ * Ends a call with a response message (bytes as a Latin-1 string) or with a gRPC error status. Does nothing if the call
+ * has already ended.
+ */
 export type EndCall = (answer: string | number) => undefined;
 
-/** Gets the first message of a call, as a view that must not be kept. Unless it ends the call at once, it returns how to cancel. */
+/**
+ * Handles the first message of a call. It must not keep the buffer. If it does not end the call at once, it returns a
+ * function that cancels the work.
+ */
 export type Respond = (message: Buffer, end: EndCall) => (() => void) | undefined;
 
 /** gRPC's status codes. */
@@ -14,31 +23,43 @@ export const grpcStatus = { invalidArgument: 3, resourceExhausted: 8, internal: 
 
 interface Call {
   readonly stream: number;
-  /** What has come of the prefix, and then of the message. Undefined once the message is whole or unwanted. */
+  /**
+   * The buffer that is being filled, first with the gRPC prefix and then with the message. Undefined once the message
+   * is complete or no longer needed.
+   */
   arriving: { bytes: Buffer; filled: number; isPrefix: boolean } | undefined;
   cancel: (() => void) | undefined;
   unsent: string;
-  /** Its window less the initial one, which the peer may change at any time. */
+  /**
+   * The stream's send window minus the initial window. Only the difference is stored, because the peer may change the
+   * initial window at any time.
+   */
   credit: number;
-  /** Its part of `heldBytes`. */
+  /** The bytes that this call counts towards `callLimits.heldBytes`. */
   held: number;
 }
 
-/** A compression flag, which we never offer, and four bytes of length. */
+/** A gRPC message begins with a compression flag and four bytes of length. We never offer compression. */
 const prefixBytes = 5;
 const noBytes = Buffer.alloc(0);
 const maxWindow = 2 ** 31 - 1;
 
-/** HPACK (RFC 7541): a dynamic table of size 0, `:status: 200` from the static table, and literals. */
+/**
+ * The response headers in HPACK (RFC 7541). They set the dynamic table's size to 0, take `:status: 200` from the static
+ * table, and give the content type as a literal.
+ */
 const responseHead = '\x20\x88\x0f\x10\x10application/grpc';
 const trailerOf = (status: number): string => `\x00\x0bgrpc-status${String.fromCharCode(`${status}`.length)}${status}`;
 const succeeded = trailerOf(0);
 const last = frameFlags.endHeaders | frameFlags.endStream;
 
-/** `send` takes frames in order. A stream that is not open is ignored, since the peer may not know yet that it has ended. */
+/**
+ * `send` receives the outgoing frames in order. Frames for a stream that is not open are ignored, because the peer may
+ * not know yet that the stream has ended.
+ */
 export function createCalls(respond: Respond, send: (frames: string) => void) {
   const calls = new Map<number, Call>();
-  /** Those whose answer waits for a window, oldest first. */
+  /** The calls whose response is waiting for flow control, oldest first. */
   const blocked = new Set<Call>();
   const windows = { connection: 65_535, initial: 65_535 };
   let held = 0;
@@ -120,7 +141,7 @@ export function createCalls(respond: Respond, send: (frames: string) => void) {
       const arriving = { bytes: noBytes, filled: 0, isPrefix: true };
       calls.set(stream, { stream, arriving, cancel: undefined, unsent: '', credit: 0, held: 0 });
     },
-    /** `isLast`: the peer sends no more on this stream. */
+    /** `isLast` means that the peer has closed its side of the stream. */
     receive: (stream: number, piece: Buffer | undefined, isLast: boolean): void => {
       const call = calls.get(stream);
       if (call !== undefined && piece !== undefined) receive(call, piece);
@@ -128,7 +149,7 @@ export function createCalls(respond: Respond, send: (frames: string) => void) {
     },
     reset,
     resetAll: (): void => calls.forEach(({ stream }) => reset(stream)),
-    /** Stream 0 is the connection. */
+    /** Handles a WINDOW_UPDATE frame. Stream 0 stands for the whole connection. */
     widen: (stream: number, bytes: number): void => {
       const call = calls.get(stream);
       if (call !== undefined) call.credit += bytes;
@@ -140,7 +161,7 @@ export function createCalls(respond: Respond, send: (frames: string) => void) {
       if (bytes > maxWindow) throw protocolError('a window is out of range');
       windows.initial = bytes;
     },
-    /** Sends what the windows allow by now. */
+    /** Sends as much of the blocked responses as the windows now allow. */
     resume: (): void => blocked.forEach(sendAnswer),
   };
 }

@@ -1,4 +1,7 @@
-/** The server's side of an HTTP/2 connection that carries one gRPC method. Request headers are skipped, so no HPACK is decoded. */
+/**
+ * A minimal HTTP/2 server connection for Envoy's calls to the processor. There is only one gRPC method, so the request
+ * headers of a call are ignored and no HPACK decoder is needed.
+ */
 
 import { callLimits } from '../envoy/intent.ts';
 import { createCalls, type Respond } from './calls.ts';
@@ -24,21 +27,24 @@ export interface Connection {
 const settings = { maxStreams: 3, initialWindow: 4 } as const;
 const settingBytes = 6;
 
-/** Of the connection, and of each stream. A stream never needs more, since only its first message is read. */
+/**
+ * The receive window of the connection and of each stream. A stream's window is never refilled, because only its first
+ * message is read.
+ */
 const receiveWindow = 4 * callLimits.messageBytes;
 
-/** Payloads of a fixed length, by frame type. */
+/** The payload length of each frame type that has a fixed one. */
 const lengths: Readonly<Record<number, number>> = {
   [frameTypes.reset]: 4,
   [frameTypes.ping]: 8,
   [frameTypes.windowUpdate]: 4,
 };
 
-/** `send` takes frames as Latin 1 text, the first of them at once. */
+/** `send` receives outgoing frames as Latin-1 strings. It is first called before this function returns. */
 export function createConnection(respond: Respond, send: (frames: string) => void): Connection {
   const calls = createCalls(respond, send);
   let lastStream = 0;
-  /** Bytes that were read and are not yet given back to the connection's window. */
+  /** The bytes received since the last WINDOW_UPDATE for the connection. */
   let consumed = 0;
 
   function takeHeaders({ stream, flags }: Frame): void {
@@ -66,14 +72,14 @@ export function createConnection(respond: Respond, send: (frames: string) => voi
     send(frame(frameTypes.settings, frameFlags.ack, 0));
   }
 
-  /** PRIORITY, CONTINUATION, GOAWAY and unknown types change nothing for us. */
+  /** PRIORITY, CONTINUATION, GOAWAY and unknown frame types are ignored. */
   function take(arrived: Frame): void {
     const { type, flags, stream, payload } = arrived;
     if (payload.length !== (lengths[type] ?? payload.length)) throw protocolError('a frame has a wrong length');
     const isAck = (flags & frameFlags.ack) !== 0;
     if (type === frameTypes.headers) takeHeaders(arrived);
     else if (type === frameTypes.data) takeData(arrived);
-    // Envoy resets each stream once it has its answer, or earlier if its caller has gone.
+    // Envoy resets each stream once it has the response, or earlier if its client has disconnected.
     else if (type === frameTypes.reset) calls.reset(stream);
     else if (type === frameTypes.windowUpdate) calls.widen(stream, uint31(payload, 0));
     else if (type === frameTypes.settings && !isAck) takeSettings(arrived);

@@ -1,4 +1,7 @@
-/** Runs a direction's rules and always returns a decision, even on error, timeout or overload. */
+/**
+ * Runs the inbound or outbound rules for a request. If the rules throw or time out, or the sidecar is overloaded, the
+ * request is refused.
+ */
 
 import type { Clock } from '../../process/clock.ts';
 import type { Log } from '../../process/types.ts';
@@ -6,22 +9,28 @@ import type { CallRefusal, Decide, Decision, Direction, RequestHead } from '../d
 
 export interface DecideOptions {
   readonly rules: Readonly<Record<Direction, Decide>>;
-  /** Default 8,000. Must be below `Limits.processorSeconds`, or Envoy's bare answer comes first. */
+  /**
+   * How long the rules may take. It must be below `Limits.processorSeconds`, or Envoy times out first with a less
+   * specific error. Default: 8,000.
+   */
   readonly deadlineMs?: number;
   readonly clock: Clock;
   readonly log: Log;
 }
 
-/** A decision that has to be waited for. */
+/** A decision that is not ready yet, for example because a token is being fetched. */
 export interface Pending {
   readonly kind: 'pending';
-  /** Undefined once cancelled. Never rejects. */
+  /** Resolves with undefined if `cancel` is called first. Never rejects. */
   readonly decision: Promise<Decision | undefined>;
-  /** Aborts the rules like the deadline does. */
+  /** Aborts the signal that the rules were given. */
   readonly cancel: () => void;
 }
 
-/** Most decisions are synchronous, and get no timer. They leave their signal, which is dear to make, to the next request. */
+/**
+ * Most decisions are synchronous, so they need no timer. Their abort signal is reused for the next request, because
+ * creating one is expensive.
+ */
 export function createDecider(options: DecideOptions): (head: RequestHead) => Decision | Pending {
   let unused = new AbortController();
   return (head) => {
@@ -58,8 +67,9 @@ function pending(
 const callerGone = new Error('the caller went away');
 
 /**
- * Under overload, uses a synchronous decision (open path, missing token, cached token) or refuses. This keeps the kubelet's
- * probes working during a flood.
+ * Decides without waiting, for use under overload. A request that the rules can decide synchronously (an open path, a
+ * missing token, a cached token) gets its usual decision, and any other is refused. This keeps the kubelet's probes
+ * working during a flood.
  */
 export function decideAtOnce({ rules, log }: Pick<DecideOptions, 'rules' | 'log'>, head: RequestHead): Decision {
   try {

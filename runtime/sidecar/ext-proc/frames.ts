@@ -1,10 +1,13 @@
-/** HTTP/2 frames (RFC 9113, sections 4 and 6). What is sent is Latin 1 text, a character a byte, which is cheap to join. */
+/**
+ * Reads and writes HTTP/2 frames (RFC 9113, sections 4 and 6). Outgoing frames are Latin-1 strings with one character
+ * for each byte, because strings are cheap to concatenate.
+ */
 
 export interface Frame {
   readonly type: number;
   readonly flags: number;
   readonly stream: number;
-  /** A view of the bytes that were read: copy what is kept. */
+  /** A view into the read buffer. Copy any bytes that you need to keep. */
   readonly payload: Buffer;
 }
 
@@ -21,7 +24,7 @@ export const frameTypes = {
 
 export const frameFlags = { endStream: 1, ack: 1, endHeaders: 4, padded: 8 } as const;
 
-/** The largest payload that every peer takes. We announce no larger one. */
+/** The default maximum frame payload, which every peer accepts. We do not announce a larger one. */
 export const maxPayload = 16_384;
 
 const preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
@@ -35,17 +38,20 @@ export function uint32(value: number): string {
   return String.fromCharCode(value >>> 24, (value >>> 16) & 255, (value >>> 8) & 255, value & 255);
 }
 
-/** Stream numbers and windows leave out the highest bit. */
+/** Reads a stream id or a window increment, whose highest bit is reserved. */
 export function uint31(bytes: Buffer, at: number): number {
   return bytes.readUInt32BE(at) & 0x7fff_ffff;
 }
 
-/** What ends a connection. */
+/** Creates the error for a protocol violation. Throwing it closes the connection. */
 export function protocolError(what: string): Error {
   return new Error(`the peer breaks HTTP/2: ${what}`);
 }
 
-/** Cuts what a client sends into frames, and keeps less than one frame between reads. Throws on a wrong preface or length. */
+/**
+ * Returns a function that splits a client's byte stream into frames, and buffers an incomplete frame until the next
+ * chunk. That function throws if the connection preface is wrong or a frame is too long.
+ */
 export function createFrameReader(take: (frame: Frame) => void): (chunk: Buffer) => void {
   let rest: Buffer | undefined;
   let awaited = preface;
@@ -67,7 +73,7 @@ export function createFrameReader(take: (frame: Frame) => void): (chunk: Buffer)
   };
 }
 
-/** The payload of a DATA frame without its padding. */
+/** Returns the payload of a DATA frame without its padding. */
 export function unpadded({ flags, payload }: Frame): Buffer {
   if ((flags & frameFlags.padded) === 0) return payload;
   const end = payload.length - (payload[0] ?? 0);

@@ -1,9 +1,12 @@
-/** Reads `envoy.service.ext_proc.v3.ProcessingRequest` as the rules' input. */
+/**
+ * Decodes the message that Envoy sends for each request (`envoy.service.ext_proc.v3.ProcessingRequest`) into the
+ * `RequestHead` that the rules work on.
+ */
 
 import type { Direction, Endpoint, RequestHead } from '../decision.ts';
 import { Fields, numeric, sized } from './protobuf.ts';
 
-/** Headers by lower-case name, each with all its values. Pseudo headers are among them. */
+/** All values of each header, keyed by its lower-case name. Pseudo-headers such as `:path` are included. */
 export type Headers = ReadonlyMap<string, readonly string[]>;
 
 export interface Question {
@@ -22,7 +25,10 @@ interface Found {
   peer: string | undefined;
 }
 
-/** By message. A map is a list of entries. */
+/**
+ * The Protocol Buffers tags of the fields that we read, grouped by message. A map is encoded as a list of `entry`
+ * messages.
+ */
 const tags = {
   request: { requestHeaders: sized(2), attributes: sized(9) },
   httpHeaders: { headers: sized(1), endOfStream: numeric(3) },
@@ -34,8 +40,8 @@ const tags = {
 } as const;
 
 /**
- * Undefined if the message is about something else (a body, trailers, a response); throws if it is malformed. `direction` comes
- * from the socket, never from the request.
+ * Returns undefined if the message is not about request headers, and throws if it is malformed. `direction` comes from
+ * the socket, never from the request.
  */
 export function questionOf(direction: Direction, message: Buffer): Question | undefined {
   const found: Found = {
@@ -84,7 +90,7 @@ function readHeader(fields: Fields, { headers }: Found): void {
   let [name, raw, older] = ['', '', ''];
   while (fields.next()) {
     if (fields.tag === tags.headerValue.key) name = fields.text('latin1').toLowerCase();
-    // Header values are bytes. Latin 1 keeps each as it is, also one that is no UTF-8.
+    // Header values are bytes. Latin-1 preserves every byte, even if the value is not valid UTF-8.
     if (fields.tag === tags.headerValue.rawValue) raw = fields.text('latin1');
     if (fields.tag === tags.headerValue.value) older = fields.text('utf8');
   }
@@ -109,14 +115,14 @@ function readAttribute(entry: Fields, found: Found): void {
   }
 }
 
-/** `10.0.0.1:80` and `[fd00::1]:80`; undefined for anything else. */
+/** Parses an address such as `10.0.0.1:80` or `[fd00::1]:80`. Returns undefined for anything else. */
 export function endpointOf(text = ''): Endpoint | undefined {
   const match = /^(?:\[([^\]]+)\]|([^:]+)):(\d{1,5})$/.exec(text);
   const address = match?.[1] ?? match?.[2];
   return match === null || address === undefined ? undefined : { address, port: Number(match[3]) };
 }
 
-/** An endpoint as Envoy's cluster of original destinations reads it. */
+/** Formats an endpoint as Envoy's original destination cluster expects it. */
 export function endpointText({ address, port }: Endpoint): string {
   return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
 }

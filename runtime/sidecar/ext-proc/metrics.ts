@@ -21,12 +21,13 @@ export function processorMeter(metrics: Metrics, direction: Direction) {
     labels: ['direction'],
   });
   active.add({ direction }, 0);
-  // Prometheus takes a series that appears with 1 for no increase, so an alert would miss the first failures.
+  // Starts the series at 0. Prometheus sees no increase in a series that first appears with 1, so an alert would miss
+  // the first failure.
   for (const mtls of direction === 'inbound' ? ['false', 'true'] : ['false']) {
     for (const reason of sidecarFailures[direction]) total.inc({ direction, decision: 'refuse', reason, mtls }, 0);
   }
   return {
-    /** Only a decision that is waited for can be seen by a scrape. */
+    /** Counts only asynchronous decisions, because a scrape can never run during a synchronous one. */
     waiting: (change: 1 | -1): void => active.add({ direction }, change),
     /** `decision` is undefined if the caller went away first. */
     decided: ({ isTls }: RequestHead, decision: Decision | undefined, tookMs: number): void => {

@@ -1,17 +1,20 @@
-/** The Protocol Buffers wire format, as far as the processor's two messages need it. What is written is Latin 1 text. */
+/**
+ * A minimal reader and writer of the Protocol Buffers wire format, for the processor's request and response messages.
+ * The writer returns bytes as Latin-1 strings.
+ */
 
-/** The tag of a field with a length: text, bytes or a message. */
+/** Returns the tag of a length-delimited field: a string, bytes or a message. */
 export const sized = (field: number): number => (field << 3) | 2;
 
-/** The tag of a number, an enum or a boolean. */
+/** Returns the tag of a varint field: a number, an enum or a boolean. */
 export const numeric = (field: number): number => field << 3;
 
-/** A field that holds these bytes. */
+/** Encodes a length-delimited field. */
 export function nested(field: number, content: string): string {
   return varint(sized(field)) + varint(content.length) + content;
 }
 
-/** A field that holds this number, from 0 to 2³¹ − 1. */
+/** Encodes a varint field. `value` must be from 0 to 2³¹ − 1. */
 export function scalar(field: number, value: number): string {
   return varint(numeric(field)) + varint(value);
 }
@@ -20,14 +23,14 @@ function varint(value: number): string {
   return value < 128 ? String.fromCharCode(value) : String.fromCharCode((value & 127) | 128) + varint(value >>> 7);
 }
 
-/** Steps through the fields of one message. Throws if the bytes are no message. */
+/** A cursor over the fields of one message. It throws if the bytes are malformed. */
 export class Fields {
-  /** Of the field that `next` found. */
+  /** The tag of the current field. */
   tag = 0;
   readonly #bytes: Buffer;
   readonly #end: number;
   #at: number;
-  /** The current field's number, or its length. */
+  /** The value of the current field if it is a varint, and otherwise its length. */
   #value = 0;
 
   constructor(bytes: Buffer, start = 0, end = bytes.length) {
@@ -36,7 +39,7 @@ export class Fields {
     this.#end = end;
   }
 
-  /** False at the end. */
+  /** Moves to the next field. Returns false at the end of the message. */
   next(): boolean {
     if (this.#at === this.#end) return false;
     this.tag = this.#varint();
@@ -53,7 +56,7 @@ export class Fields {
     return new Fields(this.#bytes, this.#at - this.#value, this.#at);
   }
 
-  /** A copy, so it keeps no other part of the message in memory. */
+  /** Returns a copy of the field, which does not keep the rest of the message in memory. */
   text(encoding: 'latin1' | 'utf8'): string {
     return this.#bytes.toString(encoding, this.#at - this.#value, this.#at);
   }
@@ -62,7 +65,7 @@ export class Fields {
     return this.#value !== 0;
   }
 
-  /** Exact up to 2⁵³, which no length reaches. */
+  /** The result is exact up to 2⁵³, far above any valid length. */
   #varint(): number {
     let value = 0;
     for (let scale = 1; this.#at < this.#end && scale < 2 ** 70; scale *= 128) {
@@ -74,5 +77,5 @@ export class Fields {
   }
 }
 
-/** By wire type. */
+/** The size of fixed-width fields, keyed by wire type. */
 const fixedBytes: Readonly<Record<number, number>> = { 1: 8, 5: 4 };

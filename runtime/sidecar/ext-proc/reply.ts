@@ -1,4 +1,7 @@
-/** Writes a decision as `envoy.service.ext_proc.v3.ProcessingResponse`. */
+/**
+ * Encodes a decision as the processor's response to Envoy (`envoy.service.ext_proc.v3.ProcessingResponse`). The
+ * response either changes the request's headers and lets it continue, or makes Envoy respond to the client at once.
+ */
 
 import { type CallRefusal, type Decision, type Pass, requestIdHeader } from '../decision.ts';
 import { defaultLimits } from '../envoy/intent.ts';
@@ -8,7 +11,7 @@ import { type Stamp, stampSize } from '../trace/stamp.ts';
 import { endpointText, type Headers } from './headers.ts';
 import { nested, scalar } from './protobuf.ts';
 
-/** Field numbers by message. A map is a list of entries. */
+/** The Protocol Buffers field numbers, grouped by message. A map is encoded as a list of `entry` messages. */
 const fields = {
   response: { requestHeaders: 1, immediateResponse: 7, dynamicMetadata: 8 },
   headersResponse: { response: 1 },
@@ -23,17 +26,26 @@ const fields = {
   value: { text: 3, bool: 4, struct: 5 },
 } as const;
 
-/** The answer to a request's headers, in Latin 1. Envoy tells the end of a forwarded call under `callKey`. */
+/**
+ * Returns the encoded message as a Latin-1 string. `stamp` has the request id and the trace headers. Envoy will report
+ * the end of a forwarded call under `callKey`.
+ */
 export function reply(decision: Decision, headers: Headers, stamp: Stamp, callKey?: string): string {
   if (decision.kind === 'refuse') return refused(decision, headers, stamp);
   if (decision.answer !== undefined) return immediate(200, decision.reason, decision.answer);
   return passed(decision, headers, stamp) + way(decision, callKey);
 }
 
-/** Stripped from every request: a client could use them to set Envoy's retries and timeouts, or to impersonate us. */
+/**
+ * These headers are stripped from every request. A client could use them to set Envoy's retries and timeouts, or to
+ * impersonate the sidecar.
+ */
 const isReserved = (name: string): boolean => name.startsWith('x-envoy-') || name.startsWith('x-rossoctl-');
 
-/** Envoy removes before it sets, so a repeated header ends up with one value. */
+/**
+ * Returns the headers to remove. Headers that the decision sets are included: Envoy removes before it sets, so a
+ * repeated header ends up with one value.
+ */
 function removed({ set = {}, remove = [] }: Pass, headers: Headers): ReadonlySet<string> {
   const names = new Set<string>();
   for (const name of headers.keys()) if (isReserved(name)) names.add(name);
@@ -43,8 +55,8 @@ function removed({ set = {}, remove = [] }: Pass, headers: Headers): ReadonlySet
 }
 
 /**
- * How the headers of a request fit Envoy's limits, with its additions and those of the decision. Beyond them Envoy would answer a
- * bare 503. `tight`: there is no room for a stamp.
+ * Checks whether the request's headers stay within Envoy's limits after the decision has changed them. Otherwise Envoy
+ * would respond with an unexplained 503. `tight` means that they fit, but leave no room for the trace headers.
  */
 export function fitOf(decision: Decision, headers: Headers): 'fits' | 'tight' | 'too-large' {
   if (decision.kind !== 'pass') return 'fits';
@@ -76,13 +88,13 @@ function passed(decision: Pass, headers: Headers, { set = {}, remove = [] }: Sta
   let mutation = setHeaders(decision.set ?? {}) + setHeaders(set);
   for (const name of remove) mutation += nested(fields.headerMutation.removeHeaders, name);
   for (const name of removed(decision, headers)) mutation += nested(fields.headerMutation.removeHeaders, name);
-  // The route that Envoy has chosen is that of plain HTTP.
+  // Envoy has already chosen the plaintext route, so it must choose again.
   const routing = decision.isMtls === true ? scalar(fields.commonResponse.clearRouteCache, 1) : '';
   const common = nested(fields.commonResponse.headerMutation, mutation) + routing;
   return nested(fields.response.requestHeaders, nested(fields.headersResponse.response, common));
 }
 
-/** The dynamic metadata that says where a request goes and how, and gives it its key. */
+/** Encodes the dynamic metadata with the request's destination, whether it needs mutual TLS, and its call key. */
 function way({ destination, isMtls = false }: Pass, callKey: string | undefined): string {
   if (destination === undefined && !isMtls && callKey === undefined) return '';
   const where = destination && member(metadata.destination, nested(fields.value.text, endpointText(destination)));
@@ -102,7 +114,10 @@ function refused(refusal: CallRefusal, sent: Headers, { requestId }: Stamp): str
   return immediate(status, reason, { body, headers: { ...headers, [requestIdHeader]: requestId } });
 }
 
-/** Envoy's access log has `reason` in its `details`. */
+/**
+ * Encodes a response that Envoy sends to the client itself. `reason` appears in the `details` field of Envoy's access
+ * log.
+ */
 function immediate(status: number, reason: string, { body, headers }: NonNullable<Pass['answer']>): string {
   const { immediateResponse } = fields;
   return nested(

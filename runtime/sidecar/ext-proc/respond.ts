@@ -1,4 +1,7 @@
-/** Answers Envoy's question about one request: reads it, has it decided, stamps it, answers, and tells who records decisions. */
+/**
+ * Handles Envoy's message about one request. It decodes the headers, runs the rules, adds the request id and trace
+ * headers, and sends the decision to Envoy. Then it reports the decision for auditing.
+ */
 
 import type { Clock } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
@@ -15,21 +18,24 @@ import { fitOf, reply, tooLarge } from './reply.ts';
 import { createUnderWay, type UnderWay } from './under-way.ts';
 
 export interface ResponderOptions extends DecideOptions {
-  /** Per direction. Beyond it, only synchronous decisions are made. */
+  /** The limit on pending decisions in each direction. Beyond it, only synchronous decisions are made. */
   readonly capacity?: CapacityOptions;
   readonly metrics: Metrics;
-  /** Gives a request its ids, and never throws. `begunMs` is monotonic. Default: nothing is traced. */
+  /** Assigns the request id and trace ids, and must not throw. `begunMs` is monotonic. By default nothing is traced. */
   readonly trace?: (head: RequestHead, decision: Decision, begunMs: number) => Stamp;
-  /** Called once for each decision, after the answer. Not if the caller went away first. */
+  /** Called once for each decision, after it was sent to Envoy. It is not called if the client disconnected first. */
   readonly onDecided?: (decided: Decided) => void;
   /**
-   * Called once for each decision, after `onDecided`: at once if the sidecar itself answers, otherwise when Envoy tells the end. A
-   * call that was cut by the end of Envoy's process has the status 0. Not called if the end is never told.
+   * Called once for each decision, after `onDecided`. This happens at once if the sidecar itself responds, and
+   * otherwise when Envoy reports the end of the call. If Envoy exits during a call, the status is 0. If Envoy never
+   * reports the end, this is not called.
    */
   readonly onEnded?: (decided: Decided, end: CallEnd) => void;
 }
 
-/** If Envoy cancels a call, its client has gone: the rules' signal aborts and nothing is answered. */
+/**
+ * Envoy cancels a gRPC call when its client disconnects. The signal of the rules then aborts, and no response is sent.
+ */
 export function createResponder(
   direction: Direction,
   options: ResponderOptions,
@@ -122,13 +128,13 @@ export function createResponder(
   };
 }
 
-/** The status with which the sidecar itself answers. Undefined if the call is forwarded. */
+/** Returns the status if the sidecar itself responds, or undefined if the call is forwarded. */
 function ownStatus(decision: Decision): number | undefined {
   if (decision.kind === 'refuse') return decision.status;
   return decision.answer === undefined ? undefined : 200;
 }
 
-/** The end of a call about which Envoy tells nothing. */
+/** Builds the `CallEnd` for a call whose end Envoy does not report. */
 function endingNow(status: number, begunMs: number, clock: Clock): CallEnd {
   const tookMs = clock.monotonicMs() - begunMs;
   const unknown = { grpcStatus: undefined, flags: undefined, httpVersion: undefined, peerAddress: undefined };

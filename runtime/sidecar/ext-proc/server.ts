@@ -1,4 +1,7 @@
-/** The processor: Envoy asks it about each request's headers, and one of the two rules decides. */
+/**
+ * The server of the external processor (Envoy's ext_proc protocol). Envoy sends it the headers of every HTTP request,
+ * and the inbound or outbound rules decide whether the request may pass.
+ */
 
 import { once } from 'node:events';
 import { chmodSync, rmSync } from 'node:fs';
@@ -12,18 +15,18 @@ import { createResponder, type ResponderOptions } from './respond.ts';
 import { createUnderWay } from './under-way.ts';
 
 export interface ProcessorOptions extends ResponderOptions {
-  /** The socket says which direction a request has. Existing files at these paths are replaced. */
+  /** One Unix socket for each direction. Existing files at these paths are replaced. */
   readonly sockets: Readonly<Record<Direction, string>>;
 }
 
 export interface Processor {
-  /** For whoever hears from Envoy that a call has ended. */
+  /** Receives the call ends that Envoy reports in its log. */
   readonly ends: CallEnds;
-  /** Ends at once: Envoy refuses every request from here on. */
+  /** Closes all connections at once. Envoy refuses every request from then on. */
   close(): void;
 }
 
-/** Of a direction. Envoy opens one for each 1,024 requests that it waits for. */
+/** The limit for each direction. Envoy opens one connection for every 1,024 pending requests. */
 const maxConnections = 64;
 
 export async function serveProcessor(options: ProcessorOptions): Promise<Processor> {
@@ -55,7 +58,10 @@ export async function serveProcessor(options: ProcessorOptions): Promise<Process
   return { ends: underWay, close };
 }
 
-/** Writes once a turn of the event loop, and reads nothing while the peer takes nothing. Returns how to end the connection. */
+/**
+ * Serves one connection, and returns a function that closes it. Writes are batched for each turn of the event loop, and
+ * reading pauses while the write buffer is full.
+ */
 function serveConnection(socket: Socket, respond: Respond, log: Log): () => void {
   let unwritten = '';
   const flush = (): void => {

@@ -1,9 +1,15 @@
-/** Keeps the calls that were forwarded until Envoy tells their end, under a key that only the processor and Envoy know. */
+/**
+ * Tracks forwarded calls until Envoy reports their end, so that their span and outcome can be recorded. Each call has a
+ * key that only the processor and Envoy know.
+ */
 
 import type { CallEndListener, CallEnds } from '../envoy/call-ends.ts';
 
 export interface UnderWay extends CallEnds {
-  /** `bytes` is the size of the request's headers, which the follower may keep in memory. Returns the key for Envoy. */
+  /**
+   * Starts tracking a call, and returns the key to give to Envoy. `bytes` is the size of the request's headers, which
+   * the listener may keep in memory.
+   */
   add(endListener: CallEndListener, bytes: number): string;
 }
 
@@ -13,8 +19,8 @@ export interface UnderWayLimits {
 }
 
 /**
- * Envoy tells no end for a call whose client left while the processor's answer was on its way. Beyond the limits the oldest calls
- * are therefore given up.
+ * Envoy never reports the end of a call whose client disconnected while the processor's response was in transit. To
+ * bound memory, the oldest calls are dropped when a limit is exceeded.
  */
 export function createUnderWay(limits: UnderWayLimits = { calls: 10_000, bytes: 8 * 1024 * 1024 }): UnderWay {
   const calls = new Map<string, { readonly endListener: CallEndListener; readonly bytes: number }>();

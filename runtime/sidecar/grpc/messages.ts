@@ -1,4 +1,7 @@
-/** The messages of the protocols the sidecar speaks (Envoy's xDS and ext_proc, the SPIFFE Workload API), by their full names. */
+/**
+ * Looks up and builds Protocol Buffers messages by their full names, for the protocols that the sidecar speaks: Envoy's
+ * xDS and ext_proc, and the SPIFFE Workload API.
+ */
 
 import { gunzipSync } from 'node:zlib';
 import {
@@ -19,31 +22,40 @@ export const registry = createFileRegistry(
   fromBinary(FileDescriptorSetSchema, gunzipSync(Buffer.from(descriptors, 'base64'))),
 );
 
-/** A message's descriptor by its full name, such as `envoy.config.listener.v3.Listener`; throws for a name that `scripts/protocols` leaves out. */
+/**
+ * Returns the descriptor of a message such as `envoy.config.listener.v3.Listener`. Throws if `scripts/protocols` does
+ * not include the message.
+ */
 export function messageOf(name: string): DescMessage {
   const found = registry.getMessage(name);
   if (found === undefined) throw new Error(`no message ${name}: add its file to scripts/protocols/main.go`);
   return found;
 }
 
-/** A service's descriptor by its full name, such as `SpiffeWorkloadAPI`; throws likewise. */
+/**
+ * Returns the descriptor of a service such as `SpiffeWorkloadAPI`. Throws if `scripts/protocols` does not include the
+ * service.
+ */
 export function serviceOf(name: string): DescService {
   const found = registry.getService(name);
   if (found === undefined) throw new Error(`no service ${name}: add its file to scripts/protocols/main.go`);
   return found;
 }
 
-/** A message from Envoy's own JSON (`@type` for what is packed, "5s" for a duration); throws for a field that does not exist, with its name. */
+/**
+ * Builds a message from its JSON form, in which a packed message has an `@type` and a duration looks like "5s". Throws
+ * an error that names any unknown field.
+ */
 export function messageFrom(name: string, json: JsonValue): Message {
   return fromJson(messageOf(name), json, { registry });
 }
 
-/** The same, packed as xDS resources are. */
+/** Builds a message from JSON and wraps it in an `Any`, which is how xDS sends resources. */
 export function packed(name: string, json: JsonValue): Any {
   return anyPack(messageOf(name), messageFrom(name, json));
 }
 
-/** The bytes of a message made from JSON. */
+/** Builds a message from JSON and serialises it. */
 export function bytesOf(name: string, json: JsonValue): Uint8Array {
   return toBinary(messageOf(name), messageFrom(name, json));
 }

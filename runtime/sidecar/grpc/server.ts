@@ -1,11 +1,14 @@
-/** A gRPC server with one bidirectional streaming method, on a Unix socket that only this user may use. */
+/**
+ * A gRPC server with one bidirectional streaming method, on a Unix socket that only the sidecar's user can open.
+ * Envoy's discovery server (`envoy/server.ts`) is built on it.
+ */
 
 import { chmodSync, rmSync } from 'node:fs';
 import { fromBinary, type Message, toBinary } from '@bufbuild/protobuf';
 import { type handleBidiStreamingCall, Server, ServerCredentials } from '@grpc/grpc-js';
 import { serviceOf } from './messages.ts';
 
-/** Far above the largest expected message. */
+/** The limit is far above the largest message that we expect. */
 const limits = { 'grpc.max_receive_message_length': 4 * 1024 * 1024 };
 
 /** Replaces an existing file at `socket`. Returns a function that ends all calls at once and removes the socket. */

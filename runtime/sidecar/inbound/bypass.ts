@@ -1,4 +1,7 @@
-/** Which requests need no token: a few paths that everybody may read, the pod's own probes, and its card. */
+/**
+ * Decides which inbound requests need no token ("bypass"): reads of the configured open paths, the pod's own probes,
+ * and its agent card.
+ */
 
 import { Type } from 'typebox';
 import {
@@ -10,13 +13,16 @@ import {
 } from '../../config/schema/bypass-paths.ts';
 import { readJsonSetting, type Setting } from '../json-setting.ts';
 
-/** A probe of the pod: exactly this path, query included, on exactly this port. */
+/** An HTTP probe of the pod. Both the port and the path, including its query, must match exactly. */
 export interface Probe {
   readonly port: number;
   readonly path: string;
 }
 
-/** `bypass` needs no token, `protected` does. `refused`: servers disagree on what the path means; `why` explains this to the caller. */
+/**
+ * A `bypass` path needs no token, and a `protected` path needs one. A path is `refused` if servers disagree about its
+ * meaning, and `why` explains that to the caller.
+ */
 export type PathAccess =
   | { readonly kind: 'bypass' }
   | { readonly kind: 'protected' }
@@ -24,29 +30,30 @@ export type PathAccess =
 
 export interface Asked {
   readonly method: string;
-  /** As sent, query included. */
+  /** The path as it was sent, including the query. */
   readonly path: string;
-  /** Where the connection was going. */
+  /** The original destination port of the connection. */
   readonly port: number | undefined;
 }
 
 /** Only safe methods bypass, so opening `/` does not open POST `/`. */
 const readingMethods: readonly string[] = ['GET', 'HEAD', 'OPTIONS'];
 
-/** How the kubelet asks gRPC servers (the only probe that is a POST). */
+/** The path of a gRPC health probe, the only kind of probe that uses POST. */
 const grpcHealth = '/grpc.health.v1.Health/Check';
 
 const bypass: PathAccess = { kind: 'bypass' };
 const isProtected: PathAccess = { kind: 'protected' };
 
 /**
- * In a glob, `*` matches part of a segment, or a whole non-empty segment; a trailing `/*` matches any depth. Globs must have
- * passed `globProblem`.
+ * In a glob, `*` matches part of a segment or a whole non-empty segment, and a trailing `/*` matches any depth. The
+ * globs must have passed `globProblem`.
  *
- * Only a plain path bypasses: no dot or empty segments, no `;` parameters, no double escapes, printable ASCII only. It must
- * match both as sent and decoded. However a server decodes or normalises it, the result then stays within the glob.
+ * Only a plain path bypasses. It has no dot segments, empty segments, `;` parameters or double escapes, and contains
+ * only printable ASCII. It must match both as sent and after decoding, so that it stays within the glob however a
+ * server decodes or normalises it.
  *
- * `cardPath` is open on every port, with exactly its query.
+ * `cardPath` is open on every port, and its query must match exactly.
  */
 export function createBypass(
   globs: readonly string[],
@@ -73,7 +80,7 @@ const withoutQuery = (path: string): string => path.split('?', 1)[0] ?? '';
 const mayBypass = (method: string, path: string): boolean =>
   readingMethods.includes(method) || (method === 'POST' && path === grpcHealth);
 
-/** Forms that servers take for different paths, first match wins. */
+/** Patterns in a path that servers interpret differently. The first match is reported. */
 const ambiguities: readonly (readonly [RegExp, string])[] = [
   [/\\|%5c/i, 'the path holds a backslash'],
   [/%2f/i, 'the path holds an escaped slash (%2F)'],
@@ -94,7 +101,7 @@ const probesSchema = Type.Array(
   { maxItems: 64 },
 );
 
-/** The variable `BYPASS_PATHS`: a JSON list of globs that takes the place of the defaults; `[]`: no path is open. */
+/** Parses `BYPASS_PATHS`, a JSON list of globs that replaces the defaults. An empty list opens no path. */
 export function readBypassPaths(text: string | undefined): Setting<readonly string[]> {
   return readJsonSetting<readonly string[]>('BYPASS_PATHS', text, {
     schema: BypassPaths,
@@ -103,7 +110,10 @@ export function readBypassPaths(text: string | undefined): Setting<readonly stri
   });
 }
 
-/** The variable `PROBES`: a JSON list of `{port, path}`. A path that is not plain is no error: the kubelet may ask for it, and is refused. */
+/**
+ * Parses `PROBES`, a JSON list of `{port, path}`. A path that is not plain (see `createBypass`) is accepted here, but
+ * the kubelet's requests for it are refused.
+ */
 export function readProbes(text: string | undefined): Setting<readonly Probe[]> {
   return readJsonSetting<readonly Probe[]>('PROBES', text, {
     schema: probesSchema,

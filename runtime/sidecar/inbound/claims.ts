@@ -1,17 +1,20 @@
-/** Rules for a token's claims (RFC 7519, RFC 9068). The first broken rule wins. */
+/**
+ * The rules for the claims of an inbound access token (RFC 7519, RFC 9068). `token.ts` checks some before the signature
+ * and the rest after it. The first broken rule is reported.
+ */
 
 import type { Json, JsonObject } from '../../encoding/strict-json.ts';
 
 export interface Expectations {
   /** Compared character by character (RFC 7519 section 4.1.1). */
   readonly issuer: string;
-  /** The token must name one of them. */
+  /** The token's `aud` must contain at least one of these. */
   readonly audiences: readonly string[];
-  /** How far the clock of the issuer may be from ours, either way. */
+  /** How far the issuer's clock may be ahead of or behind ours. */
   readonly skewSeconds: number;
 }
 
-/** Also a metric label. */
+/** The rule that a token breaks. It is also used as a metric label. */
 export type ClaimViolation = 'claims' | 'issuer' | 'expired' | 'not-yet-valid' | 'token-use' | 'bound' | 'audience';
 
 interface ClaimContext extends Expectations {
@@ -25,7 +28,7 @@ type Rule = readonly [violation: ClaimViolation, isBroken: (context: ClaimContex
 const early: readonly Rule[] = [
   ['claims', ({ claims: { iss } }) => typeof iss !== 'string'],
   ['issuer', ({ claims: { iss }, issuer }) => iss !== issuer],
-  // A token without an end would be good forever (RFC 9068 section 2.2 demands it).
+  // A token without `exp` would be valid forever. RFC 9068 section 2.2 requires the claim.
   ['claims', ({ claims: { exp } }) => typeof exp !== 'number'],
   ['expired', ({ claims: { exp }, nowSeconds, skewSeconds }) => Number(exp) <= nowSeconds - skewSeconds],
 ];
@@ -44,17 +47,19 @@ const late: readonly Rule[] = [
   ['audience', ({ claims: { aud }, audiences }) => !audiencesOf(aud).some((each) => audiences.includes(each))],
 ];
 
-/** The first rule that unverified claims break. */
+/** Returns the first broken rule of those that are checked before the signature. */
 export const earlyViolation = (context: ClaimContext): ClaimViolation | undefined => firstOf(early, context);
 
-/** The first rule that verified claims break. */
+/** Returns the first broken rule of those that are checked after the signature. */
 export const lateViolation = (context: ClaimContext): ClaimViolation | undefined => firstOf(late, context);
 
 function firstOf(rules: readonly Rule[], context: ClaimContext): ClaimViolation | undefined {
   return rules.find(([, isBroken]) => isBroken(context))?.[0];
 }
 
-/** `aud` as a list (RFC 7519 section 4.1.3); empty for what is neither text nor a list of texts. */
+/**
+ * Returns `aud` as a list (RFC 7519 section 4.1.3). The list is empty unless `aud` is a string or a list of strings.
+ */
 export function audiencesOf(aud: Json | undefined): readonly string[] {
   if (typeof aud === 'string') return [aud];
   if (!Array.isArray(aud)) return [];
@@ -65,24 +70,27 @@ export function audiencesOf(aud: Json | undefined): readonly string[] {
 const hasAny = (claims: JsonObject, names: readonly string[]): boolean =>
   names.some((name) => Object.hasOwn(claims, name));
 
-/** What providers put into an access token to name its client, its scopes or its use. */
+/** Claims with which providers name the client, the scopes or the purpose of an access token. */
 const ofAccess = ['azp', 'appid', 'client_id', 'cid', 'scope', 'scp', 'idtyp', 'typ', 'token_use'];
 
-/** No claim marks an ID token with every provider. `docs/security.md` lists those that cannot be told from an access token. */
+/**
+ * Tests that recognise an ID, refresh or logout token. There are several, because providers mark such tokens
+ * differently. `docs/security.md` lists the ID tokens that cannot be told from an access token.
+ */
 const signsOfAnotherUse: readonly ((claims: JsonObject) => boolean)[] = [
   // Keycloak names the use in `typ`, and Amazon Cognito in `token_use`.
   ({ typ, token_use: use }) =>
     [typ, use].some((each) => typeof each === 'string' && /^(id|refresh|offline|logout)$/i.test(each)),
-  // OpenID Connect Core 3.1.3.6 and 3.3.2.11, and Back-Channel Logout.
+  // These claims belong to ID tokens (OpenID Connect Core 3.1.3.6 and 3.3.2.11) and to back-channel logout tokens.
   (claims) => hasAny(claims, ['at_hash', 'c_hash', 's_hash', 'events']),
-  // Okta begins the `jti` of an access token with `AT.`.
+  // Okta begins the `jti` of an ID token with `ID.`, and that of an access token with `AT.`.
   ({ jti }) => typeof jti === 'string' && jti.startsWith('ID.'),
-  // Microsoft Entra ID names the client in an access token.
+  // Microsoft Entra ID names the client in every access token, so an Entra token without a client is an ID token.
   (claims) =>
     hasAny(claims, ['tid']) && ['1.0', '2.0'].some((ver) => ver === claims['ver']) && !hasAny(claims, ofAccess),
   // Authentik's access token is its ID token with `azp` and `uid` added.
   (claims) => claims['acr'] === 'goauthentik.io/providers/oauth2/default' && !hasAny(claims, ['uid', ...ofAccess]),
-  // A nonce alone is no sign: access tokens of Keycloak and Authentik have carried one.
+  // A nonce is not enough by itself, because access tokens of Keycloak and Authentik can have one too.
   (claims) => hasAny(claims, ['nonce']) && !hasAny(claims, ofAccess),
 ];
 

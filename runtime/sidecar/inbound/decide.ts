@@ -1,4 +1,7 @@
-/** Decides each inbound request: open path, valid token, or refusal. */
+/**
+ * The inbound rules, which decide about each request to the application. A request passes if its path is open or its
+ * access token is valid. Otherwise it is refused.
+ */
 
 import { authorizationOf } from '../../oauth/bearer.ts';
 import type { Clock } from '../../process/clock.ts';
@@ -16,7 +19,10 @@ import { metadataAnswer, metadataUrl } from './resource-metadata.ts';
 import { verifyToken } from './token.ts';
 import type { Verified } from './verified-tokens.ts';
 
-/** The pod's own OAuth client id: known, not there yet, or none is expected. */
+/**
+ * The pod's own OAuth client id. It is `pending` until the client has been created, and `none` if the pod is not meant
+ * to have one.
+ */
 export type ClientId =
   | { readonly kind: 'known'; readonly id: string }
   /** `awaited` says who creates the client, or where to find the reason. */
@@ -25,7 +31,7 @@ export type ClientId =
 
 export interface InboundOptions {
   readonly issuer: string;
-  /** Audiences besides the pod's own client id. */
+  /** The accepted audiences, in addition to the pod's own client id. */
   readonly audiences: readonly string[];
   readonly clientId: () => ClientId;
   readonly bypass: (asked: Asked) => PathAccess;
@@ -37,13 +43,13 @@ export interface InboundOptions {
   readonly metrics: Metrics;
   /** How far the issuer's clock may be from ours, 0 to 300. Default 30. */
   readonly skewSeconds?: number;
-  /** Only bypassed paths by plain HTTP (`mtls.mode: strict`). */
+  /** Whether plain HTTP is refused for everything but open paths (`mtls.mode: strict`). */
   readonly isMtlsRequired: boolean;
   /** CORS preflights need no token (`identity.corsPreflights: allow`). Default false. */
   readonly allowsPreflights?: boolean;
-  /** Tells clients where to log in (`identity.resourceMetadata: sidecar`). Default false. */
+  /** Whether the sidecar tells clients where to log in (`identity.resourceMetadata: sidecar`). Default false. */
   readonly servesMetadata?: boolean;
-  /** The scopes that it then names. Default: none. */
+  /** The scopes that it tells them to request. Default: none. */
   readonly loginScopes?: readonly string[];
   /** The pod's namespace. */
   readonly namespace?: string;
@@ -65,8 +71,8 @@ interface Refused extends Omit<RefusalDetail, 'realm'> {
 const isPass = (outcome: Outcome): outcome is Pass => typeof outcome !== 'string' && 'kind' in outcome;
 
 /**
- * A request passes unchanged: the application needs the caller's token for its own calls. We add no headers, so any header with
- * our prefix can be stripped.
+ * A request with a valid token passes unchanged, because the application needs the caller's token for its own calls.
+ * These rules add no headers, so the processor can strip every header that has our prefix.
  */
 export function createInbound(options: InboundOptions): Decide {
   const { bypass, isMtlsRequired, allowsPreflights = false, servesMetadata = false, openPostPaths = [] } = options;
@@ -74,7 +80,7 @@ export function createInbound(options: InboundOptions): Decide {
 
   function outcomeOf(head: RequestHead, signal: AbortSignal): Outcome | Promise<Outcome> {
     const path = bypass({ method: head.method, path: head.path, port: head.destination?.port });
-    // A valid token is good for every path, however it is written.
+    // An ambiguous path matters only without a token, because a valid token gives access to every path.
     const isAnonymous = head.values('authorization').length === 0;
     if (path.kind === 'refused' && isAnonymous) return { reason: 'path', description: path.why };
     const answer = servesMetadata ? metadataAnswer(head, options) : undefined;
@@ -100,7 +106,10 @@ export function createInbound(options: InboundOptions): Decide {
   return (head, signal) => andThen(outcomeOf(head, signal), (outcome) => decisionFor(head, outcome));
 }
 
-/** Undefined unless the request's path is open, as it was sent or in its normal form. `access` is that of the path as it was sent. */
+/**
+ * Lets the request pass if its path is open, either as it was sent or after normalisation. Otherwise returns undefined.
+ * `access` is the result for the path as it was sent.
+ */
 function bypassed(head: RequestHead, access: PathAccess, bypass: InboundOptions['bypass']): Pass | undefined {
   // A WebSocket starts as a GET but carries data both ways, so it never bypasses.
   if (head.values('upgrade').length > 0) return undefined;
@@ -109,7 +118,7 @@ function bypassed(head: RequestHead, access: PathAccess, bypass: InboundOptions[
   const path = normalPath(head.path);
   const isOpen =
     path !== head.path && bypass({ method: head.method, path, port: head.destination?.port }).kind === 'bypass';
-  // The application must get the path that was found open, because it may read the original as another one.
+  // Forwards the normalised path, because the application might read the original as a different, protected path.
   return isOpen ? { kind: 'pass', reason: 'bypass', set: { ':path': path } } : undefined;
 }
 
@@ -131,7 +140,7 @@ function authorized(values: readonly string[], check: Check): Outcome | Promise<
   }
 }
 
-/** A token that was verified before is answered at once, without a promise. */
+/** Returns the function that checks a token. For a cached token it returns synchronously. */
 function tokenCheck(options: InboundOptions): (token: string, signal: AbortSignal) => Outcome | Promise<Outcome> {
   const { keeper, verified, clock } = options;
   const verifications = options.metrics.counter<'result'>({
@@ -191,13 +200,14 @@ async function judge(options: InboundOptions, keys: KeySet, token: string): Prom
   }
   const { violation: reason, bearer } = result;
   if (bearer === undefined) return reason;
-  // Refuses even while the client id is pending: audiences are configured, and the id may never arrive.
+  // A wrong audience is refused even while the client id is pending, because other audiences are configured and the id
+  // may never arrive.
   return { ...(reason === 'audience' ? notForUs(expectations.audiences) : { reason }), facts: { bearer } };
 }
 
 const maxNamed = 3;
 
-/** Only holders of a genuine token learn the expected audiences. */
+/** This names the expected audiences, which is safe because the token's signature has been verified. */
 function notForUs(audiences: readonly string[]): Refused {
   const named = audiences.slice(0, maxNamed).join(', ');
   return { reason: 'audience', description: `the token is not for this agent: get one for the audience ${named}` };
@@ -208,7 +218,10 @@ function audiencesOf({ audiences, clientId }: InboundOptions): readonly string[]
   return own.kind === 'known' ? [...audiences, own.id] : audiences;
 }
 
-/** The inputs of a verification besides the token. A change invalidates cached results. */
+/**
+ * Identifies the keys and the client id that a verification depends on. When the result changes, the cache of verified
+ * tokens is cleared.
+ */
 function generation({ clientId }: InboundOptions, { fingerprint }: KeySet): string {
   const own = clientId();
   return own.kind === 'known' ? `${fingerprint} ${own.id}` : fingerprint;

@@ -1,17 +1,23 @@
-/** Notices that `identity.issuer` is wrong: a token is good in all but its `iss`, and no token has passed yet. */
+/**
+ * Detects a wrong `identity.issuer` setting, for the sidecar's health report. It reports a problem if no token has been
+ * accepted yet, and a token has arrived that is valid except for its `iss` claim.
+ */
 
 import { plainText } from '../../encoding/plain-text.ts';
 import { unverifiedClaims } from '../../oauth/bearer.ts';
 import { verifyToken } from './token.ts';
 
 export interface IssuerMismatch {
-  /** As `verifyToken`, with the same verdict. */
+  /** Wraps `verifyToken` and returns the same result. */
   readonly verify: typeof verifyToken;
-  /** For the health report. */
+  /** Returns the message for the health report, or undefined if there is no mismatch. */
   readonly problem: () => string | undefined;
 }
 
-/** Only a token that the issuer's keys signed for this agent counts, so a stranger cannot make the agent look broken. */
+/**
+ * Only a token that is signed with the issuer's keys and has this agent's audience counts, so an outsider cannot make
+ * the agent look broken.
+ */
 export function createIssuerMismatch(): IssuerMismatch {
   let hasPassed = false;
   let problem: string | undefined;

@@ -1,4 +1,4 @@
-/** Reads the keys an issuer publishes (RFC 7517) and keeps those that a token can be checked with. */
+/** Parses the issuer's JSON Web Key Set (RFC 7517), and keeps the keys that can verify a token's signature. */
 
 import { createLocalJWKSet, type JWK } from 'jose';
 import { sha256Hex } from '../../encoding/digest.ts';
@@ -8,10 +8,10 @@ import type { KeyFor } from './token.ts';
 
 export interface KeySet {
   readonly keyFor: KeyFor;
-  /** Changes when any usable key does. */
+  /** A hash that changes when any usable key changes. */
   readonly fingerprint: string;
   readonly count: number;
-  /** The usable keys as JSON, which `readKeySet` reads again. */
+  /** The usable keys as JSON, in a form that `readKeySet` accepts. */
   readonly text: string;
 }
 
@@ -19,7 +19,7 @@ const limits = { bytes: 262_144, depth: 8 };
 const maxKeys = 100;
 const minRsaBytes = 256;
 
-/** `problem` completes a sentence whose subject is the URL. */
+/** A `problem` is worded to follow the key set's URL in a message. */
 export function readKeySet(body: Uint8Array): { readonly keys: KeySet } | { readonly problem: string } {
   const parsed = parseStrictJson(body, limits);
   if ('violation' in parsed) return { problem: `is no JSON: ${parsed.violation.message}` };
@@ -28,7 +28,8 @@ export function readKeySet(body: Uint8Array): { readonly keys: KeySet } | { read
   const usable = list.slice(0, maxKeys).filter(isUsable);
   if (usable.length === 0) return { problem: `has no key that can check a signature among its ${list.length}` };
   try {
-    // jose checks each member when it imports a key. It would refuse a public key whose `key_ops` also has `sign`.
+    // jose validates each key when it imports it. `key_ops` is overwritten because jose would reject a public key that
+    // also lists `sign`.
     const keyFor = createLocalJWKSet({ keys: usable.map((key) => ({ ...(key as JWK), key_ops: ['verify'] })) });
     const text = JSON.stringify({ keys: usable });
     return { keys: { keyFor, fingerprint: sha256Hex(text), count: usable.length, text } };
@@ -37,12 +38,12 @@ export function readKeySet(body: Uint8Array): { readonly keys: KeySet } | { read
   }
 }
 
-/** Public signing keys only; RSA needs 2,048 bits (RFC 7518 section 3.3). Unknown keys are skipped. */
+/** Accepts only public signing keys of a known type. An RSA key needs at least 2,048 bits (RFC 7518 section 3.3). */
 function isUsable(key: Json): key is JsonObject {
   if (!isObject(key) || Object.hasOwn(key, 'd')) return false;
   if (key['use'] !== undefined && key['use'] !== 'sig') return false;
   if (![key['key_ops'] ?? 'verify'].flat().includes('verify')) return false;
-  // Lenient, because some issuers pad the modulus or use the standard alphabet.
+  // The decoding is lenient, because some issuers pad the modulus or use standard base64 instead of base64url.
   const isLongEnough = typeof key['n'] === 'string' && Buffer.from(key['n'], 'base64').length >= minRsaBytes;
   return key['kty'] === 'RSA' ? isLongEnough : key['kty'] === 'EC' || key['kty'] === 'OKP';
 }

@@ -1,4 +1,7 @@
-/** Caches the issuer's keys: refreshes them in the background and on an unknown key id, and serves them through outages. */
+/**
+ * Caches the issuer's signing keys (its JWKS). The cache refreshes them in the background and when a token names an
+ * unknown key. If the issuer is down, the cached keys stay in use for up to an hour.
+ */
 
 import { redactedError } from '../../oauth/error-description.ts';
 import type { IdpClient } from '../../oauth/fetch.ts';
@@ -10,7 +13,7 @@ import { untilAborted } from '../../process/until-aborted.ts';
 import { type KeySet, readKeySet } from './jwks.ts';
 
 export interface KeeperOptions {
-  /** The JWKS URL. It may differ from the issuer's name, which is only compared with tokens. */
+  /** The JWKS URL. Its host may differ from that of the issuer, whose name is only compared with tokens. */
   readonly url: string;
   readonly client: IdpClient;
   readonly clock: Clock;
@@ -21,11 +24,11 @@ export interface KeeperOptions {
   readonly onKeys?: (keySet: string, ageMs: number) => void;
   /** The interval after a successful fetch. Default 300,000. */
   readonly refreshMs?: number;
-  /** How long keys serve after they were last fetched. Default 3,600,000. */
+  /** How long keys stay in use after they were last fetched. Default 3,600,000. */
   readonly maxAgeMs?: number;
   /** The minimum interval between fetches triggered by unknown key ids. Default 30,000. */
   readonly coolDownMs?: number;
-  /** Of one fetch. Default 5,000. */
+  /** The timeout of one fetch. Default 5,000. */
   readonly timeoutMs?: number;
 }
 
@@ -34,24 +37,27 @@ export type Keys = ({ readonly kind: 'held' } & KeySet) | { readonly kind: 'none
 export interface Keeper {
   /** Starts fetching in the background. */
   start(): void;
-  /** The keys as they are known. Waits for a fetch under way only when there are none. */
+  /** Returns the current keys. It waits for a running fetch only if there are no usable keys. */
   keys(signal: AbortSignal): Keys | Promise<Keys>;
-  /** Fetches again for an unknown key, unless cooling down. `isDoubtful`: the fetch failed, so the key may exist. */
+  /**
+   * Fetches the keys again because a token names an unknown key, unless the cool-down is still running. `isDoubtful`
+   * means that the last fetch failed, so the key may exist after all.
+   */
   refetched(signal: AbortSignal): Promise<{ readonly keys: Keys; readonly isDoubtful: boolean }>;
   /**
-   * Takes keys that somebody else fetched from the same URL `ageMs` ago. They serve only while there are no fetched ones, and end at the
-   * same age.
+   * Adds keys that the operator or an earlier run of the sidecar fetched from the same URL `ageMs` ago. They are used
+   * only while this cache has no usable keys of its own, and they expire at the same age.
    */
   offer(keySet: string, ageMs: number): void;
   /** Calls `onKeys` with the keys in use, if there are any. */
   announce(): void;
-  /** Why no token can be checked now, in a sentence; undefined: they can. */
+  /** Returns why no token can be verified now, or undefined if there are usable keys. */
   outage(): string | undefined;
-  /** The URL, and why its last fetch failed. */
+  /** Returns the URL and the reason why its last fetch failed. */
   lastFailure(): string;
-  /** What is wrong though tokens are still checked. */
+  /** Returns a warning if fetches are failing but the cached keys are still usable. */
   degraded(): string | undefined;
-  /** Since the keys were last fetched; undefined before the first time. */
+  /** Returns the age of the keys in use, or undefined if there have never been any. */
   ageSeconds(): number | undefined;
   stop(): void;
 }
@@ -65,7 +71,10 @@ interface Held {
 }
 
 const retries: BackOff = { baseMs: 1_000, capMs: 30_000, jitter: 0.5 };
-/** For about two minutes, a pod that has never fetched keys tries more often: its issuer may have been installed with it. */
+/**
+ * A pod that has never fetched keys retries more often for about two minutes, because the issuer may have been
+ * installed at the same time and still be starting.
+ */
 const firstRetries = { backOff: { ...retries, capMs: 6_000 }, count: 30 } as const;
 const refreshJitter = 0.1;
 
@@ -85,7 +94,7 @@ export function createKeeper(options: KeeperOptions): Keeper {
   const meter = options.metrics && keysMeter(options.metrics);
   const ageMsOf = (held: Held | undefined): number => clock.monotonicMs() - (held?.atMs ?? -Infinity);
 
-  /** They may be too old. */
+  /** Chooses between the fetched and the offered keys. The result may have expired. */
   function inUse(): Held | undefined {
     return ageMsOf(fetched) > maxAgeMs && offered !== undefined && offered.atMs > (fetched?.atMs ?? -Infinity)
       ? offered
@@ -138,7 +147,7 @@ export function createKeeper(options: KeeperOptions): Keeper {
     failures += 1;
   }
 
-  /** `waitMs` is how long the issuer asked to be left alone. */
+  /** `waitMs` is the delay that the issuer asked for with `Retry-After`. */
   function scheduleNext(waitMs: number): void {
     if (isStopped) return;
     coolUntilMs = Math.max(coolUntilMs, clock.monotonicMs() + waitMs);
@@ -196,7 +205,7 @@ export function createKeeper(options: KeeperOptions): Keeper {
   };
 }
 
-/** `answered`: in the issuer's words, for the log. */
+/** `answered` is the issuer's own error text, for the log. */
 type Outcome =
   | { readonly keys: KeySet }
   | { readonly problem: string; readonly answered?: string; readonly retryAfterSeconds?: number | undefined };

@@ -6,8 +6,8 @@ import type { RequestHead } from '../decision.ts';
 const overrides = ['upgrade', 'x-http-method', 'x-http-method-override', 'x-method-override'];
 
 /**
- * The path must be exactly one of `paths`, as the application will see it. Those contain no escapes, parameters or dot segments, so every
- * server reads them alike. The query is free, because webhook URLs often name their task in it.
+ * The path must be exactly one of `paths`. They contain no escapes, parameters or dot segments, so every server reads
+ * them the same way. Any query is allowed, because webhook URLs often name their task in it.
  */
 export function isOpenPost({ method, path, values }: RequestHead, paths: readonly string[]): boolean {
   if (method !== 'POST' || paths.length === 0) return false;

@@ -2,10 +2,16 @@
 
 import type { RequestHead } from '../decision.ts';
 
-/** No browser sends these in a preflight, and with any of them a server may do more than answer one. */
+/**
+ * Browsers never send these headers in a preflight. With any of them, a server might treat the request as something
+ * more than a preflight.
+ */
 const foreign = ['authorization', 'upgrade', 'x-http-method', 'x-http-method-override', 'x-method-override'];
 
-/** One value each. Envoy joins repeated values of some headers with a comma. */
+/**
+ * A preflight has exactly one value for each of these headers. The patterns exclude commas, because Envoy joins
+ * repeated values of some headers with a comma.
+ */
 const required = { origin: /^[^\s,]+$/, 'access-control-request-method': /^[\w!#$%&'*+.^`|~-]+$/ };
 
 export function isPreflight({ method, hasBody, values }: RequestHead): boolean {

@@ -1,9 +1,12 @@
-/** The status, OAuth error and description of each inbound refusal (RFC 6750 section 3). */
+/**
+ * Lists the HTTP status, OAuth error code and description of each reason for refusing an inbound request, and builds
+ * the refusal with its headers (RFC 6750 section 3).
+ */
 
 import type { CallRefusal } from '../decision.ts';
 import type { TokenViolation } from './token.ts';
 
-/** Every reason an inbound request is refused for, as a metric's label. */
+/** The reasons for refusing an inbound request. They are also used as metric labels. */
 export type InboundRefusal =
   | TokenViolation
   | 'path'
@@ -25,7 +28,7 @@ interface Row {
 
 const invalidToken = (description: string): Row => ({ status: 401, error: 'invalid_token', description });
 
-/** Errors that are not from RFC 6750 are ours: `missing_token`, `mtls_required`, `not_configured`, `keys_unavailable`. */
+/** RFC 6750 defines `invalid_request` and `invalid_token`. The other error codes are our own. */
 const rows: Readonly<Record<InboundRefusal, Row>> = {
   path: {
     status: 400,
@@ -95,15 +98,15 @@ const rows: Readonly<Record<InboundRefusal, Row>> = {
 };
 
 export interface RefusalDetail {
-  /** The protection space, in `WWW-Authenticate`. */
+  /** The `realm` parameter of `WWW-Authenticate`. */
   readonly realm: string;
-  /** For 401: where the client learns how to log in (RFC 9728, section 5.1). */
+  /** For a 401, the URL at which the client learns how to log in (RFC 9728, section 5.1). */
   readonly metadataUrl?: string | undefined;
-  /** For 401: the scopes that the client must ask for (RFC 6750, section 3). */
+  /** For a 401, the scopes that the client must request (RFC 6750, section 3). */
   readonly scopes?: readonly string[] | undefined;
-  /** Instead of the row's sentence. */
+  /** Replaces the default description. */
   readonly description?: string;
-  /** For 503: when to come back. Default 5. */
+  /** For a 503, the value of `Retry-After`. Default 5. */
   readonly retryAfterSeconds?: number;
 }
 
@@ -129,10 +132,10 @@ function headers(
   const metadata = status === 401 && metadataUrl !== undefined ? `, resource_metadata="${quoted(metadataUrl)}"` : '';
   const scope = status === 401 && scopes.length > 0 ? `, scope="${quoted(scopes.join(' '))}"` : '';
   const challenge = `Bearer realm="${quoted(realm)}"${metadata}${scope}`;
-  // Without credentials the challenge says nothing but that they are needed (RFC 6750 section 3.1).
+  // If the request had no token, the challenge must not contain an error code (RFC 6750 section 3.1).
   if (error === 'missing_token') return { 'www-authenticate': challenge };
   return { 'www-authenticate': `${challenge}, error="${error}", error_description="${quoted(description)}"` };
 }
 
-/** The characters that RFC 6750 section 3 allows between the quotes. */
+/** Replaces the characters that RFC 6750 section 3 does not allow in a quoted value. */
 const quoted = (text: string): string => text.replaceAll(/["\\]/g, "'").replaceAll(/[^\x20-\x7e]/g, '?');

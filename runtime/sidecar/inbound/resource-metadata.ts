@@ -1,4 +1,7 @@
-/** Tells a client that has no token where to get one (RFC 9728), as MCP clients expect. */
+/**
+ * Serves OAuth protected resource metadata (RFC 9728), which tells a client without a token where to log in. MCP
+ * clients expect this document.
+ */
 
 import { type Authority, authorityOf, isAddress } from '../../encoding/authority.ts';
 import type { Pass, RequestHead } from '../decision.ts';
@@ -7,25 +10,28 @@ import { isService } from '../outbound/names.ts';
 const wellKnown = '/.well-known/oauth-protected-resource';
 
 /**
- * Host and path are the caller's text. They are given back to that caller alone, and only in these forms, which need no escape in a
- * header or a URL.
+ * The metadata repeats the host and path that the caller sent. They are returned only to that caller, and only if they
+ * match these patterns, which need no escaping in a header or a URL.
  */
 const plainAuthority = /^[\w.:[\]-]+$/;
 const plainPath = /^(?:\/[\w.~%:@+-]*)*$/;
 const longestPath = 512;
 
 export interface MetadataOptions {
-  /** As tokens name it. That is where clients log in, whatever address the pod fetches its keys from. */
+  /**
+   * The issuer as it appears in tokens. Clients log in there, even if the pod fetches the issuer's keys from another
+   * address.
+   */
   readonly issuer: string;
-  /** What a client must ask for to get a token for this workload. Default: not known. */
+  /** The scopes that a client must request to get a token for this workload. By default none are listed. */
   readonly loginScopes?: readonly string[];
-  /** The pod's namespace, which tells `NAME.NAMESPACE` from a public name. */
+  /** The pod's namespace, which is needed to tell `NAME.NAMESPACE` from a public domain. */
   readonly namespace?: string;
-  /** Web pages may read the document. */
+  /** Whether web pages of other origins may read the document. */
   readonly allowsPreflights?: boolean;
 }
 
-/** Undefined for a request that asks for something else. */
+/** Returns the response to a request for the metadata, or undefined for any other request. */
 export function metadataAnswer(head: RequestHead, options: MetadataOptions): Pass | undefined {
   if (!head.path.startsWith(wellKnown) || (head.method !== 'GET' && head.method !== 'HEAD')) return undefined;
   const { issuer, loginScopes = [], namespace, allowsPreflights } = options;
@@ -44,7 +50,10 @@ export function metadataAnswer(head: RequestHead, options: MetadataOptions): Pas
   return { kind: 'pass', reason: 'resource-metadata', answer: { body, headers } };
 }
 
-/** The address of the document about the URL that was called. Undefined if the host is no plain one. */
+/**
+ * Returns the URL of the metadata for the resource that was requested. Returns undefined if the host has unusual
+ * characters.
+ */
 export function metadataUrl(head: RequestHead, { namespace }: MetadataOptions): string | undefined {
   const origin = originOf(head, namespace);
   const own = plainPathOf(head.path) ?? '';
@@ -63,20 +72,29 @@ function originOf(head: RequestHead, namespace: string | undefined): string | un
   );
 }
 
-/** TLS ends at a gateway, which says what its client used. If there are several gateways, the first value is the outermost one's. */
+/**
+ * Returns the scheme that the client used, according to a gateway that terminated TLS. With several gateways, the first
+ * value comes from the outermost one.
+ */
 function forwardedScheme({ values }: RequestHead): string | undefined {
   const first = values('x-forwarded-proto')[0]?.split(',', 1)[0]?.trim().toLowerCase();
   return first === 'http' || first === 'https' ? first : undefined;
 }
 
-/** A load balancer may end TLS without adding a header. Then the port tells, or else whether the name is a public one. */
+/**
+ * Guesses the scheme, because a load balancer may terminate TLS without adding a header. A port such as 443 or 8443
+ * means `https`. Without a port, a public name means `https`.
+ */
 function likelyScheme({ host, port }: Authority, namespace: string | undefined): 'http' | 'https' {
   if (port !== undefined) return port % 1_000 === 443 ? 'https' : 'http';
   const isLocal = isService(host) || isAddress(host) || host.endsWith('.localhost');
   return isLocal || (namespace !== undefined && isInNamespace(host, namespace)) ? 'http' : 'https';
 }
 
-/** `NAME.NAMESPACE`, or any name below `NAMESPACE.svc`, such as that of a StatefulSet's pod or one in another cluster domain. */
+/**
+ * Matches `NAME.NAMESPACE` and any name below `NAMESPACE.svc`, such as that of a StatefulSet's pod or a name in a
+ * custom cluster domain.
+ */
 function isInNamespace(host: string, namespace: string): boolean {
   return host.slice(host.indexOf('.') + 1) === namespace || `${host}.`.includes(`.${namespace}.svc.`);
 }

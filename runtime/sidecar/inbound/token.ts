@@ -13,16 +13,22 @@ import type { Bearer } from '../decision.ts';
 import { bearerOf } from '../facts/bearer.ts';
 import { type ClaimViolation, type Expectations, earlyViolation, lateViolation } from './claims.ts';
 
-/** Why a token is refused, as a metric's label. `key-unknown`: none of the issuer's keys made it, as far as they are known. */
+/**
+ * Why a token is refused. It is also used as a metric label. `key-unknown` means that the token matches none of the
+ * issuer's keys that we have.
+ */
 export type TokenViolation = 'malformed' | 'algorithm' | 'type' | 'key-unknown' | 'signature' | ClaimViolation;
 
 export type TokenResult =
-  /** `untilMs` is by the wall clock, skew included. */
+  /** `untilMs` is the wall-clock time at which the token expires, including the allowed clock skew. */
   | { readonly kind: 'valid'; readonly untilMs: number; readonly bearer: Bearer }
-  /** With `bearer` if the signature is good. */
+  /** `bearer` is set if the signature is valid and a later check failed. */
   | { readonly kind: 'invalid'; readonly violation: TokenViolation; readonly bearer?: Bearer };
 
-/** The key a token names, out of those that are known now. Throws jose's `JWKSNoMatchingKey` and `JWKSMultipleMatchingKeys`. */
+/**
+ * Finds the key that a token names in the current key set. Throws jose's `JWKSNoMatchingKey` or
+ * `JWKSMultipleMatchingKeys`.
+ */
 export type KeyFor = CompactVerifyGetKey;
 
 /**
@@ -43,12 +49,17 @@ const algorithms = [
   'Ed25519',
 ];
 
-/** RFC 9068 section 2.1 and its predecessors. Without `typ`, the claims decide. */
+/**
+ * The accepted values of the `typ` header: those of RFC 9068 section 2.1, and the generic JWT types. If the header is
+ * missing, only the claims decide.
+ */
 const types: readonly unknown[] = [undefined, 'jwt', 'at+jwt', 'application/at+jwt', 'application/jwt'];
 
 const invalid = (violation: TokenViolation): TokenResult => ({ kind: 'invalid', violation });
 
-/** Requires canonical base64url, so that a token has only one spelling. No token makes it throw. */
+/**
+ * Requires canonical base64url, so that a token has only one spelling. It never throws, whatever the token contains.
+ */
 export async function verifyToken(
   token: string,
   keyFor: KeyFor,
@@ -83,7 +94,7 @@ function headerViolation({ alg, typ }: ProtectedHeaderParameters): TokenViolatio
   return types.includes(typeof typ === 'string' ? typ.toLowerCase() : typ) ? undefined : 'type';
 }
 
-/** How many keys are tried for one token, so that a forged one costs little. */
+/** The maximum number of keys to try for one token, which limits the work that a forged token can cause. */
 const maxTries = 4;
 
 async function signatureViolation(token: string, keyFor: KeyFor): Promise<TokenViolation | undefined> {
@@ -95,7 +106,7 @@ async function signatureViolation(token: string, keyFor: KeyFor): Promise<TokenV
       return (await isSignedByOneOf(token, error)) ? undefined : 'key-unknown';
     if (error instanceof errors.JWKSNoMatchingKey) return 'key-unknown';
     if (!(error instanceof errors.JWSSignatureVerificationFailed)) return 'malformed';
-    // A token that names no key may be signed by a newer one.
+    // A token without a `kid` may be signed with a key that we have not fetched yet.
     return headerOf(token)?.kid === undefined ? 'key-unknown' : 'signature';
   }
 }

@@ -1,18 +1,21 @@
-/** Remembers which tokens were verified, so that a call with a token seen before costs a digest instead of a signature. */
+/** Caches verified tokens, so that another call with the same token costs a hash instead of a signature check. */
 
 import { sha256Hex } from '../../encoding/digest.ts';
 import { createLru } from '../../encoding/lru.ts';
 import type { Bearer, Facts } from '../decision.ts';
 
 export interface Verified {
-  /** Undefined unless this token was verified in this generation, of keys and client id, and is still good at `nowMs` (wall clock). */
+  /**
+   * Returns the facts about a cached token that is still valid at `nowMs` (wall clock). `generation` identifies the
+   * current keys and client id, and the cache is cleared when it changes.
+   */
   get(token: string, generation: string, nowMs: number): Facts | undefined;
   add(token: string, generation: string, valid: { readonly untilMs: number; readonly bearer: Bearer }): Facts;
-  /** Whom the token with this digest stands for, even if it has expired since. */
+  /** Returns the user and client of the cached token with this digest, even if the token has expired. */
   readonly bearerOf: (tokenDigest: string) => Bearer | undefined;
 }
 
-/** Tokens: each costs about 500 bytes. Their digest is kept, never they themselves. */
+/** Each entry takes about 500 bytes. It stores the token's digest, never the token. */
 const maxTokens = 10_000;
 
 /** Only valid tokens are cached, so a flood of invalid ones cannot evict them. */
@@ -28,7 +31,7 @@ export function createVerified(most = maxTokens): Verified {
     },
     add: (token, generation, { untilMs, bearer }) => {
       const facts = { bearer, tokenDigest: sha256Hex(token) };
-      // Discards a result that finishes after its generation ended.
+      // Does not cache the result if the keys or the client id changed during the verification.
       if (generation === current) entries.set(facts.tokenDigest, { untilMs, facts });
       return facts;
     },

@@ -1,41 +1,49 @@
-/** Checks that a request's destination belongs to its host, so that a token cannot reach another host. */
+/**
+ * Checks whether the address that the agent connected to belongs to the host that its request names. The outbound rules
+ * need this so that a token for one host cannot be sent to another. DNS results are cached briefly.
+ */
 
 import { isAddress, sameAddress } from '../../encoding/authority.ts';
 import { createLru } from '../../encoding/lru.ts';
 import type { Clock } from '../../process/clock.ts';
 import { untilAborted } from '../../process/until-aborted.ts';
 
-/** `elsewhere`: the host resolves to `address` instead. `unknown`: the lookup failed. */
+/**
+ * The result is `there` if the address belongs to the host, `elsewhere` if the host resolves to `address` instead, and
+ * `unknown` if the lookup failed.
+ */
 export type Place =
   | { readonly kind: 'there' }
   | { readonly kind: 'elsewhere'; readonly address: string }
   | { readonly kind: 'unknown' };
 
-/** Synchronous while the host's addresses are known. Rejects if the signal is already aborted. */
+/** Returns synchronously if the host's addresses are cached. Rejects if the signal is already aborted. */
 export type PlaceOf = (host: string, destination: string | undefined, signal: AbortSignal) => Place | Promise<Place>;
 
 export interface AddressesOptions {
   readonly resolve: (host: string) => Promise<readonly string[]>;
   readonly clock: Clock;
-  /** How long an answer counts, in milliseconds. Default 5,000. */
+  /** How long the result of a lookup is cached. Default 5,000. */
   readonly ttlMs?: number;
 }
 
 interface Known {
-  /** None when it could not be looked up. */
+  /** Empty if the lookup failed. */
   readonly addresses: readonly string[];
   readonly atMs: number;
 }
 
-/** The minimum age before an unlisted destination triggers a new lookup. */
+/**
+ * If the destination is not among the cached addresses, the host is looked up again once the cache entry is this old.
+ */
 const leastMs = 1_000;
 const maxHosts = 1_000;
 /** Lookups outlive their requests, so without a limit cancelled requests could pile them up. */
 const maxLookups = 256;
 
 /**
- * The agent may learn a new address first, for example of a headless Service, so the host is resolved again before a request is
- * redirected.
+ * The agent may learn of a new address before the sidecar does, for example for a headless Service. So the host is
+ * resolved again before a request is sent to a different address.
  */
 export function createAddresses({ resolve, clock, ttlMs = 5_000 }: AddressesOptions): PlaceOf {
   const known = createLru<Known>(maxHosts);

@@ -1,4 +1,7 @@
-/** Caches fetched tokens by all their inputs, while most of their lifetime is left, with one fetch per key at a time. */
+/**
+ * Caches the tokens that the sidecar fetches for outbound calls. A token is reused only while most of its lifetime is
+ * left, unless the identity provider is failing. Concurrent calls that need the same token share one fetch.
+ */
 
 import { sha256Hex } from '../../encoding/digest.ts';
 import { createLru } from '../../encoding/lru.ts';
@@ -15,36 +18,42 @@ export interface TokenCacheOptions {
   readonly clientId: () => string;
   readonly clock: Clock;
   readonly metrics: Metrics;
-  /** Characters of all tokens together. Default 8,388,608. */
+  /** The maximum total length of the cached tokens. Default 8,388,608. */
   readonly mostCharacters?: number;
-  /** Different tokens that are fetched at once; more are refused. Default 256. */
+  /** The maximum number of concurrent fetches. Calls that would need another fetch are refused. Default 256. */
   readonly maxFetches?: number;
 }
 
-/** Undefined if the signal aborts first. The fetch continues for other waiters. */
+/** Resolves with undefined if the signal aborts first. The fetch continues for other calls that wait for it. */
 export type TokenFor = (spec: TokenSpec, signal: AbortSignal) => TokenOutcome | Promise<TokenOutcome | undefined>;
 
 /** All times are monotonic. */
 interface Entry {
   readonly outcome: TokenOutcome;
-  /** From then on a call starts a fetch in the background. */
+  /** After this time, a call starts a fetch in the background. */
   readonly refreshAtMs: number;
-  /** From then on a call waits for a new token. */
+  /** After this time, a call waits for a new token. */
   readonly freshUntilMs: number;
-  /** Until then the token is still used if no new one can be had. */
+  /** Until this time, the token is still used if fetching a new one fails. */
   readonly usableUntilMs: number;
 }
 
-/** A token is handed on with this part of its lifetime left, or with `ampleMs` if that is less. The next agent works with it. */
+/**
+ * A cached token is used only while this fraction of its lifetime is left, or `ampleMs` if that is shorter. The next
+ * agent needs that time to work with the token.
+ */
 const minLeftPart = 0.8;
 const ampleMs = 30 * 60_000;
-/** An exchanged token is reused for no longer than this, so that the identity provider can tell us soon of a logout. */
+/** An exchanged token is reused for at most this long, so that a user's logout takes effect soon. */
 const maxReuseMs = 60_000;
-/** While the identity provider fails, a token must still have this long left, or a fifth of its life, to be valid on arrival. */
+/**
+ * While the identity provider is failing, a cached token is used until only this much time is left, or a fifth of its
+ * lifetime if that is shorter. The reserve keeps the token valid until it arrives.
+ */
 const reserveMs = 30_000;
 const reservePart = 0.2;
 const refreshPart = 0.8;
-/** After a failed fetch, calls get the old token without waiting for this long, which is time for the next attempt. */
+/** After a failed fetch, calls get the old token at once for this long, which leaves time for the next attempt. */
 const staleMs = 15_000;
 /** Refusals are cached briefly to protect the issuer from repeated calls. */
 const refusalMs = 5_000;
@@ -53,7 +62,7 @@ const entryOverhead = 200;
 const weightOf = (outcome: TokenOutcome): number =>
   entryOverhead + (outcome.kind === 'token' ? outcome.token.length : 0);
 
-/** Keys are digests, so no subject token is stored. */
+/** The cache keys are digests, so the callers' tokens are not stored. */
 export function createTokenCache(options: TokenCacheOptions): TokenFor {
   const { clock, fetchToken, maxFetches = 256 } = options;
   const entries = createLru<Entry>(options.mostCharacters ?? 8_388_608);
@@ -81,7 +90,10 @@ export function createTokenCache(options: TokenCacheOptions): TokenFor {
     }
   }
 
-  /** Returns the outcome for the calls that wait. */
+  /**
+   * Updates the cache after a fetch. Returns the outcome for the waiting calls, which is the old token if the fetch
+   * failed and that token is still usable.
+   */
   function keep(key: string, spec: TokenSpec, outcome: TokenOutcome): TokenOutcome {
     const nowMs = clock.monotonicMs();
     const before = entries.get(key);
@@ -123,13 +135,19 @@ const crowded: TokenOutcome = {
   retryAfterSeconds: 1,
 };
 
-/** Covers every input of the request. JSON keeps the fields unambiguous; the token follows it, since escaping it is slow. */
+/**
+ * Hashes every input of the token request. JSON keeps the fields unambiguous. The caller's token is appended outside
+ * the JSON, because escaping it is slow.
+ */
 function keyOf({ subject, audience, scopes, tokenUrl }: TokenSpec, clientId: string): string {
   const grant = subject === undefined ? 'client-credentials' : 'access-token';
   return sha256Hex(JSON.stringify([grant, audience, [...scopes].sort(), tokenUrl, clientId]) + (subject?.token ?? ''));
 }
 
-/** The times of an entry, in milliseconds from now. With a `freshMs` of 0, only the calls that wait get the outcome. */
+/**
+ * Computes the deadlines of a cache entry, in milliseconds from now. If `freshMs` is 0, only the calls that are already
+ * waiting get this outcome.
+ */
 function timesOf(
   { subject }: TokenSpec,
   outcome: TokenOutcome,
@@ -149,7 +167,10 @@ function timesOf(
   };
 }
 
-/** An outage is left to the circuit breaker, which an isolated failure does not open. */
+/**
+ * Returns how long to cache a failure. An outage is not cached, because the circuit breaker handles it. A failure that
+ * affects only this request (`isIsolated`) does not open the circuit, so it is cached.
+ */
 function failureMs(outcome: Exclude<TokenOutcome, { readonly kind: 'token' }>): number {
   if (outcome.kind !== 'unavailable') return refusalMs;
   return outcome.isIsolated === true ? Math.max(1, outcome.retryAfterSeconds ?? 0) * 1000 : 0;

@@ -1,14 +1,20 @@
-/** A circuit breaker: after a failure, one call at a time probes the server. */
+/**
+ * A circuit breaker for token endpoints. After a failure, calls to that server fail at once for a while. Then one call
+ * at a time is let through to test whether the server has recovered.
+ */
 
-/** The pause after the first failure; it doubles with each. The server can ask for a longer one. */
+/** The pause after the first failure. It doubles with each further failure, and the server can ask for a longer one. */
 const baseMs = 1_000;
 const capMs = 15_000;
 
-/** Keeps state only for failing servers. `trialMs` is how long the probing call may take. */
+/** Keeps state only for failing servers. `trialMs` is how long a test call may take before another is let through. */
 export function createCircuit(trialMs: number) {
   const states = new Map<string, { readonly failures: number; readonly why: string; readonly openUntilMs: number }>();
   return {
-    /** The last failure and the time to wait. Undefined means call now and report the result. */
+    /**
+     * Returns the last failure and the time to wait, if the circuit is open. If it returns undefined, make the call and
+     * report the result with `succeeded` or `failed`.
+     */
     refusal: (server: string, nowMs: number) => {
       const state = states.get(server);
       if (state === undefined) return undefined;

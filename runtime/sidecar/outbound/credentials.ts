@@ -1,16 +1,22 @@
-/** The agent's OAuth client: its credential files and its authentication. */
+/**
+ * Validates the id and secret of the agent's OAuth client, and chooses how the sidecar authenticates to the identity
+ * provider. `files.ts` reads the credentials from disk.
+ */
 
 import { credentialFiles } from '../../api/names.ts';
 import type { ClientAuthMethod } from '../../oauth/token-request.ts';
 import type { OwnAuth } from './fetch.ts';
 
 export type Credentials =
-  /** `secret` is undefined where a client proves itself with its SPIFFE identity. `nextSecret` is there during a rotation. */
+  /** `secret` is undefined if the client authenticates with a JWT instead. `nextSecret` is set during a rotation. */
   | { readonly kind: 'held'; readonly id: string; readonly secret: string | undefined; readonly nextSecret?: string }
-  /** `why` is a sentence for the administrator. `isAbsent`: there is no file, as opposed to a wrong one. */
+  /**
+   * `why` is a message for the administrator. `isAbsent` means that the id file does not exist, as opposed to being
+   * invalid.
+   */
   | { readonly kind: 'missing'; readonly why: string; readonly isAbsent?: boolean };
 
-/** No directory is mounted. */
+/** The state of a pod that has no credentials directory. */
 export const noCredentials: Credentials = {
   kind: 'missing',
   why: 'this pod has no OAuth client: CREDENTIALS_DIR is not set; turn client registration on for it',
@@ -24,13 +30,19 @@ export interface CredentialTexts {
 
 const longest = 4_096;
 
-/** Says who creates the credential files. `secret` is the mounted Secret; undefined if a container writes them. */
+/**
+ * Returns a hint about where the credential files should come from. `secret` is the name of the mounted Secret, or
+ * undefined if a container writes the files.
+ */
 export function makerOf(namespace: string, secret: string | undefined): string {
   if (secret === undefined) return 'the log of container client-registration says what it waits for';
   return `Secret ${secret} in namespace ${namespace} must hold ${credentialFiles.id} and ${credentialFiles.secret}; where the operator registers clients, see condition ClientRegistered of the AgentRuntime, else create it`;
 }
 
-/** Ignores a byte order mark and trailing whitespace. `maker` is appended to the message if the id is missing. */
+/**
+ * Validates the contents of the credential files, ignoring a byte order mark and trailing whitespace. If the id is
+ * missing, the hint `maker` is appended to the message.
+ */
 export function credentialsOf(texts: CredentialTexts, directory: string, maker?: string): Credentials {
   const [id, secret, nextSecret = ''] = [texts.id, texts.secret, texts.nextSecret].map((text) =>
     text?.replace(/^\uFEFF/, '').trimEnd(),
@@ -48,7 +60,7 @@ export function credentialsOf(texts: CredentialTexts, directory: string, maker?:
   return { kind: 'held', id, secret: secret === '' ? undefined : secret, ...rotation(secret, nextSecret) };
 }
 
-/** A next secret that cannot be used is left out, so that the current one goes on working. */
+/** An invalid next secret is ignored, so that the current secret keeps working. */
 function rotation(secret: string | undefined, nextSecret: string): { readonly nextSecret?: string } {
   return nextSecret === '' || nextSecret === secret || problemOf(nextSecret) !== undefined ? {} : { nextSecret };
 }
@@ -59,19 +71,25 @@ function problemOf(value: string): string | undefined {
   return /[\x00-\x1f\x7f]/.test(value) ? 'holds control characters' : undefined;
 }
 
-/** A JWT-SVID or a ServiceAccount token for an audience; `unavailable`: why there is none, in a sentence. */
+/**
+ * Gets the JWT with which the client authenticates: a JWT-SVID or a ServiceAccount token. `unavailable` says why there
+ * is none.
+ */
 export type Assertion = (audience: string) => Promise<{ readonly token: string } | { readonly unavailable: string }>;
 
 export interface OwnAuthOptions {
   readonly method: ClientAuthMethod;
   readonly credentials: () => Credentials;
-  /** Not asked with the method `client_secret_basic`. */
+  /** Not used with the method `client_secret_basic`. */
   readonly assertion: Assertion;
-  /** The audience of the assertion: what the identity provider calls itself. */
+  /** The identity provider's issuer name, which is the audience of the assertion. */
   readonly issuer: string;
 }
 
-/** Reads the current credentials at each call. Of two secrets, the one that the identity provider last accepted comes first. */
+/**
+ * Returns a function that reads the current credentials each time. During a rotation there are two secrets, and the one
+ * that the identity provider last accepted is tried first.
+ */
 export function createOwnAuth({ method, credentials, assertion, issuer }: OwnAuthOptions): () => Promise<OwnAuth> {
   if (method !== 'client_secret_basic') {
     return async () => {

@@ -1,4 +1,7 @@
-/** Decides each request the agent makes: left alone, with a token made for where it goes, or refused. */
+/**
+ * The outbound rules, which decide about each plain HTTP request that the agent makes. Depending on its route, a
+ * request passes unchanged, gets a token for its destination, or is refused.
+ */
 
 import { type Authority, authorityOf, isAddress, sameAddress } from '../../encoding/authority.ts';
 import type { TokenSpec, TokenTarget } from '../../oauth/token-request.ts';
@@ -16,23 +19,26 @@ import { createSubjectOf, hasSeveralCredentials } from './subject.ts';
 import type { TaskEnd, Tasks } from './tasks.ts';
 
 export interface OutboundOptions {
-  /** Tokens of this issuer count as callers' tokens. */
+  /** A JWT of this issuer in an outbound request is treated as a caller's token. */
   readonly issuer: string;
-  /** And of these, which the pod trusted before: the agent may still hold such tokens. */
+  /**
+   * Issuers that the pod trusted earlier. Their tokens are treated the same way, because the agent may still hold some.
+   */
   readonly formerIssuers?: readonly string[];
   readonly routes: readonly Route[];
   /**
-   * The exchange target if no route matches; undefined refuses such requests. Applies to cluster Services only, because the
-   * recipient can use the token wherever its audience is accepted.
+   * The audience and scopes to exchange a caller's token for if no route matches. If it is undefined, such requests are
+   * refused. It applies only to Services in the cluster, because the recipient can use the token wherever its audience
+   * is accepted.
    */
   readonly fallback: TokenTarget | undefined;
   readonly tokenFor: TokenFor;
-  /** Whom a token stands for that the inbound rules have verified. Default: they have verified none. */
+  /** Looks up the user and client of a token that the inbound rules have verified. By default no token is known. */
   readonly bearerOf?: (tokenDigest: string) => Bearer | undefined;
-  /** The renewed token that stands for a caller's in a long task. Default: there is none. */
+  /** Looks up the renewed token that replaces a caller's token in a long task. By default there is none. */
   readonly taskTokenFor?: Tasks['tokenFor'];
   readonly placeOf: PlaceOf;
-  /** The pod's own addresses: no token is made for itself. */
+  /** The pod's own addresses. No token is ever sent to them. */
   readonly own?: readonly string[];
   readonly mtls: OutboundMtls;
   readonly clock: Clock;
@@ -49,9 +55,9 @@ interface Call {
   readonly authority: Authority;
   /** The caller's token, if the request holds one. */
   readonly subject: TokenSpec['subject'];
-  /** Whom that token claims to stand for. */
+  /** The user and client according to that token's claims, which have not been verified. */
   readonly claimed: Bearer | undefined;
-  /** Filled in on the way to the decision. */
+  /** The rules fill these in as they decide. */
   readonly facts: { -readonly [Name in keyof Facts]: Facts[Name] };
   readonly signal: AbortSignal;
 }
@@ -67,7 +73,8 @@ export function createOutbound(options: OutboundOptions): Decide {
     const { token: subject, digest: tokenDigest, claimed } = subjectOf(values[0]) ?? {};
     const bearer = tokenDigest === undefined ? undefined : options.bearerOf?.(tokenDigest);
     const facts = { bearer, tokenDigest, route: undefined, exchange: undefined };
-    // The agent's own credentials may have any form, so only a header with a caller's token is held to one.
+    // The agent's own credentials may have any format, so a header is checked for several credentials only if it
+    // contains a caller's token.
     const isSeveral = values.length > 1 || (subject !== undefined && hasSeveralCredentials(values[0] ?? ''));
     if (isSeveral) return { ...outboundRefusal('several-authorizations'), facts };
     const authority = authorityOf(head.authority);
@@ -87,12 +94,18 @@ function decide(options: OutboundOptions, call: Call): Decision | Promise<Decisi
   return andThen(decision, (it) => byMtls(options, it));
 }
 
-/** Two labels: NAME.NAMESPACE, or a domain of the internet. A final dot makes it the domain. */
+/**
+ * Matches a host with two labels, which could be NAME.NAMESPACE or an internet domain. With a trailing dot it can only
+ * be the domain.
+ */
 function isShortName({ head, authority }: Call): boolean {
   return /^[^.:]+\.[^.:]+$/.test(authority.host) && !/\.(?::\d*)?$/.test(head.authority);
 }
 
-/** Decides NAME.NAMESPACE as NAME.NAMESPACE.svc, if that Service exists and the agent dialled no other address. */
+/**
+ * Treats NAME.NAMESPACE as NAME.NAMESPACE.svc, if that Service exists and the agent did not connect to a different
+ * address.
+ */
 function asService(options: OutboundOptions, call: Call): Decision | Promise<Decision> {
   const { head, authority, signal } = call;
   const host = `${authority.host}.svc`;
@@ -103,7 +116,7 @@ function asService(options: OutboundOptions, call: Call): Decision | Promise<Dec
   });
 }
 
-/** The route decides first. Otherwise `strict` mode requires it for cluster Services. */
+/** The route's own `mtls` setting wins. Without one, `strict` mode requires mutual TLS for Services in the cluster. */
 function isMtlsRequired(mode: MtlsMode, route: Pick<Route, 'mtls'> | undefined, host: string): boolean {
   if (route?.mtls !== undefined) return route.mtls === 'required';
   return mode === 'strict' && isService(host);
@@ -154,7 +167,7 @@ function exchanged(
     const isUnrouted = reason === 'default' && outcome?.kind === 'misconfigured' && outcome.about === 'audience';
     const decision = isUnrouted ? missingRoute(call.authority.host, target.audience) : withToken(outcome, reason);
     if (decision.kind !== 'pass') return decision;
-    // The identity provider has checked the signature.
+    // The exchange succeeded, so the identity provider has verified the caller's token and its claims can be trusted.
     call.facts.bearer = call.claimed;
     return bound(options, call, decision);
   });
@@ -169,7 +182,10 @@ const taskEndRefusals = {
   'not-renewed': 'task-not-renewed',
 } as const satisfies Record<TaskEnd, OutboundRefusal>;
 
-/** The caller's token, or near its expiry the token that the sidecar has renewed for the task. */
+/**
+ * Returns the caller's token or, if that is about to expire, the token that the sidecar has renewed for the task.
+ * Returns a refusal if neither is valid.
+ */
 function subjectToExchange(
   { taskTokenFor, clock }: OutboundOptions,
   { subject, facts }: Call,
@@ -205,7 +221,10 @@ function sentTo(options: OutboundOptions, { head, authority }: Call, pass: Pass,
   return { ...pass, destination: { address: place.address, port: authority.port ?? defaultPort } };
 }
 
-/** Loopback, "this host", and the pod's own addresses: there the agent would be handed a token that is made for others. */
+/**
+ * Returns true for loopback, the unspecified address and the pod's own addresses. Sending a token there would hand the
+ * agent a token that is meant for another service.
+ */
 export function isOwn(address: string, own: readonly string[] = []): boolean {
   const same = sameAddress(address);
   return /^(?:127\.|0\.)/.test(same) || same === '::1' || same === '::' || own.map(sameAddress).includes(same);

@@ -1,4 +1,7 @@
-/** Decides requests to the explicit proxy: applies the outbound rules and resolves the destination. */
+/**
+ * The outbound rules for `proxy-sidecar` mode, in which the application uses Envoy as an explicit HTTP proxy. They
+ * apply the usual rules of `decide.ts`, and also resolve the host to an address for Envoy to connect to.
+ */
 
 import { authorityOf, isAddress, sameAddress } from '../../encoding/authority.ts';
 import type { CallRefusal, Decide, Decision, Endpoint, RequestHead } from '../decision.ts';
@@ -16,7 +19,7 @@ export interface ExplicitOptions {
   readonly placeOf: PlaceOf;
   /** The pod's own addresses. */
   readonly own: readonly string[];
-  /** Where the proxy listens. */
+  /** The port of the outbound proxy. */
   readonly port: number;
 }
 
@@ -50,7 +53,7 @@ function proxied(options: ExplicitOptions, head: RequestHead, signal: AbortSigna
   });
 }
 
-/** Addressed to the proxy and never forwarded (RFC 9110, section 11.7.2). */
+/** Headers that are addressed to the proxy and never forwarded (RFC 9110, section 11.7.2). */
 const forTheProxy = ['proxy-authorization'];
 
 /** A tunnel needs no token, but `deny` routes still apply. */

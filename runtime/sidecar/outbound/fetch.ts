@@ -1,4 +1,7 @@
-/** Fetches tokens from the token endpoint, within one deadline and with at most one retry of each request. */
+/**
+ * Fetches tokens from the identity provider's token endpoint. A fetch has one overall deadline, retries each request at
+ * most once, and goes through a circuit breaker.
+ */
 
 import { unverifiedClaims } from '../../oauth/bearer.ts';
 import { redactedError } from '../../oauth/error-description.ts';
@@ -12,7 +15,9 @@ import { untilAborted } from '../../process/until-aborted.ts';
 import { createCircuit } from './circuit.ts';
 import { createNarrowing, type TokenReply } from './narrowing.ts';
 
-/** During a rotation, `fallback` has the other secret. `prefer` is called when the identity provider has accepted that one. */
+/**
+ * During a rotation, `fallback` has the other secret. `prefer` is called if the identity provider accepts that secret.
+ */
 type HeldAuth = ClientAuth & { readonly fallback?: { readonly auth: ClientAuth; prefer(): void } };
 
 /** `missing` says which credentials are not available yet. */
@@ -27,9 +32,11 @@ export interface TokenFetcherOptions {
   readonly auth: () => OwnAuth | Promise<OwnAuth>;
   /** The default for targets without a token URL. */
   readonly tokenUrl: string;
-  /** For everything, retry included, in milliseconds. Default 7,000: below the 8,000 that a request may take. */
+  /**
+   * The deadline of a whole fetch, including retries. Default 7,000, which is below the 8,000 that a decision may take.
+   */
   readonly deadlineMs?: number;
-  /** Of one attempt. Default 5,000. */
+  /** The timeout of one attempt. Default 5,000. */
   readonly timeoutMs?: number;
 }
 
@@ -82,7 +89,10 @@ async function withEitherSecret(auth: HeldAuth, send: (auth: ClientAuth) => Prom
   return second;
 }
 
-/** Warns once for each audience that its token does not name. Only the destination knows whether that matters. */
+/**
+ * Warns once for each audience if an issued token lacks that audience. The token is still sent, because only the
+ * destination knows whether it needs the audience.
+ */
 function audienceWarner(log: Log): (spec: TokenSpec, token: string) => void {
   const warned = new Set<string>();
   return ({ audience }, token) => {
@@ -110,7 +120,7 @@ async function authWithin({ auth, timeoutMs = defaultTimeoutMs }: TokenFetcherOp
 
 const defaultTimeoutMs = 5_000;
 
-/** `endMs`: monotonic. */
+/** `endMs` is the deadline on the monotonic clock. */
 async function sendWithRetry(options: TokenFetcherOptions, request: Omit<IdpRequest, 'timeoutMs'>, endMs: number) {
   const { client, clock, timeoutMs = defaultTimeoutMs } = options;
   const leftMs = (): number => Math.min(timeoutMs, endMs - clock.monotonicMs());
@@ -120,7 +130,10 @@ async function sendWithRetry(options: TokenFetcherOptions, request: Omit<IdpRequ
   return leftMs() > 0 ? client.ask({ ...request, timeoutMs: leftMs() }) : answer;
 }
 
-/** Retries only what a restarting server causes; a timeout would just repeat, and a server that names a time to wait is busy. */
+/**
+ * Retries only the failures that a restarting server causes. A timeout would probably happen again, and a server that
+ * sends `Retry-After` is overloaded.
+ */
 function isRetryable(answer: IdpAnswer | NoAnswer): boolean {
   if (answer.kind === 'no-answer') return answer.reason === 'unreachable';
   return retryStatus.includes(answer.status) && (answer.retryAfterSeconds ?? 0) === 0;

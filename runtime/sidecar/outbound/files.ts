@@ -1,4 +1,7 @@
-/** Follows the directory of the agent's OAuth client: a mounted Secret that may come late, change, and go. */
+/**
+ * Reads, watches and writes the credential files of the agent's OAuth client. They are usually a mounted Secret, which
+ * may appear late, change or disappear while the pod runs.
+ */
 
 import { open, readFile, realpath, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -63,7 +66,10 @@ async function readCredentials(directory: string, maker?: string): Promise<Crede
   return isSame ? credentialsOf(texts, directory, maker) : readCredentials(directory, maker);
 }
 
-/** Reads the file at each use, since the kubelet replaces the token. Its audience is fixed in the pod's volume. */
+/**
+ * Reads the token file at each use, because the kubelet rotates it. The requested audience is ignored, since the pod's
+ * volume fixes the audience.
+ */
 export function serviceAccountToken(file: string | undefined): Assertion {
   return async () => {
     if (file === undefined)

@@ -1,4 +1,7 @@
-/** Resolves hosts as the agent would, using the pod's resolver files as they were at startup. */
+/**
+ * Resolves host names with DNS the way the agent would. It uses the pod's `/etc/hosts` and `/etc/resolv.conf` as they
+ * were when the sidecar started.
+ */
 
 import { NOTFOUND, TIMEOUT } from 'node:dns';
 import { Resolver } from 'node:dns/promises';
@@ -7,10 +10,10 @@ import { CodedError } from '../../process/errors.ts';
 import { untilAborted } from '../../process/until-aborted.ts';
 import { candidates, nameSettings } from './names.ts';
 
-/** Every address of a host; throws for a name that has none or cannot be looked up. */
+/** Returns all addresses of a host. Rejects if there are none or the lookup fails. */
 export type FindAddresses = (host: string) => Promise<readonly string[]>;
 
-/** The numbers that a named TCP port of a Service has; throws if it has none or cannot be looked up. */
+/** Returns the port numbers of a Service's named TCP port. Rejects if there are none or the lookup fails. */
 export type FindPorts = (host: string, portName: string) => Promise<readonly number[]>;
 
 const files = { hosts: '/etc/hosts', resolv: '/etc/resolv.conf' };
@@ -19,7 +22,10 @@ const timing = { timeout: 2_000, tries: 2 };
 export interface FinderOptions {
   /** For tests. */
   readonly paths?: Readonly<typeof files>;
-  /** Covers all search domains of one host. Default 5,000, within a decision's 8 seconds. */
+  /**
+   * The timeout for one host, across all search domains. Default 5,000, which fits in the 8 seconds that a decision may
+   * take.
+   */
   readonly withinMs?: number;
 }
 
@@ -46,7 +52,7 @@ async function openSearch({ paths = files, withinMs = 5_000 }: FinderOptions) {
   const resolver = new Resolver(timing);
   if (settings.servers.length > 0) resolver.setServers([...settings.servers]);
 
-  /** The records of the first candidate that has any. */
+  /** Tries the host with each search domain, and returns the records of the first name that has any. */
   async function search<T>(host: string, query: Query<T>): Promise<readonly T[]> {
     const over = AbortSignal.timeout(withinMs);
     for (const name of candidates(host, settings)) {
@@ -77,7 +83,7 @@ async function addressesOf(resolver: Resolver, name: string): Promise<readonly s
   return found;
 }
 
-/** The name, or an address of this family, does not exist. */
+/** Returns true if the DNS error only means that the name or the record does not exist. */
 function isAbsent(error: unknown): boolean {
   const { code } = error as { readonly code?: unknown };
   return code === 'ENOTFOUND' || code === 'ENODATA' || code === 'EBADNAME';

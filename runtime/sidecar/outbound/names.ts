@@ -1,20 +1,23 @@
-/** How a pod looks up hosts: its hosts file, its name servers and its search domains, as they are written. */
+/**
+ * Parses a pod's `/etc/hosts` and `/etc/resolv.conf`, and works out which DNS names to try for a host. `find.ts` does
+ * the lookups.
+ */
 
 import { isAddress, sameAddress } from '../../encoding/authority.ts';
 
 export interface NameSettings {
-  /** Addresses by name, in lower case. */
+  /** The addresses in the hosts file, keyed by lower-case name. */
   readonly hosts: ReadonlyMap<string, readonly string[]>;
   readonly servers: readonly string[];
-  /** Domains that a name is tried below. */
+  /** The search domains, which are appended to a name. */
   readonly search: readonly string[];
-  /** A name with fewer dots is tried below the domains first. */
+  /** A name with fewer dots than this is tried with the search domains first. */
   readonly ndots: number;
 }
 
 const most = { lines: 10_000, servers: 3, search: 32 };
 
-/** Reads the texts of `hosts(5)` and `resolv.conf(5)`; what cannot be read in them is left out. */
+/** Parses the formats of `hosts(5)` and `resolv.conf(5)`. Invalid entries are ignored. */
 export function nameSettings(hostsText: string, resolvText: string): NameSettings {
   const hosts = new Map<string, string[]>();
   for (const [address = '', ...names] of words(hostsText)) {
@@ -40,7 +43,7 @@ export function nameSettings(hostsText: string, resolvText: string): NameSetting
   };
 }
 
-/** Lines without comments and empty ones, as words. */
+/** Splits each line into words, and drops comments and empty lines. */
 function words(text: string): readonly (readonly string[])[] {
   return text
     .split('\n', most.lines)
@@ -53,14 +56,17 @@ function words(text: string): readonly (readonly string[])[] {
     .filter(([word]) => word !== '');
 }
 
-/** A name that only the cluster's DNS answers: of one label, or below `svc`. `tool.team1` may as well be a domain of the internet. */
+/**
+ * Returns true for a name that only the cluster's DNS can resolve: a single label, or `NAME.NAMESPACE.svc` with or
+ * without `.cluster.local`. `tool.team1` does not count, because it could also be an internet domain.
+ */
 export function isService(host: string): boolean {
   return /^[^.:]+$/.test(host) || /^[^.]+\.[^.]+\.svc(?:\.cluster\.local)?$/.test(host);
 }
 
 /**
- * The names to query, in order (resolv.conf(5), `ndots`). A trailing dot disables the search. Service names use only the
- * cluster's domains, because the node's domains may hold a host of the same name.
+ * Returns the names to query, in order (see `ndots` in resolv.conf(5)). A trailing dot disables the search. Service
+ * names use only the cluster's search domains, because the node's domains may have a host of the same name.
  */
 export function candidates(host: string, { search, ndots }: Pick<NameSettings, 'search' | 'ndots'>): readonly string[] {
   if (host.endsWith('.')) return [host.slice(0, -1)];
@@ -68,7 +74,10 @@ export function candidates(host: string, { search, ndots }: Pick<NameSettings, '
   return host.split('.').length - 1 >= ndots ? [host, ...below] : [...below, host];
 }
 
-/** `team1.svc.example` and its parents. Returns all domains if the pod's custom DNS configuration has no such domain. */
+/**
+ * Returns the cluster's search domains: the one like `team1.svc.cluster.local`, and its parents. Returns all domains if
+ * the pod's custom DNS configuration has no such domain.
+ */
 function ofCluster(search: readonly string[]): readonly string[] {
   const own = search.find((domain) => /^[^.]+\.svc\./.test(domain));
   return own === undefined ? search : search.filter((domain) => own === domain || own.endsWith(`.${domain}`));

@@ -1,4 +1,7 @@
-/** Narrows the agent's own token to the audience of its route, so that the host cannot replay it at another. */
+/**
+ * Narrows a client credentials token to the audience of its route, so that the host that receives the token cannot
+ * replay it at another service.
+ */
 
 import { unverifiedClaims } from '../../oauth/bearer.ts';
 import type { TokenSpec } from '../../oauth/token-request.ts';
@@ -14,8 +17,10 @@ export interface TokenReply {
 type Ask = (spec: TokenSpec) => Promise<TokenReply>;
 
 /**
- * Keycloak ignores `audience` in a client credentials request, and honours it in an exchange. A provider that does not exchange the
- * token leaves it as it is, with one warning for each audience. An outage fails the fetch: the wide token would be cached.
+ * Keycloak ignores `audience` in a client credentials request but honours it in a token exchange, so a token with extra
+ * audiences is exchanged for a narrower one. If the provider refuses that exchange, the original token is used and one
+ * warning is logged for each audience. If the provider is down, the fetch fails, because the wider token would
+ * otherwise be cached.
  */
 export function createNarrowing(log: Log): (spec: TokenSpec, ask: Ask) => Promise<TokenReply> {
   const warned = new Set<string>();
@@ -39,7 +44,10 @@ const tooWide =
   "the agent's own token is sent with further audiences, since the identity provider does not exchange it";
 const remedy = "turn on token exchange for the agent's client";
 
-/** None unless the token names `audience`, since an exchange adds no audience. `account` is Keycloak's own API. */
+/**
+ * Returns the token's audiences other than `audience` and `account`, which is Keycloak's own API. The list is empty if
+ * the token lacks `audience`, because an exchange cannot add it.
+ */
 function otherAudiences(token: string, audience: string): readonly unknown[] {
   const named = [unverifiedClaims(token)?.['aud']].flat();
   return named.includes(audience) ? named.filter((each) => each !== audience && each !== 'account') : [];

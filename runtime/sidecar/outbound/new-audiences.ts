@@ -1,4 +1,8 @@
-/** Lets calls wait for the grant of an audience that a live change has just brought. The operator sends both at the same moment. */
+/**
+ * Retries token fetches for an audience that a live configuration change has just added. The operator sends the new
+ * route to the sidecar and grants the audience in the identity provider at the same time, so the first calls may come
+ * before the grant.
+ */
 
 import { unverifiedClaims } from '../../oauth/bearer.ts';
 import type { TokenSpec } from '../../oauth/token-request.ts';
@@ -6,9 +10,9 @@ import { isClientRefused, type TokenOutcome } from '../../oauth/token-response.t
 import { type Clock, pause } from '../../process/clock.ts';
 import type { FetchToken } from './fetch.ts';
 
-/** For this long an audience is new. */
+/** How long after a change an audience counts as new. */
 const newMs = 30_000;
-/** Between the attempts of one fetch. Together they leave it time to end before the call's deadline. */
+/** The pauses between attempts. They add up to five seconds, so that the fetch can end before the call's deadline. */
 const pausesMs = [250, 500, 750, 1_500, 2_000];
 
 export function awaitGrants(fetchToken: FetchToken, clock: Clock) {
@@ -31,7 +35,10 @@ export function awaitGrants(fetchToken: FetchToken, clock: Clock) {
   };
 }
 
-/** Without the grant Keycloak refuses an exchange, but gives the agent its own token for the other audiences. */
+/**
+ * Without the grant, Keycloak refuses a token exchange. A client credentials request succeeds, but its token lacks the
+ * audience.
+ */
 function lacksGrant({ audience, subject }: TokenSpec, outcome: TokenOutcome): boolean {
   if (outcome.kind !== 'token') return outcome.kind === 'misconfigured' && !isClientRefused(outcome);
   const claims = subject === undefined ? unverifiedClaims(outcome.token) : undefined;

@@ -1,8 +1,11 @@
-/** The status, error and description of each outbound refusal. */
+/**
+ * Lists the HTTP status, error code and description of each reason for refusing an outbound request, and builds the
+ * refusal that the agent receives.
+ */
 
 import type { CallRefusal } from '../decision.ts';
 
-/** Every reason an outbound request is refused for, as a metric's label. */
+/** The reasons for refusing an outbound request. They are also used as metric labels. */
 export type OutboundRefusal = keyof typeof rows;
 
 const rows = {
@@ -97,7 +100,7 @@ export interface RefusalDetail {
   readonly description?: string;
   /** The identity provider's error code, appended to the description. */
   readonly code?: string;
-  /** For 503. Default 5. */
+  /** For a 503, the value of `Retry-After`. Default 5. */
   readonly retryAfterSeconds?: number | undefined;
 }
 
@@ -108,10 +111,16 @@ export function outboundRefusal(reason: OutboundRefusal, detail: RefusalDetail =
   return { kind: 'refuse', reason, status, error, description, headers: headers(status, detail) };
 }
 
-/** The compiled default of `tokenExchange.audience`. Nobody has written it, so a refusal does not mention it. */
+/**
+ * The built-in default of `tokenExchange.audience`. The user did not choose it, so naming it in a refusal would only
+ * confuse.
+ */
 const placeholderAudience = 'downstream-service';
 
-/** For a Service without a route, when the identity provider gives no token for the default audience. */
+/**
+ * Builds the refusal for a Service that has no route, when the identity provider issues no token for the default
+ * audience.
+ */
 export function missingRoute(host: string, audience: string): CallRefusal {
   const cause = `this agent has no route for ${host}`;
   if (audience === placeholderAudience) {

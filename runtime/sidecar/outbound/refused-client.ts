@@ -1,4 +1,7 @@
-/** Remembers that the identity provider refused the agent's own credentials, until it takes them or they are replaced. */
+/**
+ * Tracks whether the identity provider rejects the agent's own client credentials, for the sidecar's health report. The
+ * problem is cleared when the credentials are accepted or replaced.
+ */
 
 import type { TokenSpec } from '../../oauth/token-request.ts';
 import { isClientRefused } from '../../oauth/token-response.ts';
@@ -11,13 +14,17 @@ const retries: BackOff = { baseMs: 2_000, capMs: 30_000, jitter: 0.3 };
 interface Refusal {
   readonly used: unknown;
   readonly why: string;
-  /** A request for the agent's own token at the same endpoint. It holds no caller's token. */
+  /**
+   * The request with which the credentials are tested again. It goes to the same endpoint and contains no caller's
+   * token.
+   */
   readonly trial: TokenSpec;
 }
 
 /**
- * `credentials` gives the same value until they change. `problem` is for the health report. With a `clock` the credentials are tried
- * again until `stop`, so that the problem ends even if the agent makes no further call.
+ * Wraps `fetchToken`. `credentials` must return the same value until the credentials change. If a `clock` is given,
+ * rejected credentials are retried in the background until `stop` is called, so that the problem clears even if the
+ * agent makes no more calls.
  */
 export function watchClient(fetchToken: FetchToken, credentials: () => unknown, clock?: Clock) {
   const stopping = new AbortController();
@@ -32,7 +39,8 @@ export function watchClient(fetchToken: FetchToken, credentials: () => unknown, 
       const tried = current();
       if (tried === undefined || stopping.signal.aborted) break;
       const outcome = await fetchToken(tried.trial);
-      // Any other error shows that the credentials were taken: the client may not be allowed this grant.
+      // Any other error shows that the credentials were accepted. For example, the client may not be allowed to use
+      // this grant type.
       if (outcome.kind !== 'unavailable' && !isClientRefused(outcome) && refused === tried) refused = undefined;
     }
     isTrying = false;

@@ -1,4 +1,7 @@
-/** Remembers for half a minute that the identity provider refused a token for a route. The operator then checks both clients. */
+/**
+ * Tracks the routes for which the identity provider has recently refused a token, for the sidecar's health report. When
+ * the operator sees this problem, it checks the OAuth clients of both the agent and the destination.
+ */
 
 import { unverifiedClaims } from '../../oauth/bearer.ts';
 import type { TokenSpec } from '../../oauth/token-request.ts';
@@ -6,16 +9,22 @@ import { isClientRefused, type TokenOutcome } from '../../oauth/token-response.t
 import type { Clock } from '../../process/clock.ts';
 import type { FetchToken } from './fetch.ts';
 
-/** Only a caller's token could prove that an exchange works again, so a refusal that is not repeated is forgotten. */
+/**
+ * A refusal is forgotten after this time unless it happens again. The sidecar cannot retest an exchange by itself,
+ * because that needs a caller's token.
+ */
 const rememberedMs = 30_000;
 
-/** `problem` is for the health report. It names the oldest refusal, so that it stays the same while several routes fail. */
+/**
+ * Wraps `fetchToken`. `problem` returns the oldest refusal, so that the health report stays the same while several
+ * routes fail.
+ */
 export function watchTargets(fetchToken: FetchToken, clock: Clock) {
   const refused = new Map<string, { readonly why: string; readonly untilMs: number }>();
   return {
     fetchToken: async (spec: TokenSpec): Promise<TokenOutcome> => {
       const outcome = await fetchToken(spec);
-      // A refused refresh token is followed by an ordinary exchange.
+      // A failure that involves a refresh token is not counted. An ordinary exchange follows a refused request for one.
       if (spec.refresh !== undefined && outcome.kind !== 'token') return outcome;
       const key = JSON.stringify([spec.audience, spec.scopes, spec.tokenUrl, spec.subject === undefined]);
       const why = faultOf(spec, outcome);
@@ -30,7 +39,10 @@ export function watchTargets(fetchToken: FetchToken, clock: Clock) {
   };
 }
 
-/** Undefined if all is well, or if the fault is a caller's, the provider's, or in the agent's own credentials. */
+/**
+ * Returns what is wrong with the route's target. Returns undefined on success, and for failures caused by the caller's
+ * token, an outage or the agent's own credentials.
+ */
 function faultOf({ audience, scopes, subject }: TokenSpec, outcome: TokenOutcome): string | undefined {
   if (outcome.kind === 'misconfigured') return isClientRefused(outcome) ? undefined : outcome.description;
   if (outcome.kind === 'refused')
@@ -38,7 +50,7 @@ function faultOf({ audience, scopes, subject }: TokenSpec, outcome: TokenOutcome
       ? "the identity provider wants users' consent to this agent's client"
       : undefined;
   if (outcome.kind !== 'token' || subject !== undefined || audience === '' || scopes.length > 0) return undefined;
-  // Keycloak, whose tokens have this `typ`, gives the agent its own token even without the audience.
+  // Keycloak, whose tokens have this `typ`, issues a client credentials token even if the audience is not granted.
   const { typ, aud } = unverifiedClaims(outcome.token) ?? {};
   if (typ !== 'Bearer' || [aud].flat().includes(audience)) return undefined;
   return `the identity provider gives this agent a token without the audience ${JSON.stringify(audience)}: see condition AudiencesGranted`;

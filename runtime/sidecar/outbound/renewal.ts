@@ -1,4 +1,4 @@
-/** Renews the tokens that the sidecar holds for one long task. */
+/** Performs one renewal of the tokens that the sidecar holds for a long task. `tasks.ts` schedules the renewals. */
 
 import { unverifiedClaims } from '../../oauth/bearer.ts';
 import type { TokenSpec } from '../../oauth/token-request.ts';
@@ -16,7 +16,7 @@ export interface HeldTokens {
 
 export type Renewal =
   | { readonly kind: 'renewed'; readonly held: HeldTokens; readonly renewInMs: number }
-  /** The identity provider no longer takes the token, for example because the user has logged out. */
+  /** The identity provider no longer accepts the token, for example because the user has logged out. */
   | { readonly kind: 'ended' }
   /** A later attempt may succeed. */
   | { readonly kind: 'failed' };

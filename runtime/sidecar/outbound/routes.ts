@@ -1,4 +1,7 @@
-/** The outbound routing table. The first matching host wins. */
+/**
+ * Parses the agent's outbound routes, and finds the route for a request. A route says whether to exchange the caller's
+ * token, pass it through, or deny the call. The first matching route wins.
+ */
 
 import { type RouteText, RouteTexts, routeViolations } from '../../config/schema/routes.ts';
 import { authorityOf } from '../../encoding/authority.ts';
@@ -7,22 +10,22 @@ import type { TokenTarget } from '../../oauth/token-request.ts';
 import { readJsonSetting, type Setting } from '../json-setting.ts';
 
 export type Route = {
-  /** As written, for messages. */
+  /** The host pattern as the user wrote it, for messages. */
   readonly host: string;
   readonly matches: (host: string) => boolean;
   /** Restricts the route to some ports and paths. */
   readonly isFor?: (target: Place) => boolean;
-  /** Undefined: by `mtls.mode`. */
+  /** If it is undefined, `mtls.mode` decides. */
   readonly mtls?: RouteText['mtls'];
 } & (
   | { readonly action: 'passthrough' | 'deny' }
   | { readonly action: 'exchange'; readonly target: TokenTarget; readonly noToken: NonNullable<RouteText['noToken']> }
 );
 
-/** Where on a host a request goes. */
+/** The port and path of a request. */
 export interface Place {
   readonly port: number;
-  /** As sent, query included. */
+  /** The path as it was sent, including the query. */
   readonly path: string;
 }
 
@@ -32,8 +35,9 @@ export function routeOf(routes: readonly Route[], host: string, place?: Place): 
 }
 
 /**
- * Implicit last routes that let a token return to its issuer, so that an agent can look up its caller. They cover only the
- * ports and paths of the provider's plain HTTP `urls`; the rest of the host may belong to others.
+ * Returns routes that let a token pass back to its issuer, so that an agent can look up its caller. They come after the
+ * configured routes. They cover only the ports and paths of the provider's plain HTTP `urls`, because other services
+ * may share the host.
  */
 export function providerRoutes(urls: readonly string[]): readonly Route[] {
   const places = urls.flatMap(placeIn);
@@ -54,14 +58,17 @@ function placeIn(url: string): readonly (Place & { readonly host: string })[] {
   return [{ host, port: parsed.port === '' ? 80 : Number(parsed.port), path: parsed.pathname.replace(/\/+$/, '') }];
 }
 
-/** That path or below it, in its plain form: no dots, no escapes. */
+/**
+ * Returns true if `target` has this port, and this path or one below it. A path with dot segments, escapes, parameters
+ * or backslashes never matches.
+ */
 function isWithin(target: Place, { port, path }: Place): boolean {
   const [sent = ''] = target.path.split('?', 1);
   if (target.port !== port || /\/\.|[%;\\]/.test(sent)) return false;
   return sent === path || sent.startsWith(`${path}/`);
 }
 
-/** The variable `ROUTES`: a JSON list. Nothing: no routes. */
+/** Parses `ROUTES`, a JSON list. If the variable is not set, there are no routes. */
 export function readRoutes(json: string | undefined): Setting<readonly Route[]> {
   const setting = readJsonSetting<readonly RouteText[]>('ROUTES', json, {
     schema: RouteTexts,
@@ -79,7 +86,10 @@ function routeFrom(row: RouteText): Route {
     : { ...named, action };
 }
 
-/** `*` is one label, or any part of one; `**` one label or more. An IPv6 address is compared as it is. */
+/**
+ * In the glob, `*` matches one label or part of one, and `**` matches one or more labels. An IPv6 address never matches
+ * a wildcard.
+ */
 export function hostMatcher(glob: string): (host: string) => boolean {
   const host = authorityOf(glob)?.host ?? glob;
   if (!host.includes('*')) return (other) => other === host;

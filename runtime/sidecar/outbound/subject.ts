@@ -1,4 +1,7 @@
-/** Finds the caller's token in the `Authorization` of a request that the agent makes. */
+/**
+ * Finds the caller's token in the `Authorization` header of an outbound request. Token exchange (RFC 8693) calls this
+ * token the subject token.
+ */
 
 import { sha256Hex } from '../../encoding/digest.ts';
 import { createLru } from '../../encoding/lru.ts';
@@ -10,21 +13,24 @@ import { bearerOf } from '../facts/bearer.ts';
 export interface Subject {
   readonly token: NonNullable<TokenSpec['subject']>;
   readonly digest: string;
-  /** What the token says of itself. Nobody has checked its signature yet. */
+  /** The user and client according to the token's claims. The signature has not been verified. */
   readonly claimed: Bearer;
 }
 
-/** Where a token is in its header. */
+/** A cached result. It stores the token's position in the header instead of the token. */
 interface Found extends Omit<Subject, 'token'> {
   readonly start: number;
   readonly end: number;
   readonly expiresAtMs: number;
 }
 
-/** Each costs about 600 bytes. */
+/** Each cache entry takes about 600 bytes. */
 const maxHeaders = 10_000;
 
-/** The first JWT of one of these issuers, under any scheme. A header seen before is not parsed again; only its digest is kept. */
+/**
+ * Returns a function that finds the first JWT of one of these issuers in a header, whatever the authentication scheme.
+ * Results are cached by the header's digest.
+ */
 export function createSubjectOf(issuers: readonly unknown[]): (value: string | undefined) => Subject | undefined {
   const known = createLru<Found>(maxHeaders);
 
@@ -43,7 +49,7 @@ export function createSubjectOf(issuers: readonly unknown[]): (value: string | u
   }
 
   return (value) => {
-    // Most API keys end here: a JWT has dots.
+    // A JWT has dots, so this skips most API keys.
     if (value?.includes('.') !== true) return undefined;
     const key = sha256Hex(value);
     const found = known.get(key) ?? find(value, key);
@@ -54,8 +60,8 @@ export function createSubjectOf(issuers: readonly unknown[]): (value: string | u
 }
 
 /**
- * Whether a comma begins a further credential, as where Envoy has joined two headers. Within one credential a comma is inside
- * quotes, or is followed by `name=` (RFC 9110, section 11.4).
+ * Returns true if a comma starts a second credential, as happens when Envoy joins two headers. Within one credential, a
+ * comma is either inside quotes or followed by `name=` (RFC 9110, section 11.4).
  */
 export function hasSeveralCredentials(value: string): boolean {
   if (!value.includes(',')) return false;

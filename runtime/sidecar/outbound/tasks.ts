@@ -1,7 +1,8 @@
 /**
- * Lets a long task go on acting for its user after the caller's token has expired (`identity.taskMinutes`). For each token that it
- * accepts, the sidecar gets a token of its own for the same user and keeps renewing it. The application only ever holds the caller's
- * token, which stands for the renewed one when the application passes it on.
+ * Lets a long task keep acting for its user after the caller's token has expired (`identity.taskMinutes`). For each
+ * token that it accepts, the sidecar gets its own token for the same user and keeps renewing it. The application only
+ * ever sees the caller's token. When it sends that token in an outbound call, the sidecar exchanges the renewed token
+ * instead.
  */
 
 import type { TokenSpec } from '../../oauth/token-request.ts';
@@ -20,7 +21,10 @@ export interface TasksOptions {
   readonly maxTasks?: number;
 }
 
-/** Why the sidecar holds no valid token for a task. */
+/**
+ * Why the sidecar has no valid token for a task: the time limit has passed, the user's session has ended, or the
+ * renewal failed.
+ */
 export type TaskEnd = 'limit' | 'session' | 'not-renewed';
 
 export interface Tasks {
@@ -28,14 +32,17 @@ export interface Tasks {
   setLimit(minutes: number): void;
   /** Records that an inbound call with this token was accepted. */
   accepted(subject: Subject): void;
-  /** The token to exchange in place of the caller's. Undefined if the caller's token is not known here. */
+  /**
+   * Returns the token to exchange in place of the caller's, or why there is none. Returns undefined if the caller's
+   * token is unknown.
+   */
   readonly tokenFor: (digest: string) => NonNullable<TokenSpec['subject']> | { readonly ended: TaskEnd } | undefined;
   stop(): void;
 }
 
 interface Task {
   readonly user: string;
-  /** Monotonic. */
+  /** The time of the last inbound call with this token, on the monotonic clock. */
   lastCallMs: number;
   /** The caller's own token until the first renewal. Dropped when the task ends. */
   held: HeldTokens | { readonly ended: TaskEnd };
@@ -47,7 +54,7 @@ const retryMs = 10_000;
 const minDelayMs = 1_000;
 
 export function createTasks({ renew, clock, metrics, maxTasks = 2_000 }: TasksOptions): Tasks {
-  /** By the digest of the caller's token, in the order of their last inbound calls. */
+  /** The tasks, keyed by the digest of the caller's token and ordered by their last inbound call. */
   const tasks = new Map<string, Task>();
   let limitMs = 0;
   const renewals = metrics.counter<'result'>({
@@ -131,14 +138,17 @@ export function createTasks({ renew, clock, metrics, maxTasks = 2_000 }: TasksOp
   };
 }
 
-/** Evicting this task means that a user who sends many tokens pushes out nobody's tasks but their own. */
+/**
+ * Picks the task to evict. It belongs to the user with the most tasks, so a user who sends many tokens only evicts
+ * their own.
+ */
 function oldestOfBusiestUser(tasks: ReadonlyMap<string, Task>): string {
   const byUser = Map.groupBy(tasks, ([, task]) => task.user);
   const busiest = [...byUser.values()].reduce((most, each) => (each.length > most.length ? each : most));
   return busiest[0]?.[0] ?? '';
 }
 
-/** Wraps the inbound rules, so that `tasks` hears of every token that lets a call in. */
+/** Wraps the inbound rules, so that `tasks` is told about every token that they accept. */
 export function withTasks(inbound: Decide, tasks: Pick<Tasks, 'accepted'>, issuer: string): Decide {
   const subjectOf = createSubjectOf([issuer]);
   return (head, signal) =>

@@ -1,4 +1,7 @@
-/** Runs TCP and HTTPS probes against the application for the kubelet, whose own probes would only reach the proxy. */
+/**
+ * Runs the application's TCP and HTTPS probes on behalf of the kubelet. The kubelet cannot run them itself, because its
+ * connections are redirected to the proxy.
+ */
 
 import { once } from 'node:events';
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
@@ -11,13 +14,13 @@ import type { HealthReport } from '../../process/health.ts';
 export interface ApplicationProbes {
   /** Only these probes are run. */
   readonly probes: readonly ApplicationProbe[];
-  /** The pod's first address, at which the kubelet would ask. */
+  /** The pod's first address, which is the one that the kubelet would probe. */
   readonly address: string;
 }
 
 /**
- * Answers `/healthz` requests whose query names a probe; undefined for all others. The kubelet enforces the timeout by closing
- * its connection.
+ * Returns a handler for `/healthz` requests whose query names a probe. The handler returns undefined for all other
+ * requests. It has no timeout of its own, because the kubelet closes its connection when the probe times out.
  */
 export function askApplication({
   probes,
@@ -69,7 +72,10 @@ async function connect({ probe: { port }, address: host, signal }: Attempt): Pro
   socket.destroy();
 }
 
-/** Like the kubelet: accepts any certificate, sends no SNI, forwards the probe's headers, and succeeds below status 400. */
+/**
+ * Behaves like the kubelet: it accepts any certificate, sends no SNI, forwards the probe's headers, and treats a status
+ * below 400 as success.
+ */
 async function get({ probe: { port, path }, address: host, request, signal }: Attempt): Promise<void> {
   const headers = headersFor(request, port);
   const options = { host, port, path, headers, signal, agent: false, rejectUnauthorized: false, servername: '' };
@@ -80,10 +86,12 @@ async function get({ probe: { port, path }, address: host, request, signal }: At
   if ((response.statusCode ?? 0) >= 400) throw new Error(`answers with status ${response.statusCode}`);
 }
 
-/** Hop-by-hop headers. */
+/** Hop-by-hop headers, which are not forwarded to the application. */
 const ofHop = new Set(['connection', 'keep-alive', 'upgrade', 'te', 'transfer-encoding', 'content-length', 'expect']);
 
-/** `Host` names the port that is asked here, unless the probe has one of its own. */
+/**
+ * Replaces the health port in `Host` with the application's port. A `Host` header that the probe sets itself is kept.
+ */
 function headersFor({ headers, socket }: IncomingMessage, port: number): OutgoingHttpHeaders {
   const own = `:${socket.localPort}`;
   const { host = '' } = headers;

@@ -6,7 +6,7 @@ import { readJsonSetting, type Setting } from '../json-setting.ts';
 
 const schema = Type.Array(Type.String(), { maxItems: maxApplicationProbes });
 
-/** Invalid queries are dropped; such a probe then fails. */
+/** An invalid query is dropped, so the kubelet's request for that probe fails. */
 export function readApplicationProbes(text: string | undefined): Setting<readonly ApplicationProbe[]> {
   const read = readJsonSetting<readonly string[]>('APPLICATION_PROBES', text, { schema, empty: [] });
   return 'problem' in read ? read : { value: read.value.map(probeIn).filter((probe) => probe !== undefined) };

@@ -1,4 +1,7 @@
-/** The roots of a trust domain as the Workload API gives them: certificates in DER, one after the other, by trust domain. */
+/**
+ * Parses the trust bundles that the SPIFFE Workload API sends. An X.509 bundle is the root certificates of one trust
+ * domain as concatenated DER, and a JWT bundle is a JWK set.
+ */
 
 import { isObject } from '../../encoding/json.ts';
 import { plainText } from '../../encoding/plain-text.ts';
@@ -9,26 +12,26 @@ import { isTrustDomain } from '../../signature/x509/spiffe-id.ts';
 import { answerIn } from './messages.ts';
 
 export interface Bundle {
-  /** In the order they came. */
+  /** The certificates in the order in which they were received. */
   readonly certificates: readonly Certificate[];
-  /** The same as PEM. */
+  /** The same certificates in PEM. */
   readonly pem: string;
 }
 
-/** What could be read, and a sentence for each part that could not. */
+/** The part of the input that could be parsed, and a warning for each part that could not. */
 export interface Read<T> {
   readonly value: T;
   readonly warnings: readonly string[];
 }
 
-/** By trust domain, sorted. */
+/** A map keyed by trust domain, in sorted order. */
 export type ByTrustDomain<T> = ReadonlyMap<string, T>;
 
 /** Bounds the work spent on external input. */
 const most = { bytes: 1024 * 1024, certificates: 100, trustDomains: 200 };
 const jwksLimits = { bytes: 1024 * 1024, depth: 16 };
 
-/** Certificates one after the other; one that cannot be read is left out. Never throws. */
+/** Parses concatenated DER certificates. An invalid certificate is left out with a warning. Never throws. */
 export function derBundle(bytes: Uint8Array): Read<Bundle> {
   const parts = derParts(bytes);
   if (typeof parts === 'string') return { value: bundleOf([]), warnings: [parts] };
@@ -56,7 +59,7 @@ export function derParts(bytes: Uint8Array): readonly Buffer[] | string {
   }
 }
 
-/** Certificates as PEM, in their order; empty for none. */
+/** Encodes certificates as PEM, in the given order. */
 export function pemOf(certificates: readonly Pick<Certificate, 'der'>[]): string {
   return certificates
     .map(({ der }) => {
@@ -70,19 +73,22 @@ function bundleOf(certificates: readonly Certificate[]): Bundle {
   return { certificates, pem: pemOf(certificates) };
 }
 
-/** An `X509BundlesResponse`; undefined when the bytes are none. Never throws. */
+/** Parses an `X509BundlesResponse`, or returns undefined if it is malformed. Never throws. */
 export function readX509Bundles(bytes: Uint8Array): Read<ByTrustDomain<Bundle>> | undefined {
   const answer = answerIn('X509BundlesResponse', bytes);
   return answer === undefined ? undefined : x509Bundles(answer.bundles);
 }
 
-/** A `JWTBundlesResponse`: a JWK set each; undefined when the bytes are none. Never throws. */
+/**
+ * Parses a `JWTBundlesResponse`, which has a JWK set for each trust domain, or returns undefined if it is malformed.
+ * Never throws.
+ */
 export function readJwtBundles(bytes: Uint8Array): Read<ByTrustDomain<JsonObject>> | undefined {
   const answer = answerIn('JWTBundlesResponse', bytes);
   return answer === undefined ? undefined : byTrustDomain(answer.bundles, keySet);
 }
 
-/** Bundles by trust domain; one without a certificate that can be read is left out. Never throws. */
+/** Parses the bundle of each trust domain. A bundle without any valid certificate is left out. Never throws. */
 export function x509Bundles(bundles: Readonly<Record<string, Uint8Array>>): Read<ByTrustDomain<Bundle>> {
   return byTrustDomain(bundles, (bytes) => {
     const { value, warnings } = derBundle(bytes);
@@ -97,7 +103,7 @@ function keySet(bytes: Uint8Array): Read<JsonObject> | string {
   return isSet ? { value: parsed.value as JsonObject, warnings: [] } : 'it is no JWK set';
 }
 
-/** The agent names a domain by its ID, `spiffe://example.org`, or by its bare name. */
+/** The SPIRE agent names a trust domain either by its ID, `spiffe://example.org`, or by its bare name. */
 function byTrustDomain<T>(
   bundles: Readonly<Record<string, Uint8Array>>,
   read: (bytes: Uint8Array) => Read<T> | string,

@@ -1,4 +1,7 @@
-/** The SPIFFE Workload API client. It returns raw messages and the reason each call ended. */
+/**
+ * A gRPC client for the SPIFFE Workload API, which the node's SPIRE agent serves on a Unix socket. It returns undecoded
+ * messages and the reason why each call ended.
+ */
 
 import { existsSync } from 'node:fs';
 import { type ChannelOptions, Client, credentials, Metadata, type StatusObject, status } from '@grpc/grpc-js';
@@ -8,29 +11,35 @@ import { bytesOf } from '../grpc/messages.ts';
 import { socketCandidates } from './socket-path.ts';
 
 /**
- * `no-entry`: the agent knows no entry for this process, or does not know it yet; `unreachable`: no agent answers at the socket, or it went;
- * `ended`: it closed the stream; `failed`: it answered with another error.
+ * Why a call ended. `no-entry` means that the SPIRE agent has no registration entry for this process, at least not yet.
+ * `unreachable` means that the agent did not respond or the connection was lost. `ended` means that the stream was
+ * closed, and `failed` covers every other error.
  */
 export interface Ending {
   readonly kind: 'no-entry' | 'unreachable' | 'ended' | 'failed';
   /** A sentence without a full stop, beginning with "the SPIRE agent". */
   readonly sentence: string;
-  /** The request itself was refused, so repeating it is useless (SPIFFE Workload Endpoint, section 6). */
+  /**
+   * Set if the agent rejected the request as invalid, so that a retry is useless (SPIFFE Workload Endpoint, section 6).
+   */
   readonly isRejected?: true;
 }
 
-/** Takes one message; it must not throw, nor keep the bytes. */
+/** Receives one message. It must not throw or keep the bytes. */
 export type Take = (bytes: Uint8Array) => void;
 
-/** Calls never reject: each ends with an `Ending`, for `signal` too. Messages are bounded in size and not looked into. */
+/**
+ * The methods never reject. A streaming call resolves with the reason why it ended, also when `signal` aborts. Messages
+ * are limited in size, but are not validated here.
+ */
 export interface WorkloadApi {
-  /** Messages `X509SVIDResponse`, again at each change. */
+  /** Streams an `X509SVIDResponse` at the start and after each change. */
   x509Svids(take: Take, signal: AbortSignal): Promise<Ending>;
-  /** Messages `X509BundlesResponse`, again at each change. */
+  /** Streams an `X509BundlesResponse` at the start and after each change. */
   x509Bundles(take: Take, signal: AbortSignal): Promise<Ending>;
-  /** Messages `JWTBundlesResponse`, again at each change. */
+  /** Streams a `JWTBundlesResponse` at the start and after each change. */
   jwtBundles(take: Take, signal: AbortSignal): Promise<Ending>;
-  /** A `JWTSVIDResponse` with a token of that identity. Takes five seconds at most. */
+  /** Requests a `JWTSVIDResponse` for this SPIFFE ID. It times out after five seconds. */
   jwtSvid(audiences: readonly string[], spiffeId: string): Promise<Uint8Array | Ending>;
   /** Cancels current and future calls. */
   close(): void;
@@ -54,7 +63,7 @@ const options: ChannelOptions = {
   'grpc.keepalive_timeout_ms': 20_000,
 };
 
-/** Nothing is connected before the first call. `socketPath`: as `workloadApiSocket` reads it. */
+/** The client connects at its first call. `socketPath` is a file path, as `workloadApiSocket` returns it. */
 export function createWorkloadApi(socketPath: string, clock = systemClock): WorkloadApi {
   const channels = createChannels(socketPath);
   const closing = new AbortController();
@@ -77,9 +86,9 @@ export function createWorkloadApi(socketPath: string, clock = systemClock): Work
       take(bytes);
     });
     call.on('status', (found) => (ending ??= end(found)));
-    // The same as `status`; without a listener it would end the process.
+    // The `status` event reports the same error, but an `error` event without a listener would crash the process.
     call.on('error', () => {});
-    // After the last message: `status` may overtake it.
+    // Resolves on `close`, because `status` may be emitted before the last message.
     call.on('close', () => {
       disarm();
       detach();

@@ -1,22 +1,28 @@
-/** The SVID as files for an application: a set that is changed as a whole, by swapping one link as the kubelet does with a ConfigMap. */
+/**
+ * Writes the pod's SVID, key and trust bundle as files for the application. All files are replaced together by swapping
+ * one symbolic link, as the kubelet does for a ConfigMap.
+ */
 
 import { chmod, mkdtemp, readdir, readFile, readlink, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { errorCode } from '../../process/errors.ts';
 import { pemCertificates } from '../../signature/x509/pem.ts';
 
-/** The names that spiffe-helper's users know. */
+/** The file names that users of SPIFFE's own spiffe-helper expect. */
 export const svidFileNames = Object.freeze({
   chain: 'svid.pem',
   key: 'svid_key.pem',
-  /** The roots of the own trust domain alone: those of others in the same file would be trusted for every name. */
+  /**
+   * Contains only the roots of the pod's own trust domain. Federated roots in the same file would be trusted for every
+   * SPIFFE ID.
+   */
   bundle: 'svid_bundle.pem',
   token: 'jwt_svid.token',
 });
 
 export type SvidFileName = keyof typeof svidFileNames;
 
-/** The text of each file; a name left out is a file that shall not be there. */
+/** The contents of each file. A file that is left out is removed. */
 export type SvidFiles = Readonly<Partial<Record<SvidFileName, string>>>;
 
 const fileKeys = Object.keys(svidFileNames) as SvidFileName[];
@@ -59,7 +65,10 @@ export async function clearSvidFiles(directory: string): Promise<void> {
   await removeVersions(directory, undefined);
 }
 
-/** The expiry in epoch milliseconds: undefined without files, 0 if they are unreadable. */
+/**
+ * Returns the expiry of the SVID on disk in epoch milliseconds. Returns undefined if there are no files, and 0 if they
+ * cannot be read.
+ */
 export async function endOfSvidFiles(directory: string): Promise<number | undefined> {
   if ((await linkTarget(join(directory, current))) === undefined) return undefined;
   const chain = await readFile(join(directory, current, svidFileNames.chain), 'utf8').catch(() => '');
@@ -81,13 +90,15 @@ async function linkTarget(path: string): Promise<string | undefined> {
   try {
     return await readlink(path);
   } catch (error) {
-    // EINVAL: something else has the name; a rename replaces a file.
+    // EINVAL means that the path exists but is not a link. The rename in `link` replaces such a file.
     if (['ENOENT', 'EINVAL'].includes(errorCode(error) ?? '')) return undefined;
     throw error;
   }
 }
 
-/** Includes half-written versions, which would fill the folder. */
+/**
+ * Removes every version folder except `kept`. That includes half-written ones, which would otherwise fill the volume.
+ */
 async function removeVersions(directory: string, kept: string | undefined): Promise<void> {
   const names = await readdir(directory);
   const old = names.filter((name) => name.startsWith(versionPrefix) && name !== kept);

@@ -1,4 +1,7 @@
-/** The role `spiffe-helper`: the pod's identity as files for an application, kept up as long as the container runs. */
+/**
+ * The `spiffe-helper` container. It writes the pod's SPIFFE identity to files for the application, and keeps them up to
+ * date.
+ */
 
 import { delayMs } from '../../process/back-off.ts';
 import { type Clock, pause, systemClock } from '../../process/clock.ts';
@@ -13,14 +16,14 @@ import type { JwtAnswer } from './jwt-cache.ts';
 import { createIdentityKeeper, type PodNames } from './keeper.ts';
 
 export interface SpiffeHelperSettings {
-  /** Of the Workload API, as `workloadApiSocket` reads it from `SPIFFE_ENDPOINT_SOCKET`. */
+  /** The path of the Workload API's socket, from `SPIFFE_ENDPOINT_SOCKET`. */
   readonly socketPath: string;
-  /** `SPIFFE_TRUST_DOMAIN`; undefined: an SVID of any trust domain will do. */
+  /** The required trust domain, from `SPIFFE_TRUST_DOMAIN`. If it is undefined, any trust domain is accepted. */
   readonly trustDomain: string | undefined;
   readonly pod: PodNames;
-  /** `SVID_DIR`: a folder that is there and can be written. */
+  /** The folder for the files, from `SVID_DIR`. It must exist and be writable. */
   readonly directory: string;
-  /** All in one JWT-SVID; none: no `jwt_svid.token`. */
+  /** The audiences of the JWT-SVID. If the list is empty, `jwt_svid.token` is not written. */
   readonly audiences: readonly string[];
 }
 
@@ -28,13 +31,14 @@ export interface HelperParts {
   readonly log: Log;
   readonly metrics: Metrics;
   readonly health: SidecarHealth;
-  /** Default: the machine's. */
+  /** Default: the system clock. */
   readonly clock?: Clock;
 }
 
 /**
- * Runs until `signal` is aborted; never rejects. `readyz` is good while an SVID is held that has not ended and its files are written. At the end the
- * files stay: the container may come back, and they are good until the SVID ends.
+ * Runs until `signal` aborts, and never rejects. The container is ready while it has a valid SVID and has written its
+ * files. The files are left in place on exit, because the container may restart and they stay valid until the SVID
+ * expires.
  */
 export async function runSpiffeHelper(
   settings: SpiffeHelperSettings,
@@ -131,7 +135,7 @@ function createWriter({ directory, audiences }: SpiffeHelperSettings, { log, clo
   }
 
   return {
-    /** Why the folder does not hold an SVID of this run, a sentence without a full stop. */
+    /** Returns why this process has not written the current files, or undefined if it has. */
     problem: () =>
       failure ?? (written === undefined ? `the SVID files in ${directory} are not written yet` : undefined),
     tokenFailure: () => tokenFailure,
@@ -155,7 +159,10 @@ function filesOf({ svid }: Extract<IdentityState, { kind: 'held' }>, token: JwtA
   return token === undefined || 'unavailable' in token ? files : { ...files, token: token.token };
 }
 
-/** A due token is renewed in the background, so check again soon. */
+/**
+ * Returns the time until the next sync. A token that is due is being renewed in the background, so it is checked again
+ * after a second.
+ */
 function waitMs(token: JwtAnswer | undefined, now: number): number {
   if (token === undefined) return longestMs;
   return 'unavailable' in token ? 5_000 : Math.max(1_000, token.renewAt - now);

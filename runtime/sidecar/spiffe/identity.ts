@@ -1,4 +1,7 @@
-/** The state of the pod's SPIFFE identity, and its health messages. */
+/**
+ * Defines the states of the pod's SPIFFE identity (none, held or expired), and the health messages for each.
+ * `identity-source.ts` keeps the state up to date.
+ */
 
 import type { JwtAnswer } from './jwt-cache.ts';
 import type { X509Svid } from './svid.ts';
@@ -12,10 +15,10 @@ export type IdentityState =
   /** `since` is the expiry. The SVID must no longer be used. */
   | { readonly kind: 'expired'; readonly since: Date; readonly svid: X509Svid; readonly reason: string };
 
-/** The SPIRE agent has said that the pod has no identity. */
+/** Records that the SPIRE agent has said that the pod has no identity. */
 export interface Withdrawal {
   readonly at: Date;
-  /** What this process held until then, if anything. */
+  /** The SPIFFE ID that this process had until then, if any. */
   readonly spiffeId: string | undefined;
 }
 
@@ -25,25 +28,25 @@ export interface Identity {
   /** Calls back on each change. Returns a function that unsubscribes. */
   subscribe(listener: (state: IdentityState) => void): () => void;
   /**
-   * One JWT-SVID for all audiences. It is cached, and renewed after half its life or four minutes. Never rejects; waits up to
-   * five seconds for the SPIRE agent.
+   * Returns one JWT-SVID that is valid for all these audiences. It is cached, and renewed after half its lifetime or
+   * four minutes. Never rejects, and waits up to five seconds for the SPIRE agent.
    */
   jwt(...audiences: readonly string[]): Promise<JwtAnswer>;
 }
 
 export interface Known {
-  /** When the keeper started. */
+  /** When the sidecar began to ask for an identity. */
   readonly begun: Date;
   readonly svid: X509Svid | undefined;
-  /** When `svid` came. */
+  /** When `svid` was received. */
   readonly came: Date;
   /** Why no updates arrive; undefined if the stream is healthy. */
   readonly failure: string | undefined;
-  /** Counts while there is no `svid`. */
+  /** Ignored while there is an `svid`. */
   readonly withdrawal?: Withdrawal;
 }
 
-/** The state at `now`. Both ends of a certificate belong to its validity. */
+/** Returns the state at `now`. A certificate is still valid at exactly its `notAfter` time. */
 export function stateAt({ begun, svid, came, failure, withdrawal }: Known, now: Date): IdentityState {
   if (svid === undefined) {
     const none = { kind: 'none', since: begun, reason: failure ?? 'the SPIRE agent has not answered yet' } as const;
@@ -54,7 +57,7 @@ export function stateAt({ begun, svid, came, failure, withdrawal }: Known, now: 
   return { kind: 'expired', since: new Date(svid.notAfter), svid, reason };
 }
 
-/** Why a pod that needs its identity is not ready, or undefined. */
+/** Returns why a pod that needs its identity is not ready, or undefined if the identity is valid. */
 export function readyLine(state: IdentityState): string | undefined {
   if (state.kind === 'held') return undefined;
   const when = `at ${timeText(state.since)}: ${state.reason}`;
@@ -65,7 +68,9 @@ export function readyLine(state: IdentityState): string | undefined {
     : `the SPIFFE identity ${lost} was withdrawn ${when}`;
 }
 
-/** What is wrong although the identity may still be good, or undefined. */
+/**
+ * Returns any problem with the identity, including those that leave it valid for now, or undefined if there is none.
+ */
 export function degradedLine(state: IdentityState): string | undefined {
   if (state.kind !== 'held') return readyLine(state);
   const { svid, failure } = state;
@@ -76,7 +81,7 @@ export function degradedLine(state: IdentityState): string | undefined {
   return warning === undefined ? undefined : `${warning}${more.length > 0 ? ` (and ${more.length} more)` : ''}`;
 }
 
-/** To the second, as certificates count. */
+/** Formats a time in whole seconds, which is the precision of certificates. */
 export function timeText(time: Date): string {
   return time.toISOString().replace(/\.\d+Z$/, 'Z');
 }

@@ -1,38 +1,44 @@
-/** Caches JWT-SVIDs by audience, with one shared fetch per entry. */
+/**
+ * Caches JWT-SVIDs by their audiences, and renews them before they expire. Concurrent requests for the same audiences
+ * share one call to the SPIRE agent.
+ */
 
 import { createLru } from '../../encoding/lru.ts';
 import type { Clock } from '../../process/clock.ts';
 import type { JwtSvid } from './jwt-svid.ts';
 
-/** A token, or why there is none: a sentence without a full stop. */
+/** A token and the time at which to renew it, or the reason why there is none. */
 export type JwtAnswer = (JwtSvid & { readonly renewAt: number }) | { readonly unavailable: string };
 
 export interface JwtCacheOptions {
-  /** Never rejects; ends by itself. A string says why there is none. */
+  /** Fetches a token, or resolves with the reason why it could not. It must have its own timeout and never reject. */
   readonly ask: (audiences: readonly string[]) => Promise<JwtSvid | string>;
   /** The current SPIFFE ID, which is part of the cache key. */
   readonly owner: () => string | undefined;
   readonly clock: Clock;
 }
 
-/** More sets of audiences than a pod's configuration can name; the one used longest ago goes. */
+/**
+ * This is more sets of audiences than a pod's configuration can name. Beyond it, the least recently used entry is
+ * evicted.
+ */
 const maxEntries = 64;
 const most = { audiences: 16, characters: 2048 };
 /** Failures are cached this long to protect the SPIRE agent. */
 const failureMs = 1_000;
 /** A token counts as old at this age, because Keycloak by default refuses it at five minutes, whatever its expiry. */
 const oldMs = 240_000;
-/** How often a successor of an old token is requested. The SPIRE agent returns the same token for half its life. */
+/** How often to ask for a replacement of an old token. The SPIRE agent returns the same token for half its lifetime. */
 const againMs = 15_000;
 
 interface Entry {
   held: Extract<JwtAnswer, JwtSvid> | undefined;
-  /** Counts until `until`. */
+  /** The last failure. No new fetch starts before `until`, on the monotonic clock. */
   failure: { readonly unavailable: string; readonly until: number } | undefined;
   flight: Promise<void> | undefined;
 }
 
-/** The cache, as a function from audiences to an answer. It never rejects. */
+/** Returns a function that gets a token for a list of audiences. That function never rejects. */
 export function createJwtCache(options: JwtCacheOptions): (audiences: readonly string[]) => Promise<JwtAnswer> {
   const { clock, owner } = options;
   const entries = createLru<Entry>(maxEntries);
@@ -47,7 +53,7 @@ export function createJwtCache(options: JwtCacheOptions): (audiences: readonly s
     if (isDue && (entry.failure === undefined || clock.monotonicMs() >= entry.failure.until)) {
       entry.flight ??= refresh(options, audiences, entry);
     }
-    // An old token waits for its successor, unless the agent is known to fail.
+    // If the cached token is old, waits for the new one, unless the last fetch failed.
     if (held === undefined || (clock.now().getTime() >= oldAt(held) && entry.failure === undefined)) await entry.flight;
     return heldAt(entry, clock) ?? { unavailable: entry.failure?.unavailable ?? 'the JWT-SVID has ended' };
   };
@@ -65,7 +71,7 @@ async function refresh({ ask, clock }: JwtCacheOptions, audiences: readonly stri
   if (typeof got === 'string') entry.failure = { unavailable: got, until: clock.monotonicMs() + failureMs };
   else {
     entry.failure = undefined;
-    // Half the remaining life, since the SPIRE agent may have returned a cached token.
+    // Uses half of the remaining lifetime, because the SPIRE agent may have returned a token from its own cache.
     const halfway = now + (got.expires - now) / 2;
     entry.held = { ...got, renewAt: Math.min(halfway, Math.max(oldAt(got), now + againMs)) };
   }

@@ -1,4 +1,7 @@
-/** Parses a `JWTSVIDResponse`. The token's audience verifies the signature; we do not. */
+/**
+ * Parses the SPIRE agent's `JWTSVIDResponse`, and checks the token's subject, audiences and expiry. The signature is
+ * not checked here, because the recipient of the token verifies it.
+ */
 
 import { bytesOfBase64Url } from '../../encoding/base64.ts';
 import { isObject } from '../../encoding/json.ts';
@@ -9,24 +12,24 @@ export interface JwtSvid {
   /** The compact JWS. It is a bearer credential. */
   readonly token: string;
   readonly spiffeId: string;
-  /** Milliseconds since 1970. */
+  /** The expiry in epoch milliseconds. */
   readonly expires: number;
-  /** Likewise; absent if the token does not say. */
+  /** The time of issue in epoch milliseconds, if the token has an `iat` claim. */
   readonly issued?: number;
 }
 
 export interface JwtAsked {
-  /** At least one; the token must be for all of them. */
+  /** The token must have all of these audiences. There is at least one. */
   readonly audiences: readonly string[];
-  /** Whose token it must be. */
+  /** The subject that the token must have. */
   readonly spiffeId: string;
-  /** The time, milliseconds since 1970. */
+  /** The current time in epoch milliseconds. */
   readonly now: number;
 }
 
 const limits = { bytes: 64 * 1024, depth: 16 };
 
-/** The first token, or a sentence without a full stop in which nothing of the token is quoted. Never throws. */
+/** Returns the first token in the response, or an error message that never quotes the token. Never throws. */
 export function readJwtSvid(bytes: Uint8Array, asked: JwtAsked): JwtSvid | string {
   const message = answerIn('JWTSVIDResponse', bytes)?.svids[0];
   if (message === undefined) return 'the answer holds no JWT-SVID';

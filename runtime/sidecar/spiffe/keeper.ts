@@ -1,4 +1,7 @@
-/** Streams the pod's identity from the SPIRE agent and reconnects when the stream ends. */
+/**
+ * The source of the pod's SPIFFE identity. It streams X.509-SVIDs from the SPIRE agent, reconnects when the stream
+ * ends, and notifies subscribers when the identity changes or expires.
+ */
 
 import { type BackOff, delayMs } from '../../process/back-off.ts';
 import { type Clock, pause } from '../../process/clock.ts';
@@ -18,15 +21,15 @@ export interface PodNames {
 }
 
 export interface KeeperOptions {
-  /** `run` closes it at its end. */
+  /** The client is closed when `run` ends. */
   readonly api: WorkloadApi;
-  /** The trust domain an SVID must be of (`SPIFFE_TRUST_DOMAIN`); undefined: any. */
+  /** The required trust domain (`SPIFFE_TRUST_DOMAIN`). If it is undefined, any trust domain is accepted. */
   readonly trustDomain: string | undefined;
   readonly pod: PodNames;
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** Uniform in [0, 1). Default: the machine's. */
+  /** Returns a number in [0, 1) for the back-off's jitter. Default: `Math.random`. */
   readonly random?: () => number;
 }
 
@@ -36,16 +39,25 @@ export interface IdentityKeeper {
   run(signal: AbortSignal): Promise<void>;
 }
 
-/** Short, because the agent is on the same node and the pod may be waiting. Every message resets it. */
+/**
+ * The back-off is short, because the SPIRE agent is on the same node and the pod may be waiting to start. Every message
+ * resets it.
+ */
 const backOff: BackOff = { baseMs: 1_000, capMs: 5_000, jitter: 0.5 };
 /** The pause after the agent rejects the request as invalid. It is repeated only in case the agent is replaced. */
 const rejectedMs = 300_000;
-/** An agent that cannot reach the kubelet denies new streams too, so such denials must last this long to count. */
+/**
+ * How long the SPIRE agent must keep denying new streams before the identity is withdrawn. An agent that briefly cannot
+ * reach the kubelet denies them too.
+ */
 const denialMs = 60_000;
-/** An answer lists every SVID of the pod, so one that is refused for these reasons withdraws the current SVID. */
+/**
+ * A response lists every SVID of the pod. So if it is rejected for one of these reasons, the pod has lost its current
+ * SVID.
+ */
 const withdrawing: readonly SvidReason[] = ['no-svid', 'trust-domain-mismatch'];
 
-/** Asks nothing before `run`. */
+/** The SPIRE agent is not contacted until `run` is called. */
 export function createIdentityKeeper(options: KeeperOptions): IdentityKeeper {
   const { api, clock } = options;
   const memory = createMemory(options);
@@ -70,10 +82,15 @@ export function createIdentityKeeper(options: KeeperOptions): IdentityKeeper {
   };
 }
 
-/** A denial that ends a stream which was served withdraws the identity at once (SPIFFE Workload API, section 5.2.1). */
+/**
+ * Keeps a stream open until `signal` aborts. If the agent ends a working stream with a denial, the identity is
+ * withdrawn at once (SPIFFE Workload API, section 5.2.1).
+ */
 async function follow({ api, clock, random = Math.random }: KeeperOptions, memory: Memory, signal: AbortSignal) {
   let failures = 0;
-  /** Monotonic: a denial at or after this time withdraws the identity. Undefined after any other failure. */
+  /**
+   * A denial at or after this monotonic time withdraws the identity. Any other kind of failure resets it to undefined.
+   */
   let withdrawAtMs: number | undefined;
   const take = (bytes: Uint8Array): void => {
     failures = 0;
@@ -89,7 +106,10 @@ async function follow({ api, clock, random = Math.random }: KeeperOptions, memor
   }
 }
 
-/** Requires a held identity, whose trust domain has been checked. */
+/**
+ * Fetches a JWT-SVID. It needs a valid X.509-SVID first, because that gives a SPIFFE ID whose trust domain has been
+ * checked.
+ */
 async function jwt({ api, clock, pod }: KeeperOptions, memory: Memory, audiences: readonly string[]) {
   const state = memory.state();
   if (state.kind !== 'held') return readyLine(state) ?? 'no SPIFFE identity';
@@ -128,7 +148,10 @@ function createMemory({ trustDomain, pod, clock, log, metrics }: KeeperOptions) 
     }
   }
 
-  /** A timer may be shorter than it was set for, and the wall clock may have been changed meanwhile. */
+  /**
+   * Notifies the subscribers when the SVID expires. The timer is set again if it fires early, which can happen if its
+   * delay was capped or the wall clock changed.
+   */
   function awaitEnd(svid: X509Svid): void {
     cancelEnd();
     cancelEnd = clock.after(svid.notAfter + 1 - clock.now().getTime(), () => {

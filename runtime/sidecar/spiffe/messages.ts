@@ -1,4 +1,7 @@
-/** Decodes Workload API responses. */
+/**
+ * Decodes the Protocol Buffers responses of the SPIFFE Workload API. The other files in this folder validate their
+ * contents.
+ */
 
 import { fromBinary } from '@bufbuild/protobuf';
 import { messageOf } from '../grpc/messages.ts';
@@ -22,7 +25,7 @@ interface Answers {
   readonly JWTBundlesResponse: { readonly bundles: Readonly<Record<string, Uint8Array>> };
 }
 
-/** Undefined if `bytes` cannot be decoded. */
+/** Returns undefined if `bytes` cannot be decoded. */
 export function answerIn<N extends keyof Answers>(name: N, bytes: Uint8Array): Answers[N] | undefined {
   const description = messageOf(name);
   try {

@@ -1,10 +1,13 @@
-/** Metrics of the pod's identity. */
+/**
+ * The Prometheus metrics of the pod's SPIFFE identity: when it expires, how often it was updated, and whether the SPIRE
+ * agent responds.
+ */
 
 import type { Clock } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import { type SvidReason, svidReasons } from './svid.ts';
 
-/** Every series is there from the start. */
+/** Every series is exported from the start, before the first update. */
 export function identityMeters(metrics: Metrics, clock: Clock) {
   let end: number | undefined;
   metrics.gauge({

@@ -1,12 +1,16 @@
-/** Where the Workload API is, as `SPIFFE_ENDPOINT_SOCKET` tells it: a Unix socket (SPIFFE Workload Endpoint, section 4). */
+/**
+ * Parses `SPIFFE_ENDPOINT_SOCKET`, the address of the Workload API's Unix socket (SPIFFE Workload Endpoint, section 4).
+ */
 
 import { plainText } from '../../encoding/plain-text.ts';
 
-/** What the kernel takes for the path of a socket, in bytes. */
+/** The kernel's limit on the length of a socket path. */
 const maxBytes = 107;
 const grammar = /^unix:(?:\/\/)?(\/[^/?#\0][^?#\0]*)$/;
 
-/** The path in `unix:///path` or `unix:/path`, or a sentence that names the variable, what is wrong and what to write. Never throws. */
+/**
+ * Returns the path in `unix:///path` or `unix:/path`, or a message that says how to correct the variable. Never throws.
+ */
 export function workloadApiSocket(text: string): { readonly path: string } | { readonly problem: string } {
   const path = grammar.exec(text)?.[1];
   if (path === undefined) return { problem: `SPIFFE_ENDPOINT_SOCKET ${problemOf(text)}` };
@@ -15,10 +19,13 @@ export function workloadApiSocket(text: string): { readonly path: string } | { r
   return { problem: `SPIFFE_ENDPOINT_SOCKET names a path of ${bytes} bytes; that of a socket has at most ${maxBytes}` };
 }
 
-/** The names that SPIRE's Helm chart gives the socket. Ours by default, `agent.sock`, is not among them. */
+/** The names that SPIRE's Helm chart gives the socket. Our default, `agent.sock`, is not among them. */
 const chartNames = ['spire-agent.sock', 'api.sock', 'socket'];
 
-/** The paths to look at, in order. Only the default name has alternatives, and only in its own folder. */
+/**
+ * Returns the paths to try, in order. If the socket has our default name, the chart's names in the same folder are
+ * tried too.
+ */
 export function socketCandidates(path: string): readonly string[] {
   const folder = /^(.*\/)agent\.sock$/.exec(path)?.[1];
   return folder === undefined ? [path] : [path, ...chartNames.map((name) => `${folder}${name}`)];

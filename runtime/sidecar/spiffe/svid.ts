@@ -1,4 +1,7 @@
-/** Reads an `X509SVIDResponse` strictly: the default SVID with its key and the roots that go with it, or why it cannot be used. */
+/**
+ * Parses and validates the SPIRE agent's `X509SVIDResponse`. The result is the pod's certificate chain (its X.509-SVID)
+ * with the private key and trust bundles, or the reason why the response cannot be used.
+ */
 
 import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 import { plainText } from '../../encoding/plain-text.ts';
@@ -10,25 +13,25 @@ import { type Bundle, type ByTrustDomain, derBundle, derParts, pemOf, x509Bundle
 import { answerIn } from './messages.ts';
 
 export interface X509Svid {
-  /** `spiffe://cluster.local/ns/team1/sa/weather`. */
+  /** For example, `spiffe://cluster.local/ns/team1/sa/weather`. */
   readonly spiffeId: string;
   readonly trustDomain: string;
   /** The leaf first, then each issuer; the root is in `bundle`. */
   readonly chain: readonly Certificate[];
   readonly chainPem: string;
-  /** PKCS#8. A secret: for Envoy and for files, never for a log. */
+  /** The private key in PKCS#8. It goes to Envoy and to the SVID files, and must never be logged. */
   readonly keyPem: string;
   /** The earliest expiry in the chain, in epoch milliseconds, inclusive. */
   readonly notAfter: number;
-  /** The roots of its own trust domain; never empty. */
+  /** The roots of the SVID's own trust domain. There is at least one. */
   readonly bundle: Bundle;
-  /** Those of the trust domains it is federated with; its own is never among them. */
+  /** The roots of the federated trust domains. The SVID's own domain is never included. */
   readonly federated: ByTrustDomain<Bundle>;
-  /** A sentence for each part of the answer that is not used, such as a root that could not be read. */
+  /** A message for each part of the response that was ignored, such as a root that could not be parsed. */
   readonly warnings: readonly string[];
 }
 
-/** Why an answer of the agent is not used; also a label of metrics. */
+/** The reasons for rejecting a response of the SPIRE agent. They are also used as metric labels. */
 export const svidReasons = Object.freeze([
   'malformed-message',
   'no-svid',
@@ -46,7 +49,7 @@ export type SvidReason = (typeof svidReasons)[number];
 
 export interface SvidRefusal {
   readonly reason: SvidReason;
-  /** A sentence without a full stop; nothing of the key is ever in it. */
+  /** A message without a final full stop. It never contains any part of the key. */
   readonly detail: string;
 }
 

@@ -1,4 +1,4 @@
-/** Envoy's admin interface, over its Unix socket. */
+/** A client for Envoy's admin interface, which listens on a Unix socket. */
 
 import http, { type IncomingMessage } from 'node:http';
 import { readBounded } from '../../../encoding/bounded-body.ts';
@@ -10,19 +10,21 @@ export interface AdminAnswer {
 }
 
 export interface AdminClient {
-  /** Path with its query (`/ready`). Rejects when Envoy is not there, does not answer in time, or answers with more than 16 MiB. */
+  /**
+   * Requests a path, which may have a query. Rejects if Envoy cannot be reached, times out, or sends more than 16 MiB.
+   */
   get(path: string): Promise<AdminAnswer>;
   post(path: string): Promise<AdminAnswer>;
-  /** Values of Envoy's counters and gauges whose names match the regular expression, by name. */
+  /** Returns the counters and gauges whose names match the regular expression `filter`. */
   stats(filter: string): Promise<ReadonlyMap<string, number>>;
 }
 
-/** `timeoutMs` is for one request; default 2,000. */
+/** `timeoutMs` applies to each request. */
 export function adminClient(socketPath: string, timeoutMs = 2_000): AdminClient {
   async function send(method: string, path: string): Promise<AdminAnswer> {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const signal = AbortSignal.timeout(timeoutMs);
-      // Node's agent would keep the connection, and Envoy counts it.
+      // Node's default agent would keep the connection open, and Envoy would count it towards its connection limit.
       http.request({ socketPath, method, path, signal, agent: false }, resolve).on('error', reject).end();
     });
     const body = await readBounded(response, { maxBytes });
@@ -44,5 +46,5 @@ export function adminClient(socketPath: string, timeoutMs = 2_000): AdminClient 
   };
 }
 
-/** The largest page, its configuration, is a few hundred KB with a hundred certificates. */
+/** The largest page is the configuration dump, which is a few hundred KB with a hundred certificates. */
 const maxBytes = 16 * 1024 * 1024;

@@ -1,4 +1,7 @@
-/** Serves a read-only subset of Envoy's admin pages, and the settings in force, on loopback. */
+/**
+ * Serves a read-only subset of Envoy's admin pages on loopback, for debugging. It adds `/settings`, which shows the
+ * sidecar's settings that are in effect.
+ */
 
 import fastify from 'fastify';
 import { sentenceOf } from '../../../process/errors.ts';
@@ -23,13 +26,16 @@ const pages: readonly string[] = [
 
 const text = 'text/plain; charset=utf-8';
 
-/** Parameters that are passed on; they choose and shape what is shown. */
+/** The query parameters that are forwarded to Envoy. They only filter and format a page. */
 const parameters: readonly string[] = ['filter', 'format', 'mask', 'name_regex', 'resource', 'usedonly'];
 
-/** Envoy renders pages on the thread that applies configuration, and each page is buffered here. */
+/**
+ * Concurrent requests are limited, because Envoy renders pages on the thread that applies configuration, and each page
+ * is buffered here.
+ */
 const maxConcurrent = 2;
 
-/** Listens on 127.0.0.1 alone; port 0 is any free one. */
+/** Listens on 127.0.0.1 only. Port 0 picks a free port. */
 export async function serveAdmin(port: number, client: Pick<AdminClient, 'get'>, settings: () => object) {
   const app = fastify({ bodyLimit: 1024, requestTimeout: 5_000, forceCloseConnections: true, logger: false });
   app.get('/', (_request, reply) => reply.type(text).send(`${[...pages, '/settings'].sort().join('\n')}\n`));
