@@ -31,7 +31,7 @@ const advising: Readonly<Record<string, string>> = {
 export function operatorObstacle({ metadata }: AgentRuntime, operators: Operators): string | undefined {
   const isOwn = ({ namespaces }: Install): boolean =>
     namespaces.length === 0 || namespaces.includes(metadata.namespace ?? '');
-  if (operators.absentOperators?.some(isOwn)) return 'No operator is at work, so new pods may be refused.';
+  if (operators.absentOperators?.some(isOwn)) return 'No operator is running, so new pods may be refused.';
   if (operators.unreachableOperators?.some(isOwn)) return 'The API server cannot call the injection webhook.';
   return undefined;
 }

@@ -33,7 +33,10 @@ Then deploy the project with Pulumi, or without it:
   pulumi up
   rossoctl image --push && rossoctl synth && kubectl apply --server-side -R -f dist
 
-Exit code: 0 created, 1 a file is in the way or the packages could not be installed, 2 wrong usage.`,
+Exit codes:
+  0  The project was created.
+  1  An existing file is in the way, or the packages could not be installed.
+  2  The usage is wrong.`,
   flags: [
     ...destinationFlags,
     { name: 'name', value: 'NAME', help: "the name of the Pulumi project (default: the folder's name)" },
@@ -54,7 +57,11 @@ With --registry or --load it needs no project, and builds the operator and the s
 It pushes with the login of docker or podman. For a registry with a private CA, name the CA's file in NODE_EXTRA_CA_CERTS.
 
 Standard output: one image a line, as a pod would name it.
-Exit code: 0 done, 1 the settings were refused or an image could not be built or sent, 2 wrong usage.`,
+
+Exit codes:
+  0  The images were built and, with --push, delivered.
+  1  The settings are invalid, or an image could not be built or delivered.
+  2  The usage is wrong.`,
   flags: [
     { name: 'push', help: 'send the images; without it they are only built, and their names are printed' },
     environment,
@@ -80,7 +87,10 @@ Apply it with: kubectl apply --server-side -R -f dist
 
 With --gitops, the folder holds the manifests in manifests/, and each tool's own files in a folder with the tool's name.
 
-Exit code: 0 written, 1 the settings or the folder were refused, 2 wrong usage.`,
+Exit codes:
+  0  The manifests were written.
+  1  The settings are invalid, or the folder cannot be used.
+  2  The usage is wrong.`,
   flags: [
     environment,
     { name: 'out', value: 'DIR', help: 'the folder to write, which then belongs to this environment (default: dist)' },

@@ -181,7 +181,7 @@ describe('quarantine', () => {
 
   test('a mistake changes nothing, and names the next step', async () => {
     assertUsageError(await close('wether'), 'namespace team1 has no AgentRuntime wether; did you mean weather?');
-    assertUsageError(await run('release', 'nobody'), /neither an AgentRuntime nor on the list/);
+    assertUsageError(await run('release', 'nobody'), /neither an AgentRuntime nor on the quarantine list/);
     assertUsageError(
       await close('weather', '--operator-namespace', 'default'),
       /you need the Role rossoctl-quarantine/,

@@ -3,9 +3,7 @@
 import { install } from '../../api/names.ts';
 import { clusterFlags } from '../cluster/flags.ts';
 import type { Command } from '../command.ts';
-
-/** The port that is tried first. Browsers store settings for each port, so a fixed port preserves the chosen theme. */
-export const defaultPort = 7677;
+import { defaultPort } from './port.ts';
 
 export const dashboard: Command = {
   name: 'dashboard',

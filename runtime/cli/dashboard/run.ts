@@ -11,7 +11,7 @@ import type { Terminal } from '../command.ts';
 import { type FleetChoice, type FleetClient, openFleet } from '../fleet/client.ts';
 import { withProgress } from '../progress.ts';
 import { openBrowser } from './browser.ts';
-import { defaultPort } from './help.ts';
+import { defaultPort } from './port.ts';
 import { type Dashboard, type FetchFromOperator, serveDashboard } from './server.ts';
 
 export async function run(given: Arguments, terminal: Terminal): Promise<number> {

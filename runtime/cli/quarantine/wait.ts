@@ -79,7 +79,7 @@ async function readOnce(
     return { line: `AgentRuntime ${namespace}/${name} cannot be read: ${sentenceOf(error)}`, isBlocked: true };
   }
   if (progress?.isConfirmed !== undefined) return progress;
-  const next = 'The change takes effect once the operator is running. See why it is not: rossoctl doctor';
+  const next = 'The change takes effect once the operator is working. Check it with: rossoctl doctor';
   if (await isOperatorAbsent(context)) {
     return { line: `No operator is running in ${operatorNamespace}, so ${meanwhile}. ${next}`, isBlocked: true };
   }

@@ -39,7 +39,7 @@ test('a pod that only the workload’s status still counts is neither ready nor 
   assert.deepEqual(state.pods, { ready: 0, wanted: 1, current: 0, other: 0, bare: 0 });
   assert.match(
     said(state),
-    /^error Deployment weather has no pod, so every call fails\. No operator is at work[^\n]*$/,
+    /^error Deployment weather has no pod, so every call fails\. No operator is running[^\n]*$/,
   );
 });
 
@@ -50,11 +50,11 @@ test('a pod from before the enrolment that does exist is reported', async (t) =>
 });
 
 for (const reason of ['PodsOutdated', 'PodsWithoutSidecars']) {
-  test(`the stored advice of ${reason} is withdrawn while no operator is at work`, async (t) => {
+  test(`the stored advice of ${reason} is withdrawn while no operator is running`, async (t) => {
     const agentruntimes = [agent('weather', condition('PodsInjected', 'False', reason, 'Run kubectl now.'))];
     assert.equal(said(await stateWith(t, { agentruntimes })), 'error Run kubectl now.');
     const held = said(await stateWith(t, { agentruntimes, ...noOperator }));
-    assert.match(held, /No operator is at work.* Do not restart them yet/);
+    assert.match(held, /No operator is running.* Do not restart them yet/);
     assert.doesNotMatch(held, /kubectl/);
   });
 }
