@@ -9,7 +9,7 @@ test('a role is not ready before its checks are registered, or the application w
   t.after(() => status.close());
   const before = status.health.readyz();
   assert.deepEqual(before.checks, [{ name: 'starting', ok: false, reason: 'the program is starting' }]);
-  status.health.ready('own', () => undefined);
+  status.health.ready('envoy', () => undefined);
   status.begun();
-  assert.deepEqual(status.health.readyz().checks, [{ name: 'own', ok: true }]);
+  assert.deepEqual(status.health.readyz().checks, [{ name: 'envoy', ok: true }]);
 });
