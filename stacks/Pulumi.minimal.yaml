@@ -9,7 +9,7 @@ config:
         proxyInit: registry.example/rossoctl-sidecar:0.1.0
         sidecar: registry.example/rossoctl-sidecar:0.1.0
       # For the operator to register each agent's OAuth client, add what `rossoctl prepare-realm` prints. Where agents run already, read
-      # docs/identity.md first: another clientAuth changes the audience of their tokens.
+      # docs/migrate-clients.md first: another clientAuth changes the audience of their tokens.
       identity:
         url: https://keycloak.example
         realm: agents

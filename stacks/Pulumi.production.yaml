@@ -27,7 +27,7 @@ config:
       spiffe:
         trustDomain: prod.example
       # For the operator to register each agent's OAuth client, add what `rossoctl prepare-realm` prints. Where agents run already, read
-      # docs/identity.md first: another clientAuth changes the audience of their tokens.
+      # docs/migrate-clients.md first: another clientAuth changes the audience of their tokens.
       identity:
         url: https://keycloak.prod.example
         realm: agents

@@ -21,7 +21,7 @@ config:
       spiffe:
         trustDomain: staging.example
       # For the operator to register each agent's OAuth client, add what `rossoctl prepare-realm` prints. Where agents run already, read
-      # docs/identity.md first: another clientAuth changes the audience of their tokens.
+      # docs/migrate-clients.md first: another clientAuth changes the audience of their tokens.
       identity:
         url: https://keycloak.staging.example
         realm: agents

@@ -39,7 +39,7 @@ test('every metric that a guide names exists', () => {
 
 test('every condition of an AgentCard is in the page on cards', () => {
   const types = Object.keys(agentCardReasons).map((type) => `\`${type}\``);
-  assert.deepEqual(missing(types, read('docs/agent-cards.md')), []);
+  assert.deepEqual(missing(types, read('docs/reference/agent-cards.md')), []);
 });
 
 test('every section of the configuration is in the configuration page', () => {

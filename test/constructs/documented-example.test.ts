@@ -43,11 +43,11 @@ test('every TypeScript snippet of a page is code that is compiled and run here',
     snippets(file).map((code) => ({ file, code })),
   );
   assert.deepEqual([...new Set(found.map(({ file }) => file))].sort(), [
-    'docs/calling-for-a-user.md',
     'docs/calling-tools.md',
     'docs/constructs.md',
     'docs/first-agent.md',
     'docs/pulumi.md',
+    'docs/reference/recipes.md',
     'docs/reference/synthesis.md',
   ]);
   for (const { file, code } of found) {

@@ -1,4 +1,4 @@
-/** The guide to calling for a user shows the files of examples/recipes, which test/ecosystem/recipes runs. */
+/** The manual shows the files of examples/recipes, which test/ecosystem/recipes runs. */
 
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
@@ -10,9 +10,10 @@ const root = path.resolve(import.meta.dirname, '../..');
 const folder = path.join(root, 'examples/recipes');
 const read = (name: string) => readFileSync(path.join(folder, name), 'utf8');
 
-test('the guide shows every recipe exactly as it is in its file', () => {
-  const guide = readFileSync(path.join(root, 'docs/calling-for-a-user.md'), 'utf8');
-  const blocks = guide.matchAll(/\]\(\.\.\/examples\/recipes\/([\w.-]+)\):\n\n```\w+\n([\s\S]*?)```/g);
+test('the manual shows every recipe exactly as it is in its file', () => {
+  const pages = ['docs/calling-for-a-user.md', 'docs/reference/recipes.md'];
+  const manual = pages.map((page) => readFileSync(path.join(root, page), 'utf8')).join('\n');
+  const blocks = manual.matchAll(/\]\((?:\.\.\/)+examples\/recipes\/([\w.-]+)\):\n\n```\w+\n([\s\S]*?)```/g);
   const shown = Object.fromEntries([...blocks].map(([, name = '', code]) => [name, code]));
   const files = Object.fromEntries(globSync('*.{py,ts,yaml}', { cwd: folder }).map((name) => [name, read(name)]));
   assert.deepEqual(shown, files);

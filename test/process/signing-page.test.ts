@@ -12,7 +12,7 @@ const directory = mkdtempSync(path.join(tmpdir(), 'rossoctl-signing-page-'));
 after(() => rmSync(directory, { recursive: true }));
 
 test('a trial authority signs a card, which is verified', () => {
-  const page = readFileSync(path.join(root, 'docs/agent-cards.md'), 'utf8');
+  const page = readFileSync(path.join(root, 'docs/signed-cards.md'), 'utf8');
   const [use = '', make = '', ...more] = [...page.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].map(([, code]) => code);
   assert.deepEqual(more, []);
   // A reader's `npx` finds the installed package; here it is this one.

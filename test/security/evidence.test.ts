@@ -1,4 +1,4 @@
-/** Every promise of docs/security.md has tests in evidence.yaml, and those tests exist. */
+/** Every promise of docs/reference/security-promises.md has tests in evidence.yaml, and those tests exist. */
 
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ const read = (file: string) => readFileSync(path.join(root, file), 'utf8');
 const { promises, limits } = parse(read('test/security/evidence.yaml')) as Record<'promises' | 'limits', Evidence>;
 
 test('the security page and the evidence name the same promises', () => {
-  const sections = read('docs/security.md').split(/^## /m);
+  const sections = read('docs/reference/security-promises.md').split(/^## /m);
   const items = sections.find((section) => section.startsWith('Promises\n'))?.match(/^- .*/gm) ?? [];
   const names = items.map((item) => /^- \*\*(.+?)\.\*\*/.exec(item)?.[1] ?? item);
   assert.deepEqual(names, Object.keys(promises));

@@ -1,4 +1,4 @@
-# The tests behind docs/security.md: name of a promise → file below test/ → test titles, or parts of them.
+# The tests behind docs/reference/security-promises.md: name of a promise → file below test/ → test titles, or parts of them.
 # evidence.test.ts checks that every promise is listed and that every title exists.
 
 promises:

@@ -120,7 +120,7 @@ export const PeerOnPorts = Type.Unsafe<PeerOnPorts>(
   }),
 );
 
-/** Where the cluster's DNS answers; see `docs/network-policies.md`. */
+/** Where the cluster's DNS answers; see `docs/reference/network-policies.md`. */
 export const dnsProfiles = ['default', 'openshift', 'node-local', 'cloud-dns'] as const;
 export type DnsProfile = (typeof dnsProfiles)[number];
 

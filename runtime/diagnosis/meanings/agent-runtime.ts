@@ -166,7 +166,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
     reasons: {
       CardVerified: "The agent's card is verified, so other verified agents can reach it.",
       CardNotVerified:
-        "The agent's card is not verified, so its pods can talk only to DNS and the operator, and calls time out. The message says what is wrong with the card, as does [the card's condition Verified](#agentcard-verified). [Sign the card](../agent-cards.md#sign-a-card) that the agent serves, and the network opens automatically.",
+        "The agent's card is not verified, so its pods can talk only to DNS and the operator, and calls time out. The message says what is wrong with the card, as does [the card's condition Verified](#agentcard-verified). [Sign the card](../signed-cards.md#sign-a-card) that the agent serves, and the network opens automatically.",
       OpenedByOthers:
         "The agent's card is not verified, but another NetworkPolicy allows traffic to the same pods. The message names that policy.",
       PolicyHindered:
@@ -175,7 +175,7 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
   },
   IstioMeshEnrolled: {
     about:
-      'Whether the namespace is labelled for [Istio’s ambient mode](../network-policies.md#istios-ambient-mesh). Present only with `istioAmbient`. It never makes `Healthy` False.',
+      'Whether the namespace is labelled for [Istio’s ambient mode](../istio.md). Present only with `istioAmbient`. It never makes `Healthy` False.',
     reasons: {
       NamespaceLabeled: 'The Namespace has both labels. That does not show that Istio runs.',
       LabelsMissing:
@@ -192,9 +192,9 @@ export const agentRuntimeMeanings: ConditionMeanings<typeof agentRuntimeReasons>
       ExplicitProxy:
         'Traffic is not redirected. Outgoing calls use the proxy only if the application honours `HTTP_PROXY`, and callers need a token only at the port `proxy.inboundPort`. See [the limits of this mode](../sidecar.md#without-net_admin-proxy-sidecar). Mode `envoy-sidecar` enforces both directions.',
       CaptureLost:
-        'Another program has removed or overridden the capture rules in the pod that the message names. Its connections are refused or, if the filter rules are gone too, may pass unchecked. Keep that program out of the pod, then delete the pod. See [when the rules stop working](../network-policies.md#when-the-capture-rules-stop-working).',
+        'Another program has removed or overridden the capture rules in the pod that the message names. Its connections are refused or, if the filter rules are gone too, may pass unchecked. Keep that program out of the pod, then delete the pod. See [when the rules stop working](traffic-capture.md#when-the-capture-rules-stop-working).',
       OlderCapture:
-        'The pods that the message names are in Istio’s ambient mesh, or are labelled for it, with the capture rules of an earlier release. Upgrade the sidecar image and replace them. See [pods of an earlier release](../network-policies.md#pods-of-an-earlier-release).',
+        'The pods that the message names are in Istio’s ambient mesh, or are labelled for it, with the capture rules of an earlier release. Upgrade the sidecar image and replace them. See [pods of an earlier release](traffic-capture.md#pods-of-an-earlier-release).',
       ProxyOff:
         'The feature gate or label that the message names turns the proxy off, so anybody who reaches a pod is served without a token.',
     },

@@ -28,7 +28,7 @@ export const oauthClientMeanings: ConditionMeanings<Reasons> = {
       ClientRefused:
         "Either a client policy of the realm rejects the client, and the message quotes it, or the SPIFFE trust domain differs from the platform's.",
       ClientDisabled:
-        'Somebody has [disabled the client](../identity.md#stop-a-client-after-a-leak) at the identity provider, and the operator leaves it so. With dynamic registration the client may also have been deleted. The message says how to put the workload back to work.',
+        'Somebody has [disabled the client](../client-secrets.md#stop-a-client-after-a-leak) at the identity provider, and the operator leaves it so. With dynamic registration the client may also have been deleted. The message says how to put the workload back to work.',
       ClientTaken:
         'A client with this ID belongs to another install, or to another identity. The operator never changes it.',
       ClientConflict:
@@ -40,7 +40,7 @@ export const oauthClientMeanings: ConditionMeanings<Reasons> = {
       SecretExpired:
         "The client's secret has expired, and the operator cannot get a new one. Either the provider issues no new secrets for dynamically registered clients, or somebody else created the Secret. The message says what to do.",
       SecretTaken:
-        "Somebody else created the workload's Secret for another client, and the pods keep using it. [Hand the client over to the operator](../identity.md#adopt-existing-clients), or opt out of registration.",
+        "Somebody else created the workload's Secret for another client, and the pods keep using it. [Hand the client over to the operator](../migrate-clients.md#adopt-existing-clients), or opt out of registration.",
       SecretForbidden:
         "The API server refused to let the operator write the Secret, and the message quotes the error. If only some namespaces use client secrets, set the platform's `oauthClients.writeSecrets`.",
     },

@@ -35,7 +35,7 @@ export const inboundRemedies: Meanings<InboundRefusal> = {
     "Get a token for one of this agent's [audiences](../sidecar.md#audiences), which `rossoctl why NAME` prints. If the caller is an agent, write it as the `audience` of its route.",
   path: 'Send the path in its plain form, without escaped slashes, dots or other ambiguous encodings.',
   'mtls-required':
-    'Call over [mutual TLS](../sidecar.md#mutual-tls). If the caller is an agent, set `mtls: required` on its route to this one.',
+    'Call over [mutual TLS](../mutual-tls.md). If the caller is an agent, set `mtls: required` on its route to this one.',
   'no-audience':
     "Name an [audience](../sidecar.md#audiences) in `spec.identity.allowedAudiences` of this agent's AgentRuntime.",
   'identity-pending':
@@ -65,7 +65,7 @@ export const outboundRemedies: Meanings<OutboundRefusal> = {
   forbidden:
     "Get the user's token with this agent's client ID among its [audiences](../sidecar.md#audiences), because Keycloak exchanges no other. If it has that, the field `answered` in the log of `envoy-proxy` has Keycloak's reason.",
   misconfigured:
-    "Change the setting that the description names. A route's audience must be the client ID of the called side. It needs that side's [consent](../identity.md#let-an-agent-call-another) or, with clients of your own, [a mapper](own-clients.md#audiences).",
+    "Change the setting that the description names. A route's audience must be the client ID of the called side. It needs that side's [consent](../identity.md#let-an-agent-call-another) or, with clients of your own, [a mapper](../own-clients.md#audiences).",
   unavailable:
     'Try again in a few seconds. If it lasts, `rossoctl doctor` says whether the identity provider is up and can be reached.',
   itself: 'Call `localhost` for a server in the same pod. Such calls bypass the sidecar and need no token.',

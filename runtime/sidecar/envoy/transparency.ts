@@ -1,6 +1,6 @@
 /**
  * Envoy settings and filters that keep the proxy transparent, so that requests and responses arrive as they were sent.
- * `docs/enrolment.md` lists the changes that remain.
+ * `docs/reference/enrolment.md` lists the changes that remain.
  */
 
 import type { Direction } from '../decision.ts';

@@ -75,7 +75,7 @@ const ofAccess = ['azp', 'appid', 'client_id', 'cid', 'scope', 'scp', 'idtyp', '
 
 /**
  * Tests that recognise an ID, refresh or logout token. There are several, because providers mark such tokens
- * differently. `docs/security.md` lists the ID tokens that cannot be told from an access token.
+ * differently. `docs/reference/tokens.md` lists the ID tokens that cannot be told from an access token.
  */
 const signsOfAnotherUse: readonly ((claims: JsonObject) => boolean)[] = [
   // Keycloak names the use in `typ`, and Amazon Cognito in `token_use`.

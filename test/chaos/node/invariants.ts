@@ -62,17 +62,17 @@ export const limits: readonly Limit[] = [
       (outcomeOf(call).error === 'agent_closed' || call.status === undefined),
   },
   {
-    page: 'security.md#when-a-component-fails',
+    page: 'reference/security-promises.md#when-a-component-fails',
     says: 'Cached keys work for an hour and cached tokens until they expire. Other calls get a timely 503.',
     explains: (call, span) => span.what === 'keycloak away' && overlaps(call, span) && isExchangeRefused(call),
   },
   {
-    page: 'reference/sidecar.md#limits',
-    says: 'no answer, 429, 502, 503 or 504 pauses all requests for 1 to 15 seconds',
+    page: 'reference/sidecar.md#the-token-endpoint',
+    says: 'the sidecar pauses all token requests for 1 to 15 seconds',
     explains: (call, span) => span.what === 'keycloak away' && overlaps(call, span, 15_000) && isExchangeRefused(call),
   },
   {
-    page: 'security.md#when-a-component-fails',
+    page: 'reference/security-promises.md#when-a-component-fails',
     says: 'If the processor crashes, stalls or throws, requests are refused. If Envoy dies, the container exits.',
     explains: (call, span) =>
       span.what === 'sidecar killed' &&
@@ -80,7 +80,7 @@ export const limits: readonly Limit[] = [
       (isCutOff(call, span.agent) || lacksProcessor(call, span.agent)),
   },
   {
-    page: 'security.md#when-a-component-fails',
+    page: 'reference/security-promises.md#when-a-component-fails',
     says: 'While the API server is down, a Service keeps sending calls to a pod that has ended',
     explains: (call, span) => span.what === 'ended unseen' && overlaps(call, span) && isCutOff(call, span.agent),
   },

@@ -1,4 +1,4 @@
-/** The recipes of docs/calling-for-a-user.md with the real frameworks, behind the real sidecar, with tokens of a real Keycloak. */
+/** The recipes of docs/reference/recipes.md with the real frameworks, behind the real sidecar, with tokens of a real Keycloak. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -35,7 +35,7 @@ interface Recipe {
   readonly prints: readonly string[];
 }
 
-const guide = readFileSync(path.join(projectDir, 'docs/calling-for-a-user.md'), 'utf8');
+const guide = readFileSync(path.join(projectDir, 'docs/reference/recipes.md'), 'utf8');
 const mcpError = 'MCPError: this agent has no route';
 const taskGroup = 'unhandled errors in a TaskGroup';
 

@@ -16,7 +16,7 @@ import { containerOf, injectedPod } from '../features/injection/fixtures.ts';
 
 const root = path.resolve(import.meta.dirname, '../../..');
 const read = (file: string) => readFileSync(path.join(root, file), 'utf8');
-const sidecar = read('docs/sidecar.md');
+const sidecar = ['sidecar', 'mutual-tls', 'rollouts'].map((guide) => read(`docs/${guide}.md`)).join('\n');
 
 /** The part under a heading, to the next one. */
 function part(heading: string): string {

@@ -1,4 +1,4 @@
-/** docs/agent-cards.md explains every profile and algorithm. */
+/** docs/reference/agent-cards.md explains every profile and algorithm. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { algorithmNames } from '../../../runtime/signature/algorithms.ts';
 import { profiles } from '../../../runtime/signature/payloads.ts';
 
-const page = readFileSync(path.resolve(import.meta.dirname, '../../../docs/agent-cards.md'), 'utf8');
+const page = readFileSync(path.resolve(import.meta.dirname, '../../../docs/reference/agent-cards.md'), 'utf8');
 
 test('the reasons other than signature failures are explained; the rest are in the reference', () => {
   for (const reason of ['trust-domain-mismatch', 'workload-mismatch'])

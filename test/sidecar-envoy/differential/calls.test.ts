@@ -1,4 +1,4 @@
-/** Real clients make the same calls with and without the sidecar. All that differs must be on the list in `docs/enrolment.md`. */
+/** Real clients make the same calls with and without the sidecar. All that differs must be on the list in `docs/reference/enrolment.md`. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

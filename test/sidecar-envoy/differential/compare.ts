@@ -1,4 +1,4 @@
-/** Names the differences between a message with and without the sidecar, in the words of the list in `docs/enrolment.md`. */
+/** Names the differences between a message with and without the sidecar, in the words of the list in `docs/reference/enrolment.md`. */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Field } from './wire.ts';

@@ -1,4 +1,4 @@
-/** Reads a table of `docs/enrolment.md`, so that the page and the tests cannot drift apart. */
+/** Reads a table of `docs/reference/enrolment.md`, so that the page and the tests cannot drift apart. */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -11,7 +11,7 @@ export interface Entry {
 
 /** One entry for each name in a row's first cell, and for each place in its third. */
 export function listed(heading: string): Entry[] {
-  const page = readFileSync(path.resolve(import.meta.dirname, '../../../docs/enrolment.md'), 'utf8');
+  const page = readFileSync(path.resolve(import.meta.dirname, '../../../docs/reference/enrolment.md'), 'utf8');
   const section = page.split(/^## /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
   const rows = section.split('\n').filter((line) => line.startsWith('|'));
   return rows.slice(2).flatMap((row) => {

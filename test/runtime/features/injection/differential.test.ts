@@ -1,4 +1,4 @@
-/** Compares a pod before and after injection. All that differs must be on the list in `docs/enrolment.md`. */
+/** Compares a pod before and after injection. All that differs must be on the list in `docs/reference/enrolment.md`. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
