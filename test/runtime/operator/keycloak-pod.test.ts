@@ -16,7 +16,7 @@ import { fakeClock } from '../../support/fake-clock.ts';
 
 const log = memoryLog();
 
-function keeperBed() {
+function monitorBed() {
   const world = { server: 'up' as 'down' | 'silent' | 'busy' | 'up', hasRealm: false, failsWith: 0, surveys: 0 };
   const published: string[] = [];
   const clock = fakeClock();
@@ -53,7 +53,7 @@ function keeperBed() {
 }
 
 test('the pod is ready once the realm is prepared, and then neither surveys nor wakes the operator at each look', async () => {
-  const { world, published, run } = keeperBed();
+  const { world, published, run } = monitorBed();
   world.server = 'busy';
   assert.deepEqual([(await run(3)).isReady, published], [false, []]);
   world.server = 'up';
@@ -63,7 +63,7 @@ test('the pod is ready once the realm is prepared, and then neither surveys nor 
 });
 
 test('a lost realm is created at the next look, and the operator is told', async () => {
-  const { world, published, run } = keeperBed();
+  const { world, published, run } = monitorBed();
   await run(1);
   world.hasRealm = false;
   await run(1);
@@ -72,7 +72,7 @@ test('a lost realm is created at the next look, and the operator is told', async
 });
 
 test('repeated server errors ask for a restart until it has happened, even if another replica has made the tables meanwhile', async () => {
-  const { world, run } = keeperBed();
+  const { world, run } = monitorBed();
   await run(1);
   world.failsWith = 500;
   assert.equal((await run(4)).needsRestart, false);
@@ -84,7 +84,7 @@ test('repeated server errors ask for a restart until it has happened, even if an
 });
 
 test('an overloaded server and a database that is down cause no restart, but two minutes of silence do', async () => {
-  const { world, run } = keeperBed();
+  const { world, run } = monitorBed();
   await run(1);
   world.failsWith = 503;
   assert.deepEqual(await run(10), { isReady: true, needsRestart: false });
