@@ -1,4 +1,7 @@
-/** Compares the settings that a sidecar reports with the wanted ones, and shows them with their layers. */
+/**
+ * Compares the settings that a sidecar reports with those it should have, and formats the result for `rossoctl config
+ * diff`.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { Pod } from '../../api/kubernetes.ts';
@@ -15,15 +18,15 @@ import { isObject, member } from '../../encoding/json.ts';
 import { keyText } from '../../encoding/object-key.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 
-/** The sidecar's page `/settings`. */
+/** The content of the sidecar's page `/settings`. */
 export interface RunningSettings {
   readonly version: string;
   readonly settings: Readonly<Record<string, string>>;
-  /** The reason, while the agent is closed. */
+  /** The reason for the agent's quarantine, or null if it is not in quarantine. */
   readonly quarantine: string | null;
 }
 
-/** Undefined if the text is something else. */
+/** Returns undefined if the text is not a sidecar's settings page. */
 export function parseSettingsPage(text: string): RunningSettings | undefined {
   try {
     const page: unknown = JSON.parse(text);
@@ -41,16 +44,16 @@ export function parseSettingsPage(text: string): RunningSettings | undefined {
   }
 }
 
-/** Credentials in URLs are masked, after `isDifferent` has been decided. */
+/** One setting. Credentials in URLs are masked, but `isDifferent` compares the unmasked values. */
 export interface SettingDiff {
   readonly setting: string;
-  /** Absent for a setting that is not a variable of the sidecar. */
+  /** The sidecar's environment variable for the setting, if it has one. */
   readonly variable?: string;
   readonly running: string;
   readonly wanted: string;
   readonly isDifferent: boolean;
   readonly origin: string;
-  /** Only a new pod takes the wanted value. */
+  /** The wanted value takes effect only in a new pod. */
   readonly needsRestart: boolean;
 }
 
@@ -85,7 +88,8 @@ export function settingsDiff({ pod, level, runtime, layers, running }: Compared)
     return { ...row(paths, running.settings[variable] ?? '', value), setting, variable, needsRestart: false };
   });
   const had = parseSettingsAnnotation(pod.metadata.annotations?.[annotations.settings]) ?? {};
-  // Only the operator knows whether the cluster offers a new pod an identity.
+  // Only the operator knows whether a new pod would get a SPIFFE identity, so this is taken from the status that it
+  // wrote.
   const hasCsiDriver = settingOf(runtime.status?.podSettings ?? had, 'SPIFFE identity') === 'true';
   const now = podSettings(effective, componentsOf(pod, effective, hasCsiDriver));
   const fixed = newPodsOnly(had, now, wanted).map((path) => {
@@ -112,7 +116,9 @@ export function diffLines({ pod, version, wanted, quarantine, settings }: Settin
     `Pod ${pod}  version ${version}  wanted ${wanted}`,
     ...settings.flatMap(linesOf),
     ...(quarantine === null ? [] : [`The agent is in quarantine, so every call is refused: ${quarantine}`]),
-    length === 0 ? 'The pod has what is wanted.' : `${length} ${length === 1 ? 'setting differs' : 'settings differ'}.`,
+    length === 0
+      ? 'The pod has the wanted settings.'
+      : `${length} ${length === 1 ? 'setting differs' : 'settings differ'}.`,
   ];
 }
 

@@ -1,4 +1,7 @@
-/** `rossoctl config diff POD`: compares the settings in force in a sidecar with those that the cluster wants for it. */
+/**
+ * `rossoctl config diff POD`: compares the settings in effect in a pod's sidecar with those that the cluster's
+ * configuration gives it.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -57,7 +60,7 @@ function podNameOf({ positionals: [verb, word, ...more] }: Arguments): string {
   if (verb !== 'diff') throw new CliError('the command is: rossoctl config diff POD -n NAMESPACE');
   if (word === undefined || more.length > 0) throw new CliError('name one pod; rossoctl proxy-status lists them');
   const name = word.replace(/^pods?\//, '');
-  if (!/^[a-z0-9][-a-z0-9.]*$/.test(name)) throw new CliError(`${JSON.stringify(word)} is no name of a pod`);
+  if (!/^[a-z0-9][-a-z0-9.]*$/.test(name)) throw new CliError(`${JSON.stringify(word)} is not a valid pod name`);
   return name;
 }
 
@@ -73,11 +76,13 @@ async function readPod(reader: LiveReader, key: { namespace: string; name: strin
     reader.list(kinds.configMap, { namespace, labels: `${labels.defaults}=true` }),
   ]);
   if (runtime === undefined)
-    throw new CliError(`no AgentRuntime targets the workload of pod ${name}, so nothing is wanted of it`);
+    throw new CliError(`no AgentRuntime targets the workload of pod ${name}, so there are no settings to compare with`);
   return { pod, sidecar, runtime, configMaps: [...platform, ...defaults] };
 }
 
-/** The admin port is read from the pod, because it moves if the application uses it. */
+/**
+ * The admin port is read from the pod, because the webhook picks another port if the application uses the default one.
+ */
 function sidecarOf(pod: Pod): { readonly port: number; readonly level: number } {
   const { metadata } = pod;
   const proxy = containerOf(pod, containers.envoyProxy);

@@ -29,7 +29,7 @@ function changes(now: Layers, of = runtime(), inForce: Record<string, string> = 
 }
 
 test('a pod with the wanted settings differs in nothing, and a quarantine is mentioned', () => {
-  assert.deepEqual(changes(noLayers), ['The pod has what is wanted.']);
+  assert.deepEqual(changes(noLayers), ['The pod has the wanted settings.']);
   assert.match(changes(noLayers, runtime(), {}, 'leaks data')[0] ?? '', /in quarantine.*: leaks data$/);
 });
 
@@ -78,5 +78,5 @@ test('only the page of a sidecar is taken for one', () => {
 test('wrong usage is refused before any cluster is read', async () => {
   assertUsageError(await cli(['config']), /the command is: rossoctl config diff POD/);
   assertUsageError(await cli(['config', 'diff']), /name one pod/);
-  assertUsageError(await cli(['config', 'diff', 'deploy/weather']), /is no name of a pod/);
+  assertUsageError(await cli(['config', 'diff', 'deploy/weather']), /is not a valid pod name/);
 });
