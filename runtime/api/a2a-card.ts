@@ -1,23 +1,26 @@
-/** Summarizes an agent from a card of any A2A version from 0.1 to 1.0, in schema form, proto form or a mixture. */
+/**
+ * Extracts the summary in an AgentCard's status from an agent's A2A card. Cards of every A2A version from 0.1 to 1.0
+ * are understood, with member names in camelCase, snake_case or a mixture.
+ */
 
 import { isObject, type JsonRecord } from '../encoding/json.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import type { AgentSummary } from './agent-card.ts';
 
-/** Where and how an agent is called. */
+/** An address at which an agent can be called, with its transport. */
 interface Interface {
   readonly url: string;
   readonly transport: string | undefined;
   readonly protocolVersion: string | undefined;
 }
 
-/** What the schema of AgentCard's status allows, in code points. */
+/** The maximum lengths that the schema of an AgentCard's status allows, in code points. */
 const lengths = { name: 256, version: 128, url: 2048, transport: 256, protocolVersion: 64 } as const;
 
 /**
- * Extracts everything but `path`, which is not in the card. The first `supportedInterfaces` entry with a URL takes
- * precedence over `url`, then `additionalInterfaces`. Missing, mistyped and empty members are omitted. URLs are not
- * parsed, because a gRPC address may be `host:port`. Never throws.
+ * Returns the summary without `path`, which is not part of the card. The first `supportedInterfaces` entry with a URL
+ * takes precedence over `url`, which takes precedence over `additionalInterfaces`. Members that are missing, empty or
+ * of the wrong type are omitted. URLs are not parsed, because a gRPC address may be `host:port`. Never throws.
  */
 export function agentSummary(card: object): AgentSummary {
   const members: JsonRecord = { ...card };
@@ -27,7 +30,7 @@ export function agentSummary(card: object): AgentSummary {
   return shown({ ...found, protocolVersion: spoken });
 }
 
-/** Every interface that has a URL, in the order of precedence. */
+/** Returns every interface that has a URL, in order of precedence. */
 export function interfacesOf(card: JsonRecord): readonly Interface[] {
   const url = member(card, 'url');
   // JSONRPC is the default since A2A 0.2.4, and was the only transport before.
@@ -48,14 +51,14 @@ function listed(list: unknown): readonly Interface[] {
   });
 }
 
-/** The card-level protocol version. Drafts of 1.0 have a list of them. */
+/** Returns the protocol version of the card as a whole. Cards that follow a draft of 1.0 have a list of versions. */
 function cardVersion(card: JsonRecord): string | undefined {
   const drafted = card['protocolVersions'] ?? card['protocol_versions'];
   const first: unknown = Array.isArray(drafted) ? drafted[0] : undefined;
   return member(card, 'protocolVersion', 'protocol_version') ?? (isText(first) ? first : undefined);
 }
 
-/** The first of these members that is a non-empty string. */
+/** Returns the first of the named members that is a non-empty string. */
 function member(object: JsonRecord, ...names: readonly string[]): string | undefined {
   return names.map((name) => (Object.hasOwn(object, name) ? object[name] : undefined)).find(isText);
 }

@@ -1,48 +1,60 @@
-/** What sidecars record of calls: the audit line, and the report that sums the lines up for the operator. */
+/**
+ * The formats in which a sidecar records calls. It writes an audit line for each decision, and sends the operator an
+ * activity report that sums up those lines.
+ */
 
 import type { RecentCalls } from './recent-calls.ts';
 
 export type AuditDecision = 'allow' | 'refuse';
 
-/** One decision. A field that has no value is absent. */
+/** The audit record of one decision. Fields without a value are omitted. */
 export interface AuditLine {
   readonly log: 'audit';
-  /** RFC 3339, in UTC. Of a summed line: that of the newest call. */
+  /** RFC 3339, in UTC. On a line that sums up several calls, this is the time of the newest call. */
   readonly time: string;
   readonly decision: AuditDecision;
-  /** The label of `rossoctl_sidecar_decisions_total`. */
+  /** The same value as the label `reason` of `rossoctl_sidecar_decisions_total`. */
   readonly reason: string;
-  /** The host pattern of the route that decided. */
+  /** The host pattern of the route that matched the call. */
   readonly rule?: string;
-  /** Of a refusal. */
+  /** The HTTP status of a refusal. */
   readonly status?: number;
-  /** Of a refusal: the sentence that the caller got. */
+  /** The explanation that a refused caller received. */
   readonly description?: string;
   readonly direction: 'inbound' | 'outbound';
   readonly user?: string;
-  /** The SPIFFE ID of the caller's certificate, else the OAuth client of its token. Outbound: this agent. */
+  /**
+   * For an inbound call, the SPIFFE ID of the caller's certificate, or else the OAuth client of its token. For an
+   * outbound call, this agent.
+   */
   readonly caller?: string;
-  /** Inbound: whom the token was issued to. */
+  /** For an inbound call, the OAuth client that the token was issued to. */
   readonly client?: string;
-  /** Inbound: this agent, as NAMESPACE/NAME. Outbound: the host, in lower case and without port. */
+  /**
+   * For an inbound call, this agent as NAMESPACE/NAME. For an outbound call, the host in lower case and without its
+   * port.
+   */
   readonly target: string;
   readonly method?: string;
   readonly host?: string;
-  /** Without the query. */
+  /** The path without its query string. */
   readonly path?: string;
   readonly mcpMethod?: string;
   readonly mcpName?: string;
   readonly mcpVersion?: string;
-  /** Of a summed line: that of the newest call. */
+  /** On a line that sums up several calls, this is the id of the newest call. */
   readonly requestId: string;
   readonly traceId?: string;
-  /** On a line that sums up several calls. */
+  /** The number of calls. It is present only on a line that sums up several. */
   readonly count?: number;
 }
 
 export interface CallCount {
   readonly direction: AuditLine['direction'];
-  /** Inbound the caller, outbound the target. Empty: a caller without proof. */
+  /**
+   * The caller of inbound calls or the target of outbound calls. It is empty for callers that did not prove an
+   * identity.
+   */
   readonly peer: string;
   readonly decision: AuditDecision;
   readonly reason: string;
@@ -55,24 +67,31 @@ export interface ToolCount {
   readonly count: number;
 }
 
-/** The body of a report on the topic `activity`. Counts only grow while `startedAt` stays the same. */
+/**
+ * The body of a report on the topic `activity`. The counts are cumulative for as long as `startedAt` stays the same.
+ */
 export interface Activity {
-  /** When the sidecar began to count. RFC 3339. */
+  /** When the sidecar began to count, in RFC 3339. */
   readonly startedAt: string;
   readonly calls: readonly CallCount[];
   readonly tools: readonly ToolCount[];
-  /** The newest first. */
+  /** Recent refusals, newest first. */
   readonly refusals: readonly AuditLine[];
-  /** What the sidecar's health page says is degraded. */
+  /** The problems that the sidecar's health page lists as degraded. */
   readonly degraded: readonly string[];
-  /** The issuer's clock less the pod's, to the second. */
+  /** The issuer's clock minus the pod's clock, accurate to a second. */
   readonly clockSkewMs?: number;
-  /** Replaces that of the last report. Sidecars of earlier releases do not send it. */
+  /**
+   * Statistics for the last five minutes, which replace those of the previous report. Older sidecars do not send them.
+   */
   readonly recent?: readonly RecentCalls[];
 }
 
-/** Rows of each list, those of `others` included, and bytes of the whole message without `recent`. */
+/**
+ * The maximum number of rows in each list, including rows for `others`, and the maximum size of a report without
+ * `recent`.
+ */
 export const activityLimits = { calls: 80, tools: 30, refusals: 12, degraded: 5, bytes: 16 * 1024 } as const;
 
-/** The peer, reason or tool that stands for all that do not fit. */
+/** The name under which a report groups all peers, reasons or tools that do not get a row of their own. */
 export const others = 'others';

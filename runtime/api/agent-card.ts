@@ -1,4 +1,4 @@
-/** AgentCard: schema, static types and the facts of its CustomResourceDefinition. */
+/** Defines the AgentCard resource: its schema, its TypeScript types, and the names and columns of its CRD. */
 
 import { Type } from 'typebox';
 import { durationPattern } from '../encoding/duration.ts';
@@ -10,12 +10,17 @@ import { TargetRef } from './target-ref.ts';
 export const bindingScopes = ['trustDomain', 'workload'] as const;
 export type BindingScope = (typeof bindingScopes)[number];
 
-/** The defaults of an AgentCard. They are not in the schema, so that "unset" stays distinguishable. */
+/**
+ * The defaults of an AgentCard. They are not schema defaults, so that an unset field can be told from one that was set.
+ */
 export const agentCardDefaults = Object.freeze({
   syncPeriodMs: 30_000,
   /** Shorter periods are raised to this. */
   minSyncPeriodMs: 5_000,
-  /** Longer periods are lowered to this. A verdict lasts several periods, and a silent agent must not be trusted for weeks. */
+  /**
+   * Longer periods are lowered to this. A verdict stays valid for several periods, and an agent that no longer responds
+   * must not be trusted for weeks.
+   */
   maxSyncPeriodMs: 86_400_000,
   scope: 'trustDomain',
   strict: true,
@@ -60,7 +65,10 @@ export const AgentCardSpec = Type.Object(
 
 const optionalText = (maxLength: number, description: string) => Type.Optional(Type.String({ maxLength, description }));
 
-/** The card's main facts for people and printer columns. The types hold whatever the card contains. */
+/**
+ * The main facts of a card, for people and for printer columns. These fields are valid whatever the card itself
+ * contains.
+ */
 export const AgentSummary = Type.Object(
   {
     name: optionalText(256, 'Name of the agent.'),
@@ -81,7 +89,8 @@ export const AgentCardStatus = Type.Object(
       Type.Unsafe<Readonly<Record<string, unknown>>>({
         type: 'object',
         'x-kubernetes-preserve-unknown-fields': true,
-        // Replaced as a whole, and one entry in managedFields however many members the card has.
+        // Server-side apply then replaces the card as a whole, and it takes one entry in managedFields however large it
+        // is.
         'x-kubernetes-map-type': 'atomic',
         description:
           'The card: as served, or, when signatures are verified, exactly what the signature covers. Absent when it is larger than 256 KiB.',
@@ -150,7 +159,6 @@ export interface AgentCard extends KubeObject {
 
 const condition = (type: string) => `.status.conditions[?(@.type=="${type}")].status`;
 
-/** The CRD's names and columns. */
 export const agentCardCrd = {
   plural: 'agentcards',
   singular: 'agentcard',
@@ -169,6 +177,6 @@ export const agentCardCrd = {
     // New columns go last, because scripts rely on the positions.
     { name: 'Reachable', type: 'string', jsonPath: condition('Reachable') },
   ],
-  /** For field selectors, from Kubernetes 1.31. */
+  /** Field selectors on custom resources need Kubernetes 1.31 or later. */
   selectableFields: ['.spec.targetRef.name'],
 } as const;

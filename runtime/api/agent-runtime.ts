@@ -1,4 +1,7 @@
-/** AgentRuntime: schema, static types and the facts of its CustomResourceDefinition. */
+/**
+ * Defines the AgentRuntime resource: its schema, its TypeScript types, and the names and columns of its CRD. The
+ * platform's settings reuse several of these field schemas.
+ */
 
 import { Type } from 'typebox';
 import type { KubeObject } from '../engine/types.ts';
@@ -10,7 +13,7 @@ export const authBridgeModes = ['envoy-sidecar', 'proxy-sidecar'] as const;
 export const phases = ['Pending', 'Active', 'Error'] as const;
 export const mtlsModes = ['disabled', 'permissive', 'strict'] as const;
 
-/** DNS-like name of a SPIFFE trust domain (SPIFFE-ID section 2.1: lower-case letters, digits, dots, dashes, underscores). */
+/** The name of a SPIFFE trust domain, as section 2.1 of the SPIFFE ID specification defines it. */
 export const trustDomainPattern = '^[a-z0-9]([-a-z0-9._]*[a-z0-9])?$';
 export const TrustDomain = Type.String({
   minLength: 1,
@@ -33,7 +36,6 @@ export const HttpUrl = Type.String({
 });
 export const identityProviders = ['keycloak', 'oidc'] as const;
 const Provider = oneOf(identityProviders, { description: 'Kind of the identity provider. oidc: url is its issuer.' });
-/** `host:port`, optionally with an http or https scheme before it. */
 export const Endpoint = Type.String({
   minLength: 1,
   maxLength: 2048,
@@ -41,7 +43,7 @@ export const Endpoint = Type.String({
   description:
     'Address of an OpenTelemetry collector, host:port or an http or https URL, for example otel-collector.observability:4317.',
 });
-/** A realm of Keycloak, which becomes one segment of a path. */
+/** The name of a Keycloak realm. It becomes one segment of a URL path. */
 export const Realm = Type.String({
   minLength: 1,
   maxLength: 255,
@@ -66,7 +68,10 @@ export const LoginScopes = Type.Array(
   },
 );
 
-/** No segment is empty or begins with a dot, and none has an escape or a parameter, so all servers read such a path alike. */
+/**
+ * The pattern allows only paths that every server interprets in the same way: no empty segments, dot segments, escapes
+ * or parameters.
+ */
 export const OpenPostPaths = Type.Array(
   Type.String({
     maxLength: 256,
@@ -334,7 +339,6 @@ export interface AgentRuntime extends KubeObject {
   readonly status?: AgentRuntimeStatus;
 }
 
-/** The CRD's names and columns. */
 export const agentRuntimeCrd = {
   plural: 'agentruntimes',
   singular: 'agentruntime',
@@ -351,6 +355,6 @@ export const agentRuntimeCrd = {
     { name: 'Healthy', type: 'string', jsonPath: '.status.conditions[?(@.type=="Healthy")].status' },
     { name: 'Reason', type: 'string', jsonPath: '.status.conditions[?(@.type=="Healthy")].reason' },
   ],
-  /** For field selectors, from Kubernetes 1.31. */
+  /** Field selectors on custom resources need Kubernetes 1.31 or later. */
   selectableFields: ['.spec.targetRef.name'],
 } as const;

@@ -1,16 +1,22 @@
-/** The names that the constructs, the pod of the bundled Keycloak and the command line agree on. */
+/**
+ * The names and formats of the bundled Keycloak. The constructs, the containers in Keycloak's pod and the command line
+ * share them.
+ */
 
-/** All of these objects are in the operator's namespace, which no two installs share. */
+/**
+ * These objects are in the operator's namespace. Each install has its own namespace, so the names need no instance
+ * suffix.
+ */
 export const bundledKeycloak = {
-  /** Of the Deployment, its ServiceAccount, its Role, the Service and the PersistentVolumeClaim. */
+  /** The name of the Deployment, its ServiceAccount and Role, the Service and the PersistentVolumeClaim. */
   name: 'rossoctl-keycloak',
-  /** Generated in the cluster; no manifest contains it. */
+  /** This Secret is generated in the cluster, so no manifest contains the administrator's password. */
   adminSecret: 'rossoctl-keycloak-admin',
-  /** The client of the realm `master` with which the pod prepares the realm. */
+  /** The OAuth client in the realm `master` that the pod uses to prepare the agents' realm. */
   adminClient: 'rossoctl-realm-setup',
-  /** Of the ServiceAccount, the OAuth client, the Role and the ConfigMap that `rossoctl call` uses. */
+  /** The name of the ServiceAccount, the OAuth client, the Role and the ConfigMap that `rossoctl call` uses. */
   caller: 'rossoctl-caller',
-  /** `development` or `production`, on the Deployment and its pods. */
+  /** A label on the Deployment and its pods. Its value is `development` or `production`. */
   formLabel: 'rossoctl.io/keycloak',
   ports: { http: 8080, https: 8443, management: 9000, realmHealth: 8081 },
 } as const;
@@ -23,33 +29,39 @@ export const keycloakPodLabels = {
   'app.kubernetes.io/component': 'keycloak',
 } as const;
 
-/** The labels of the short-lived pod from which `rossoctl call` calls. */
+/** The labels of the short-lived pod that `rossoctl call` creates to make its call. */
 export const callerPodLabels = { 'app.kubernetes.io/name': bundledKeycloak.caller } as const;
 
-/** The first argument of the operator's program that makes it work in Keycloak's pod, and the variable with its `RealmSetup`. */
+/**
+ * The operator's image also runs in Keycloak's pod. `name` is the first argument that selects this mode, and `variable`
+ * is the environment variable that holds the `RealmSetup` as JSON.
+ */
 export const setupRole = { name: 'keycloak-pod', variable: 'ROSSOCTL_REALM_SETUP' } as const;
 
 /** Where the pod's containers mount the volume of the embedded database. */
 export const embeddedDatabaseDir = '/opt/keycloak/data/h2';
 
-/** What the containers that run beside Keycloak are told. */
+/** The settings of the containers that run beside Keycloak and prepare its realm. */
 export interface RealmSetup {
   readonly form: 'development' | 'production';
-  /** Where pods reach Keycloak. */
+  /** The URL at which pods reach Keycloak. */
   readonly url: string;
   readonly realm: string;
-  /** PEM, or empty. */
+  /** The CA of Keycloak's certificate in PEM, or an empty string. */
   readonly ca: string;
-  /** The operator's ServiceAccount. */
+  /** The name of the operator's ServiceAccount. */
   readonly operator: string;
   readonly caller: boolean;
 }
 
-/** The ConfigMap that Keycloak's pod writes. The operator and the command line read it. */
+/**
+ * The name and keys of the ConfigMap in which Keycloak's pod reports on the realm. The operator and the command line
+ * read it.
+ */
 export const realmStatus = {
   name: 'rossoctl-keycloak-status',
-  /** A time, which changes whenever a pod has started or has created something in the realm. */
+  /** A timestamp that changes whenever a pod has started or has created something in the realm. */
   preparedAt: 'preparedAt',
-  /** Why the realm is not as it should be; empty if it is. */
+  /** A description of what is wrong with the realm, or an empty string. */
   problem: 'problem',
 } as const;

@@ -1,6 +1,6 @@
-/** How `rossoctl status` and the fleet page write the figures of recent calls. */
+/** Formats the statistics of recent calls for `rossoctl status` and the fleet page. */
 
-/** Only all calls are 100%, and only none are 0%. */
+/** Formats a share from 0 to 1. It never rounds to 100% or 0%, so that a single failure or success stays visible. */
 export function successText(share: number): string {
   if (share === 0 || share === 1) return `${100 * share}%`;
   return `${Math.min(Math.max(100 * share, 0.1), 99.9).toFixed(1)}%`;

@@ -1,3 +1,6 @@
-/** The sidecar's health checks of the capture rules, which the operator reads. */
+/**
+ * The names of the sidecar's health checks for the iptables rules that capture a pod's traffic. The operator looks for
+ * them in health reports.
+ */
 
 export const captureChecks = { rules: 'capture-rules', refusals: 'capture-refusals' } as const;

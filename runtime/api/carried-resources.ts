@@ -1,6 +1,7 @@
 /**
- * AgentRuntimes and AgentCards that travel in a ConfigMap, because kubectl cannot apply a custom resource together with its
- * definition. The operator applies them and records the results in a second ConfigMap.
+ * The format of "carried" resources: AgentRuntimes and AgentCards that the manifests deliver inside a ConfigMap. This
+ * is needed because one `kubectl apply` cannot create both a CRD and a resource of that kind. The operator applies the
+ * carried resources and records the results in a second ConfigMap.
  */
 
 import { canonicalJson } from '../encoding/canonical-json.ts';
@@ -14,8 +15,9 @@ import { apiVersion, configMaps } from './names.ts';
 import type { TargetRef } from './target-ref.ts';
 
 /**
- * `apply`: the manifests have the resources nowhere else, so the operator applies each one whenever it changes. `fallback`: they also
- * have them as objects, and the operator creates only those whose absence keeps a workload at its scheduling gate.
+ * In mode `apply`, the resources exist only in the ConfigMap, so the operator applies each one whenever it changes. In
+ * mode `fallback`, the manifests also contain them as ordinary objects. The operator then creates a resource only if
+ * its absence keeps a workload waiting at the scheduling gate.
  */
 export type CarryMode = 'apply' | 'fallback';
 
@@ -24,7 +26,7 @@ export interface CarriedResource {
     readonly metadata: { readonly namespace: string; readonly name: string };
     readonly spec: { readonly targetRef: TargetRef };
   };
-  /** Whether the manifests give its target the scheduling gate. */
+  /** Whether the manifests put the scheduling gate in the pod template of the target workload. */
   readonly isGated: boolean;
 }
 
@@ -33,22 +35,24 @@ export interface Carried {
   readonly resources: readonly CarriedResource[];
 }
 
-/** What became of one version of a resource. */
+/** The result of applying one version of a resource, which `hash` identifies. */
 export interface CarryResult {
   readonly hash: string;
-  /** Why it was not applied. The operator keeps trying. */
+  /** Why the resource was not applied. The operator keeps retrying. */
   readonly refusal?: string;
-  /** The refusal is expected to pass, as when the operator's own webhook does not answer yet. */
+  /**
+   * Whether the refusal is expected to be temporary, for example because the operator's own webhook is not ready yet.
+   */
   readonly isPassing?: boolean;
 }
 
-/** The `data` of the ConfigMap. Each resource has one line, so that a diff shows which have changed. */
+/** Builds the ConfigMap's `data`. Each resource takes one line, so that a diff shows which resources have changed. */
 export function carriedData({ mode, resources }: Carried): Readonly<Record<string, string>> {
   const lines = resources.map((resource) => canonicalJson(resource));
   return { [configMaps.carried.mode]: mode, [configMaps.carried.key]: `[\n${lines.join(',\n')}\n]\n` };
 }
 
-/** Reads the ConfigMap, or says what is wrong with it. */
+/** Parses the ConfigMap, or returns a description of what is wrong with it. */
 export function carriedIn({ data = {} }: ConfigMap): Carried | { readonly problem: string } {
   const { key, mode: modeKey } = configMaps.carried;
   const [mode, resources] = [data[modeKey], parsed(data[key])];
@@ -59,7 +63,10 @@ export function carriedIn({ data = {} }: ConfigMap): Carried | { readonly proble
   return { problem: `Key ${key} must be a JSON list of AgentRuntimes and AgentCards with their namespaces. ${remedy}` };
 }
 
-/** Whether the object can travel in the ConfigMap: it is of one of our kinds and names its namespace and its target. */
+/**
+ * Whether the object is an AgentRuntime or AgentCard with a namespace, a name and a target. Only such objects can be
+ * carried.
+ */
 export function canBeCarried(object: unknown): object is CarriedResource['object'] {
   const texts = [
     ...['namespace', 'name'].map((field) => member(object, 'metadata', field)),
@@ -77,7 +84,7 @@ function isCarriedResource(value: unknown): value is CarriedResource {
   return canBeCarried(member(value, 'object')) && typeof member(value, 'isGated') === 'boolean';
 }
 
-/** The key of a resource among the results: `AgentRuntime team1/weather`. */
+/** Returns the key of a resource in the results ConfigMap, such as `AgentRuntime team1/weather`. */
 export function resultKeyOf({ object: { kind, metadata } }: CarriedResource): string {
   return `${kind} ${keyText(metadata)}`;
 }
@@ -86,7 +93,7 @@ export function carriedHash(mode: CarryMode, { object }: CarriedResource): strin
   return sha256Hex(canonicalJson([mode, object])).slice(0, 16);
 }
 
-/** Results that cannot be read count as none, so the resources are applied again. */
+/** Parses the results ConfigMap. Malformed results are ignored, so their resources are applied again. */
 export function resultsIn(results: ConfigMap | undefined): ReadonlyMap<string, CarryResult> {
   const all = parsed(results?.data?.[configMaps.carriedResults.key]);
   const isResult = (entry: [string, unknown]): entry is [string, CarryResult] =>
@@ -98,11 +105,14 @@ export interface Undelivered {
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
-  /** Why it was refused. Absent while it is on its way. */
+  /** Why the resource was refused. It is absent while the resource is still pending. */
   readonly refusal?: string;
 }
 
-/** The resources whose current version the operator has not applied. A ConfigMap that cannot be read is listed itself. */
+/**
+ * Returns the resources whose current version the operator has not applied. If the carrier ConfigMap is malformed, the
+ * list contains that ConfigMap instead.
+ */
 export function undelivered(carrier: ConfigMap | undefined, results: ConfigMap | undefined): readonly Undelivered[] {
   if (carrier === undefined) return [];
   const carried = carriedIn(carrier);

@@ -1,8 +1,11 @@
-/** The outcome of a check of `rossoctl doctor`, and the checks that the operator makes for it. */
+/**
+ * The result of a check of `rossoctl doctor`, and the ids of the checks that the operator runs inside the cluster on
+ * its behalf.
+ */
 
 export interface Outcome {
   readonly result: 'ok' | 'warning' | 'failed' | 'unknown';
-  /** What was seen and, unless it is ok, what to do. */
+  /** What the check found and, unless the result is `ok`, what to do about it. */
   readonly message: string;
 }
 
@@ -18,7 +21,7 @@ export type OperatorCheckId =
 
 export interface OperatorCheck extends Outcome {
   readonly id: OperatorCheckId;
-  /** Of a result about a team's pod, which only those who may see the namespace get. */
+  /** Set if the result concerns a team's pod. Only viewers who may see this namespace receive the result. */
   readonly namespace?: string;
 }
 

@@ -1,8 +1,14 @@
-/** The operator's answer to `rossoctl uninstall --oauth-clients`: a JSON list of these, in ConfigMap `configMaps.clientRemoval`. */
+/**
+ * The operator's response to `rossoctl uninstall --oauth-clients`. It writes a JSON list of `ClientRemoval` to the
+ * ConfigMap `configMaps.clientRemoval`.
+ */
 
 export interface ClientRemoval {
-  /** `kept`: on purpose. `failed` can stand for all the remaining clients of a realm. */
+  /**
+   * `kept` means that the client was left on purpose. One `failed` entry can stand for all remaining clients of a
+   * realm.
+   */
   readonly outcome: 'removed' | 'kept' | 'failed';
-  /** Names the client and says why. */
+  /** A message that names the client and gives the reason for the outcome. */
   readonly text: string;
 }

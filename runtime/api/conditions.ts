@@ -1,4 +1,7 @@
-/** Condition types and reasons, and helpers that build and find conditions. */
+/**
+ * Lists the condition types and reasons of AgentRuntimes and AgentCards, with helpers that build and find conditions.
+ * Each reason is explained in `runtime/diagnosis/meanings/`.
+ */
 
 import { withoutUndefined } from '../encoding/json.ts';
 import { kubeTime } from '../encoding/time.ts';
@@ -19,7 +22,10 @@ export function conditionOf(status: { readonly conditions?: readonly Condition[]
   return status?.conditions?.find((condition) => condition.type === type);
 }
 
-/** Why a pod is refused, or why the pods of a workload's template would be. */
+/**
+ * The reasons for which the injection webhook refuses a pod. The controller reports the same reasons for a pod
+ * template.
+ */
 export const conflictReasons = [
   'UnsupportedOS',
   'ContainerNameTaken',
@@ -32,7 +38,7 @@ export const conflictReasons = [
   'MarkerForged',
 ] as const;
 
-/** Why a target cannot be enrolled. */
+/** The reasons for which a target cannot be enrolled. */
 export const targetReasons = [
   'TargetNotFound',
   'TargetUnavailable',
@@ -68,7 +74,7 @@ export const agentRuntimeReasons = {
     'OlderDefaults',
     'InjectionOff',
   ],
-  /** Present only where pods get the proxy, or still have it. */
+  /** Present only if new pods get the proxy or running pods still have it. */
   ConfigPropagated: [
     'InForce',
     'NoPods',
@@ -92,7 +98,7 @@ export const agentRuntimeReasons = {
     'PodsRefused',
     'RolloutStalled',
   ],
-  /** Present only where a NetworkPolicy follows the verdict on the target's AgentCard. */
+  /** Present only if a NetworkPolicy enforces the verdict on the target's AgentCard. */
   NetworkOpen: ['CardVerified', 'CardNotVerified', 'OpenedByOthers', 'PolicyHindered'],
   /** Present once the sidecar of a ready pod has reported the application's listening ports. */
   ServiceReady: [
@@ -107,9 +113,9 @@ export const agentRuntimeReasons = {
   ],
   /** Present only with `--enrol-istio-ambient`. */
   IstioMeshEnrolled: ['NamespaceLabeled', 'LabelsMissing', 'OptedOut', 'SidecarMode'],
-  /** Present only where traffic is not redirected. */
+  /** Present only if the pods' traffic is not redirected to the proxy. */
   TrafficCaptured: ['ExplicitProxy', 'ProxyOff', 'CaptureLost', 'OlderCapture'],
-  /** Present only where a workload asks for protection and its pods get no proxy. */
+  /** Present only if a workload asks for protection but its pods get no proxy. */
   Protected: ['ProxyMissing'],
   SpiffeReady: [
     'SpiffeAvailable',
@@ -121,7 +127,7 @@ export const agentRuntimeReasons = {
   ],
   /** Present only while strict mutual TLS cannot work. */
   StrictMutualTLS: ['IdentityRequired'],
-  /** Present only where pods get the proxy. */
+  /** Present only if the pods get the proxy. */
   TokensReady: [
     'TokensChecked',
     'IssuerKeysMissing',
@@ -132,7 +138,7 @@ export const agentRuntimeReasons = {
     'TokenRefused',
     'SidecarsSilent',
   ],
-  /** Present only where the platform has a registrar. */
+  /** Present only if the platform has a registrar. */
   ClientRegistered: [
     'Registered',
     'SharedIdentity',
@@ -153,29 +159,32 @@ export const agentRuntimeReasons = {
     'SecretTaken',
     'SecretForbidden',
   ],
-  /** Present only where the client is registered and a route names an audience. */
+  /** Present only if the client is registered and a route names an audience. */
   AudiencesGranted: ['Granted', 'NotGranted', 'NotManaged'],
-  /** Present only while the gate `skillDiscovery` is on. */
+  /** Present only while the feature gate `skillDiscovery` is on. */
   SkillsResolved: ['SkillsFound', 'SkillsInvalid'],
-  /** Present only from `rossoctl quarantine` until every pod is open again. */
+  /** Present from `rossoctl quarantine` until every pod has been released again. */
   Quarantined: ['Closed', 'Closing', 'PodsSilent', 'NotCaptured', 'Opening'],
-  /** It can also take the reason of the most severe other condition. */
+  /** This condition can also take its reason from the most severe of the other conditions. */
   Healthy: ['Serving', 'NoPods'],
 } as const;
 
-/** The reasons of `ConfigPropagated` for which a pod that follows the operator lacks a version that was sent to it. */
+/** The reasons of `ConfigPropagated` which mean that a connected pod has not applied a version that was sent to it. */
 export const unconfirmedReasons: readonly string[] = ['Refused', 'Waiting', 'Propagating'];
 
 /** The conditions that the controller `clientregistration` writes. */
 export const clientConditionTypes = ['ClientRegistered', 'AudiencesGranted'] as const;
 
-/** A shorter wait for a client's turn is not reported: with hundreds waiting, the status writes would double the time. */
+/**
+ * How long a client may wait for registration before the wait appears in the status. When hundreds of clients are
+ * waiting, writing each status at once would double the time that registration takes.
+ */
 export const quietClientWaitMs = 30_000;
 
-/** The reasons of `ClientRegistered` for which nobody has to act. */
+/** The reasons of `ClientRegistered` that are temporary and need no action from the user. */
 export const passingClientReasons: readonly string[] = ['ClientPending', 'ProviderUnavailable'];
 
-/** Builds the conditions of one type, with only that type's reasons. */
+/** Returns a function that builds conditions of one type. The compiler accepts only the reasons of that type. */
 export function runtimeCondition<T extends keyof typeof agentRuntimeReasons>(type: T) {
   type Reason = (typeof agentRuntimeReasons)[T][number];
   return (status: Condition['status'], reason: Reason, message: string): DesiredCondition => ({
@@ -186,7 +195,7 @@ export function runtimeCondition<T extends keyof typeof agentRuntimeReasons>(typ
   });
 }
 
-/** Why fetching a card failed. */
+/** The reasons for which fetching a card can fail. */
 export const fetchReasons = [
   'ConnectionFailed',
   'Timeout',
@@ -213,14 +222,20 @@ export const agentCardReasons = {
     'Fetching',
     ...fetchReasons,
   ],
-  /** Present only where signatures are verified. The rest: `signatureReasons` in CamelCase (`X5cMissing`). */
+  /**
+   * Present only if signatures are verified. The reason can also be any of `signatureReasons` in CamelCase, such as
+   * `X5cMissing`.
+   */
   Verified: ['SignatureVerified', 'NotFetched', 'ContactLost', 'TrustBundleUnavailable', 'NotBound', 'Quarantined'],
-  /** Present only when `spec.identityBinding` is. */
+  /** Present only if `spec.identityBinding` is set. */
   Bound: ['Bound', 'TrustDomainMismatch', 'WorkloadMismatch', 'NoIdentity'],
   Ready: ['CardReady', 'NotSynced', 'NotVerified', 'CardTooLarge'],
-  /** Present only when False. */
+  /** Present only while its status is False. */
   Reachable: ['LocalAddress', 'PortNotServed', 'InvalidUrl'],
-  /** Present only where network policies are enforced, and only on the card that counts for its workload. */
+  /**
+   * Present only if network policies are enforced. If a workload has several cards, only the card in effect has this
+   * condition.
+   */
   NetworkPolicyReady: [
     'Permissive',
     'Restrictive',
@@ -237,7 +252,10 @@ export const agentCardReasons = {
   ],
 } as const;
 
-/** Why a signature does not verify: metrics label, CLI output and, in CamelCase, condition reason. */
+/**
+ * The reasons for which a signature can fail verification. They appear in metrics, in the output of the command line
+ * and, in CamelCase, in conditions.
+ */
 export const signatureReasons = [
   'malformed-json',
   'duplicate-member',
@@ -267,14 +285,15 @@ export const signatureReasons = [
 ] as const;
 export type SignatureReason = (typeof signatureReasons)[number];
 
-/** `x5c-missing` → `X5cMissing`. */
+/** Converts a signature reason to CamelCase, for example `x5c-missing` to `X5cMissing`. */
 export function conditionReason(reason: string): string {
   return reason.replaceAll(/(?:^|-)([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
 
 /**
- * Completes the conditions and sorts them by type. The engine keeps the stored `lastTransitionTime` of each whose status is unchanged.
- * Messages must not contain times or counts that vary between reconciles.
+ * Adds the transition time and generation to the conditions, and sorts them by type. If a condition's status has not
+ * changed, the engine keeps the stored `lastTransitionTime`. Messages must not contain times or counts that vary
+ * between reconciles, or every reconcile would write the status.
  */
 export function stampConditions(desired: readonly DesiredCondition[], now: Date, generation?: number): Condition[] {
   const stamp = { lastTransitionTime: kubeTime(now), ...withoutUndefined({ observedGeneration: generation }) };

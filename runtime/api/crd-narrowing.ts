@@ -1,9 +1,12 @@
-/** Compares two CRDs, to keep releases compatible and to recognise an outdated CRD in a cluster. */
+/**
+ * Finds the "narrowings" between two CRDs, which are the ways in which one accepts fewer objects than the other. Tests
+ * use this to keep releases compatible, and the operator uses it to recognise an outdated CRD in the cluster.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { PruningSchema } from './schema-pruning.ts';
 
-/** A schema of OpenAPI v3 in its structural form, as far as it is compared. */
+/** The keywords of a structural OpenAPI v3 schema that the comparison reads. */
 interface Schema extends PruningSchema {
   readonly type?: string;
   readonly properties?: Readonly<Record<string, Schema>>;
@@ -43,7 +46,9 @@ export function narrowings(from: ComparedCrd, to: ComparedCrd): readonly string[
   return narrowingsOf(from, to).map(({ text: phrase }) => phrase);
 }
 
-/** Like `narrowings`, but without changed patterns and rules, where either side may be the wider one. */
+/**
+ * Like `narrowings`, but omits changed patterns and CEL rules, because it cannot be decided which side accepts more.
+ */
 export function certainNarrowings(from: ComparedCrd, to: ComparedCrd): readonly string[] {
   return narrowingsOf(from, to)
     .filter(({ isCertain }) => isCertain)
@@ -65,7 +70,7 @@ function narrowingsOf(from: ComparedCrd, to: ComparedCrd): readonly Narrowing[] 
   return [...identity, ...names, ...served.flatMap((version) => versionNarrowings(version, after.versions ?? []))];
 }
 
-/** The schema of one version of a definition; undefined: it has no such version. */
+/** Returns the schema of one version of a CRD, or undefined if the CRD has no such version. */
 export function schemaOf({ spec }: ComparedCrd, version: string): PruningSchema | undefined {
   return (spec as Identity).versions?.find(({ name }) => name === version)?.schema?.openAPIV3Schema;
 }
@@ -83,14 +88,14 @@ function versionNarrowings(from: Version, versions: readonly Version[]): readonl
 
 type Rule = (from: Schema, to: Schema, at: string) => readonly Narrowing[];
 
-/** Absent: no limit. */
+/** Upper and lower bounds. An absent keyword means that there is no limit. */
 const ceilings = ['maxLength', 'maxItems', 'maxProperties', 'maximum'];
 const floors = ['minLength', 'minItems', 'minProperties', 'minimum'];
-/** Absent accepts everything; two different ones cannot be compared. */
+/** Keywords that accept everything when absent, and whose different values cannot be compared with each other. */
 const restrictions = ['pattern', 'format', 'multipleOf', 'allOf', 'anyOf', 'oneOf', 'not'];
-/** True accepts less. */
+/** Boolean keywords that make a schema stricter when true. */
 const closing = ['exclusiveMinimum', 'exclusiveMaximum', 'uniqueItems', 'x-kubernetes-embedded-resource'];
-/** True accepts more. */
+/** Boolean keywords that make a schema more permissive when true. */
 const opening = ['nullable', 'x-kubernetes-preserve-unknown-fields', 'x-kubernetes-int-or-string'];
 /** These determine field ownership, so changing one takes fields from their managers. */
 const merging = ['x-kubernetes-list-type', 'x-kubernetes-list-map-keys', 'x-kubernetes-map-type'];
@@ -141,7 +146,10 @@ function schemaNarrowings(from: Schema, to: Schema, at: string): readonly Narrow
   return rules.flatMap((rule) => rule(from, to, at));
 }
 
-/** Compares declared fields. One that `to` does not declare survives only if `to` allows additional fields. */
+/**
+ * Compares the fields that `from` declares. If `to` does not declare one of them, it is pruned unless `to` allows
+ * additional fields.
+ */
 function propertyNarrowings(from: Schema, to: Schema, at: string): readonly Narrowing[] {
   return Object.entries(from.properties ?? {}).flatMap(([name, schema]) => {
     const where = child(at, name);
@@ -162,7 +170,7 @@ function openNarrowings(from: Schema, to: Schema, at: string): readonly Narrowin
   ];
 }
 
-/** The schema of undeclared fields; undefined if they are pruned. */
+/** Returns the schema for undeclared fields, or undefined if the API server prunes such fields. */
 function others({ additionalProperties, ...schema }: Schema): Schema | undefined {
   if (typeof additionalProperties === 'object') return additionalProperties;
   return additionalProperties === true || schema['x-kubernetes-preserve-unknown-fields'] === true ? {} : undefined;

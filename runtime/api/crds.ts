@@ -5,7 +5,7 @@ import { AgentRuntimeSpec, AgentRuntimeStatus, agentRuntimeCrd } from './agent-r
 import { apiGroup } from './names.ts';
 import type { TSchema } from './schema.ts';
 
-/** A resource as its CustomResourceDefinition needs it. */
+/** Everything that is needed to render the CRD of one resource. */
 export interface CrdSource {
   readonly kind: string;
   readonly description: string;
@@ -21,7 +21,6 @@ export interface CrdSource {
   };
 }
 
-/** Every custom resource of the platform. */
 export const crdSources: readonly CrdSource[] = [
   {
     kind: 'AgentRuntime',
@@ -60,9 +59,9 @@ function plain(schema: TSchema): Readonly<Record<string, unknown>> {
 }
 
 /**
- * A namespaced CRD with one version and a status subresource. It has no defaults, so "unset" stays distinguishable. It
- * has no CEL rules either: the validator and the status report other mistakes, so an invalid object can always be
- * deleted.
+ * Renders a namespaced CRD with one version and a status subresource. It has no defaults, so that an unset field can be
+ * told from one that was set. It has no CEL rules either, so that an invalid object can always be deleted. The
+ * validating webhook and the status report the mistakes that the schema cannot catch.
  */
 export function crdManifest(source: CrdSource): CrdManifest {
   const { kind, description, spec, status, facts } = source;

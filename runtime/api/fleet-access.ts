@@ -1,32 +1,40 @@
-/** Where the fleet's routes are, and the names by which people get to them. */
+/** The Service, paths, headers and roles through which people reach the fleet page and its API. */
 
 export const fleet = {
-  /** In the operator's namespace, in front of the webhooks' port. */
+  /** This Service is in the operator's namespace and forwards to the port of the webhooks. */
   service: 'rossoctl-fleet',
   port: 443,
   path: '/fleet/',
-  /** Below `path`. */
+  /** The path of the API, relative to `path`. */
   api: 'api/v1/',
-  /** The platform's account in the operator's namespace, and a team's in its own; also their roles. */
+  /**
+   * The name of the ServiceAccounts whose tokens the API accepts, and of their roles. The platform's account is in the
+   * operator's namespace, and each team's account is in the team's namespace.
+   */
   viewer: 'rossoctl-fleet-viewer',
   /**
-   * Roles for people. In the operator's namespace, `reach` may use the Service by the API server's proxy, and `all` may also get the
-   * platform's token. In a team's namespace, `team` may get the team's token.
+   * The roles to bind to people. `reach` allows using the Service through the API server's proxy. `all` also allows
+   * getting a token of the platform's account. Both are in the operator's namespace. `team` is in a team's namespace
+   * and allows getting a token of that team's account.
    */
   roles: { reach: 'rossoctl-fleet', all: 'rossoctl-fleet-all', team: 'rossoctl-fleet-team' },
-  /** The API server's proxy takes `Authorization` away. */
+  /** The token needs a header of its own, because the API server's proxy removes `Authorization`. */
   tokenHeader: 'x-rossoctl-token',
-  /** On every answer of the operator, which tells it from one of the API server. */
+  /**
+   * The operator sets this header on every response, so that clients can tell its errors from those of the API server.
+   */
   releaseHeader: 'x-rossoctl-release',
-  /** A subresource of AgentRuntimes that only these routes ask about. */
+  /**
+   * A virtual subresource of AgentRuntimes. The fleet API checks permission on it before it shows the details of calls.
+   */
   activity: 'activity',
   shortestId: 8,
 } as const;
 
-/** The Service as the API server's proxy and RBAC name it. */
+/** The name of the Service in the API server's proxy URLs and in RBAC rules. */
 export const fleetProxyName = `https:${fleet.service}:${fleet.port}`;
 
-/** Tokens for this audience are good for one install's routes, and for nothing else. */
+/** Returns the audience of viewers' tokens. Such a token is valid only for the fleet API of one install. */
 export function fleetAudience(operatorNamespace: string): string {
   return `${fleet.service}.${operatorNamespace}.svc`;
 }

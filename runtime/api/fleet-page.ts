@@ -1,27 +1,30 @@
-/** The files of the fleet page, and the headers that confine it in a browser. */
+/** The files that make up the fleet page, and the security headers with which they are served. */
 
 export const pageFileTypes = {
   'index.html': 'text/html; charset=utf-8',
   'page.js': 'text/javascript; charset=utf-8',
   'page.css': 'text/css; charset=utf-8',
   'icon.svg': 'image/svg+xml',
-  /** Loaded only when somebody follows a link to the manual. */
+  /** This file is loaded only when somebody follows a link to the manual. */
   'manual.json': 'application/json; charset=utf-8',
 } as const;
 
 export type PageFileName = keyof typeof pageFileTypes;
 
 export interface PageFile {
-  /** For `Content-Type`. */
+  /** The value of `Content-Type`. */
   readonly type: string;
   readonly gzip: Uint8Array;
-  /** With its quotes. */
+  /** The value of `ETag`, including its quotes. */
   readonly etag: string;
 }
 
 export type PageFiles = Readonly<Record<PageFileName, PageFile>>;
 
-/** The page shows what agents and callers wrote, so it runs its own files alone and cannot turn text into markup. */
+/**
+ * The Content Security Policy. The page shows text that comes from agents and their callers, so it may load only its
+ * own files and may not turn text into markup.
+ */
 const policy = [
   "default-src 'none'",
   "script-src 'self'",
@@ -34,7 +37,7 @@ const policy = [
   "require-trusted-types-for 'script'",
 ];
 
-/** For every answer, of files and of the API. */
+/** The headers of every response, both for files and for the API. */
 export const pageHeaders = {
   'content-security-policy': policy.join('; '),
   'x-content-type-options': 'nosniff',

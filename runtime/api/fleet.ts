@@ -1,121 +1,146 @@
-/** The JSON of the fleet's routes. Only types, so that the page can import it. Times are RFC 3339; remedies are Markdown. */
+/**
+ * The JSON responses of the fleet API. This file has only types, so that the fleet page can import it. Times are in RFC
+ * 3339, and remedies are Markdown.
+ */
 
 import type { AuditLine } from './activity.ts';
 import type { SidecarState } from './sidecars-page.ts';
 
-/** In every answer with status 200. */
+/** The fields of every response with status 200. */
 export interface Stamp {
-  /** Not part of the ETag. */
+  /** The time of the response. It is not part of the ETag. */
   readonly asOf: string;
-  /** When this holder of the Lease began to hear sidecars. Totals can be older: each sidecar counts from its own start. */
+  /**
+   * When the current leader began to receive reports from sidecars. Totals can include older calls, because each
+   * sidecar counts from its own start.
+   */
   readonly countingSince: string;
 }
 
-/** The body of every answer with a status from 400. */
+/** The body of every response with a status of 400 or above. */
 export interface FleetError {
   readonly error: 'token' | 'forbidden' | 'not-found' | 'bad-request' | 'busy' | 'unavailable';
   /** What is wrong, and what to do. */
   readonly message: string;
 }
 
-/** `namespaces`. */
+/** The response of the route `namespaces`. */
 export interface NamespacesAnswer extends Stamp {
   readonly account: string;
-  /** The viewer sees all that the install watches. */
+  /** Whether the viewer may see every namespace that the install watches. */
   readonly isAll: boolean;
-  /** Those that the viewer sees, and that have an AgentRuntime. */
+  /** The namespaces that the viewer may see and that contain an AgentRuntime. */
   readonly namespaces: readonly string[];
 }
 
 export interface AgentKey {
   readonly namespace: string;
-  /** Of the AgentRuntime. */
+  /** The name of the AgentRuntime. */
   readonly name: string;
 }
 
 export interface Tally {
-  /** Refused ones included. */
+  /** The number of calls, including refused ones. */
   readonly calls: number;
   readonly refused: number;
 }
 
-/** As `rossoctl status` shows it. */
+/** A problem of an agent, as `rossoctl status` also shows it. */
 export interface FleetTrouble {
   readonly severity: 'error' | 'waiting' | 'warning' | 'note';
   readonly type?: string | undefined;
   readonly reason?: string | undefined;
   readonly message: string;
   readonly since?: string | undefined;
-  /** Of the type `Calls`: the host whose calls fail. Absent for inbound calls. */
+  /** For the type `Calls`, the host to which calls fail. It is absent if inbound calls fail. */
   readonly target?: string | undefined;
   readonly remedy?: string | undefined;
 }
 
-/** The calls of the last five minutes, by the sidecars of the running pods. */
+/** Statistics on the calls of the last five minutes, as reported by the sidecars of the running pods. */
 export interface CallStats {
   readonly succeeded: number;
   readonly failed: number;
-  /** By the agent's own sidecars. */
+  /** The number of calls that the agent's own sidecars refused. */
   readonly refused: number;
-  /** From 0 to 1. Refused inbound calls are left out, since anybody can cause them; without other calls it is absent. */
+  /**
+   * A share from 0 to 1. It ignores refused inbound calls, because anybody can cause those. It is absent if there were
+   * no other calls.
+   */
   readonly successRate?: number;
   readonly perMinute: number;
-  /** Until the answer begins. Absent if no call was answered. */
+  /** The time until the response begins. It is absent if no call got a response. */
   readonly latencyMs?: { readonly p50: number; readonly p95: number; readonly p99: number };
 }
 
 export interface TargetStats extends CallStats {
-  /** NAME.NAMESPACE.svc for a Service, else the host. `others`: all that did not fit. */
+  /**
+   * NAME.NAMESPACE.svc for a Service, and otherwise the host. `others` groups all targets without a row of their own.
+   */
   readonly target: string;
-  /** The spellings under which it was called. */
+  /** The host names by which the agent called this target. */
   readonly hosts: readonly string[];
   readonly agent?: AgentKey;
-  /** The agent has a trouble because of these calls. */
+  /** Whether the calls to this target are reported as a trouble of the agent. */
   readonly isFailing: boolean;
 }
 
 export interface AgentCalls {
-  /** Absent if it had no calls. */
+  /** Absent if the agent received no calls. */
   readonly inbound?: CallStats;
-  /** The failing first, then the most called; 32 at most. */
+  /** At most 32 targets. Failing targets come first, followed by the most called. */
   readonly targets: readonly TargetStats[];
-  /** Running pods whose calls are missing: they are silent, or their sidecar is of an earlier release. */
+  /**
+   * The number of running pods whose calls are missing, because their sidecar sends no reports or is of an older
+   * release.
+   */
   readonly unmeasuredPods: number;
 }
 
-/** `calls?namespace=`: what `rossoctl status` cannot read from the cluster's objects. */
+/**
+ * The response of the route `calls?namespace=`. It has the data that `rossoctl status` cannot read from the cluster's
+ * objects.
+ */
 export interface CallsAnswer extends Stamp {
-  /** `troubles` has only those that follow from the calls. */
+  /** Here `troubles` contains only the troubles that are derived from calls. */
   readonly agents: readonly (AgentKey & { readonly calls: AgentCalls; readonly troubles: readonly FleetTrouble[] })[];
 }
 
-/** `unchecked`: the install verifies no signatures. */
+/** `unchecked` means that the install does not verify signatures. */
 export type TrustState = 'verified' | 'not-verified' | 'unchecked' | 'no-card';
 
-/** `calls` and `refused` are totals of both directions. */
+/** One row in the table of agents. `calls` and `refused` are totals of inbound and outbound calls. */
 export interface AgentRow extends AgentKey, Tally {
   readonly type: string;
   readonly state: 'error' | 'waiting' | 'warning' | 'ok';
   readonly trust: TrustState;
-  /** Over the last five minutes. Absent until it has been heard for a minute. */
+  /**
+   * The rates over the last five minutes. They are absent until the agent's sidecars have been reporting for a minute.
+   */
   readonly callsPerMinute?: number | undefined;
   readonly refusedPerMinute?: number | undefined;
-  /** The calls to it, and its own calls to all targets together. Absent if there were none. */
+  /** The calls to the agent, and its own calls to all targets together. Each is absent if there were no such calls. */
   readonly inbound?: CallStats | undefined;
   readonly outbound?: CallStats | undefined;
-  /** Running pods. `inForce`: with the current settings. `silent`: with a sidecar whose calls are missing from the counts. */
+  /**
+   * Counts of running pods. `inForce` counts those with the current settings, and `silent` those whose sidecar's calls
+   * are missing from the counts.
+   */
   readonly pods: { readonly total: number; readonly inForce: number; readonly silent: number };
-  /** The most severe first. */
+  /** Sorted with the most severe first. */
   readonly troubles: readonly FleetTrouble[];
 }
 
-/** `agents?namespace=`. */
+/** The response of the route `agents?namespace=`. */
 export interface AgentsAnswer extends Stamp {
-  /** "48 agents and tools, 3 need you, 1 is waiting". An agent needs somebody in the states `error` and `warning`. */
+  /**
+   * A summary such as "48 agents and tools, 3 need you, 1 is waiting". Agents in the states `error` and `warning` count
+   * as needing attention.
+   */
   readonly sentence: string;
-  /** By state, the troubled first; then by namespace and name. Rows in state `ok` have no troubles here. */
+  /** Sorted by state with the worst first, then by namespace and name. Rows in the state `ok` list no troubles here. */
   readonly agents: readonly AgentRow[];
-  /** What the operator cannot read, so that rows or troubles may be missing. One sentence each. */
+  /** One sentence for each thing that the operator cannot read. Rows or troubles may be missing as a result. */
   readonly gaps: readonly string[];
 }
 
@@ -123,18 +148,21 @@ export interface Trust {
   readonly state: TrustState;
   readonly sentence: string;
   readonly remedy?: string | undefined;
-  /** When the verdict ends. */
+  /** When the verdict expires. */
   readonly until?: string | undefined;
 }
 
 export interface Neighbour extends Tally {
-  /** A SPIFFE ID, OAuth client or host. Empty: callers without proof. `others`: all that did not fit. */
+  /**
+   * A SPIFFE ID, OAuth client or host. It is empty for callers that did not prove an identity. `others` groups all
+   * peers without a row of their own.
+   */
   readonly peer: string;
-  /** The agent of that name, if there is exactly one and the viewer may open it. */
+  /** The agent that the peer is, if exactly one agent matches and the viewer may see it. */
   readonly agent?: AgentKey | undefined;
-  /** Its other names or spellings, whose calls are included. */
+  /** Other names of the same peer. Their calls are included in the counts. */
   readonly aliases?: readonly string[];
-  /** Of a target that was called in the last five minutes. */
+  /** Present for a target that was called in the last five minutes. */
   readonly recent?: TargetStats;
 }
 
@@ -143,79 +171,94 @@ export interface PodRow {
   readonly state: SidecarState;
   readonly inForce: boolean;
   readonly since?: string | undefined;
-  /** The settings at fault, or those that only a new pod takes. */
+  /** The settings that the pod could not apply, or the settings that take effect only in a new pod. */
   readonly settings: readonly string[];
-  /** The state in words. */
+  /** An explanation of the state. */
   readonly message: string;
   readonly silent: boolean;
-  /** By the sidecar's own word. */
+  /** The problems that the sidecar itself reports. */
   readonly degraded: readonly string[];
 }
 
 export interface RefusalGroup {
-  /** Whose sidecars refused. */
+  /** The agent whose sidecars refused the calls. */
   readonly agent: AgentKey;
   readonly direction: AuditLine['direction'];
   readonly reason: string;
-  /** Inbound the agent, as NAMESPACE/NAME; outbound the host. */
+  /** For inbound calls, the agent as NAMESPACE/NAME. For outbound calls, the host. */
   readonly target: string;
-  /** Outbound: the agent behind the host, if there is exactly one and the viewer may open it. */
+  /** For outbound calls, the agent behind the host, if exactly one agent matches and the viewer may see it. */
   readonly targetAgent?: AgentKey | undefined;
-  /** Since the sidecars began to count. */
+  /** The number of refusals since the sidecars began to count. */
   readonly count: number;
-  /** When the last of them was refused or reported, if that is known. */
+  /** When the last call of this group was refused or reported, if that is known. */
   readonly lastAt?: string | undefined;
-  /** That was within the last five minutes. */
+  /** Whether `lastAt` is within the last five minutes. */
   readonly isRecent?: boolean;
-  /** The five most frequent, named as `Neighbour.peer`. Outbound: the agent. */
+  /** The five most frequent callers, named as in `Neighbour.peer`. For outbound calls, the agent itself. */
   readonly callers: readonly string[];
   readonly remedy?: string | undefined;
-  /** If one is still kept. `requestId` and `description` need the right to `agentruntimes/activity`. */
+  /**
+   * The newest refusal, if the operator still has it. `requestId` and `description` need permission on
+   * `agentruntimes/activity`.
+   */
   readonly newest?: { readonly time: string; readonly requestId?: string; readonly description?: string | undefined };
 }
 
-/** `agents/NAMESPACE/NAME`. Except for `refusalsByOthers`, all counts are by the agent's own sidecars. */
+/**
+ * The response of the route `agents/NAMESPACE/NAME`. All counts come from the agent's own sidecars, except for
+ * `refusalsByOthers`.
+ */
 export interface AgentAnswer extends Stamp {
   readonly agent: AgentRow;
   readonly target: { readonly kind: string; readonly name: string };
   readonly trust: Trust;
-  /** The card's own texts. */
+  /** Text from the agent's card, as the agent wrote it. */
   readonly card?: {
     readonly name?: string | undefined;
     readonly description?: string | undefined;
     readonly version?: string | undefined;
     readonly url?: string | undefined;
   };
-  /** Its OAuth client, which is the audience of its callers' tokens. */
+  /** The agent's OAuth client, which is also the audience of its callers' tokens. */
   readonly clientId?: string | undefined;
   readonly spiffeId?: string | undefined;
-  /** The viewer has the right to `agentruntimes/activity` here. */
+  /** Whether the viewer has permission on `agentruntimes/activity` in this namespace. */
   readonly hasDetails: boolean;
-  /** These three lists have the most frequent first. */
+  /** `callers`, `callees` and `tools` are sorted with the most frequent first. */
   readonly callers: readonly Neighbour[];
   readonly callees: readonly Neighbour[];
   readonly tools: readonly (Tally & { readonly name: string })[];
-  /** The newest first. */
+  /** Sorted with the newest first. */
   readonly refusals: readonly RefusalGroup[];
-  /** What the sidecars of other agents refused: their calls to this agent (`outbound`), and this agent's calls to them (`inbound`). */
+  /**
+   * The calls that other agents' sidecars refused. `outbound` groups are their calls to this agent, and `inbound`
+   * groups are this agent's calls to them.
+   */
   readonly refusalsByOthers?: readonly RefusalGroup[];
-  /** The lagging first. */
+  /** Pods that lack the current settings come first. */
   readonly pods: readonly PodRow[];
-  /** Calls in each minute since it was first heard, 60 at most. The last is the present one. */
+  /**
+   * The calls in each minute since the agent's first report, for at most 60 minutes. The last entry is the current
+   * minute.
+   */
   readonly minutes: readonly Tally[];
 }
 
-/** `refusals?namespace=`. */
+/** The response of the route `refusals?namespace=`. */
 export interface RefusalsAnswer extends Stamp {
-  /** The 200 newest. */
+  /** The 200 newest groups. */
   readonly refusals: readonly RefusalGroup[];
   /** How many groups are left out. */
   readonly more: number;
-  /** The viewer has the right to `agentruntimes/activity` wherever it sees agents. */
+  /** Whether the viewer has permission on `agentruntimes/activity` in every namespace in which it sees agents. */
   readonly hasDetails: boolean;
 }
 
-/** `agent` and `pod` are proven by the pod's token. `line` is the pod's own word. */
+/**
+ * One sidecar's decision on a request. The pod's token proves `agent` and `pod`, whereas `line` is whatever the pod
+ * reported.
+ */
 export interface Hop {
   readonly agent: AgentKey;
   readonly pod: string;
@@ -224,17 +267,18 @@ export interface Hop {
 }
 
 /**
- * `requests/ID`, by a request id or trace id, or by its first 8 characters or more. Reports hold only refusals; the lines of allowed
- * calls are in the pods' logs. 404 if none is known.
+ * The response of the route `requests/ID`, where ID is a request id, a trace id, or at least the first 8 characters of
+ * either. It covers only refusals, because allowed calls are recorded only in the pods' logs. The route returns 404 if
+ * it finds nothing.
  */
 export interface RequestAnswer extends Stamp {
-  /** In order of time; the newest 100. A prefix can match several requests. */
+  /** The newest 100 decisions, in order of time. A prefix can match several requests. */
   readonly hops: readonly Hop[];
-  /** If the install has a `traceUrl`, and the hops are of one trace. */
+  /** Present if the install has a `traceUrl` and all hops belong to one trace. */
   readonly traceUrl?: string | undefined;
 }
 
-/** `checks`: those that the operator makes. */
+/** The response of the route `checks`, with the results of the checks that the operator runs for `rossoctl doctor`. */
 export interface ChecksAnswer<Check = unknown> extends Stamp {
   readonly checks: readonly Check[];
 }

@@ -1,4 +1,7 @@
-/** The times of the operator's leader election, and how they must relate. */
+/**
+ * The timing of the operator's leader election: defaults, limits and validation. The operator's flags and the
+ * constructs both use it.
+ */
 
 export interface LeaseTimes {
   readonly leaseDurationSeconds: number;
@@ -13,7 +16,7 @@ export const defaultLeaseTimes: LeaseTimes = {
   retryPeriodSeconds: 2,
 };
 
-/** The retry period stays well below the two minutes after which `rossoctl status` takes a Lease as abandoned. */
+/** The maximum retry period is well below two minutes, after which `rossoctl status` considers a Lease abandoned. */
 export const longestLeaseTimes: LeaseTimes = {
   leaseDurationSeconds: 3600,
   renewDeadlineSeconds: 3600,
@@ -23,7 +26,10 @@ export const longestLeaseTimes: LeaseTimes = {
 /** A retry period is lengthened at random by up to this factor. */
 const jitter = 1.2;
 
-/** Names a time that is too short, and why. `nameOf` spells a field as the user wrote it. */
+/**
+ * Returns the first time that is too short relative to another, or undefined if all are valid. `nameOf` returns the
+ * name by which the user knows a field, such as a flag or a prop.
+ */
 export function leaseTimesViolation(
   times: LeaseTimes,
   nameOf: (field: keyof LeaseTimes) => string,

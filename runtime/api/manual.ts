@@ -1,24 +1,32 @@
-/** Names the pages of the manual that remedies link to. */
+/**
+ * Helpers for remedies, the Markdown texts that tell a user how to fix a problem. They resolve a remedy's links to the
+ * manual and handle the code block at its end.
+ */
 
-/** `to` is relative to the reference. */
+/**
+ * Resolves a link that is relative to `docs/reference/` to a path in the repository. A full URL is returned unchanged.
+ */
 export function pageOf(to: string): string {
   return to.includes('://') ? to : `docs/reference/${to}`.replace('reference/../', '');
 }
 
 const fence = '\n\n```\n';
 
-/** A remedy in Markdown that ends with YAML or a command to paste. */
+/** Builds a remedy that ends with a code block, such as YAML or a command to paste. */
 export function withPaste(text: string, paste: string): string {
   return `${text}${fence}${paste}\n\`\`\``;
 }
 
-/** Splits a remedy for display: its sentences, and the code block at its end, if it has one. */
+/** Splits a remedy into its text and the code block at its end, if it has one. */
 export function remedyParts(remedy: string): { readonly text: string; readonly paste: string | undefined } {
   const [text = '', block] = remedy.split(fence, 2);
   return { text, paste: block?.replace(/\n```$/, '') };
 }
 
-/** The section of a page that an anchor names, with its subsections. An empty anchor gives the whole page. */
+/**
+ * Returns the section of a page that an anchor names, including its subsections. An empty anchor selects the whole
+ * page.
+ */
 export function sectionOf(page: string, anchor: string): { readonly title: string; readonly text: string } | undefined {
   // A comment in a code block looks like a heading, so the pattern consumes code blocks too.
   const headings = [...page.matchAll(/^```[^]*?^```|^(#+) (.*)/gm)].flatMap(
@@ -31,7 +39,7 @@ export function sectionOf(page: string, anchor: string): { readonly title: strin
   return { title: found.title, text: page.slice(found.end, next?.from) };
 }
 
-/** As GitHub makes it. */
+/** Derives a heading's anchor in the same way as GitHub. */
 function anchorOf(title: string): string {
   return title
     .toLowerCase()

@@ -22,29 +22,35 @@ export const labels = {
   spiffeHelperInject: 'rossoctl.io/spiffe-helper-inject',
   clientRegistrationInject: 'rossoctl.io/client-registration-inject',
   managedBy: 'app.kubernetes.io/managed-by',
-  /** Informational, on every object of a named instance. Argo CD reserves `app.kubernetes.io/instance` for itself. */
+  /**
+   * An informational label on every object of a named install. We cannot use `app.kubernetes.io/instance`, because Argo
+   * CD reserves it.
+   */
   instance: 'rossoctl.io/instance',
   defaults: 'rossoctl.io/defaults',
-  /** On the Secret of a dynamic registration: a hash of the issuer's URL. */
+  /** On the Secret of a dynamically registered client. The value is a hash of the issuer's URL. */
   issuer: 'rossoctl.io/issuer',
-  /** Set by the developer, for example `protocol.rossoctl.io/a2a`. Its value is ignored. */
+  /**
+   * Developers put a label such as `protocol.rossoctl.io/a2a` on a workload to declare its protocol. The value is
+   * ignored.
+   */
   protocolPrefix: 'protocol.rossoctl.io/',
   signatureVerified: 'agent.rossoctl.dev/signature-verified',
-  /** On a Namespace, required only when the install says so. */
+  /** A Namespace needs this label only if the operator runs with `--require-namespace-label`. */
   enabled: 'rossoctl-enabled',
-  /** Istio's, on a Namespace or a pod. */
+  /** Istio's label on a Namespace or a pod. */
   istioDataplaneMode: 'istio.io/dataplane-mode',
-  /** On a Namespace: the usual label of Istio's discovery selectors. */
+  /** The label on a Namespace that Istio's discovery selectors usually match. */
   istioDiscovery: 'istio-discovery',
-  /** On a NetworkPolicy of ours: the AgentCard it follows. */
+  /** On a NetworkPolicy that the operator created. The value names the AgentCard whose verdict the policy enforces. */
   agentCard: 'rossoctl.dev/agentcard',
   policyType: 'rossoctl.dev/policy-type',
 } as const;
 
-/** Kubernetes' own label, on every Namespace: its name. */
+/** Kubernetes sets this label on every Namespace, with the Namespace's name as its value. */
 export const namespaceNameLabel = 'kubernetes.io/metadata.name';
 
-/** Value of `labels.policyType` on a NetworkPolicy of ours. */
+/** The value of `labels.policyType` on a NetworkPolicy that the operator created. */
 export const policyType = 'identity-verification';
 
 /** Selects the operator's pods in NetworkPolicies, Services and disruption budgets. */
@@ -54,52 +60,81 @@ export const operatorPodLabels = {
 } as const;
 
 export const annotations = {
-  /** On the pod template, and on each injected pod with the hash it was built from. */
+  /**
+   * The hash of the configuration. It is on the pod template, and on each injected pod with the hash that the pod was
+   * built from.
+   */
   configHash: 'rossoctl.io/config-hash',
-  /** Our marker on an injected pod: the injected containers' names, comma separated. */
+  /** Marks an injected pod. The value lists the injected containers, separated by commas. */
   injected: 'rossoctl.io/injected',
-  /** On an injected pod: the hash of the compiled defaults. A mismatch shows in the status but causes no restart. */
+  /**
+   * On an injected pod. The value is the hash of the release's built-in defaults. A mismatch shows in the status but
+   * causes no restart.
+   */
   defaultsHash: 'rossoctl.io/defaults-hash',
-  /** On an injected pod: the settings it was built from, as far as they are not the release's defaults (`PodSettings`). */
+  /**
+   * On an injected pod. The value lists the settings that the pod was built from, except the release's defaults. See
+   * `PodSettings`.
+   */
   settings: 'rossoctl.io/settings',
-  /** On an injected pod whose sidecar takes settings from the operator while it runs: `LEVEL.SHAPE` (`Follows`). */
+  /** On an injected pod whose sidecar accepts new settings while it runs. The value is `LEVEL.SHAPE`; see `Follows`. */
   follows: 'rossoctl.io/follows',
   /** `"true"` on a Job that the operator has suspended in order to enrol it, and will resume. */
   suspended: 'rossoctl.io/suspended-for-enrolment',
-  /** On a closed workload: `AGENTRUNTIME: REASON`. A list of closed agents that has lost the entry is rebuilt from it. */
+  /**
+   * On a quarantined workload, with the value `AGENTRUNTIME: REASON`. If the quarantine list loses the entry, the
+   * operator restores it from this annotation.
+   */
   quarantine: 'rossoctl.io/quarantine',
-  /** On the list of closed agents: the quarantines that it holds or has held (`heldQuarantines`). */
+  /**
+   * On the quarantine list. The value records the quarantines that the list contains or has contained. See
+   * `heldQuarantines`.
+   */
   heldQuarantines: 'rossoctl.io/held-quarantines',
-  /** `"true"` on an AgentRuntime: its workload is restarted without a dry run of a new pod. */
+  /** If this is `"true"` on an AgentRuntime, its workload is restarted without a dry run of a new pod. */
   skipDryRun: 'rossoctl.io/skip-dry-run',
-  /** `"true"` on an AgentRuntime: the API server exempts its pods from the namespace's Pod Security level. */
+  /**
+   * `"true"` on an AgentRuntime declares that the API server exempts its pods from the namespace's Pod Security level.
+   */
   podSecurityExempt: 'rossoctl.io/pod-security-exempt',
-  /** On an AgentRuntime: each new value rotates its client secret, at most once an hour. */
+  /** Each new value of this annotation on an AgentRuntime rotates its client secret, at most once an hour. */
   rotateClientSecret: 'rossoctl.io/rotate-client-secret',
-  /** On an AgentRuntime: each new value has its OAuth client checked at once. */
+  /** Each new value of this annotation on an AgentRuntime makes the operator check its OAuth client immediately. */
   checkClient: 'rossoctl.io/check-client',
-  /** On a pod: when the operator last wrote its client's Secret. The kubelet refreshes the volumes of a pod that has changed. */
+  /**
+   * The operator sets this on a pod after it writes the client's Secret, because any change to a pod makes the kubelet
+   * refresh its volumes.
+   */
   credentialsWrittenAt: 'rossoctl.io/credentials-written-at',
-  /** On the Secret of a dynamic registration: how many clients the provider may hold that the operator cannot manage. */
+  /**
+   * On the Secret of a dynamically registered client. The value counts the clients that may exist at the provider but
+   * that the operator cannot manage.
+   */
   unconfirmedClients: 'rossoctl.io/unconfirmed-clients',
-  /** On the Secret of a dynamic registration: `NAMESPACE/KIND/NAME`. */
+  /** On the Secret of a dynamically registered client. The value is its workload, as `NAMESPACE/KIND/NAME`. */
   workload: 'rossoctl.io/workload',
-  /** `disabled` on a Namespace: the operator does not label it for Istio. */
+  /** If this is `disabled` on a Namespace, the operator does not label the Namespace for Istio. */
   istioMesh: 'rossoctl.io/istio-mesh',
   skills: 'rossoctl.io/skills',
   port: 'rossoctl.io/port',
-  /** On a pod or a Service: where the card is served, if not at the well-known paths. */
+  /** On a pod or a Service. The value is the path of the agent's card, if it is not served at a well-known path. */
   cardPath: 'rossoctl.io/card-path',
   credentialsSecret: 'rossoctl.io/keycloak-client-credentials-secret-name',
   outboundPortsExclude: 'rossoctl.io/outbound-ports-exclude',
   inboundPortsExclude: 'rossoctl.io/inbound-ports-exclude',
-  /** On a NetworkPolicy of ours: the part of the AgentCard's spec that it was opened for, as a hash; `none` while it is closed. */
+  /**
+   * On a NetworkPolicy that the operator created. While the policy is open, the value is a hash of the AgentCard's spec
+   * fields that the verdict applies to. While it is closed, the value is `none`.
+   */
   verdictFor: 'rossoctl.dev/verdict-for',
-  /** On the operator's Lease: `HOST:PORT` of the webhooks of its holder. */
+  /** On the operator's Lease. The value is the `HOST:PORT` of the leader's webhook server. */
   address: 'rossoctl.io/address',
-  /** On a SPIRE operand: the fields of its `spec` that the operator does not change, comma separated. */
+  /**
+   * On a SPIRE operand. The value lists the fields of its `spec` that the operator does not change, separated by
+   * commas.
+   */
   leftAlone: 'rossoctl.io/left-alone',
-  /** On a SPIRE operand: the namespace of the one operator that manages it. */
+  /** On a SPIRE operand. The value is the namespace of the operator that manages it. */
   operatorNamespace: 'rossoctl.io/operator-namespace',
 } as const;
 
@@ -131,28 +166,35 @@ export const fieldManagers = {
 export const configMaps = {
   platform: { name: 'rossoctl-platform-config', key: 'config.yaml' },
   gates: { name: 'rossoctl-feature-gates', key: 'feature-gates.yaml' },
-  /** Namespace defaults have any name and the label `labels.defaults`. */
+  /** A ConfigMap with a namespace's defaults can have any name. It is found by the label `labels.defaults`. */
   namespaceDefaults: { key: 'config.yaml' },
   /**
-   * Created in each enrolled namespace. It holds the effective values that injected environment variables reference,
-   * under `lastGood` the namespace's last valid configuration, and under `lastGoodDefaults` the part that its own defaults set.
+   * The operator creates this ConfigMap in each enrolled namespace. It holds the values that the injected environment
+   * variables refer to. The key `lastGood` holds the namespace's last valid configuration, and `lastGoodDefaults` holds
+   * the part of it that comes from the namespace's own defaults.
    */
   authBridge: {
     name: 'rossoctl-authbridge-config',
     lastGood: 'last-good-config.yaml',
     lastGoodDefaults: 'last-good-defaults.yaml',
   },
-  /** Created in the operator's namespace. It holds the platform's last valid configuration. */
+  /** The operator stores the platform's last valid configuration in this ConfigMap in its own namespace. */
   lastGood: { name: 'rossoctl-last-good-config' },
-  /** Exists in the operator's namespace while the API server cannot call its webhooks. */
+  /** This ConfigMap exists in the operator's namespace while the API server cannot call the webhooks. */
   webhookFailure: { name: 'rossoctl-webhook-failure', message: 'message', watched: 'namespaces' },
-  /** Exists in the operator's namespace while `rossoctl uninstall --oauth-clients` waits for the operator, which adds `result`. */
+  /**
+   * `rossoctl uninstall --oauth-clients` creates this ConfigMap in the operator's namespace, and waits for the operator
+   * to add the key `result`.
+   */
   clientRemoval: { name: 'rossoctl-client-removal', result: 'result.json' },
-  /** In the operator's namespace: the agents that are closed. The Role that may edit it has the same name. */
+  /** The quarantine list, in the operator's namespace. The Role that allows editing it has the same name. */
   quarantine: { name: 'rossoctl-quarantine' },
-  /** In the operator's namespace: the AgentRuntimes and AgentCards of an app that also installs the platform. */
+  /**
+   * This ConfigMap in the operator's namespace carries the AgentRuntimes and AgentCards of an app that also installs
+   * the platform.
+   */
   carried: { name: 'rossoctl-resources', key: 'resources.json', mode: 'mode' },
-  /** Created in the operator's namespace: which of those were applied, and which were refused. */
+  /** The operator records in this ConfigMap which carried resources were applied and which were refused. */
   carriedResults: { name: 'rossoctl-resources-status', key: 'results.json' },
 } as const;
 
@@ -196,7 +238,10 @@ export const policies = {
   signatureProtection: 'signature-label-protection',
 } as const;
 
-/** The SecurityContextConstraints that admits `proxy-init` on OpenShift; also its role, bindings and admission policy. */
+/**
+ * The name of the SecurityContextConstraints that admits `proxy-init` on OpenShift, and of its role, bindings and
+ * admission policy.
+ */
 export const proxyInitScc = 'rossoctl-proxy-init';
 
 /** An instance name is a DNS label of at most 32 characters, so that every derived name fits. */
@@ -212,7 +257,10 @@ export function webhookConfigurationsOf(instance: string | undefined) {
   return { injector: nameOfInstance(injector, instance), validator: nameOfInstance(validator, instance) } as const;
 }
 
-/** The instance suffix of a webhook configuration's name: empty if it has none, undefined if the name is not ours. */
+/**
+ * Returns the instance suffix of a webhook configuration's name. The result is empty if the name has no suffix, and
+ * undefined if the name is not ours.
+ */
 export function instanceOfRegistration(name: string): string | undefined {
   const base = Object.values(webhookConfigurations).find((plain) => name === plain || name.startsWith(`${plain}-`));
   if (base === undefined || name === base) return base === undefined ? undefined : '';
@@ -222,35 +270,42 @@ export function instanceOfRegistration(name: string): string | undefined {
 
 const credentialsPrefix = 'rossoctl-keycloak-client-credentials';
 
-/** How the names of the Secrets begin that the operator may write: beside agents, and in its own namespace. */
+/**
+ * The name prefixes of the Secrets that the operator may write. `credentials` are in the agents' namespaces, and
+ * `registration` in its own.
+ */
 export const secretPrefixes = { credentials: `${credentialsPrefix}-`, registration: 'rossoctl-registration-' } as const;
-/** The keys of a Secret with an OAuth client's credentials. `nextSecret` is there during a rotation. */
+/** The keys of a Secret with an OAuth client's credentials. `nextSecret` exists only during a rotation. */
 export const credentialFiles = {
   id: 'client-id.txt',
   secret: 'client-secret.txt',
   nextSecret: 'client-secret-next.txt',
 } as const;
 
-/** Name of the Secret with a workload's Keycloak client credentials; also its volume's name (53 characters, under the limit of 63). */
+/**
+ * Returns the name of the Secret with a workload's client credentials. It has 53 characters, so it also fits as the
+ * name of the volume.
+ */
 export function credentialsSecretName(namespace: string, workload: string): string {
   return `${credentialsPrefix}-${sha256Hex(`${namespace}\0${workload}\0${credentialsPrefix}`).slice(0, 16)}`;
 }
 
-/** Name of the AgentCard that is made for a workload: `weather-deployment-card`. */
+/** Returns the name of the AgentCard that the operator generates for a workload, such as `weather-deployment-card`. */
 export function generatedCardName(kind: string, workload: string): string {
   return bounded(`${workload}-${kind.toLowerCase()}-card`, maxName);
 }
 
 /**
- * Name of an AgentCard's NetworkPolicy: `weather-signature-policy`. The second of two workloads with the same name
- * passes `kind` and gets `weather-signature-policy-statefulset`, which cannot collide with a plain name.
+ * Returns the name of an AgentCard's NetworkPolicy, such as `weather-signature-policy`. If two workloads have the same
+ * name, the second passes `kind` and gets `weather-signature-policy-statefulset`, which cannot collide with a name
+ * without a kind.
  */
 export function networkPolicyName(workload: string, kind?: string): string {
   const suffix = kind === undefined ? '' : `-${kind.toLowerCase()}`;
   return bounded(`${workload}-signature-policy${suffix}`, maxName);
 }
 
-/** A name as a label's value, which has 63 characters at most. */
+/** Shortens a name to a valid label value, which has at most 63 characters. */
 export function labelValue(name: string): string {
   return bounded(name, 63).replace(/[^A-Za-z0-9]+$/, '');
 }
@@ -262,7 +317,10 @@ function bounded(name: string, length: number): string {
   return name.length <= length ? name : `${name.slice(0, length - 9)}-${sha256Hex(name).slice(0, 8)}`;
 }
 
-/** The SPIFFE ID of a pod: SPIFFE's own layout for Kubernetes workloads. `default` is Kubernetes' account when none is named. */
+/**
+ * Returns the SPIFFE ID of a pod, in the usual layout for Kubernetes workloads. A pod that names no ServiceAccount runs
+ * as `default`.
+ */
 export function spiffeId(trustDomain: string, namespace: string, serviceAccount: string | undefined): string {
   return `spiffe://${trustDomain}/ns/${namespace}/sa/${serviceAccount || 'default'}`;
 }

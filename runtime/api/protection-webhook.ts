@@ -1,4 +1,10 @@
-/** The name and route of the webhook that only warns about Services and workloads. */
+/**
+ * The name and path of the webhook that warns about Services and workloads that would stay unprotected. It never
+ * refuses anything.
+ */
 
-/** It is not among `webhooks`, whose failures are reported: this one fails open, and the status says the same later. */
+/**
+ * This webhook is not listed in `webhooks`, because failures of those are reported to the user. This one fails open,
+ * and the AgentRuntime's status repeats its warnings later.
+ */
 export const protectionWebhook = { name: 'protection.rossoctl.io', path: '/warn-unprotected' } as const;

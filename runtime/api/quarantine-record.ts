@@ -1,4 +1,8 @@
-/** The copy of a quarantine on its workload, and how the list of closed agents tells a release from the loss of an entry. */
+/**
+ * Protects quarantines against the loss of the quarantine list. Each quarantined workload has a copy of its entry, the
+ * "record", in an annotation. The list has an annotation with the quarantines that it has held, which tells a
+ * deliberate release from a lost entry.
+ */
 
 import { sha256Hex } from '../encoding/digest.ts';
 import { plainText } from '../encoding/plain-text.ts';
@@ -9,15 +13,24 @@ import { maxReason, type QuarantineEntry, quarantineKey } from './quarantine.ts'
 
 export type QuarantineRecord = Pick<QuarantineEntry, 'key' | 'reason'>;
 
-/** By `idOf`, the oldest first. `restored`: the operator has put the entry back. */
+/**
+ * The quarantines that the list has held, keyed by `idOf`, oldest first. `restored` means that the operator put the
+ * entry back.
+ */
 export type HeldQuarantines = ReadonlyMap<string, 'listed' | 'restored'>;
 
-/** The value of `annotations.quarantine`. It names no namespace, so it still holds after a restore into another one. */
+/**
+ * Builds the value of `annotations.quarantine`. It omits the namespace, so it stays valid when a backup is restored
+ * into another namespace.
+ */
 export function recordText({ key, reason }: QuarantineRecord): string {
   return `${key.slice(key.indexOf('.') + 1)}: ${reason}`;
 }
 
-/** Any value closes, and only an agent of the workload's own namespace. */
+/**
+ * Parses a workload's record. Any value, even a malformed one, means quarantine. A record can name only an agent in the
+ * workload's own namespace.
+ */
 export function recordOf({ metadata }: KubeObject): QuarantineRecord | undefined {
   const text = metadata.annotations?.[annotations.quarantine];
   if (text === undefined) return undefined;
@@ -34,7 +47,10 @@ export function idOf({ key, reason }: QuarantineRecord): string {
 
 const restoredMark = '/restored';
 
-/** Removing a key leaves this annotation. Deleting or replacing the list, or restoring an older one, does not. */
+/**
+ * Parses the list's annotation. It survives the removal of a key, but not when the list is deleted, replaced or
+ * restored from an older backup.
+ */
 export function heldQuarantines(list: ConfigMap | undefined): HeldQuarantines {
   const words = list?.metadata.annotations?.[annotations.heldQuarantines]?.split(' ').filter(Boolean) ?? [];
   return new Map(
@@ -46,7 +62,10 @@ export function heldText(held: HeldQuarantines): string {
   return [...held].map(([id, how]) => (how === 'restored' ? `${id}${restoredMark}` : id)).join(' ');
 }
 
-/** `released`: the list has held this quarantine, and somebody has removed its key. `lost`: the list has never held it. */
+/**
+ * Tells why a record has no entry in the list, if it has none. `released` means that the list held this quarantine and
+ * somebody removed its key. `lost` means that this list has never held it.
+ */
 export function fateOf(record: QuarantineRecord, list: ConfigMap | undefined): 'listed' | 'released' | 'lost' {
   if (Object.hasOwn(list?.data ?? {}, record.key) || Object.hasOwn(list?.binaryData ?? {}, record.key)) return 'listed';
   return heldQuarantines(list).has(idOf(record)) ? 'released' : 'lost';

@@ -1,4 +1,7 @@
-/** The list of closed agents, a ConfigMap in the operator's namespace: its keys and values. */
+/**
+ * The format of the quarantine list, a ConfigMap in the operator's namespace that has one key for each quarantined
+ * agent.
+ */
 
 import { sha256Hex } from '../encoding/digest.ts';
 import { plainText } from '../encoding/plain-text.ts';
@@ -8,13 +11,16 @@ import type { ConfigMap } from './kubernetes.ts';
 export interface QuarantineEntry {
   readonly key: string;
   readonly namespace: string;
-  /** One line, never empty. */
+  /** The reason as one line. It is never empty. */
   readonly reason: string;
-  /** `Deployment/weather`. That workload stays closed when its AgentRuntime is deleted, or replaced by one of another name. */
+  /**
+   * For example `Deployment/weather`. This workload stays in quarantine even if its AgentRuntime is deleted or replaced
+   * by one with another name.
+   */
   readonly workload: string | undefined;
 }
 
-/** An AgentRuntime, a workload, or both. */
+/** Identifies an agent by its AgentRuntime, its workload, or both. */
 export interface QuarantineSubject {
   readonly namespace: string;
   readonly runtime?: string | undefined;
@@ -25,13 +31,19 @@ const maxKey = 253;
 export const maxReason = 300;
 const workloadLine = /^workload: *(\S+) *$/m;
 
-/** `team1.weather`. A longer one than a ConfigMap takes is cut, and ends in `_` and a hash; no object's name has a `_`. */
+/**
+ * Returns an agent's key, such as `team1.weather`. A key that is too long for a ConfigMap is truncated and ends in `_`
+ * and a hash. That cannot collide with another key, because object names contain no `_`.
+ */
 export function quarantineKey(namespace: string, runtime: string): string {
   const key = `${namespace}.${runtime}`;
   return key.length <= maxKey ? key : `${key.slice(0, maxKey - 17)}_${sha256Hex(key).slice(0, 16)}`;
 }
 
-/** The value for an agent that is closed at `now`. The time tells this quarantine from an earlier one for the same reason. */
+/**
+ * Builds the value for an agent that is quarantined at `now`. The time distinguishes this quarantine from an earlier
+ * one with the same reason.
+ */
 export function quarantineText(reason: string, workload: NonNullable<QuarantineSubject['workload']>, now: Date) {
   return entryText(`${reason} (since ${kubeTime(now)})`, workload);
 }
@@ -40,7 +52,7 @@ export function entryText(reason: string, { kind, name }: NonNullable<Quarantine
   return `${reason}\nworkload: ${kind}/${name}\n`;
 }
 
-/** Sorted by key. Every key closes, whatever its value. */
+/** Parses the list and sorts its entries by key. Every key puts an agent in quarantine, whatever its value is. */
 export function quarantineEntries(list: ConfigMap | undefined): readonly QuarantineEntry[] {
   const keys = Object.keys({ ...list?.binaryData, ...list?.data }).sort();
   return keys.map((key) => {
@@ -54,7 +66,10 @@ export function quarantineEntries(list: ConfigMap | undefined): readonly Quarant
   });
 }
 
-/** The entries that close the subject, its own first. */
+/**
+ * Returns the entries that quarantine the subject. The entry with its own key comes first, followed by entries that
+ * name its workload.
+ */
 export function entriesClosing(
   entries: readonly QuarantineEntry[],
   { namespace, runtime, workload }: QuarantineSubject,

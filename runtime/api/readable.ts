@@ -1,4 +1,7 @@
-/** Turns an unsynced or forbidden watch into a value, so that a controller can report it and continue. */
+/**
+ * Reading from the cache throws if the watch is not synced or is forbidden. These helpers turn that error into a value,
+ * so that a controller can report it and continue.
+ */
 
 export type Readable<T> = { readonly value: T } | { readonly unreadable: string };
 
@@ -12,7 +15,10 @@ export function readable<T>(read: () => T): Readable<T> {
   }
 }
 
-/** Undefined also if the namespace is not watched or may not be read. */
+/**
+ * Like `readable`, but returns undefined if the cache cannot be read, for example because the namespace is not watched
+ * or is forbidden.
+ */
 export function known<T>(read: () => T): T | undefined {
   const result = readable(read);
   return 'value' in result ? result.value : undefined;

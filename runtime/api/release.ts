@@ -1,14 +1,17 @@
-/** The release of this code, and how two releases compare. */
+/** The version number of this release, and the comparison of two version numbers. */
 
-/** Repeats package.json, which a bundled operator does not have. A test keeps the two equal. */
+/**
+ * This repeats the version in package.json, because the operator's bundle does not include that file. A test keeps the
+ * two equal.
+ */
 export const release = '0.1.0';
 
-/** A release as semantic versioning writes it: `1.2.3`, `1.2.3-rc.1`. */
+/** A semantic version, such as `1.2.3` or `1.2.3-rc.1`. */
 export const releasePattern = /^\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?$/;
 
 export type Age = 'older' | 'same' | 'newer';
 
-/** Compares `one` with `other` numerically. A pre-release is older than its release. */
+/** Returns whether `one` is older than, the same as or newer than `other`. A pre-release is older than its release. */
 export function ageOf(one: string, other: string): Age {
   const [a, b] = [partsOf(one), partsOf(other)];
   const isPre = (text: string): number => Number(text !== '');

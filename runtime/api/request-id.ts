@@ -1,20 +1,26 @@
-/** Turns what people paste into the id of a request or trace, and says which calls have that id. The fleet page imports it too. */
+/**
+ * Extracts a request id or trace id from text that a user pastes, and matches calls against that id. `rossoctl why`,
+ * the fleet API and the fleet page share this code.
+ */
 
 import { fleet } from './fleet-access.ts';
 
-/** A sidecar keeps this many characters of a caller's own id. */
+/** A sidecar keeps at most this many characters of a request id that the caller supplied. */
 export const longestId = 64;
 
-/** `problem` is a sentence for a text that no request can have as its id, so that searching for it is pointless. */
+/** `problem` explains why the text cannot be the id of any request, so that a search would be pointless. */
 export type PastedId = { readonly id: string } | { readonly problem: string };
 
-/** The name of a header or field in front of its value. The first that a text holds wins, so a request id comes before a trace id. */
+/**
+ * Patterns for an id that follows the name of a header or field. They are tried in order, so a request id wins over a
+ * trace id.
+ */
 const labelled: readonly RegExp[] = [
   String.raw`(?:x-)?request[-_ ]?id`,
   String.raw`traceparent|traceresponse|b3|(?:x-b3-|uber-)?trace[-_ ]?id`,
 ].map((name) => new RegExp(String.raw`(?:^|[^\w-])(?:${name})\\*["']?(?:\s*[:=]\s*|\s+)\\*["']?([^\s"'\\]+)`, 'i'));
 
-/** Forms that hold a trace id: W3C's traceparent, B3, Jaeger's header, and MLflow's name for a trace. */
+/** The formats that contain a trace id: W3C traceparent, B3, Jaeger's header, and MLflow's name for a trace. */
 const traceForms: readonly RegExp[] = [
   /^[0-9a-f]{2}-([0-9a-f]{32})-[0-9a-f]{16}(?:-|$)/i,
   /^([0-9a-f]{32})-[0-9a-f]{16}(?:-|$)/i,
@@ -25,7 +31,10 @@ const traceForms: readonly RegExp[] = [
 const opening = /^[\s"'`“‘<([{]+/;
 const closing = /[\s"'`”’>)\]},;.…]/;
 
-/** Takes an id or its beginning, alone or within a header line, a refusal's JSON, a log line or a client's error message. */
+/**
+ * Accepts an id or its prefix, either alone or inside a header line, a refusal's JSON, a log line or a client's error
+ * message.
+ */
 export function pastedId(pasted: string): PastedId {
   const value = labelled.map((label) => label.exec(pasted)?.[1]).find((found) => found !== undefined);
   const text = withoutPunctuation(value ?? pasted).replace(/^(?:request|trace) +/i, '');
@@ -48,7 +57,7 @@ export function hasId(
 ): boolean {
   const wanted = id.toLowerCase();
   const { requestId, traceId = '' } = call;
-  // A caller's own id may begin with a bracket, which `pastedId` has taken off.
+  // A request id that the caller supplied may begin with a bracket, which `pastedId` would have removed.
   const skipped = opening.exec(requestId)?.[0].length ?? 0;
   return (
     [0, skipped].some((from) => requestId.toLowerCase().startsWith(wanted.slice(0, longestId - from), from)) ||
@@ -59,7 +68,10 @@ export function hasId(
   );
 }
 
-/** A quick test of a call's JSON before it is parsed. It holds for every call that `hasId` accepts. */
+/**
+ * A cheap filter for a call's JSON before it is parsed. It returns true for every call that `hasId` accepts, and for
+ * some others.
+ */
 export function mayHaveId(json: string, id: string): boolean {
   const beginning = id
     .toLowerCase()

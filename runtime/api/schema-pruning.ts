@@ -8,7 +8,7 @@ export interface PruningSchema {
   readonly 'x-kubernetes-preserve-unknown-fields'?: boolean;
 }
 
-/** `value` without the fields that the schema does not have, at any depth. */
+/** Returns a copy of `value` without the fields that the schema does not declare, at any depth. */
 export function pruned(value: unknown, schema: PruningSchema): unknown {
   if (Array.isArray(value)) return value.map((item: unknown) => pruned(item, schema.items ?? {}));
   if (typeof value !== 'object' || value === null) return value;

@@ -1,13 +1,19 @@
-/** Schema helpers for custom resources and settings. One constant yields the validation, the static type and the CRD. */
+/**
+ * Helpers for the TypeBox schemas of custom resources and settings. One schema provides the validation, the TypeScript
+ * type and the CRD.
+ */
 
 import { type TSchema, Type } from 'typebox';
 
-/** One of a few strings. Rendered as `type: string, enum: […]`, which a structural schema allows. */
+/**
+ * A schema for one of a few strings. It is rendered as `type: string, enum: […]`, because a CRD does not allow
+ * TypeBox's usual union.
+ */
 export function oneOf<const T extends readonly string[]>(values: T, options: Record<string, unknown> = {}) {
   return Type.Unsafe<T[number]>({ type: 'string', enum: [...values], ...options });
 }
 
-/** A string map, bounded in number and size of its values. */
+/** A schema for a map of strings, with limits on the number and length of its values. */
 export function stringMap(options: { maxProperties: number; maxLength: number; description?: string }) {
   const { maxLength, ...rest } = options;
   return Type.Unsafe<Readonly<Record<string, string>>>({
@@ -17,7 +23,7 @@ export function stringMap(options: { maxProperties: number; maxLength: number; d
   });
 }
 
-/** `conditions`, a list-map keyed by type, as in `metav1.Condition`. */
+/** The schema of `status.conditions`. It follows Kubernetes' `metav1.Condition` and is keyed by type. */
 export const Conditions = Type.Array(
   Type.Object({
     type: Type.String({

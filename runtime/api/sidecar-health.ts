@@ -1,24 +1,32 @@
-/** The failed checks of a sidecar, as the operator reads them from `/readyz?verbose` and from the stream. */
+/**
+ * Parses a sidecar's health report into a list of failed checks. The operator gets the report from `/readyz?verbose` or
+ * from the stream.
+ */
 
 import { isObject, member } from '../encoding/json.ts';
 import { plainText } from '../encoding/plain-text.ts';
 
 export interface FailedCheck {
-  /** As `docs/reference/sidecar.md` names it: `spiffe-identity`, `issuer-keys`. */
+  /** The name of the check, such as `spiffe-identity` or `issuer-keys`. docs/reference/sidecar.md lists them. */
   readonly check: string;
-  /** A sentence without a full stop. */
+  /** The sidecar's explanation, without a full stop. */
   readonly says: string;
-  /** It keeps the pod from being ready. */
+  /** Whether this failure keeps the pod from being ready. */
   readonly isBlocking: boolean;
 }
 
-/** The topic of the message in which a sidecar sends its health report. Earlier releases neither send nor read it. */
+/**
+ * The topic of the stream message in which a sidecar sends its health report. Older releases neither send nor read it.
+ */
 export const healthTopic = 'health';
 
 const maxFailedChecks = 8;
 const longest = 500;
 
-/** Each failed check once, those that keep the pod from being ready first. Undefined if this is no health report. */
+/**
+ * Returns each failed check once, with the blocking checks first. Returns undefined if the value is not a health
+ * report.
+ */
 export function readFailedChecks(report: unknown): readonly FailedCheck[] | undefined {
   const [checks, degraded] = [member(report, 'checks'), member(report, 'degraded')];
   if (!Array.isArray(checks)) return undefined;
@@ -28,7 +36,7 @@ export function readFailedChecks(report: unknown): readonly FailedCheck[] | unde
   return [...blocking, ...others.filter(({ check }) => !reported.has(check))].slice(0, maxFailedChecks);
 }
 
-/** Undefined for any other message of the stream. */
+/** Parses a health report from the stream. Returns undefined for any other message. */
 export function readHealth(message: unknown): readonly FailedCheck[] | undefined {
   return member(message, 'topic') === healthTopic ? readFailedChecks(member(message, 'health')) : undefined;
 }
@@ -41,7 +49,7 @@ function failedCheckOf(line: unknown, isBlocking: boolean): FailedCheck | undefi
   return { check: plainText(name, 64), says, isBlocking };
 }
 
-/** Removes the age, which would change the report every minute. */
+/** Removes the age from a message, because it would otherwise change the AgentRuntime's status every minute. */
 function withoutAge(text: string): string {
   return text.replace(/\bare \d+ min old\b/, 'grow old');
 }

@@ -1,4 +1,7 @@
-/** Reads the messages on the stream between a sidecar and the operator. Unknown members, topics and kinds of message are passed over. */
+/**
+ * Parses and validates the messages on the stream between a sidecar and the operator. Unknown members, topics and kinds
+ * of message are ignored, so that the two ends can be of different releases.
+ */
 
 import { isObject, type JsonRecord, member } from '../encoding/json.ts';
 import { plainText } from '../encoding/plain-text.ts';
@@ -10,7 +13,7 @@ const isVersion = (value: unknown): value is string => typeof value === 'string'
 
 const topicOf = (message: unknown): Topic | undefined => topics.find((topic) => topic === member(message, 'topic'));
 
-/** Undefined if it is malformed. */
+/** Returns undefined if the message is malformed. */
 export function readHello({ release, level, has, takesKeys }: JsonRecord): Hello | undefined {
   if (typeof release !== 'string' || typeof level !== 'number' || !isObject(has)) return undefined;
   const named = topics.filter((topic) => has[topic] !== undefined).map((topic) => [topic, has[topic]] as const);
@@ -23,7 +26,10 @@ export function readHello({ release, level, has, takesKeys }: JsonRecord): Hello
   };
 }
 
-/** Undefined for anything but an answer about a known topic. The pod's words are cleaned and cut. */
+/**
+ * Returns undefined unless the message is an answer about a known topic. Text from the pod is untrusted, so it is
+ * sanitised and truncated.
+ */
 export function readAnswer(message: unknown): Answer | undefined {
   const topic = topicOf(message);
   if (topic === undefined || !isObject(message)) return undefined;
@@ -38,34 +44,37 @@ export function readAnswer(message: unknown): Answer | undefined {
   return { topic, version, has, outcome, fault: cleaned };
 }
 
-/** `body` has not been checked. */
+/** One version of a topic, as the operator sends it. `body` has not been validated yet; see `isBodyOf`. */
 export interface Document {
   readonly topic: Topic;
   readonly version: string;
   readonly body: unknown;
 }
 
-/** Undefined for anything but a document of a known topic. */
+/** Returns undefined unless the message is a document of a known topic. */
 export function readDocument(message: unknown): Document | undefined {
   const [topic, version] = [topicOf(message), member(message, 'version')];
   return topic !== undefined && isVersion(version) ? { topic, version, body: member(message, 'body') } : undefined;
 }
 
-/** Undefined for any other message. The key set has not been checked. */
+/** Parses a message with the issuer's keys, without validating the key set. Returns undefined for any other message. */
 export function readHandedKeys(message: unknown): HandedKeys | undefined {
   const [source, keySet, ageMs] = ['source', 'keySet', 'ageMs'].map((name) => member(message, 'issuerKeys', name));
   const isWhole = typeof source === 'string' && typeof keySet === 'string' && typeof ageMs === 'number';
   return isWhole ? { source, keySet, ageMs } : undefined;
 }
 
-/** A missing body is not null: it must not open a closed agent. */
+/**
+ * Validates the body of each topic. A missing quarantine body is invalid, because treating it as null would release the
+ * agent.
+ */
 export const isBodyOf: { readonly [T in Topic]: (body: unknown) => body is TopicBodies[T] } = {
   quarantine: (body): body is TopicBodies['quarantine'] => body === null || typeof member(body, 'reason') === 'string',
   settings: (body): body is TopicBodies['settings'] =>
     isObject(body) && Object.values(body).every((value) => typeof value === 'string'),
 };
 
-/** Undefined for any other message. */
+/** Parses the message with which the operator refuses a connection. Returns undefined for any other message. */
 export function readRefusal(message: unknown): { readonly cause: string; readonly sentence: string } | undefined {
   const refused = member(message, 'refused');
   if (!isObject(refused)) return undefined;

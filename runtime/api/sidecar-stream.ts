@@ -1,22 +1,28 @@
-/** The stream between a sidecar and the operator: where it is, and what is said on it. */
+/**
+ * Defines the stream between a sidecar and the operator: how the sidecar connects, and which messages the two exchange.
+ * The operator sends a document for each topic, and the sidecar answers whether it has applied that document.
+ */
 
 import { canonicalJson } from '../encoding/canonical-json.ts';
 import { sha256Hex } from '../encoding/digest.ts';
 import { install } from './names.ts';
 
-/** On the Service of the webhooks. Only the replica that holds the Lease listens. */
+/** The port of the stream on the webhooks' Service. Only the leader listens on it. */
 export const streamPort = 9444;
 
-/** The name by which pods reach the operator. It is on its certificate, and is the audience of their tokens. */
+/**
+ * Returns the DNS name by which pods reach the operator. The name is on the operator's certificate and is the audience
+ * of the pods' tokens.
+ */
 export function operatorHost(of: { readonly namespace: string; readonly webhookService?: string | undefined }): string {
   return `${of.webhookService ?? install.webhookService}.${of.namespace}.svc`;
 }
 
-/** What the webhook gives `envoy-proxy`, so that it can reach the operator. */
+/** The variables and files that the injection webhook gives `envoy-proxy` so that it can reach the operator. */
 export const operatorAccess = {
-  /** `HOST:PORT`. The host is also the audience of the token. */
+  /** The variable holds `HOST:PORT`. The host is also the audience of the token. */
   addressVariable: 'OPERATOR_ADDRESS',
-  /** For tests: another directory than `directory`. */
+  /** Tests set this variable to override `directory`. */
   directoryVariable: 'OPERATOR_DIR',
   volume: 'rossoctl-operator',
   directory: '/etc/rossoctl/operator',
@@ -26,65 +32,77 @@ export const operatorAccess = {
   caKey: 'operator-ca.crt',
 } as const;
 
-/** On `envoy-proxy` of a pod that is created in quarantine: the reason. */
+/** If a pod is created during a quarantine, this variable of `envoy-proxy` holds the reason. */
 export const quarantineVariable = 'QUARANTINE';
 
-/** An argument beside that variable. Sidecars of earlier releases would ignore the variable and serve, but exit on a second argument. */
+/**
+ * This argument accompanies `quarantineVariable`. An older sidecar would ignore the variable and serve calls, but it
+ * exits when it sees an unknown argument.
+ */
 export const quarantineFlag = '--require-quarantine-support';
 
-/** Says which settings a sidecar of this release takes while it runs. */
+/** The level of this release's sidecar. The level determines which settings a sidecar can apply while it runs. */
 export const sidecarLevel = 2;
 
-/** The whole state of each topic. */
+/** The body of each topic's document. A document always contains the whole state of its topic. */
 export interface TopicBodies {
-  /** Null: the agent is open. */
+  /** Null means that the agent is not in quarantine. */
   readonly quarantine: { readonly reason: string } | null;
-  /** By variable. An empty text is "not set"; a variable that is missing stays as it is in force. */
+  /**
+   * The settings by environment variable. An empty string unsets a variable, and a variable that is missing keeps its
+   * current value.
+   */
   readonly settings: Readonly<Record<string, string>>;
 }
 
 export type Topic = keyof TopicBodies;
 
-/** The most urgent first. */
+/** The topics, with the most urgent first. */
 export const topics: readonly Topic[] = ['quarantine', 'settings'];
 
 export interface Fault {
-  /** The variable, if one is to blame. */
+  /** The variable that caused the fault, if it was a single one. */
   readonly setting?: string | undefined;
   readonly sentence: string;
 }
 
-/** With `waiting` the pod goes on trying; with `refused` it does not. Both keep the last good version in force. */
+/**
+ * The result of applying a document. After `waiting` the sidecar keeps retrying, and after `refused` it does not. In
+ * both cases the last good version stays in effect.
+ */
 export type Outcome =
   | { readonly outcome: 'in-force' }
   | { readonly outcome: 'waiting' | 'refused'; readonly fault: Fault };
 
-/** What a pod says of itself when it connects. */
+/** The first message that a sidecar sends after it connects. */
 export interface Hello {
   readonly release: string;
   readonly level: number;
-  /** The version in force, for each topic that it follows. */
+  /** The version in effect for each topic that the sidecar follows. */
   readonly has: Readonly<Partial<Record<Topic, string>>>;
-  /** It understands `HandedKeys`. No other pod is sent them. */
+  /** Whether the sidecar understands `HandedKeys`. The operator sends keys only to such sidecars. */
   readonly takesKeys?: boolean | undefined;
 }
 
-/** An issuer's keys as somebody else has fetched them. This is no topic: it is not answered, and no status waits for it. */
+/**
+ * An issuer's keys, which the operator has fetched and passes on to sidecars. This is not a topic, so the sidecar does
+ * not answer and no status waits for it.
+ */
 export interface HandedKeys {
-  /** By `keySourceOf`. */
+  /** The result of `keySourceOf` for these keys. */
   readonly source: string;
   /** A JSON Web Key Set, as JSON. */
   readonly keySet: string;
-  /** Since they were fetched. An age does not depend on two clocks being the same. */
+  /** The time since the keys were fetched. Unlike a timestamp, an age does not depend on the two clocks agreeing. */
   readonly ageMs: number;
 }
 
-/** Names all that a fetch of keys depends on: the address, and the PEM of the further authorities that may vouch for it. */
+/** Returns a hash of everything that a fetch of keys depends on: the URL, and the PEM of any additional trusted CAs. */
 export function keySourceOf(url: string, authorities: string): string {
   return sha256Hex(canonicalJson([url, authorities.trim()]));
 }
 
-/** What became of a document. `has` is the version in force at that moment. */
+/** A sidecar's answer to the document with this `version`. `has` is the version that is in effect afterwards. */
 export type Answer = Outcome & { readonly topic: Topic; readonly version: string; readonly has: string };
 
 export function versionOf(body: TopicBodies[Topic]): string {

@@ -1,11 +1,14 @@
-/** The page on which the holder of the Lease reports every sidecar. The network can read it, so it has no values of settings. */
+/**
+ * The JSON of the page `/sidecars`, on which the leader reports the state of every sidecar for `rossoctl proxy-status`.
+ * The page needs no authentication, so it never contains the values of settings.
+ */
 
 import type { Topic } from './sidecar-stream.ts';
 
-/** On the operator's metrics port. `?namespace=` selects one namespace. */
+/** The page is served on the operator's metrics port. `?namespace=` selects one namespace. */
 export const sidecarsPath = '/sidecars';
 
-/** The most severe first. */
+/** The states of a sidecar, with the most severe first. */
 export const sidecarStates = [
   'held-back',
   'refused',
@@ -22,7 +25,7 @@ export const sidecarStates = [
 export type SidecarState = (typeof sidecarStates)[number];
 
 export interface TopicVersions {
-  /** By the pod's own word. */
+  /** The version that the pod reports as being in effect. */
   readonly inForce: string;
   readonly wanted?: string | undefined;
 }
@@ -30,11 +33,11 @@ export interface TopicVersions {
 export interface SidecarRow {
   readonly name: string;
   readonly state: SidecarState;
-  /** The pod is known to have everything that is wanted. */
+  /** Whether the pod is known to have the wanted version of every topic. */
   readonly isCurrent: boolean;
-  /** RFC 3339; only for a pod that has connected. */
+  /** A time in RFC 3339. It is present only for a pod that has connected. */
   readonly since?: string | undefined;
-  /** The settings at fault, or those that only a new pod takes. */
+  /** The settings that the pod could not apply, or the settings that take effect only in a new pod. */
   readonly settings: readonly string[];
   /** Empty for a pod that has not connected. */
   readonly topics: Readonly<Partial<Record<Topic, TopicVersions>>>;
@@ -45,9 +48,9 @@ export interface RuntimeSidecars {
   readonly name: string;
   readonly uid: string;
   readonly generation: number;
-  /** The reason of `Ready` for which its settings reach no pod, such as `ConfigInvalid`. */
+  /** The reason of the condition `Ready` if it keeps the settings from reaching any pod, such as `ConfigInvalid`. */
   readonly obstacle?: string | undefined;
-  /** How many pods are from before the enrolment. They have no rows. */
+  /** The number of pods that were created before the enrolment. They are not listed in `pods`. */
   readonly unenrolledPods: number;
   readonly pods: readonly SidecarRow[];
 }
@@ -60,9 +63,12 @@ export interface ConfigMapVersion {
 }
 
 export interface SidecarsPage {
-  /** The namespaces that the install watches; empty means all. */
+  /** The namespaces that the install watches. An empty list means all namespaces. */
   readonly namespaces: readonly string[];
-  /** The ConfigMaps that `runtimes` were compared with: the operator's own, and the defaults of namespaces. */
+  /**
+   * The versions of the ConfigMaps that the pods were compared with. These are the operator's own ConfigMaps and the
+   * namespaces' defaults.
+   */
   readonly configMaps: readonly ConfigMapVersion[];
   readonly runtimes: readonly RuntimeSidecars[];
 }

@@ -5,7 +5,9 @@ import { agentCardDefaults } from './agent-card.ts';
 
 const { minSyncPeriodMs, maxSyncPeriodMs } = agentCardDefaults;
 
-/** Names the violated bound. Returns undefined if the period is in range or is not a duration. */
+/**
+ * Returns a message if the period is too short or too long. Returns undefined if it is in range or is not a duration.
+ */
 export function syncPeriodProblem(period: string | undefined): string | undefined {
   const ms = period === undefined ? undefined : parseDuration(period);
   if (ms === undefined) return undefined;

@@ -6,7 +6,10 @@ export function isSystemNamespace(name: string): boolean {
   return systemNamespaces.some((system) => system === name);
 }
 
-/** Explains why a namespace cannot hold agents, if so. The caller appends the remedy. `own` is the operator's namespace. */
+/**
+ * Returns why a namespace cannot contain agents, or undefined if it can. The caller appends the remedy. `own` is the
+ * operator's namespace.
+ */
 export function neverInjected(name: string, own: string | undefined): string | undefined {
   const whose = isSystemNamespace(name) ? "Kubernetes' own" : name === own ? "the operator's own" : undefined;
   return whose && `${name} is ${whose} namespace, where no pod is ever injected`;

@@ -1,8 +1,8 @@
-/** `targetRef`, by which an AgentRuntime or AgentCard refers to its workload. */
+/** Defines `targetRef`, the field by which an AgentRuntime or AgentCard refers to its workload. */
 
 import { Type } from 'typebox';
 
-/** Group, kind and name; the namespace is always the resource's own. */
+/** There is no namespace field, because the workload is always in the namespace of the resource that refers to it. */
 export const TargetRef = Type.Object(
   {
     apiVersion: Type.String({
@@ -29,13 +29,13 @@ export const TargetRef = Type.Object(
 );
 export type TargetRef = Type.Static<typeof TargetRef>;
 
-/** The API group of a reference: `apps` of `apps/v1`, the empty string for the core group. */
+/** Returns the API group, such as `apps` for `apps/v1`. The core group is the empty string. */
 export function groupOf(apiVersion: string): string {
   const slash = apiVersion.indexOf('/');
   return slash < 0 ? '' : apiVersion.slice(0, slash);
 }
 
-/** True when both name the same workload: group, kind and name count, the version does not. */
+/** Whether both references name the same workload. The API version is ignored. */
 export function isSameTarget(a: TargetRef, b: TargetRef): boolean {
   return a.kind === b.kind && a.name === b.name && groupOf(a.apiVersion) === groupOf(b.apiVersion);
 }

@@ -1,9 +1,12 @@
-/** Recognises that the API server could not call one of our webhooks, and says what to set. */
+/**
+ * Recognises the error with which the API server reports that it could not call one of our webhooks, and suggests a
+ * remedy for each cause.
+ */
 
 import { webhooks } from './names.ts';
 
 export interface WebhookFailure {
-  /** The API server's own words. */
+  /** The cause as the API server reported it. */
   readonly cause: string;
   /** The next step, without a full stop. */
   readonly remedy: string;
@@ -11,7 +14,7 @@ export interface WebhookFailure {
   readonly mayBeTransient: boolean;
 }
 
-/** `port` is the webhook port of the operator's pods, if it is known. Undefined for any other error. */
+/** Returns undefined for any other error. `port` is the webhook port of the operator's pods, if it is known. */
 export function webhookFailureOf(message: string, port?: number): WebhookFailure | undefined {
   const [, name, cause = ''] =
     /failed calling webhook "([^"]+)": (?:failed to call webhook: )?(.*)/s.exec(message) ?? [];

@@ -1,4 +1,8 @@
-/** Starts the self-managed or mounted serving certificate, and refreshes it when its objects change. */
+/**
+ * Sets up the TLS certificate with which the operator serves its webhooks and the stream. The operator either issues
+ * the certificate itself or reads it from mounted files, and checks it again whenever its Secret or a webhook
+ * configuration changes.
+ */
 
 import { kinds } from '../api/kinds.ts';
 import { fieldManagers, labels, managedBy, webhookConfigurationsOf } from '../api/names.ts';
@@ -35,7 +39,7 @@ function endpointOf({ webhookHost, webhookPort, namespace, webhookService }: Set
     : { url: `https://${webhookHost.includes(':') ? `[${webhookHost}]` : webhookHost}:${webhookPort}` };
 }
 
-/** The names on the certificate: the Service's DNS names, or the configured host. */
+/** Returns the names for the certificate, which are the Service's DNS names unless `--webhook-host` is set. */
 function subjectOf({ webhookHost, namespace, webhookService }: Settings) {
   if (webhookHost === '')
     return { dnsNames: [`${webhookService}.${namespace}.svc`, `${webhookService}.${namespace}.svc.cluster.local`] };
@@ -59,7 +63,10 @@ function watchesOf(settings: Settings): readonly Watch[] {
   ];
 }
 
-/** Sidecars get a new CA through a mounted ConfigMap, which a kubelet refreshes within about two minutes. */
+/**
+ * How long a new CA is published before it is used. Sidecars get the CA through a mounted ConfigMap, which the kubelet
+ * refreshes within about two minutes.
+ */
 const newAuthorityMs = 300_000;
 
 export function keepCertificate(dependencies: CertificateDependencies): CertificateKeeper {

@@ -1,4 +1,8 @@
-/** Follows the mounted configuration files. A file that starts out invalid is an invalid layer; a bad reload keeps the last good text. */
+/**
+ * Reads the mounted configuration files and reloads them when they change. If a file becomes invalid, its last valid
+ * text stays in effect. If it is invalid from the start, it is passed on as an invalid layer, so that the problem is
+ * reported.
+ */
 
 import type { Layer, LayerProblem, LayerSource } from '../config/layers.ts';
 import { isProblem } from '../config/parse-layer.ts';
@@ -15,7 +19,7 @@ interface Opening {
 
 type Parse = (text: string, source: LayerSource) => Layer<unknown> | LayerProblem;
 
-/** An absent file sets nothing. */
+/** A file that does not exist counts as an empty layer. */
 export function openConfigurationFile(
   path: string,
   parse: Parse,

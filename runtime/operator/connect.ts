@@ -1,4 +1,7 @@
-/** Creates separate API clients for controllers, for urgent reads and for the lease, with the same credentials. */
+/**
+ * Connects the operator to the API server. Controllers, urgent requests and the Lease each get their own client, so
+ * that they cannot delay each other.
+ */
 
 import { userAgent } from '../api/names.ts';
 import { type Client, createClient } from '../engine/client/client.ts';
@@ -12,7 +15,7 @@ import type { Settings } from './settings.ts';
 /** Uses the kubeconfig if one is given, else the pod's service account. Throws `InvalidKubeconfig`. */
 export async function connect(settings: Settings, clock: Clock): Promise<Connection> {
   const { kubeconfig, context, apiServerHost, apiServerPort } = settings;
-  // The flag names one file; the variable may list several.
+  // The flag names one file, whereas the environment variable may list several.
   const path = kubeconfig === process.env['KUBECONFIG'] ? undefined : kubeconfig;
   if (kubeconfig !== '') return kubeconfigConnection({ path, context }, clock);
   return inClusterConnection({ host: apiServerHost, port: apiServerPort }, clock);
@@ -20,9 +23,12 @@ export async function connect(settings: Settings, clock: Clock): Promise<Connect
 
 export interface Clients {
   readonly work: Client;
-  /** For admission, TokenReviews and shutdown, which must not queue behind the controllers' requests. */
+  /**
+   * An unthrottled client for admission, TokenReviews and shutdown, which must not queue behind the controllers'
+   * requests.
+   */
   readonly prompt: Client;
-  /** Renewals never wait behind other requests. */
+  /** A client only for the Lease, so that renewals never wait behind other requests. */
   readonly lease: Client;
   readonly transport: Transport;
   close(): Promise<void>;

@@ -1,4 +1,7 @@
-/** The controllers of this process, made from its settings. */
+/**
+ * Creates all of the operator's controllers from its settings. A new controller is added to the list in
+ * `createControllers`.
+ */
 
 import { agentCardDefaults } from '../api/agent-card.ts';
 import { managesSpireOperands } from '../api/spire-operands.ts';
@@ -29,7 +32,7 @@ import { createCarriedResourcesController } from './carried/controller.ts';
 import { createLastGoodController } from './last-good.ts';
 import type { Settings } from './settings.ts';
 
-/** What the controllers share. */
+/** The dependencies that the controllers share. */
 export interface Shared {
   readonly settings: Settings;
   readonly layers: PlatformReader;
@@ -39,18 +42,21 @@ export interface Shared {
   readonly metrics: Metrics;
   readonly clock: Clock;
   readonly log: Log;
-  /** Why the API server cannot call the webhooks, if that is known. */
+  /** Returns why the API server cannot call the webhooks, if that is known. */
   readonly webhookProblem?: () => string | undefined;
-  /** What is known of the sidecars that follow this process. If absent, none does. */
+  /** The state of the sidecars that are connected to this process. If it is absent, no sidecar counts as connected. */
   readonly ledger?: LedgerReader;
-  /** The install's injection webhook, whose CA sidecars get. */
+  /** The watch of the injection webhook's configuration. Its `caBundle` is passed on to sidecars. */
   readonly injector?: Watch;
-  /** For tests: the verdicts to share, and the fetcher of cards. */
+  /** Tests can supply their own store of verdicts and their own card fetcher. */
   readonly verdicts?: CardVerdicts | undefined;
   readonly fetchCard?: ReturnType<typeof createFetcher>;
 }
 
-/** Returns what makes the controllers of one term of the Lease. Their gauges read their memory, so those are replaced with them. */
+/**
+ * Returns a function that creates new controllers each time this replica becomes the leader. Gauges read the memory of
+ * the controllers that registered them, so the previous controllers' gauges are removed first.
+ */
 export function controllersOfTerms(shared: Shared): () => readonly Controller[] {
   const gauges = new Set<string>();
   const makeGauge = shared.metrics.gauge.bind(shared.metrics);
@@ -67,7 +73,6 @@ export function controllersOfTerms(shared: Shared): () => readonly Controller[] 
   };
 }
 
-/** Every controller that the settings ask for. */
 export function createControllers(shared: Shared): readonly Controller[] {
   const { settings, log } = shared;
   const { enforceNetworkPolicies, requireSignature } = settings;
@@ -106,7 +111,7 @@ export function createControllers(shared: Shared): readonly Controller[] {
   ];
 }
 
-/** Concurrency is low, because no reconcile waits for the answers. */
+/** Polls the health of sidecars. Concurrency can be low, because no reconcile waits for the responses. */
 function sidecarsOf({ clock, ledger }: Shared): Sidecars {
   const timeoutMs = 2_000;
   const asking = { ask: createSidecarFetcher({ timeoutMs }), time: clock, timeoutMs, quickMs: 500, limit: 8 };
@@ -129,7 +134,10 @@ function clientRegistration({ settings, ...shared }: Shared, sidecars: Sidecars)
   });
 }
 
-/** Where policies are enforced, a card's finalizer also keeps its deletion from opening pods. */
+/**
+ * If network policies are enforced, the card's finalizer also makes sure that deleting a card does not open its pods to
+ * the network.
+ */
 function agentCardController(shared: Shared, verdicts: CardVerdicts): Controller {
   const { settings, layers } = shared;
   const cards = agentCards(shared, verdicts);

@@ -1,4 +1,7 @@
-/** Creates a manager that writes only while it holds the install's Lease. */
+/**
+ * Creates the controller manager with leader election and event recording. Its controllers run only while this process
+ * holds the install's Lease.
+ */
 
 import { defaultLeaseTimes, type LeaseTimes } from '../api/lease-times.ts';
 import { annotations, install } from '../api/names.ts';
@@ -16,7 +19,10 @@ export interface ElectedManagerOptions extends Omit<ManagerOptions, 'events' | '
   readonly name: string;
   /** The Lease's holder identity. It must be unique to this process. */
   readonly identity: string;
-  /** `HOST:PORT` of this replica's webhooks, for the other replicas. */
+  /**
+   * The `HOST:PORT` of this replica's webhook server. It is published on the Lease so that other replicas can reach the
+   * leader.
+   */
   readonly address?: string | undefined;
   /** If false, the controllers run without the Lease. */
   readonly isElected: boolean;

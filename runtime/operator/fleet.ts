@@ -1,4 +1,7 @@
-/** Joins the fleet page to the cache, the ledger and the reports of sidecars. */
+/**
+ * Connects the fleet page and its API to the operator's data: the cache, the state of the sidecars, and their reports
+ * of calls.
+ */
 
 import { fleetAudience } from '../api/fleet-access.ts';
 import { install } from '../api/names.ts';
@@ -29,7 +32,7 @@ import { pageFiles } from './page-files.ts';
 
 export interface FleetOptions extends Pick<Shared, 'settings' | 'layers' | 'watches' | 'clock' | 'log'> {
   readonly cache: Cache;
-  /** For reviews, which must not queue behind the controllers' requests. */
+  /** The client for token and access reviews, which must not queue behind the controllers' requests. */
   readonly client: Client;
   readonly ledger: LedgerReader;
   readonly sums: SumsReader;
@@ -40,7 +43,7 @@ export interface FleetOptions extends Pick<Shared, 'settings' | 'layers' | 'watc
 
 const firstListMs = 3_000;
 
-/** None with `--fleet=false`. */
+/** Returns the routes to serve beside the webhooks, or none with `--fleet=false`. */
 export function fleetSites(options: FleetOptions): readonly Site[] {
   const { settings, cache, client, ledger, manager, clock, log } = options;
   if (!settings.fleet) return [];
@@ -48,7 +51,7 @@ export function fleetSites(options: FleetOptions): readonly Site[] {
   const reviews = createReviews(client, fleetAudience(operatorNamespace));
   const sources = sourcesOf(options);
   const started = clock.now();
-  /** NetworkPolicies take memory only once somebody has opened the page. */
+  /** NetworkPolicies are watched only once somebody has opened the page, to save memory. */
   let policies: Promise<void> | undefined;
   const holding: RoutesOptions['holding'] = async () => {
     const leads = manager
@@ -73,7 +76,7 @@ export function fleetSites(options: FleetOptions): readonly Site[] {
   return [createRoutes({ access, files: pageFiles, holding, passOn, checks, clock, log })];
 }
 
-/** Where other replicas reach this one's webhooks, if that is known. */
+/** Returns the address at which other replicas reach this one's webhook server, or undefined without `--pod-ip`. */
 export function replicaAddress({ podIp, webhookPort }: FleetOptions['settings']): string | undefined {
   return podIp === '' ? undefined : hostAndPort({ address: podIp, port: webhookPort });
 }

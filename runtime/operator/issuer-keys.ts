@@ -1,4 +1,7 @@
-/** Keeps the keys of the platform's identity providers, for new pods that cannot fetch them. Every replica does, so a failover loses none. */
+/**
+ * Fetches and caches the signing keys of the platform's identity providers, so that the operator can pass them to new
+ * pods that cannot reach the provider. Every replica does this, so the keys survive a failover.
+ */
 
 import { known } from '../api/readable.ts';
 import { keySourceOf } from '../api/sidecar-stream.ts';
@@ -27,7 +30,7 @@ export interface IssuerKeysOptions {
   readonly log: Log;
 }
 
-/** By `keySourceOf`. */
+/** The current key sets, keyed by `keySourceOf`. */
 export interface IssuerKeys extends Live<ReadonlyMap<string, FetchedKeys>> {
   stop(): void;
 }
@@ -37,16 +40,25 @@ interface KeyAddress {
   readonly authorities: string;
 }
 
-/** A set goes to every pod, so it is smaller than the largest that a sidecar would fetch. Keycloak's has about 3,000 bytes. */
+/**
+ * Every pod receives the key set, so this limit is lower than the one for a sidecar's own fetch. Keycloak's key set has
+ * about 3,000 bytes.
+ */
 const maxBytes = 65_536;
-/** Sidecars fetch as soon as a token names a new key. The operator sees no tokens, so it asks often to keep up with them. */
+/**
+ * Sidecars fetch the keys as soon as a token names a new one. The operator sees no tokens, so it has to poll often to
+ * keep up.
+ */
 const refreshMs = 30_000;
-/** Connected pods are sent an unchanged set only this often. A pod that connects gets the latest. */
+/** Connected pods are sent an unchanged key set only this often. A pod that connects always gets the latest. */
 const resendMs = 300_000;
-/** Changes come in bursts. */
+/** Changes come in bursts, so they are debounced. */
 const quietMs = 200;
 
-/** Only the platform's own layers name these addresses, so no namespace decides where the operator sends a request. */
+/**
+ * Returns the URLs to fetch keys from. The namespace's layer is ignored, so that no team can choose where the operator
+ * sends requests.
+ */
 export const keyAddressesOf: (layers: Layers) => ReadonlyMap<string, KeyAddress> = perLayers((layers) => {
   const { config } = mergeLayers({
     ...layers,
@@ -60,7 +72,7 @@ export const keyAddressesOf: (layers: Layers) => ReadonlyMap<string, KeyAddress>
   return new Map(urls.map((url) => [keySourceOf(url, authorities), { url, authorities }]));
 });
 
-/** Fetches nothing while there is no AgentRuntime. */
+/** Keeps the keys up to date until it is stopped. Nothing is fetched while there is no AgentRuntime. */
 export function keepIssuerKeys({ cache, layers, watches, files, clock, log }: IssuerKeysOptions): IssuerKeys {
   const current = new Map<string, FetchedKeys>();
   const stops = new Map<string, () => void>();
@@ -75,7 +87,8 @@ export function keepIssuerKeys({ cache, layers, watches, files, clock, log }: Is
       refreshMs,
       client,
       clock,
-      // The sidecars and `rossoctl doctor` report an outage, and an install may have no identity provider at all.
+      // Failures are logged at level info, because an install may have no identity provider. The sidecars and `rossoctl
+      // doctor` report an outage.
       log: { info: (...line) => log.info(...line), warn: (...line) => log.info(...line) },
       onKeys: (keySet, ageMs) => {
         const fetchedMs = clock.monotonicMs() - ageMs;
@@ -95,7 +108,10 @@ export function keepIssuerKeys({ cache, layers, watches, files, clock, log }: Is
     };
   }
 
-  /** Undefined while the configuration cannot be read. Any namespace will do, since its own layer is left out. */
+  /**
+   * Returns undefined while the platform's configuration is invalid. Any namespace gives the same result, because its
+   * own layer is ignored.
+   */
   function wanted(): ReadonlyMap<string, KeyAddress> | undefined {
     const namespace = cache.list(agentRuntimes)[0]?.metadata.namespace;
     if (namespace === undefined) return new Map();

@@ -28,7 +28,9 @@ interface Observed {
 
 const { name } = configMaps.lastGood;
 
-/** The only primary object is the operator's namespace, which always exists. */
+/**
+ * A controller needs a primary object to reconcile. This one uses the operator's namespace, because that always exists.
+ */
 export function createLastGoodController({ layers, watches, files, operatorNamespace }: Options): Controller {
   const own: readonly ObjectKey[] = [{ name: operatorNamespace }];
   const ofConfigMap = (watch: Watch<ConfigMap>) => trigger(watch, (change) => (isNewData(change) ? own : []));
@@ -60,9 +62,9 @@ function decide({ namespace, layers, kept }: Observed): Plan {
 }
 
 /**
- * Explains why a standby replica must stay unready. If the leader has stored nothing, it runs a release that keeps the
- * last good values only in memory. While a layer is invalid, those replicas admit pods that this one would reject, so a
- * rolling update must not replace them.
+ * Returns why a standby replica must stay unready during an upgrade, or undefined if it need not. If the leader has not
+ * stored the last valid configuration, it runs a release that keeps it only in memory. While a layer is invalid, the
+ * older replicas then admit pods that this one would reject, so a rolling update must not replace them.
  */
 export function upgradeObstacle(options: Omit<Options, 'files'>, reader: Reader): string | undefined {
   const { layers, watches, operatorNamespace } = options;

@@ -10,10 +10,10 @@ import { connect } from './connect.ts';
 import { startOperator } from './operator.ts';
 import { parseSettings, settingsHelp, UsageError } from './settings.ts';
 
-/** Exit codes: 0 stopped on a signal, 1 failed, 2 usage. */
+/** The exit code is 0 after a stop by a signal, 1 after a failure and 2 after wrong usage. */
 async function main(argv: readonly string[]): Promise<void> {
   if (argv[0] === setupRole.name) {
-    // Loaded only here, so that the operator does not keep it in memory.
+    // This code is loaded on demand, so that it takes no memory in the operator itself.
     const { runInKeycloakPod } = await import('./keycloak-pod/main.ts');
     return runInKeycloakPod(argv.slice(1));
   }

@@ -1,4 +1,7 @@
-/** Collects the pages of the manual that remedies refer to, so that the fleet page can show them without loading anything from elsewhere. */
+/**
+ * Collects the pages of the manual that remedies link to. They are built into the fleet page, so that it needs nothing
+ * from other servers.
+ */
 
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -6,7 +9,10 @@ import { pageOf } from '../api/manual.ts';
 
 const root = path.join(import.meta.dirname, '../..');
 
-/** The Markdown of each page, by its path in the repository. A copy of the sources without `docs/` gives none. */
+/**
+ * Returns the Markdown of each page by its path in the repository. The result is empty in a copy of the sources without
+ * `docs/`.
+ */
 export function manualPages(): Readonly<Record<string, string>> {
   const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
   const linked = globSync('runtime/diagnosis/**/*.ts', { cwd: root }).flatMap((file) =>

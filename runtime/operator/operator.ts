@@ -1,4 +1,7 @@
-/** Composes the operator from settings: the only file that knows every part. */
+/**
+ * Starts the operator. This file creates the clients, the cache, the controllers, the webhooks, the stream and the
+ * health checks, and connects them.
+ */
 
 import { randomUUID } from 'node:crypto';
 import { release } from '../api/release.ts';
@@ -83,7 +86,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   const live = liveReader(clients.prompt);
 
   const installation = watchInstallation({ settings, cache, health, metrics, log });
-  /** A replica that has led stays ready without the lease, since its webhooks work as before. */
+  /** A replica that has been the leader stays ready after it loses the Lease, because its webhooks still work. */
   let hasLed = false;
   const manager = createElectedManager({
     client: pruningClient(client, (kind) => installation.olderSchema(kind)),
@@ -112,7 +115,10 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   manager.addController(webhookCheck.controller);
 
   const needed = [...authBridgeReads, watches.platform, watches.gates, watches.defaults] as readonly Watch[];
-  /** The last good configuration, the closed agents and the default collector. An older role may forbid reading them, which must not block pods. */
+  /**
+   * These watches provide the last valid configuration, the quarantine list and the default collector. The roles of an
+   * older release may forbid them, and that must not block the admission of pods.
+   */
   const kept = [watches.kept, authBridgeConfigMaps, watches.quarantine, services] as readonly Watch[];
   reportOpenShift(cache, settings.namespace, log);
   for (const watch of [...needed, ...kept]) cache.start(watch);
@@ -212,7 +218,10 @@ function quarantineProblem(cache: Cache, list: Watch): string | undefined {
   return `ConfigMap ${keyText(list)} cannot be read, so no further agent is closed or opened. Apply the roles of this release. ${cache.state(list).reason}`;
 }
 
-/** Lease errors matter only while no holder is known, because then no replica may be running the controllers. */
+/**
+ * Errors with the Lease matter only while no leader is known, because then possibly no replica is running the
+ * controllers.
+ */
 function leaseProblem(manager: Manager): string | undefined {
   const { isHeld, holder, problem } = manager.health().lease;
   return isHeld || holder !== undefined ? undefined : problem;

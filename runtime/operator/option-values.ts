@@ -8,7 +8,7 @@ import { releasePattern } from '../api/release.ts';
 
 export interface Option<T> {
   readonly flag: string;
-  /** Environment variable read when the flag is absent. */
+  /** The environment variable that is read if the flag is absent. */
   readonly env?: string;
   readonly placeholder?: string;
   readonly default: T;
@@ -92,7 +92,7 @@ export function releaseText(value: string): string {
   return value;
 }
 
-/** A comma list: spaces, empty entries and duplicates are dropped. */
+/** Parses a comma-separated list of namespaces. Spaces, empty entries and duplicates are dropped. */
 export function nameList(value: string): readonly string[] {
   const names = [...new Set(value.split(',').map((name) => name.trim()))].filter((name) => name !== '');
   const bad = names.find((name) => !/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name));

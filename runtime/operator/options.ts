@@ -1,4 +1,7 @@
-/** One row per option of the operator: flag, environment, default, check. `--help` and the reference docs are made from this table. */
+/**
+ * The table of the operator's options, with the flag, environment variable, default and parser of each. `--help` and
+ * the reference are generated from it.
+ */
 
 import { agentCardDefaults, type BindingScope, bindingScopes } from '../api/agent-card.ts';
 import { defaultLeaseTimes, type LeaseTimes, longestLeaseTimes } from '../api/lease-times.ts';

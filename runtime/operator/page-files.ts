@@ -1,4 +1,7 @@
-/** Builds the fleet page from its sources. In the operator's bundle `scripts/bundle.ts` replaces this module by its result. */
+/**
+ * Builds the fleet page from its sources. In the operator's bundle, `scripts/bundle.ts` replaces this module with the
+ * finished files.
+ */
 
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -6,7 +9,7 @@ import { type PageFileName, type PageFiles, pageFileTypes } from '../api/fleet-p
 import { sha256Hex } from '../encoding/digest.ts';
 import { manualPages } from './manual-pages.ts';
 
-/** The same sources give the same bytes. */
+/** The build is deterministic. */
 export async function pageFiles(): Promise<PageFiles> {
   const { build } = await import('esbuild');
   const { outputFiles } = await build({

@@ -24,7 +24,7 @@ const registrations = {
   scope: 'cluster',
 } as const;
 
-/** For the Lease, events, configuration and the installation checks. */
+/** The permissions for the Lease, events, configuration and the checks of the installation. */
 export const operatorPermissions: readonly Permission[] = Object.freeze([
   {
     apiGroup: 'coordination.k8s.io',
@@ -106,7 +106,7 @@ function ownRegistrations(instance: string | undefined) {
   return { ...registrations, resourceNames: Object.values(webhookConfigurationsOf(instance)) };
 }
 
-/** For a self-managed certificate: its Secret and this instance's webhook configurations. */
+/** To manage its own certificate, the operator needs its Secret and this install's webhook configurations. */
 export const madeCertificatePermissions = (instance: string | undefined): readonly Permission[] => [
   {
     apiGroup: '',

@@ -5,8 +5,9 @@ import type { Client } from '../engine/client/client.ts';
 import type { Fragment, Kind } from '../engine/types.ts';
 
 /**
- * Server-side apply rejects the whole object for one unknown field, so no status could be written under an older CRD.
- * `olderSchema` returns the cluster's schema for such kinds only.
+ * Server-side apply rejects the whole object if one field is unknown, so without pruning the operator could write no
+ * status under an older CRD. `olderSchema` returns the cluster's schema for a kind whose CRD is outdated, and undefined
+ * for any other kind.
  */
 export function pruningClient(client: Client, olderSchema: (kind: Kind) => PruningSchema | undefined): Client {
   return {

@@ -6,14 +6,17 @@ import type { Log } from '../engine/types.ts';
 import { type Clock, pause } from '../process/clock.ts';
 
 export interface ServerVersion {
-  /** Kubernetes 1.29 and later run init containers with `restartPolicy: Always` beside the others. True until the server has answered. */
+  /**
+   * Whether the cluster supports native sidecars, which are init containers with `restartPolicy: Always`. Kubernetes
+   * 1.29 and later do. This is true until the version is known.
+   */
   readonly nativeSidecars: boolean;
   /** Set if the server is too old. The operator runs anyway, because without it every agent pod would be refused. */
   readonly problem: string | undefined;
   stop(): void;
 }
 
-/** ValidatingAdmissionPolicy and match conditions are served from this release on. */
+/** The oldest supported minor version. It is the first that serves ValidatingAdmissionPolicy and match conditions. */
 export const leastMinor = 30;
 export const firstWithNativeSidecars = 29;
 const retryMs = 2_000;
@@ -49,7 +52,7 @@ export function watchServerVersion(transport: Pick<Transport, 'request'>, clock:
   };
 }
 
-/** The minor of a version such as `v1.34.3-eks-1`. */
+/** Returns the minor number of a version, such as 34 for `v1.34.3-eks-1`. */
 export function minorOf(version: string): number | undefined {
   const [, minor] = /^v1\.(\d+)\./.exec(version) ?? [];
   return minor === undefined ? undefined : Number(minor);

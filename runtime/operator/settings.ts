@@ -9,7 +9,7 @@ import { versionSkewOf } from './version-skew.ts';
 
 export type Settings = { readonly [K in OptionName]: (typeof options)[K] extends Option<infer T> ? T : never };
 
-/** A setting that cannot be used; `message` names the flag or variable and what is allowed. */
+/** An invalid flag or environment variable. The message names it and says which values are allowed. */
 export class UsageError extends Error {
   readonly code = 'Usage';
 }
@@ -21,7 +21,7 @@ function nearest(word: string): string | undefined {
   );
 }
 
-/** `--flag=value` and `--flag value`; a flag without a value means `true`. */
+/** Parses `--flag=value` and `--flag value`. A flag without a value means `true`. */
 function flagsOf(argv: readonly string[]): ReadonlyMap<string, string> {
   const known = new Set<string>(Object.values(options).map((row) => row.flag));
   const found = new Map<string, string>();
@@ -63,8 +63,8 @@ function valueOf<T>(
 }
 
 /**
- * Throws `UsageError` on an unknown flag, an invalid value, or an instance without namespaces. The message mentions it
- * if the manifests are from another release, which may have other flags.
+ * Throws `UsageError` for an unknown flag, an invalid value, or an instance without namespaces. If the manifests are
+ * from another release, the message says so, because that release may have different flags.
  */
 export function parseSettings(argv: readonly string[], env: Readonly<Record<string, string | undefined>>): Settings {
   try {

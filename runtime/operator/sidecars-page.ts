@@ -1,4 +1,7 @@
-/** Makes the page of sidecars on request, at a bounded cost: anybody on the network can ask for it. */
+/**
+ * Builds the page `/sidecars`, which reports the state of every sidecar. Anybody on the network can request it, so the
+ * result is cached to limit its cost.
+ */
 
 import { readable } from '../api/readable.ts';
 import type { ConfigMapVersion, SidecarsPage } from '../api/sidecars-page.ts';
@@ -16,10 +19,12 @@ export interface SidecarsPageOptions extends Pick<Shared, 'settings' | 'layers' 
   readonly manager: Pick<Manager, 'health'>;
 }
 
-/** A page is kept this many times as long as it took to make, so making pages takes a tenth of a core at most. */
+/**
+ * A page is cached for this many times as long as it took to build, so building pages uses at most a tenth of a core.
+ */
 const keptFactor = 10;
 
-/** A replica that does not lead answers with an empty object. */
+/** Returns the handler of the page. A replica that is not the leader responds with an empty object. */
 export function createSidecarsPage(options: SidecarsPageOptions) {
   const { clock, manager } = options;
   let last: { readonly page: SidecarsPage; readonly untilMs: number } | undefined;
@@ -38,7 +43,10 @@ export function createSidecarsPage(options: SidecarsPageOptions) {
   };
 }
 
-/** An AgentRuntime in a namespace that cannot be read is left out, which the command line reports as unread. */
+/**
+ * AgentRuntimes in a namespace that cannot be read are omitted. The command line reports them as not read by the
+ * operator.
+ */
 function pageOf(options: SidecarsPageOptions): SidecarsPage {
   const { reader, ledger, clock, layers, watches, settings } = options;
   const { namespaces, namespace: operatorNamespace, requireNamespaceLabel: needsEnabledNamespace } = settings;
@@ -56,7 +64,10 @@ function pageOf(options: SidecarsPageOptions): SidecarsPage {
   };
 }
 
-/** The stream reads a change a moment after the cache, so its versions count while it runs. */
+/**
+ * Returns the versions of the ConfigMaps that the operator has acted on. The stream processes a change slightly later
+ * than the cache receives it, so the stream's versions are used whenever it is running.
+ */
 function configMapsOf({ reader, ledger, watches, settings }: SidecarsPageOptions): readonly ConfigMapVersion[] {
   const own = [watches.platform, watches.gates, watches.quarantine];
   const versions = new Map<string, string | undefined>(

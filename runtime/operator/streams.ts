@@ -1,4 +1,7 @@
-/** Joins the stream server and the feature that speaks to sidecars through it. */
+/**
+ * Adds the stream to the operator. It connects the engine's stream server to the feature that sends sidecars their
+ * settings.
+ */
 
 import { operatorHost } from '../api/sidecar-stream.ts';
 import type { Manager } from '../engine/controller/manager.ts';
@@ -20,12 +23,15 @@ export function addStreams(manager: Manager, { settings, ...parts }: Parts): voi
   manager.addTask(createSidecarStreams({ ...parts, serve }));
 }
 
-/** What the operator needs without streams. */
+/** The memory that the operator needs without any stream. */
 const reservedBytes = 200 * 1024 * 1024;
-/** A stream, and what the pod takes in the caches. */
+/** The memory for one stream and for its pod in the caches. */
 const streamBytes = 128 * 1024;
 
-/** Above this many, streams would put admissions at risk. A limit of 0 is none. */
+/**
+ * Returns how many streams fit in the container's memory limit without endangering the webhooks. A limit of 0 means
+ * that there is no limit.
+ */
 export function mostStreams(limitBytes: number): number {
   return limitBytes === 0 ? Infinity : Math.max(100, Math.floor((limitBytes - reservedBytes) / streamBytes));
 }

@@ -3,14 +3,16 @@
 import { type Age, ageOf, release, releasePattern } from '../api/release.ts';
 import type { Log, Metrics } from '../engine/types.ts';
 
-/** `unknown`: no manifests passed their release to the operator. */
+/**
+ * `manifests` tells how the manifests compare with the operator. It is `unknown` if they did not pass their release to
+ * the operator.
+ */
 export interface VersionSkew {
   readonly manifests: Age | 'unknown';
   /** Describes the mismatch and its remedy, if there is one. */
   readonly sentence?: string;
 }
 
-/** Compares the release of the manifests with the operator's. */
 export function versionSkewOf(manifests: string, operator: string = release): VersionSkew {
   if (!releasePattern.test(manifests)) return { manifests: 'unknown' };
   const age = ageOf(manifests, operator);

@@ -22,36 +22,41 @@ export interface WebhookCheckOptions {
 
 export interface WebhookCheck {
   readonly controller: Controller;
-  /** Why the API server cannot call the webhooks, if the last check found that. */
+  /** Returns why the API server cannot call the webhooks, if the last check failed. */
   readonly problem: () => string | undefined;
 }
 
-/** `unknown`: the request ended before the webhook, for example without its CRD. */
+/** `unknown` means that the request failed before it reached the webhook, for example because the CRD is missing. */
 type Outcome = 'answered' | 'unknown' | WebhookFailure;
 
 interface State {
-  /** Undefined until a check has told. */
+  /** Undefined until a check has had a clear result. */
   readonly isReachable?: boolean;
   readonly failingSinceMs?: number;
   readonly remedy?: string;
-  /** For people; only while `isReachable` is false. */
+  /** The message for users. It is set only while `isReachable` is false. */
   readonly problem?: string;
 }
 
 interface Observed extends State {
   readonly registration: KubeObject;
-  /** Undefined if the roles of an older release do not allow reading it. */
+  /**
+   * The ConfigMap that reports a failure. This is undefined if the roles of an older release do not allow reading it.
+   */
   readonly report: { readonly value: ConfigMap | undefined } | undefined;
 }
 
 /** The check is repeated, because no watch reports a change to a firewall. */
 const periodMs = { reachable: 60_000, failing: 5_000 };
-/** Time for a new replica to become ready and appear behind the Service. */
+/**
+ * How long a transient failure is tolerated. A new replica needs this time to become ready and appear behind the
+ * Service.
+ */
 const graceMs = 30_000;
 
 /**
- * Runs on the leader while the webhooks are registered. It never affects readiness: the Service leads only to ready
- * pods, so a replica that waited to be called would wait for ever.
+ * The check runs on the leader while the webhooks are registered. It never affects readiness. The Service routes only
+ * to ready pods, so a replica that waited to be called before becoming ready would wait for ever.
  */
 export function createWebhookCheck(options: WebhookCheckOptions): WebhookCheck {
   const { settings, reader, clock, log } = options;
@@ -69,7 +74,7 @@ export function createWebhookCheck(options: WebhookCheckOptions): WebhookCheck {
     reads: [reports as Watch],
     optional: [reports as Watch],
     triggers: [],
-    // Only the leader checks, so a standby must not keep the last result.
+    // Only the leader runs the check, so the result is cleared when this replica stops being the leader.
     sources: [{ name: 'end of the term', start: () => () => void (state = {}) }],
     wakeOn: 'spec',
     observe: async (registration, { dryRun }) => {
@@ -104,12 +109,15 @@ function expose(current: () => State, { health, metrics }: WebhookCheckOptions):
   });
 }
 
-/** Creates an AgentCard as a dry run. That needs no further permission, and all webhooks share one Service and port. */
+/**
+ * Creates an AgentCard as a dry run, which needs no extra permission. One webhook stands for all, because they share a
+ * Service and a port.
+ */
 async function tryWebhook(dryRun: DryRun, settings: CheckSettings): Promise<Outcome> {
   const name = 'rossoctl-webhook-check';
   const { apiVersion, kind } = kinds.agentCard;
   const spec = { targetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name } };
-  // A namespace may be missing, terminating or closed by a policy, so a few are tried.
+  // A namespace may be missing, terminating or blocked by a policy, so several are tried.
   const namespaces = settings.namespaces.length === 0 ? ['default', settings.namespace] : settings.namespaces;
   for (const namespace of namespaces.slice(0, 8)) {
     const card = { apiVersion, kind, metadata: { namespace, name }, spec };
@@ -122,7 +130,10 @@ async function tryWebhook(dryRun: DryRun, settings: CheckSettings): Promise<Outc
   return 'unknown';
 }
 
-/** The cause can differ with each attempt, by a port number. The first is kept as long as the remedy is the same. */
+/**
+ * The error text can contain a different port number on each attempt. The first text is kept for as long as the remedy
+ * stays the same.
+ */
 function nextState(before: State, outcome: Outcome, nowMs: number): State {
   if (outcome === 'unknown') return before;
   if (outcome === 'answered') return { isReachable: true };
@@ -134,7 +145,10 @@ function nextState(before: State, outcome: Outcome, nowMs: number): State {
   return { isReachable: false, failingSinceMs, remedy, problem };
 }
 
-/** `rossoctl status` reads the ConfigMap, because an API server that cannot reach the pods cannot relay their health. */
+/**
+ * Writes the failure to a ConfigMap for `rossoctl status`. The command cannot ask the operator, because the API server
+ * cannot reach its pods.
+ */
 function reportPlan(observed: Observed, { namespace, namespaces }: CheckSettings): Plan {
   const { registration, report, isReachable, problem } = observed;
   if (report === undefined || isReachable === undefined) return {};

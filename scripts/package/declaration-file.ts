@@ -1,4 +1,7 @@
-/** Reads one declaration file into tables of what it declares, imports and re-exports, and prints the part of it that was marked as needed. */
+/**
+ * Parses one `.d.ts` file into tables of what it declares, imports and re-exports, and prints the part of it that
+ * `public-types.ts` has marked as needed.
+ */
 
 import type { ExportAssignment, ExportDeclaration, ImportDeclaration, Node, SourceFile } from 'typescript/unstable/ast';
 import {
@@ -10,11 +13,11 @@ import {
   isVariableStatement,
 } from 'typescript/unstable/ast/is';
 
-/** A name that comes from elsewhere. */
+/** An imported or re-exported name. */
 export interface Link {
-  /** The module as it is written. Undefined for `export { name }`, which refers to the same file. */
+  /** The module specifier as written. It is undefined for `export { name }`, which refers to the same file. */
   readonly from: string | undefined;
-  /** The name in that module, or `*` for all of it. */
+  /** The name in that module, or `*` for the whole module. */
   readonly name: string;
   readonly isTypeOnly: boolean;
 }
@@ -27,7 +30,7 @@ export interface DeclarationFile {
   readonly exports: ReadonlyMap<string, Link>;
   /** The statements and links that the public API reaches. */
   readonly needed: Set<Node | Link>;
-  /** Nodes that are printed as other text. */
+  /** The nodes that are printed with different text, and that text. */
   readonly replaced: Map<Node, string>;
 }
 
@@ -84,10 +87,16 @@ function exportsOf(statement: ExportDeclaration): readonly (readonly [string, Li
   ]);
 }
 
-/** Older compilers find a declaration file only by the extension of its JavaScript. */
+/**
+ * Rewrites a relative `.ts` specifier to `.js`, because older compilers find a declaration file only by the name of its
+ * JavaScript.
+ */
 export const compiledName = (specifier: string): string => specifier.replace(/^(\..*?)(\.d)?\.ts$/, '$1.js');
 
-/** Imports and exports are written anew, in the syntax of TypeScript 3.8, which Pulumi uses unless a project has its own. */
+/**
+ * Imports and exports are regenerated in the syntax of TypeScript 3.8, which Pulumi uses unless a project has its own
+ * compiler.
+ */
 export function printNeeded(file: DeclarationFile): string {
   const needed = (links: DeclarationFile['imports']) => [...links].filter(([, link]) => file.needed.has(link));
   const lines = [
@@ -105,7 +114,7 @@ function statementOf(keyword: string, local: string, { from, name }: Link): stri
   return `${keyword} ${name === '*' ? renamed : `{ ${renamed} }`}${source};`;
 }
 
-/** With the comments before it. */
+/** Returns a statement's text with its leading comments and with all replacements applied. */
 function textOf({ source, replaced }: DeclarationFile, statement: Node): string {
   const inside = [...replaced].filter(([node]) => node.pos >= statement.pos && node.end <= statement.end);
   let text = '';

@@ -1,6 +1,7 @@
 /**
- * Writes the package's declarations: those that its exports reach, with plain types in place of TypeBox's. A user's compiler would otherwise
- * load and check all of TypeBox, which takes several times the memory of a whole cdk8s project.
+ * Writes the package's type declarations. It keeps only the declarations that the exports reach, and replaces TypeBox's
+ * types with plain ones. Otherwise a user's compiler would load and check all of TypeBox, which takes several times the
+ * memory of a whole cdk8s project.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -13,7 +14,7 @@ import { needEntry, type Walk } from './public-types.ts';
 
 /** `entries` are source files relative to the checkout. Throws on compiler errors, and if a type of a package other than `peers` is public. */
 export function writeDeclarations(out: string, entries: readonly string[], peers: readonly string[]): void {
-  // Inside the checkout, so that the compiler finds the packages that the declarations import.
+  // The folder is inside the checkout, so that the compiler finds the packages that the declarations import.
   mkdirSync(path.join(root, 'dist'), { recursive: true });
   const folder = mkdtempSync(path.join(root, 'dist/declarations-'));
   try {
@@ -53,9 +54,9 @@ function emit(folder: string, entries: readonly string[]): void {
   if (status !== 0) throw new Error(`the package does not compile:\n${stdout}${stderr}`);
 }
 
-/** The text of each file that is needed, by its path. */
+/** Returns the text of each declaration file that the exports need, by its path. */
 function publicPart(folder: string, entries: readonly string[], peers: readonly string[]): ReadonlyMap<string, string> {
-  // With this option, `name?: string` and `name?: string | undefined` stay apart.
+  // With this option, the compiler distinguishes `name?: string` from `name?: string | undefined`.
   const config = writeConfig(folder, entries, { exactOptionalPropertyTypes: true });
   const api = new API({ cwd: root });
   try {

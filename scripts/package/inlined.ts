@@ -1,4 +1,7 @@
-/** Tells from esbuild's record of a bundle which packages it contains and which it imports, and collects the licences of the former. */
+/**
+ * Reads from esbuild's metafile which packages a bundle contains and which it imports, and collects the licences of
+ * those that it contains.
+ */
 
 import { globSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
@@ -6,7 +9,7 @@ import path from 'node:path';
 import type { Metafile } from 'esbuild';
 import { root } from './locations.ts';
 
-/** The package of an import specifier: `@pulumi/pulumi` for `@pulumi/pulumi/runtime`. */
+/** Returns the package of an import specifier, such as `@pulumi/pulumi` for `@pulumi/pulumi/runtime`. */
 export function packageOf(specifier: string): string {
   return specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
 }
@@ -24,7 +27,10 @@ export function inlinedIn({ inputs }: Metafile): readonly string[] {
   return [...new Set(names)].sort();
 }
 
-/** A Markdown page with the licence of each package. Throws if one has none, because it could not be passed on. */
+/**
+ * Builds a Markdown page with the licence of each package. Throws if a package has none, because we could not
+ * redistribute its code.
+ */
 export function licencesOf(packages: readonly string[]): string {
   const sections = packages.map((name) => {
     const folder = path.join(root, 'node_modules', name);

@@ -1,6 +1,7 @@
 /**
- * Builds the JavaScript of the package's exports. All code is in one CommonJS file, and each export is a few lines that lead to it, in a
- * form for `require` and a form for `import`. However a program mixes them, it gets one copy of every class.
+ * Builds the JavaScript for the package's exports. All code goes into one CommonJS file. Each export gets two small
+ * files that refer to it, one for `require` and one for `import`, so a program gets one copy of every class however it
+ * mixes the two.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -19,8 +20,8 @@ const shared = {
 } as const satisfies BuildOptions;
 
 /**
- * Writes the library for `entries`, which are source files relative to the checkout, and returns the packages that it imports. Packages
- * other than `external` become part of it.
+ * Writes the library for `entries`, which are source files relative to the checkout, and returns the packages that it
+ * imports. Every package that is not in `external` is bundled.
  */
 export function writeLibrary(
   folder: string,

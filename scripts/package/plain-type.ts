@@ -12,19 +12,25 @@ import {
 
 export interface Printing {
   readonly checker: Checker;
-  /** How the declaration that is being written can refer to a named type. Undefined if it cannot, so the type is written out. */
+  /**
+   * Returns the text by which the current declaration can refer to a named type. If it returns undefined, the type is
+   * written out in full.
+   */
   readonly referenceTo: (symbol: Named) => string | undefined;
 }
 
 /** The compiler's `CheckFlags`, which its API returns as a number but does not export. */
 const checkFlags = { readonly: 1 << 3, mapped: 1 << 18 };
 
-/** The type itself is always written out, since its name is usually the one that is being defined. */
+/**
+ * Prints the structure of a type. The outermost type is never replaced by its name, because that is usually the name
+ * being defined.
+ */
 export function plainType(printing: Printing, type: Type): string {
   return structure(printing, type, []);
 }
 
-/** `outer` holds the types that enclose this one. */
+/** `outer` lists the enclosing types, so that a recursive type can be detected. */
 function nameOrStructure(printing: Printing, type: Type, outer: readonly Type[]): string {
   const alias = type.getAliasTypeArguments().length === 0 ? type.getAliasSymbol() : undefined;
   const symbol = alias ?? (type.isClassOrInterface() ? type.getSymbol() : undefined);
@@ -52,7 +58,10 @@ function structure(printing: Printing, type: Type, outer: readonly Type[]): stri
 
 type Print = (type: Type) => string;
 
-/** The compiler adds a special `undefined` to the type of an optional property. Only one that was written is kept. */
+/**
+ * The compiler adds a special `undefined` to the type of an optional property. That one is dropped, and an explicit
+ * `undefined` is kept.
+ */
 function union(checker: Checker, parts: readonly Type[], inner: Print): string {
   const isImplied = (part: Type) =>
     (part.flags & TypeFlags.Undefined) !== 0 && part.id !== checker.getUndefinedType().id;

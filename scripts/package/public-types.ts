@@ -17,7 +17,9 @@ import { compiledName, type DeclarationFile, type Link, readDeclarations, unquot
 import { packageOf } from './inlined.ts';
 import { plainType } from './plain-type.ts';
 
-/** A schema and its type share a name, and the public API needs only the type. */
+/**
+ * Which declarations of a name are needed. A schema and its type share a name, but the public API needs only the type.
+ */
 type Meaning = 'type' | 'value' | 'both';
 
 export interface Walk {
@@ -89,7 +91,7 @@ function follow(walk: Walk, file: DeclarationFile, link: Link, meaning: Meaning)
   }
 }
 
-/** The first name of `a.b.c`. */
+/** Returns `a` for the qualified name `a.b.c`. */
 const firstName = (name: Node): string => name.getText().split('.', 1).join('');
 
 function linkOf({ argument, qualifier }: ImportTypeNode): Link {
@@ -126,7 +128,10 @@ function resolved(walk: Walk, file: DeclarationFile, node: TypeNode): string {
   return type.isUnionType() ? `(${text})` : text;
 }
 
-/** Only a type that one of our files exports can be referred to. It is then needed as well. */
+/**
+ * Returns a reference to a type that one of our files exports, and marks that type as needed. Returns undefined for any
+ * other type.
+ */
 function referenceTo(walk: Walk, file: DeclarationFile, symbol: Named): string | undefined {
   const statement = symbol.declarations[0]?.resolve();
   const fileName = statement?.getSourceFile().fileName ?? '';

@@ -1,4 +1,7 @@
-/** Applies the AgentRuntimes and AgentCards that travel in a ConfigMap, and records what became of each. */
+/**
+ * Applies the AgentRuntimes and AgentCards that the manifests deliver in a ConfigMap, and records the result for each.
+ * `runtime/api/carried-resources.ts` explains why they are delivered this way.
+ */
 
 import { carriedIn, resultsIn } from '../../api/carried-resources.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -16,13 +19,16 @@ import { type Delivery, observeDeliveries } from './observe.ts';
 
 interface Observed {
   readonly carrier: ConfigMap;
-  /** Undefined if the ConfigMap cannot be read. `rossoctl status` reports that. */
+  /** Undefined if the ConfigMap is malformed, which `rossoctl status` reports. */
   readonly deliveries: readonly Delivery[] | undefined;
 }
 
 const { carried, carriedResults } = configMaps;
 
-/** Never deletes: like `kubectl apply`, it leaves a resource in place when the manifests no longer have it. */
+/**
+ * The controller never deletes anything. Like `kubectl apply`, it leaves a resource in place when the manifests no
+ * longer contain it.
+ */
 export function createCarriedResourcesController(namespace: string, clock: Clock): Controller<ConfigMap, Observed> {
   const own = { kind: kinds.configMap, namespace };
   const results: Watch<ConfigMap> = { id: 'carried-results-configmap', name: carriedResults.name, ...own };
@@ -59,12 +65,12 @@ export function createCarriedResourcesController(namespace: string, clock: Clock
 function decide({ carrier, deliveries }: Observed): Plan {
   if (deliveries === undefined) return {};
   const fragments = deliveries.flatMap(({ fragment }) => fragment ?? []);
-  // Cards go first, or the operator would generate its own as soon as the agent is enrolled.
+  // Cards are applied first. Otherwise the operator would generate a card of its own as soon as the agent is enrolled.
   const isCard = ({ kind }: Fragment) => Number(kind.kind === kinds.agentCard.kind);
   const apply = [...fragments.toSorted((a, b) => isCard(b) - isCard(a)), resultsFragment(carrier, deliveries)];
   if (deliveries.some(({ result }) => result === undefined || result.isPassing === true))
     return { apply, afterMs: 1_000 };
-  // No watch tells when the cause of a refusal, such as a missing namespace or role, is gone.
+  // Refused resources are retried on a timer, because no watch reports that a missing namespace or role has appeared.
   return deliveries.some(({ result }) => result?.refusal !== undefined) ? { apply, afterMs: 10_000 } : { apply };
 }
 

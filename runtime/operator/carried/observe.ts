@@ -1,4 +1,6 @@
-/** Finds the carried resources that are due, and asks the API server whether it would accept them. */
+/**
+ * Finds the carried resources that need to be applied, and checks with a dry run that the API server would accept them.
+ */
 
 import {
   type Carried,
@@ -19,13 +21,16 @@ import { workloadOf } from '../../workload/workload.ts';
 /** What one reconcile does with one resource. */
 export interface Delivery {
   readonly key: string;
-  /** What to record. Undefined while the resource has not had its turn. */
+  /** The result to record. It is undefined while the resource is waiting for a later reconcile. */
   readonly result: CarryResult | undefined;
-  /** What to apply now. */
+  /** The object to apply in this reconcile, if any. */
   readonly fragment?: Fragment;
 }
 
-/** The resources are applied in kubectl's name, so that a later `kubectl apply` of the objects themselves meets no conflict. */
+/**
+ * The resources are applied with kubectl's field manager, so that a later `kubectl apply` of the same objects causes no
+ * conflict.
+ */
 const fieldManager = 'kubectl';
 /** How many resources one reconcile tries, so that it ends well within its deadline. */
 const batch = 20;
@@ -49,7 +54,7 @@ export async function observeDeliveries(
     const missing = isMissing(resource, context.reader) ? lost.get(targetKeyOf(resource)) : undefined;
     return { resource, key, hash, known, state: isNew ? 'due' : (missing ?? 'settled') };
   });
-  // Those that were refused come last, so that they hold up no others.
+  // Resources that were refused before go last, so that they do not hold up the others.
   const turn = new Set(
     entries
       .filter(({ state }) => state === 'due')
@@ -66,7 +71,10 @@ export async function observeDeliveries(
   );
 }
 
-/** The targets whose AgentRuntime is missing and is to be created. Their missing AgentCards are created with it. */
+/**
+ * Decides for each target without an AgentRuntime whether to create it now, later or not at all. The target's missing
+ * AgentCards follow the same decision.
+ */
 async function lostTargets({ mode, resources }: Carried, context: ObserveContext, now: Date) {
   const missing = resources.filter(
     (resource) => resource.object.kind === kinds.agentRuntime.kind && isMissing(resource, context.reader),
@@ -81,8 +89,9 @@ async function lostTargets({ mode, resources }: Carried, context: ObserveContext
 }
 
 /**
- * When the target was created, if it waits at the gate and has no AgentRuntime. Deleting an AgentRuntime removes the gate, so it stays deleted
- * until the manifests are applied again. Live reads confirm this, because the cache may not show that removal yet.
+ * Returns the target's creation time if it is waiting at the scheduling gate and has no AgentRuntime. Deleting an
+ * AgentRuntime removes the gate, so a deleted AgentRuntime is not created again until the manifests are reapplied. The
+ * cache may not show the removal of the gate yet, so live reads confirm the state.
  */
 async function waitingSince(
   { object }: CarriedResource,
@@ -113,7 +122,7 @@ function watchOf(kind: string): Watch {
   return (kind === kinds.agentRuntime.kind ? agentRuntimes : agentCards) as Watch;
 }
 
-/** A resource in a namespace that cannot be read is not known to be missing. */
+/** Returns false if the namespace cannot be read, because the resource may well exist. */
 function isMissing({ object: { kind, metadata } }: CarriedResource, reader: Reader): boolean {
   const found = readable(() => reader.get(watchOf(kind), { namespace: metadata.namespace, name: metadata.name }));
   return 'value' in found && found.value === undefined;

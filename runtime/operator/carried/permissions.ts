@@ -1,11 +1,11 @@
-/** What the API server must allow the operator for resources that travel in a ConfigMap, and why. */
+/** The permissions that the operator needs to apply the resources that the manifests deliver in a ConfigMap. */
 
 import { apiGroup, configMaps } from '../../api/names.ts';
 import type { Permission } from '../../engine/types.ts';
 
 const { carried, carriedResults } = configMaps;
 
-/** For every install, since the operator cannot know otherwise whether there are such resources. */
+/** Every install gets these, because the operator has to look for the ConfigMap to know whether it exists. */
 export const carrierReadPermissions: readonly Permission[] = [
   {
     apiGroup: '',
@@ -17,7 +17,7 @@ export const carrierReadPermissions: readonly Permission[] = [
   },
 ];
 
-/** Only for an install whose manifests have such resources. */
+/** An install gets these only if its manifests contain carried resources. */
 export const carrierWritePermissions: readonly Permission[] = [
   {
     apiGroup,

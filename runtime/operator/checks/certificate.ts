@@ -1,4 +1,7 @@
-/** Checks that the certificate of the webhooks lasts, and that every `caBundle` trusts it. */
+/**
+ * The check `webhook-certificate`: the operator's certificate must not be close to expiry, and every `caBundle` must
+ * trust it.
+ */
 
 import { failed, type Outcome, ok, warning } from '../../api/checks.ts';
 import { certificatesIn, isIssuedBy } from '../../engine/certificates/authority.ts';
@@ -7,7 +10,9 @@ import type { LiveReader } from '../../engine/types.ts';
 import { configurationsOf } from '../certificates.ts';
 import type { Settings } from '../settings.ts';
 
-/** The operator and cert-manager renew when a third of the lifetime is left. */
+/**
+ * Renewal is overdue below this share of the lifetime. The operator and cert-manager both renew when a third is left.
+ */
 const overdueShare = 1 / 5;
 
 interface Place {
@@ -16,7 +21,7 @@ interface Place {
   readonly now: Date;
 }
 
-/** A configuration that does not exist is left to `webhook-reachable`. */
+/** A missing webhook configuration is ignored here, because the check `webhook-reachable` reports it. */
 export async function webhookCertificate(pem: string, { settings, live, now }: Place): Promise<Outcome> {
   const chain = certificatesIn(pem);
   const [leaf] = chain;

@@ -1,4 +1,7 @@
-/** The checks of `rossoctl doctor` that the operator makes, because it is where agents are. It calls no address but those of the platform's configuration. */
+/**
+ * Runs the checks of `rossoctl doctor` that must be made from inside the cluster, where the agents are. They contact
+ * only the API server and the addresses in the platform's configuration.
+ */
 
 import { lookup } from 'node:dns/promises';
 import { failed, type OperatorCheck, type OperatorCheckId, type Outcome, ok, unknown } from '../../api/checks.ts';
@@ -32,10 +35,13 @@ export interface ChecksOptions {
   readonly clock: Pick<Clock, 'now'>;
 }
 
-/** Names are looked up first, then the servers are asked. The command line waits a little longer than both take. */
+/**
+ * The timeouts for the DNS lookups and for the requests that follow them. The command line waits a little longer than
+ * their sum.
+ */
 const limitsMs = { lookup: 2_500, answer: 3_000 } as const;
 
-/** One round. Never rejects: a check that throws is unknown. */
+/** Runs all checks concurrently. It never rejects: a check that throws gets the result `unknown`. */
 export async function makeChecks(options: ChecksOptions, skews: readonly PodSkew[]): Promise<readonly OperatorCheck[]> {
   const { settings, client, clock } = options;
   const signal = AbortSignal.timeout(limitsMs.lookup + limitsMs.answer);
@@ -68,7 +74,7 @@ export async function makeChecks(options: ChecksOptions, skews: readonly PodSkew
   return [...(await Promise.all(made)), ...podClocks(skews, await config.catch(() => compiledDefaults))];
 }
 
-/** The platform's own layers: no namespace's defaults, no AgentRuntime. */
+/** Returns the configuration from the platform's own layers, without namespace defaults or AgentRuntimes. */
 function configOf({ layers, reader }: ChecksOptions): Promise<PlatformConfig> {
   const read = readable(() => layers.readPlatform(reader));
   if ('unreadable' in read) return Promise.reject(new Error(read.unreadable));
@@ -90,7 +96,7 @@ async function trustBundle(settings: Settings, live: LiveReader): Promise<Outcom
   const { trustBundleNamespace: namespace, trustBundleConfigMap: name, trustBundleKey: key } = settings;
   const where = `ConfigMap ${namespace}/${name}`;
   const remedy = "No card can be verified: install SPIRE, or set verification.trustBundle in the platform's settings.";
-  // The operator may list it by name, but not get it.
+  // The operator has permission to list this ConfigMap by name, but not to get it.
   const [found] = await live.list(kinds.configMap, { namespace, fields: `metadata.name=${name}` });
   if (found === undefined) return failed(`${where} does not exist. ${remedy}`);
   const state = bundleOf(found, key, where);

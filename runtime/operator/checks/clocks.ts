@@ -1,15 +1,18 @@
-/** Compares the issuer's clock with those of the API server and of agents' pods. */
+/** The check `clocks`: compares the token issuer's clock with the clocks of the API server and of the agents' pods. */
 
 import { failed, type OperatorCheck, type Outcome, ok, unknown } from '../../api/checks.ts';
 import type { PlatformConfig } from '../../config/schema/platform.ts';
 import type { ClockOffset } from '../../process/clock-offset.ts';
 
-/** What tokens tolerate, but not less than can be measured. */
+/**
+ * Returns the skew that token validation tolerates, but at least 10 s, because smaller differences cannot be measured
+ * reliably.
+ */
 export function toleratedSkewMs({ identity }: PlatformConfig): number {
   return Math.max(identity.clockSkewSeconds, 10) * 1_000;
 }
 
-/** `90 s ahead of`, `90 s behind`. */
+/** Formats a skew as `90 s ahead of` or `90 s behind`. */
 export function skewText(ms: number): string {
   return `${Math.round(Math.abs(ms) / 1_000)} s ${ms > 0 ? 'ahead of' : 'behind'}`;
 }
@@ -22,7 +25,7 @@ export function issuerClock(
   apiServer: ClockOffset | undefined,
   config: PlatformConfig,
 ): Outcome {
-  // Keycloak sends none, unless a proxy before it adds one.
+  // Keycloak sends no Date header, unless a proxy in front of it adds one.
   if (issuer === undefined) return ok("The issuer's clock is not compared: no answer of it had a Date header.");
   if (apiServer === undefined) return unknown('The API server has not told its time.');
   const skewMs = Math.max(0, issuer.minMs - apiServer.maxMs) + Math.min(0, issuer.maxMs - apiServer.minMs);
@@ -35,11 +38,14 @@ export function issuerClock(
 export interface PodSkew {
   readonly namespace: string;
   readonly pod: string;
-  /** The issuer's clock less the pod's. */
+  /** The issuer's clock minus the pod's clock. */
   readonly clockSkewMs: number;
 }
 
-/** The worst pod of each namespace, since only those who may see the namespace are told. */
+/**
+ * Reports the pod with the largest skew in each namespace. Results are per namespace, because a viewer gets only those
+ * for namespaces that it may see.
+ */
 export function podClocks(skews: readonly PodSkew[], config: PlatformConfig): readonly OperatorCheck[] {
   const skewed = skews
     .filter(({ clockSkewMs }) => Math.abs(clockSkewMs) > toleratedSkewMs(config))

@@ -1,4 +1,7 @@
-/** Sends the platform's collector an export without spans, by the protocol that sidecars use. */
+/**
+ * The check `collector`: sends an empty trace export to the platform's OpenTelemetry collector, with the protocol that
+ * sidecars use.
+ */
 
 import { once } from 'node:events';
 import { connect, type IncomingHttpHeaders } from 'node:http2';
@@ -43,10 +46,10 @@ function failureOf(error: unknown): string {
   return /^(|undefined|HPE_.*|ERR_HTTP2_.*)$/.test(code) ? 'it speaks another protocol' : code;
 }
 
-/** Each resolves to undefined if the export was accepted, else to what came back. */
+/** Each function resolves to undefined if the export was accepted, and otherwise to a description of the response. */
 const exporters = { grpc: exportByGrpc, http: exportByHttp } as const;
 
-/** An empty message in gRPC's frame: not compressed, length 0. */
+/** An empty gRPC message, which consists of a compression flag of 0 and a length of 0. */
 const emptyFrame = Buffer.alloc(5);
 
 async function exportByGrpc({ origin }: URL, signal: AbortSignal): Promise<string | undefined> {
@@ -59,7 +62,7 @@ async function exportByGrpc({ origin }: URL, signal: AbortSignal): Promise<strin
       'content-type': 'application/grpc',
       te: 'trailers',
     });
-    // A refusal has its status among the headers, an answer in the trailers.
+    // gRPC puts the status in the headers if it refuses a call at once, and otherwise in the trailers.
     const said: IncomingHttpHeaders = {};
     const note = (headers: IncomingHttpHeaders) => void Object.assign(said, headers);
     call
@@ -80,7 +83,7 @@ async function exportByGrpc({ origin }: URL, signal: AbortSignal): Promise<strin
 async function exportByHttp({ origin, pathname }: URL, signal: AbortSignal): Promise<string | undefined> {
   const client = new Client(origin);
   const end = () => void client.destroy();
-  // A request does not follow its signal until it is connected.
+  // undici ignores a request's signal while it is still connecting, so the whole client is destroyed instead.
   signal.addEventListener('abort', end);
   try {
     const path = pathname === '/' ? '/v1/traces' : pathname;

@@ -1,4 +1,7 @@
-/** Asks the platform's identity provider for its discovery document and its keys, and says which setting is wrong. */
+/**
+ * The checks `issuer` and `issuer-keys`: fetch the identity provider's discovery document and signing keys, and name
+ * the setting that is wrong.
+ */
 
 import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
 import { issuerSetting, jwksUrlSetting } from '../../config/injection/sidecar-variables.ts';
@@ -19,7 +22,7 @@ export interface IssuerFindings {
   readonly time: ClockOffset | undefined;
 }
 
-/** The keys are asked where sidecars ask, never at an address that the document names. */
+/** The keys are fetched from the URL that sidecars use, and never from a URL that the discovery document names. */
 export async function askIssuer({ config, unresolved, clock, timeoutMs }: Asking): Promise<IssuerFindings> {
   const { identity } = config;
   const http = createIdpClient({ authorities: identity.ca, userAgent: 'rossoctl-operator' });
@@ -79,7 +82,8 @@ function compared(stated: string, config: PlatformConfig): Outcome {
   if (stated === wanted) return ok(`The identity provider answers as ${wanted}.`);
   const named = plainText(stated, 300);
   const said = `The identity provider calls itself ${named}, but agents accept only tokens of ${wanted}.`;
-  // Keycloak without a fixed host name calls itself by the address that it is asked at, and agents ask at this one.
+  // Without a fixed host name, Keycloak derives its issuer from the address of each request. Agents request their
+  // tokens at the expected issuer's address, so those tokens are still accepted.
   if (config.tokenExchange.tokenUrl.startsWith(`${wanted}/`))
     return warning(`${said} Give the provider a fixed host name.`);
   return failed(`${said} Set identity.issuer: ${named}, or give the provider the other as its fixed host name.`);

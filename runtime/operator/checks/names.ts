@@ -1,4 +1,7 @@
-/** Looks up the host names of the platform's configuration. */
+/**
+ * The check `dns-names`: looks up the host names in the platform's configuration. The other checks use the result to
+ * skip hosts that do not resolve.
+ */
 
 import { isIP } from 'node:net';
 import { failed, type Outcome, ok, unknown } from '../../api/checks.ts';
@@ -13,13 +16,13 @@ export type Resolve = (host: string) => Promise<unknown>;
 export interface Unresolved {
   readonly setting: string;
   readonly host: string;
-  /** Completes a sentence about the name. */
+  /** The rest of a sentence that begins with the host name, such as "has no address". */
   readonly why: string;
-  /** Nobody has chosen this address, so it may be unused. */
+  /** Whether the address is the built-in default. Nobody chose it, so it may be unused. */
   readonly isDefault: boolean;
 }
 
-/** What a check of a server gets. A host in `unresolved` is not called. */
+/** The input of a check that contacts a server. Hosts in `unresolved` are not contacted. */
 export interface Asking {
   readonly config: PlatformConfig;
   readonly unresolved: readonly Unresolved[];
@@ -32,7 +35,10 @@ export function urlOf(address: string): URL {
   return new URL(/^https?:\/\//.test(address) ? address : `http://${address}`);
 }
 
-/** `localhost`, or a Service without its namespace: for an agent it is another server than for the operator. */
+/**
+ * Whether the host is a name such as `localhost` or a Service without its namespace. Such a name means a different
+ * server to an agent than to the operator.
+ */
 export function isRelative(host: string): boolean {
   return !/[.:]/.test(host);
 }
@@ -70,7 +76,7 @@ function whyNot(error: unknown): string {
   return code === 'ENOTFOUND' ? 'has no address' : `cannot be looked up (${code})`;
 }
 
-/** The checks `issuer` and `collector` speak of default addresses. */
+/** Default addresses are ignored here, because the checks `issuer` and `collector` report on them. */
 export function dnsNames(unresolved: readonly Unresolved[]): Outcome {
   const chosen = unresolved.filter(({ isDefault }) => !isDefault);
   if (chosen.length === 0) return ok('Each host name that the configuration sets has an address.');

@@ -1,4 +1,7 @@
-/** Checks that the operator has each permission that it declares, and names the role that lacks one. */
+/**
+ * The check `rights`: verifies that the operator has every permission that it declares, and names the role that lacks
+ * one.
+ */
 
 import { failed, type Outcome, ok, unknown } from '../../api/checks.ts';
 import { install, nameOfInstance } from '../../api/names.ts';
@@ -26,7 +29,10 @@ interface Right extends Access {
 const mostReviews = 32;
 const mostNamed = 6;
 
-/** One review lists the rules of a whole namespace. What they do not cover is asked singly, since not every authorizer lists its rules. */
+/**
+ * One review lists all rules for a namespace. Permissions that those rules do not cover are then reviewed one by one,
+ * because not every authorizer can list its rules.
+ */
 export async function rights(options: RightsOptions): Promise<Outcome> {
   const { client, signal } = options;
   const declared = permissionsOf(options).flatMap((permission) => rightsOf(permission, options));
@@ -59,7 +65,8 @@ function permissionsOf({ settings, config, account }: RightsOptions): readonly P
     makesCertificate: settings.certificates === 'self-managed',
     trustBundle: settings.requireSignature ? trustBundle : undefined,
     enforcesNetworkPolicies: settings.enforceNetworkPolicies,
-    // An install may withhold the right to write Secrets. `oauth-clients` names an agent that needs it.
+    // An install may withhold the permission to write Secrets. The check `oauth-clients` reports any agent that needs
+    // it.
     registration: { registrars: registrarsIn(config), serviceAccountName: account, writesSecrets: false },
     spireOperands: settings.spireOperands === '' ? undefined : settings.spireOperands,
     isNamespaced: settings.namespaces.length > 0,
@@ -80,7 +87,7 @@ function rightsOf(
   );
 }
 
-/** The roles that the manifests make for a scope. */
+/** Returns the roles that the manifests create for a scope. */
 function rolesOf(
   scope: Permission['scope'],
   { settings, account }: RightsOptions,

@@ -1,4 +1,7 @@
-/** Asks the API server who the operator is and what time it is: one review tells both. */
+/**
+ * Creates a SelfSubjectReview. The response gives both the name of the operator's ServiceAccount and the API server's
+ * time.
+ */
 
 import type { Fields, models } from '../../encoding/wire.ts';
 import type { Client } from '../../engine/client/client.ts';

@@ -1,4 +1,7 @@
-/** Finds the workloads that an uninstall leaves closed, because they have the record of a quarantine and its list is gone. */
+/**
+ * Finds the workloads that are still in quarantine after an uninstall, so that `rossoctl uninstall` can warn about
+ * them.
+ */
 
 import { annotations, labels } from '../../api/names.ts';
 import { ApiError } from '../../engine/errors.ts';
@@ -6,7 +9,10 @@ import type { LiveReader } from '../../engine/types.ts';
 import { workloadRows } from '../../workload/kinds.ts';
 import { stopCommand } from '../../workload/stop-command.ts';
 
-/** One sentence for each, which ends in a command. Without `namespaces` it looks in all. */
+/**
+ * Returns one message for each such workload, ending in a command that stops it. Without `namespaces`, it searches all
+ * namespaces.
+ */
 export async function closedWorkloadNotes(
   live: LiveReader,
   namespaces?: readonly string[],

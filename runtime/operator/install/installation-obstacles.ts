@@ -11,9 +11,12 @@ import { coversNamespace } from './webhook-namespaces.ts';
 export interface InstallObstacle {
   readonly kind: string;
   readonly name: string;
-  /** What is wrong and what to do, for people. */
+  /** A message that says what is wrong and what to do. */
   readonly sentence: string;
-  /** Set for an outdated CRD: everything it lacks (`sentence` names only the first few), and the CRD itself. */
+  /**
+   * Set for an outdated CRD. It holds the CRD and everything that it lacks, whereas `sentence` names only the first few
+   * items.
+   */
   readonly older?: { readonly missing: readonly string[]; readonly definition: ComparedCrd };
 }
 
@@ -21,9 +24,9 @@ const remedy = `apply the CustomResourceDefinitions of release ${release} (folde
 const named = 3;
 
 /**
- * Compares the cluster's CRD (`live`, undefined if missing) with the one this operator was built with. A CRD that
- * accepts more is from a newer release and is fine. So is a different pattern: it may be wider, and any rejection it
- * causes is explicit.
+ * Compares the cluster's CRD (`live`, undefined if it is missing) with the one that this operator was built with. A CRD
+ * that accepts more comes from a newer release and is fine. A different pattern is accepted too, because it may be
+ * wider, and because the API server reports clearly if it rejects a value.
  */
 export function crdObstacle(known: CrdManifest, live: ComparedCrd | undefined): InstallObstacle | undefined {
   const { kind, metadata } = known;
@@ -40,11 +43,11 @@ export function crdObstacle(known: CrdManifest, live: ComparedCrd | undefined): 
 
 /** Identifies this install among the cluster's webhook configurations. */
 export interface OwnInstall {
-  /** Its Service, which the API server calls. */
+  /** The Service through which the API server calls this install's webhooks. */
   readonly service: { readonly namespace: string; readonly name: string };
   /** Empty for an install without an instance name. */
   readonly instance: string;
-  /** The namespaces that it watches; empty: all. */
+  /** The namespaces that the install watches. An empty list means all namespaces. */
   readonly namespaces: readonly string[];
 }
 
@@ -95,7 +98,7 @@ function concerns(entry: WebhookEntry, { namespaces }: OwnInstall): boolean {
   return namespaces.length === 0 || namespaces.some((namespace) => coversNamespace(entry, namespace));
 }
 
-/** The alternative remedy in case the other install is still in use. */
+/** Returns an alternative remedy, in case the other install is still in use. */
 function inUse(entry: WebhookEntry, instance: string | undefined, own: OwnInstall): string {
   if (callsUs(entry, own)) return '';
   const both = own.namespaces.filter((namespace) => coversNamespace(entry, namespace));
@@ -108,7 +111,7 @@ function calledBy({ clientConfig: { service, url } }: WebhookEntry): string {
   return service === undefined ? (url ?? 'nobody') : `Service ${keyText(service)}`;
 }
 
-/** Trims a webhook configuration for the cache: a cluster has many, and they consist mostly of CA bundles. */
+/** Trims a webhook configuration for the cache. A cluster has many of them, and they consist mostly of CA bundles. */
 export function keptRegistration({ apiVersion, kind, metadata, webhooks: entries = [] }: WebhookConfiguration) {
   const { name, uid, resourceVersion, labels } = metadata;
   const kept = entries.map(({ name: hook, failurePolicy, namespaceSelector, clientConfig: { service, url } }) => ({

@@ -21,19 +21,19 @@ export interface InstallationOptions {
 }
 
 export interface Installation {
-  /** The cluster's schema for the kind, if its CRD is known to be older than this operator. */
+  /** Returns the cluster's schema for the kind if its CRD is known to be older than this operator. */
   olderSchema(kind: Kind): PruningSchema | undefined;
 }
 
-/** A watch and the check of its objects. */
+/** A watch, together with the function that checks its objects. */
 interface Concern {
   readonly watch: Watch;
   obstacles(): readonly (InstallObstacle | undefined)[];
 }
 
 /**
- * Runs until the cache stops. Obstacles never block startup or fail readiness: unaffected features keep working, and
- * without a ready replica every agent pod would be rejected.
+ * Runs until the cache stops. An obstacle never blocks startup or readiness, because the unaffected features keep
+ * working, and because every agent pod would be rejected without a ready replica.
  */
 export function watchInstallation(options: InstallationOptions): Installation {
   const { cache, health } = options;

@@ -24,7 +24,7 @@ import {
 import { findMeshNamespaces } from './mesh-labels.ts';
 
 export interface InstalledObjects {
-  /** Webhook registrations and admission policies, which refuse changes or wait for the operator. */
+  /** The webhook configurations and admission policies. Without an operator, they would block changes to workloads. */
   readonly gates: readonly ObjectRef[];
   /** The alerts, which would report the operator as down, and the PodMonitors. */
   readonly monitoring: readonly ObjectRef[];
@@ -36,12 +36,12 @@ export interface InstalledObjects {
   readonly meshNamespaces: readonly ObjectMeta[];
   /** How many OAuth clients the operator has registered for these AgentRuntimes. */
   readonly oauthClients: number;
-  /** The keys in the list of closed agents. */
+  /** The keys in the quarantine list. */
   readonly closedAgents: readonly string[];
   readonly install: Chosen;
 }
 
-/** Namespaces to look in; undefined: all. */
+/** The namespaces to search. Undefined means all namespaces. */
 type Namespaces = readonly string[] | undefined;
 
 const ownLabel = `app.kubernetes.io/name=${operatorPodLabels['app.kubernetes.io/name']}`;
@@ -66,7 +66,10 @@ const clusterRoleBindingKind: Kind<ClusterRoleBinding> = {
   namespaced: false,
 };
 
-/** `namespace` is the operator's; it and our CRDs may already be gone. Throws `ChoiceError` if the install is ambiguous. */
+/**
+ * `namespace` is the operator's namespace. That namespace and our CRDs may already be gone. Throws `ChoiceError` if it
+ * is not clear which install is meant.
+ */
 export async function findInstalledObjects(
   client: Client,
   namespace?: string,
@@ -98,7 +101,10 @@ export async function findInstalledObjects(
   };
 }
 
-/** Whoever may not list these kinds can still uninstall: the objects block nothing, and go with the manifests. */
+/**
+ * A user who may not list these kinds can still uninstall, because the objects block nothing and are deleted with the
+ * manifests.
+ */
 async function monitoringIn(client: Client, namespace: string): Promise<readonly ObjectRef[]> {
   const of = async (kind: Kind) => (await all(client, kind, { namespace, labels: ownLabel })).map(ref(kind));
   try {
@@ -117,7 +123,7 @@ async function closedAgentsIn(client: Client, namespace: string): Promise<readon
   return quarantineEntries(list).map(({ key }) => key);
 }
 
-/** Shared policies are kept while another install exists. */
+/** Returns the names of the admission policies to delete. Shared policies are kept while another install exists. */
 function policiesOf({ instances, others }: Chosen): readonly string[] {
   const own = instances.filter((instance) => !others.some((other) => other.instances.includes(instance)));
   return [
@@ -189,7 +195,10 @@ export async function resourcesIn(client: Client, namespaces?: Namespaces): Prom
   return refs.filter((each) => isIn(each, namespaces));
 }
 
-/** Workloads can share a client, and realms an ID. */
+/**
+ * Counts distinct clients by `clientFor`, because several workloads can share a client and several realms can use the
+ * same client ID.
+ */
 async function countClients(client: Client, namespaces: Namespaces): Promise<number> {
   const runtimes = (await all(client, kinds.agentRuntime)).filter((it) =>
     isIn(refOf(kinds.agentRuntime, it), namespaces),
@@ -250,7 +259,7 @@ export async function remove(client: Client, ref: ObjectRef): Promise<void> {
   }
 }
 
-/** `NetworkPolicy team1/weather-signature-policy`. */
+/** Formats a reference, as in `NetworkPolicy team1/weather-signature-policy`. */
 export function textOf({ kind: { kind }, namespace, name }: ObjectRef): string {
   return `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
 }

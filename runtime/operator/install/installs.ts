@@ -1,4 +1,7 @@
-/** Identifies the installs in a cluster and selects the one that the user means. */
+/**
+ * A cluster can have several installs of the platform. This file groups the webhook configurations and operator
+ * Deployments into installs, and selects the install that the user means.
+ */
 
 import type { Deployment, WebhookConfiguration } from '../../api/kubernetes.ts';
 import { instanceOfRegistration, install as names } from '../../api/names.ts';
@@ -9,22 +12,25 @@ import { listedNamespaces } from './webhook-namespaces.ts';
 
 /** One install, as derived from its webhook configurations and its operator. */
 export interface Install {
-  /** The operator's namespace; empty if unknown. */
+  /** The operator's namespace, or an empty string if it is unknown. */
   readonly namespace: string;
   /** Empty for an install without an instance name. */
   readonly instance: string;
-  /** The instance names on its parts. After a rename there are several until the old objects are deleted. */
+  /**
+   * The instance names found on the install's parts. After a rename there are several until the old objects are
+   * deleted.
+   */
   readonly instances: readonly string[];
-  /** The namespaces that it watches, as far as they are listed; sorted. */
+  /** The namespaces that the install's parts list as watched, sorted. */
   readonly namespaces: readonly string[];
-  /** Whether it still exists and watches every namespace. */
+  /** Whether the install still exists and watches every namespace. */
   readonly isEverywhere: boolean;
   readonly registrations: readonly ObjectRef[];
   /** The operator's Deployment, or two of them after a rename. */
   readonly operators: readonly ObjectRef[];
 }
 
-/** A registration or Deployment of the platform. */
+/** A webhook configuration or an operator Deployment. */
 export type InstallPart =
   | { readonly ref: ObjectRef; readonly registration: WebhookConfiguration }
   | { readonly ref: ObjectRef; readonly deployment: Deployment };
@@ -34,13 +40,16 @@ export interface InstallQuery {
   /** The operator's namespace. */
   readonly namespace?: string | undefined;
   readonly instance?: string | undefined;
-  /** The namespaces it watched, for when the cluster no longer shows them. */
+  /** The namespaces that the install watched. The user gives them if they can no longer be read from the cluster. */
   readonly namespaces?: readonly string[] | undefined;
 }
 
 /** The selected install. */
 export interface Chosen extends Omit<Install, 'namespaces'> {
-  /** Where its AgentRuntimes and AgentCards are; undefined: everywhere, since there is no other install. */
+  /**
+   * The namespaces of the install's AgentRuntimes and AgentCards. Undefined means all namespaces, because there is no
+   * other install.
+   */
   readonly namespaces: readonly string[] | undefined;
   readonly others: readonly Install[];
 }
@@ -84,24 +93,30 @@ function installOf(namespace: string, parts: readonly InstallPart[], gone: reado
   };
 }
 
-/** The operator's instance name or, without an operator, the one in the names of the webhook configurations. */
+/**
+ * Returns the operator's instance name. If there is no operator, it returns the instance in the names of the webhook
+ * configurations.
+ */
 function newestInstance(parts: readonly InstallPart[]): string {
   const source = parts.find((part) => 'deployment' in part) ?? parts.find((part) => (instanceOf(part) ?? '') !== '');
   return (source === undefined ? undefined : instanceOf(source)) ?? '';
 }
 
-/** Undefined for a configuration with an unfamiliar name, as from an older install. Labels are ignored: other tools set them. */
+/**
+ * Returns undefined for a webhook configuration with an unfamiliar name, such as one from an older install. Labels are
+ * ignored, because other tools set them too.
+ */
 function instanceOf(part: InstallPart): string | undefined {
   if ('deployment' in part) return given(part.deployment, options.instance);
   return instanceOfRegistration(part.registration.metadata.name ?? '');
 }
 
-/** The namespace of the part's operator; undefined for a webhook that is called by URL. */
+/** Returns the namespace of the part's operator, or undefined for a webhook that is called by URL. */
 function operatorNamespaceOf(part: InstallPart): string | undefined {
   return 'deployment' in part ? part.ref.namespace : serviceNamespace(part.registration);
 }
 
-/** The namespace of the install that the part is assigned to. */
+/** Returns the namespace of the install that the part belongs to. */
 function hostOf(part: InstallPart, { own, instance = '', gone }: InstallScope): string {
   const place = operatorNamespaceOf(part);
   if (place !== undefined && ('deployment' in part || !gone.includes(place))) return place;
@@ -110,18 +125,18 @@ function hostOf(part: InstallPart, { own, instance = '', gone }: InstallScope): 
   return isOwn ? own : (place ?? '');
 }
 
-/** Undefined if the webhooks are called by URL. */
+/** Returns undefined if the webhooks are called by URL. */
 export function serviceNamespace({ webhooks = [] }: WebhookConfiguration): string | undefined {
   return webhooks.map(({ clientConfig }) => clientConfig.service?.namespace).find((each) => each !== undefined);
 }
 
-/** The watched namespaces that the part lists. Empty means all. */
+/** Returns the watched namespaces that the part lists. An empty list means all namespaces. */
 function listedBy(part: InstallPart): readonly string[] {
   if ('deployment' in part) return watchedBy(part.deployment);
   return (part.registration.webhooks ?? []).flatMap(listedNamespaces);
 }
 
-/** Empty means all namespaces. */
+/** Returns the namespaces that an operator watches. An empty list means all namespaces. */
 export function watchedBy(operator: Deployment): readonly string[] {
   return (given(operator, options.namespaces) ?? '')
     .split(',')
@@ -211,7 +226,7 @@ function ownNamespaces({
   );
 }
 
-/** `one in blue-system (instance blue)`. */
+/** Describes an install for a message, as in `one in blue-system (instance blue)`. */
 export function textOf({ namespace, instance }: Pick<Install, 'namespace' | 'instance'>): string {
   const place = namespace === '' ? 'one that is called by URL' : `one in ${namespace}`;
   return `${place}${instance === '' ? '' : ` (instance ${instance})`}`;

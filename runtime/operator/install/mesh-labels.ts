@@ -1,4 +1,4 @@
-/** Takes the operator's Istio labels off Namespaces during an uninstall. */
+/** Removes the operator's Istio labels from Namespaces during an uninstall. */
 
 import { kinds } from '../../api/kinds.ts';
 import { fieldManagers } from '../../api/names.ts';
@@ -6,7 +6,7 @@ import type { Client } from '../../engine/client/client.ts';
 import type { ObjectMeta } from '../../engine/types.ts';
 import { isEnrolled, release } from '../../features/istio-mesh/decide.ts';
 
-/** The Namespaces among `names` (undefined: all) whose labels the operator owns. */
+/** Returns the Namespaces whose Istio labels the operator owns. If `names` is given, only those are considered. */
 export async function findMeshNamespaces(client: Client, names?: readonly string[]): Promise<readonly ObjectMeta[]> {
   const { items } = await client.list(kinds.namespace);
   return items

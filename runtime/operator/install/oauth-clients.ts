@@ -1,4 +1,7 @@
-/** Has the running operator remove its OAuth clients during an uninstall. It alone has the credentials and a route to the provider. */
+/**
+ * Asks the running operator to remove its OAuth clients during an uninstall. The command line cannot do this itself,
+ * because only the operator has the credentials and a network route to the identity provider.
+ */
 
 import type { ClientRemoval } from '../../api/client-removal.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -9,13 +12,13 @@ import { type InstalledObjects, remove, resourcesIn } from './installed-objects.
 
 interface Waiting {
   readonly report: (line: string) => void;
-  /** For each of the two steps. */
+  /** The timeout for each of the two steps: releasing the workloads and removing the clients. */
   readonly withinMs: number;
 }
 
 const pollMs = 250;
 
-/** Deletes the AgentRuntimes first, because the operator removes no client that one of them needs. */
+/** Deletes the AgentRuntimes first, because the operator never removes a client that an AgentRuntime still needs. */
 export async function removeOAuthClients(
   client: Client,
   { resources, install }: InstalledObjects,
@@ -42,7 +45,7 @@ export async function removeOAuthClients(
   }
 }
 
-/** Undefined if time runs out. */
+/** Polls until `find` returns a value. Returns undefined after the timeout. */
 async function until<T>(withinMs: number, find: () => Promise<T | undefined>): Promise<T | undefined> {
   const endMs = systemClock.monotonicMs() + withinMs;
   for (let waitMs = pollMs; ; waitMs = Math.min(2 * waitMs, 2_000)) {

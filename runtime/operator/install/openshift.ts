@@ -1,4 +1,7 @@
-/** Says in the log that the cluster is OpenShift, which shows in the range of users on the operator's own namespace. */
+/**
+ * Logs a hint if the cluster is OpenShift. OpenShift is recognised by the annotation with a range of user IDs on the
+ * operator's namespace.
+ */
 
 import { idRangesOf } from '../../config/injection/id-ranges.ts';
 import type { Cache } from '../../engine/cache/cache.ts';

@@ -17,7 +17,7 @@ const readTimeoutMs = 3_000;
 
 export interface Removal {
   readonly manager: Manager;
-  /** Must not queue behind the controllers' requests, because its reads time out within seconds. */
+  /** This client must not queue behind the controllers' requests, because its reads time out within seconds. */
   readonly client: Client;
   readonly settings: Pick<Settings, 'namespace' | 'deploymentName' | 'webhookService' | 'instance' | 'namespaces'>;
   readonly log: Log;
@@ -25,7 +25,7 @@ export interface Removal {
 
 /**
  * Called on SIGTERM. If the install is being removed, the leader undoes its changes and removes its finalizers.
- * AgentRuntimes and AgentCards remain: they are deleted with their CRDs or reused by the next install.
+ * AgentRuntimes and AgentCards remain, to be deleted with their CRDs or reused by the next install.
  */
 export async function releaseIfUninstalling({ manager, client, settings, log }: Removal): Promise<void> {
   if (!manager.health().lease.isHeld) return;
@@ -41,9 +41,12 @@ export async function releaseIfUninstalling({ manager, client, settings, log }: 
 }
 
 /**
- * Requires two things that no update, crash or single mistake causes together: the operator's Deployment is deleted,
- * and no webhook of the platform, ours or a successor's, covers the watched namespaces. A tool that deletes in the
- * background takes the roles away at the same time, so a release would open some workloads and miss the others.
+ * Tells whether the install is being removed. That requires two things which no update, crash or single mistake causes
+ * together: the operator's Deployment is deleted, and no webhook of this or a succeeding install covers the watched
+ * namespaces.
+ *
+ * Workloads are released only after a `foreground` deletion. A `background` deletion removes the operator's roles at
+ * the same time, so a release would reach some workloads and miss the others.
  */
 async function deletionOf(live: LiveReader, settings: Removal['settings'], log: Log) {
   const { namespace, deploymentName, webhookService, instance, namespaces } = settings;

@@ -31,12 +31,12 @@ import { removeOAuthClients } from './oauth-clients.ts';
 
 export interface UninstallOptions {
   readonly connection: Connection;
-  /** Which install; its operator and namespace may be gone. */
+  /** Identifies the install. Its operator and namespace may already be gone. */
   readonly asked: InstallQuery;
   readonly log: Log;
   /** Receives one progress line per step. */
   readonly report: (line: string) => void;
-  /** How long AgentRuntimes and AgentCards are waited for, in milliseconds. */
+  /** How long to wait for the AgentRuntimes and AgentCards to disappear. */
   readonly withinMs: number;
 }
 
@@ -45,7 +45,7 @@ const pollMs = 1_000;
 export interface Uninstaller {
   /** Throws `ChoiceError` if the install is ambiguous. */
   find(): Promise<InstalledObjects>;
-  /** Before `run`, since it needs the operator. See `removeOAuthClients`. */
+  /** Must be called before `run`, because it needs the operator, which `run` deletes. */
   removeOAuthClients(found: InstalledObjects): Promise<readonly ClientRemoval[]>;
   /** Deletes in an order that leaves nothing blocked. Resolves to the objects that remain after `withinMs`. */
   run(found: InstalledObjects, onLeft: (count: number) => void): Promise<readonly ObjectRef[]>;
@@ -61,7 +61,7 @@ export function createUninstaller(options: UninstallOptions): Uninstaller {
     find: () => findInstalledObjects(client, asked.namespace, asked),
     removeOAuthClients: (found) => removeOAuthClients(client, found, options),
     run: async (found, onLeft) => {
-      // Webhooks and policies go first: without an operator they would block other clients.
+      // Webhooks and policies are deleted first, because without an operator they would block other clients.
       await removeAll(client, found.gates, report);
       await removeAll(client, found.monitoring, report);
       await removeAll(client, found.operators, report);

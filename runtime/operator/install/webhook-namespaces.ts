@@ -10,7 +10,7 @@ export function coversNamespace({ namespaceSelector = {} }: WebhookEntry, namesp
   return selects({ matchExpressions: byName }, { [namespaceNameLabel]: namespace });
 }
 
-/** The namespaces that the selector lists explicitly. */
+/** Returns the namespaces that the webhook's selector lists explicitly. */
 export function listedNamespaces({ namespaceSelector = {} }: WebhookEntry): readonly string[] {
   const lists = (namespaceSelector.matchExpressions ?? []).filter(
     ({ key, operator }) => key === namespaceNameLabel && operator === 'In',
