@@ -71,7 +71,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
 
 /** Only these names may do I/O, read the clock or the environment; everything else is values in, value out. */
 const impure =
-  /^runtime\/(process|engine|cli|operator)\/|\/(main|settings|controller|observe|gather|fetch|read|find|webhook)\.tsx?$|^runtime\/sidecar\/(.*\/)?(client|server|process|keeper|exporter|files|apply)\.ts$|^constructs\/(warnings|chart-order)\.ts$/;
+  /^runtime\/(process|engine|cli|operator)\/|\/(main|settings|controller|observe|gather|fetch|read|find|webhook)\.tsx?$|^runtime\/sidecar\/(.*\/)?(client|server|process|monitor|jwks-cache|identity-source|exporter|files|apply)\.ts$|^constructs\/(warnings|chart-order)\.ts$/;
 const effects: readonly (readonly [string, RegExp])[] = [
   ['reads the clock', /\bDate\.now\(|new Date\(\)|performance\.now\(/],
   ['reads the environment', /\bprocess\.(env|argv)\b|'node:process'/],

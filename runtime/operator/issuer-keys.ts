@@ -17,7 +17,7 @@ import type { Live, Log } from '../engine/types.ts';
 import type { FetchedKeys } from '../features/sidecar-stream/observe.ts';
 import { createIdpClient } from '../oauth/fetch.ts';
 import type { Clock } from '../process/clock.ts';
-import { createKeeper } from '../sidecar/inbound/keeper.ts';
+import { createJwksCache } from '../sidecar/inbound/jwks-cache.ts';
 import { agentRuntimes } from '../workload/watches.ts';
 
 export interface IssuerKeysOptions {
@@ -82,7 +82,7 @@ export function keepIssuerKeys({ cache, layers, watches, files, clock, log }: Is
   function start(source: string, { url, authorities }: KeyAddress): () => void {
     const client = createIdpClient({ authorities, maxBytes, userAgent: 'rossoctl-operator' });
     let toldMs = -Infinity;
-    const keeper = createKeeper({
+    const jwksCache = createJwksCache({
       url,
       refreshMs,
       client,
@@ -99,9 +99,9 @@ export function keepIssuerKeys({ cache, layers, watches, files, clock, log }: Is
         for (const listener of listeners) listener(current);
       },
     });
-    keeper.start();
+    jwksCache.start();
     return () => {
-      keeper.stop();
+      jwksCache.stop();
       void client.close();
       current.delete(source);
       stops.delete(source);

@@ -13,7 +13,7 @@ import type { StatusServerOptions } from '../process/status-server.ts';
 import type { Log } from '../process/types.ts';
 import { accessLines } from './audit/access-lines.ts';
 import { createAudit } from './audit/audit.ts';
-import { watchCapture } from './capture/keeper.ts';
+import { watchCapture } from './capture/monitor.ts';
 import type { Environment } from './environment.ts';
 import { adminClient } from './envoy/admin/client.ts';
 import { serveAdmin } from './envoy/admin/server.ts';
@@ -39,7 +39,7 @@ import { openStatus, type Running } from './running.ts';
 import { readsNextSecret, workDirectory } from './settings.ts';
 import { createWorkloadApi } from './spiffe/client.ts';
 import { degradedLine, type Identity, readyLine } from './spiffe/identity.ts';
-import { createIdentityKeeper } from './spiffe/keeper.ts';
+import { createIdentitySource } from './spiffe/identity-source.ts';
 import type { AgentSettings } from './telemetry-settings.ts';
 import { createSpanSink } from './trace/sink.ts';
 import { createTracer } from './trace/tracer.ts';
@@ -78,10 +78,10 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
   const parts = { clock: systemClock, log, metrics, health };
   const stopping = new AbortController();
   const { spiffe, pod, folder } = settings;
-  const keeper =
-    spiffe && createIdentityKeeper({ ...spiffe, ...parts, api: createWorkloadApi(spiffe.socketPath), pod });
-  const identity = keeper?.identity;
-  const keeping = keeper?.run(stopping.signal);
+  const identitySource =
+    spiffe && createIdentitySource({ ...spiffe, ...parts, api: createWorkloadApi(spiffe.socketPath), pod });
+  const identity = identitySource?.identity;
+  const identityUpdates = identitySource?.run(stopping.signal);
   const traffic = await openTraffic(settings, { ...parts, identity, keyStore: keyStoreIn(saved, systemClock) });
   const sockets = socketsIn(folder);
   const rules = gatedRules(state, { open: traffic.rules, closed: closedRules(settings.probes) });
@@ -121,7 +121,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
     failed: envoy.ended,
     podEnds: () => {
       log.info('the pod is ending: callers are told to close their connections');
-      envoy.discourage();
+      envoy.encourageReconnect();
     },
     stop: async () => {
       health.ready('stopping', () => 'the pod is ending');
@@ -131,7 +131,7 @@ export async function startProxy(env: Environment, host: ProxyHost): Promise<Run
       stopping.abort();
       processor.close();
       audit.stop();
-      await Promise.all([keeping, sink.close(), traffic.close(), pages.close()]);
+      await Promise.all([identityUpdates, sink.close(), traffic.close(), pages.close()]);
       await status.close();
     },
   };
@@ -154,7 +154,7 @@ function intentOf({ inForce, quarantine }: PodState, { ipv6, memoryBytes }: Prox
     ports,
     mtls,
     hasSpiffe: spiffe !== undefined,
-    isClosed: quarantine !== null,
+    isQuarantined: quarantine !== null,
     explicit,
     accessLog,
     plainTcpPorts,

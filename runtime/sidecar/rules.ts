@@ -14,11 +14,11 @@ import type { ClockSkew } from './facts/clock-skew.ts';
 import { createBypass } from './inbound/bypass.ts';
 import { type ClientId, createInbound } from './inbound/decide.ts';
 import { createIssuerMismatch, type IssuerMismatch } from './inbound/issuer-mismatch.ts';
-import { createKeeper, type Keeper } from './inbound/keeper.ts';
-import { createVerified } from './inbound/verified-tokens.ts';
-import type { PlaceOf } from './outbound/addresses.ts';
+import { createJwksCache, type JwksCache } from './inbound/jwks-cache.ts';
+import { createVerifiedTokens } from './inbound/verified-tokens.ts';
+import type { CheckAddress } from './outbound/addresses.ts';
 import { createTokenCache, type TokenFor } from './outbound/cache.ts';
-import { type Assertion, createOwnAuth, makerOf, noCredentials } from './outbound/credentials.ts';
+import { type Assertion, createOwnAuth, credentialsHint, noCredentials } from './outbound/credentials.ts';
 import { createOutbound, type OutboundOptions } from './outbound/decide.ts';
 import { createExplicit } from './outbound/explicit.ts';
 import { createTokenFetcher } from './outbound/fetch.ts';
@@ -44,7 +44,7 @@ export interface RuleParts {
   /** Undefined if no client credentials are mounted. */
   readonly credentials: LiveCredentials | undefined;
   readonly resolve: FindAddresses;
-  readonly placeOf: PlaceOf;
+  readonly checkAddress: CheckAddress;
   readonly skew: ClockSkew;
   /** Called when any version of the rules gets new keys, including a version that is not in effect. */
   readonly onKeys: (keys: HandedKeys) => void;
@@ -65,7 +65,7 @@ export interface Rules extends Readonly<Record<Direction, Decide>> {
  */
 interface IssuerKeys {
   /** The cache of the keys. The caller of `createRules` must start it. */
-  readonly keeper: Keeper;
+  readonly jwksCache: JwksCache;
   /** Identifies where the keys come from, as `keySourceOf` returns it. */
   readonly source: string;
   /**
@@ -103,14 +103,14 @@ export function createRules(settings: ProxySettings, parts: RuleParts, before?: 
     keptIfSame('tokenUrl', 'idpAuthorities', 'clientAuth', 'issuer')?.tokens ?? openTokens(settings, parts);
   if (before !== undefined) tokens.expect(addedAudiences(before.settings, settings));
   const mismatch = keptIfSame('issuer', 'jwksUrl')?.mismatch ?? createIssuerMismatch();
-  const verified = createVerified();
+  const verified = createVerifiedTokens();
   const checkToken = createInbound({
     // An option that has the name of a setting needs no line here.
     ...settings,
     clientId: () => clientIdOf(settings, parts),
     bypass: createBypass(settings.bypassPaths, settings.probes, settings.cardPath),
     namespace: settings.pod.namespace,
-    keeper: keys.keeper,
+    jwksCache: keys.jwksCache,
     verified,
     verify: mismatch.verify,
     clock: parts.clock,
@@ -153,13 +153,13 @@ function openKeys({ jwksUrl: url, idpAuthorities: authorities }: ProxySettings, 
   const client = parts.skew.watched(createIdpClient({ resolve, authorities }), url);
   const source = keySourceOf(url, authorities);
   const onKeys = (keySet: string, ageMs: number): void => parts.onKeys({ source, keySet, ageMs });
-  const keeper = createKeeper({ url, client, clock, log, metrics, onKeys });
+  const jwksCache = createJwksCache({ url, client, clock, log, metrics, onKeys });
   return {
-    keeper,
+    jwksCache,
     source,
     isAbsent: () => isFound === false && url.startsWith(`${compiledDefaults.identity.url}/`),
     close: () => {
-      keeper.stop();
+      jwksCache.stop();
       return client.close();
     },
   };
@@ -199,17 +199,17 @@ function openTokens(settings: ProxySettings, parts: RuleParts): Tokens {
 
 function outboundRules(
   settings: ProxySettings,
-  { placeOf, identity, clock }: RuleParts,
+  { checkAddress, identity, clock }: RuleParts,
   given: Pick<OutboundOptions, 'tokenFor' | 'taskTokenFor' | 'bearerOf' | 'formerIssuers'>,
 ): Decide {
   const { issuer, explicit, ports } = settings;
   const { addresses: own } = settings.pod;
   const routes = [...settings.routes, ...providerRoutes([issuer, settings.tokenUrl, settings.jwksUrl])];
   const mtls = { mode: settings.mtls, unavailable: () => unavailable(settings, identity) };
-  const outbound = createOutbound({ ...settings, ...given, routes, placeOf, own, mtls, clock });
+  const outbound = createOutbound({ ...settings, ...given, routes, checkAddress, own, mtls, clock });
   const isExplicit = explicit !== undefined;
-  const decide = isExplicit ? createExplicit({ outbound, routes, placeOf, own, port: ports.outbound }) : outbound;
-  return withCollector(decide, { endpoint: settings.trace.platformEndpoint, isExplicit, placeOf });
+  const decide = isExplicit ? createExplicit({ outbound, routes, checkAddress, own, port: ports.outbound }) : outbound;
+  return withCollector(decide, { endpoint: settings.trace.platformEndpoint, isExplicit, checkAddress });
 }
 
 /**
@@ -232,7 +232,7 @@ export function clientIdOf(
   }
   return credentials === undefined
     ? { kind: 'none' }
-    : { kind: 'pending', awaited: makerOf(pod.namespace, credentialsSecret) };
+    : { kind: 'pending', awaited: credentialsHint(pod.namespace, credentialsSecret) };
 }
 
 function unavailable({ mtls }: ProxySettings, identity: Identity | undefined): string | undefined {

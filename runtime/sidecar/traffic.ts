@@ -8,9 +8,9 @@ import type { Check } from '../process/health.ts';
 import type { Decide, Direction } from './decision.ts';
 import { createClockSkew } from './facts/clock-skew.ts';
 import type { SidecarHealth } from './health-checks.ts';
-import { maxKeyAgeMs } from './inbound/keeper.ts';
-import { createAddresses } from './outbound/addresses.ts';
-import { type Credentials, makerOf } from './outbound/credentials.ts';
+import { maxKeyAgeMs } from './inbound/jwks-cache.ts';
+import { createAddressCheck } from './outbound/addresses.ts';
+import { type Credentials, credentialsHint } from './outbound/credentials.ts';
 import { ownFamilyFirst } from './outbound/explicit.ts';
 import { openCredentials } from './outbound/files.ts';
 import { openFinder } from './outbound/find.ts';
@@ -83,14 +83,14 @@ export async function openTraffic(settings: ProxySettings, given: TrafficParts):
   }
 
   function offerKeys({ source, keySet, ageMs }: HandedKeys): void {
-    if (source === current.keys.source) current.keys.keeper.offer(keySet, ageMs);
+    if (source === current.keys.source) current.keys.jwksCache.offer(keySet, ageMs);
   }
 
   // Saved keys are used whatever their age. Expired keys verify no token, but they tell the readiness check that the
   // pod has had keys before.
   const saved = keyStore?.read();
   if (saved !== undefined) offerKeys(saved);
-  current.keys.keeper.start();
+  current.keys.jwksCache.start();
   const removals = registerChecks(() => current, { ...parts, health });
   const retiring = new Set<() => Promise<unknown>>();
 
@@ -123,7 +123,7 @@ export async function openTraffic(settings: ProxySettings, given: TrafficParts):
         fetchKeys: next.keys === before.keys ? undefined : { setting, once: (signal) => firstKeys(next, signal) },
         swap: () => {
           current = next;
-          if (next.keys !== before.keys) next.keys.keeper.announce();
+          if (next.keys !== before.keys) next.keys.jwksCache.announce();
           next.tokens.tasks.setLimit(wanted.taskMinutes);
         },
         end: () => (current === next ? retire(before, retireMs) : retire(next, 0)),
@@ -141,23 +141,23 @@ async function openParts(settings: ProxySettings, given: TrafficParts): Promise<
   const { credentialsDir: directory, pod, explicit } = settings;
   const { clock, log } = given;
   const resolve = await openFinder();
-  const maker = makerOf(pod.namespace, settings.credentialsSecret);
+  const hint = credentialsHint(pod.namespace, settings.credentialsSecret);
   return {
     ...given,
     resolve,
     skew: createClockSkew(clock),
-    credentials: directory === undefined ? undefined : await openCredentials({ directory, maker, log }),
-    placeOf: createAddresses({
+    credentials: directory === undefined ? undefined : await openCredentials({ directory, hint, log }),
+    checkAddress: createAddressCheck({
       resolve: explicit === undefined ? resolve : ownFamilyFirst(resolve, pod.addresses),
       clock,
     }),
   };
 }
 
-async function firstKeys({ keys: { keeper } }: Rules, signal: AbortSignal): Promise<string | undefined> {
-  keeper.start();
-  await keeper.keys(signal);
-  return keeper.outage() && `the issuer's keys cannot be fetched: ${keeper.lastFailure()}`;
+async function firstKeys({ keys: { jwksCache } }: Rules, signal: AbortSignal): Promise<string | undefined> {
+  jwksCache.start();
+  await jwksCache.keys(signal);
+  return jwksCache.outage() && `the issuer's keys cannot be fetched: ${jwksCache.lastFailure()}`;
 }
 
 /**
@@ -165,10 +165,10 @@ async function firstKeys({ keys: { keeper } }: Rules, signal: AbortSignal): Prom
  * no identity provider is installed, or if the pod could not accept any token anyway.
  */
 export function awaitedKeys({ settings, keys }: Rules, parts: RuleParts): string | undefined {
-  if (keys.keeper.ageSeconds() !== undefined || keys.isAbsent()) return undefined;
+  if (keys.jwksCache.ageSeconds() !== undefined || keys.isAbsent()) return undefined;
   const hasAudience = settings.audiences.length > 0 || clientIdOf(settings, parts).kind === 'known';
   const hasInbound = settings.explicit === undefined || settings.explicit.application !== undefined;
-  return hasAudience && hasInbound ? keys.keeper.outage() : undefined;
+  return hasAudience && hasInbound ? keys.jwksCache.outage() : undefined;
 }
 
 /**
@@ -189,15 +189,15 @@ function registerChecks(
   rules: () => Rules,
   { health, metrics, credentials }: RuleParts & { readonly health: SidecarHealth },
 ) {
-  const keeper = () => rules().keys.keeper;
+  const jwksCache = () => rules().keys.jwksCache;
   metrics.gauge({
     name: 'rossoctl_sidecar_jwks_age_seconds',
     help: "Seconds since the issuer's keys were last fetched; -1 before the first time.",
-    collect: (gauge) => gauge.set({}, keeper().ageSeconds() ?? -1),
+    collect: (gauge) => gauge.set({}, jwksCache().ageSeconds() ?? -1),
   });
   return [
     health.degraded('issuer', () => rules().mismatch.problem()),
-    health.degraded('issuer-keys', () => keeper().outage() ?? keeper().degraded()),
+    health.degraded('issuer-keys', () => jwksCache().outage() ?? jwksCache().degraded()),
     health.degraded('oauth-client', () => missingCredentials(rules().settings, credentials?.current)),
     health.degraded('client-authentication', () => rules().tokens.refusal()),
     health.degraded('token-requests', () => rules().tokens.targetRefusal()),

@@ -9,8 +9,8 @@ import type { Decide } from '../../runtime/sidecar/decision.ts';
 import { createBypass } from '../../runtime/sidecar/inbound/bypass.ts';
 import { createInbound } from '../../runtime/sidecar/inbound/decide.ts';
 import { readKeySet } from '../../runtime/sidecar/inbound/jwks.ts';
-import { createVerified } from '../../runtime/sidecar/inbound/verified-tokens.ts';
-import { createAddresses } from '../../runtime/sidecar/outbound/addresses.ts';
+import { createVerifiedTokens } from '../../runtime/sidecar/inbound/verified-tokens.ts';
+import { createAddressCheck } from '../../runtime/sidecar/outbound/addresses.ts';
 import { createTokenCache } from '../../runtime/sidecar/outbound/cache.ts';
 import { createOutbound } from '../../runtime/sidecar/outbound/decide.ts';
 import type { FetchToken } from '../../runtime/sidecar/outbound/fetch.ts';
@@ -46,8 +46,8 @@ export function inboundRules({ keys }: Issuer, remembered: number): Decide {
     audiences: [audience],
     clientId: () => ({ kind: 'none' }),
     bypass: createBypass(defaultBypassPaths, []),
-    keeper: { keys: () => ({ kind: 'held', ...keys }), refetched: () => Promise.reject(new Error('not asked')) },
-    verified: createVerified(remembered),
+    jwksCache: { keys: () => ({ kind: 'held', ...keys }), refetched: () => Promise.reject(new Error('not asked')) },
+    verified: createVerifiedTokens(remembered),
     clock: systemClock,
     metrics: createMetrics({ process: false }),
     isMtlsRequired: false,
@@ -81,7 +81,7 @@ export function outboundRules(fetchToken: FetchToken, address: string): Decide {
       clock,
       metrics: createMetrics({ process: false }),
     }),
-    placeOf: createAddresses({ resolve: async () => [address], clock, ttlMs: 3_600_000 }),
+    checkAddress: createAddressCheck({ resolve: async () => [address], clock, ttlMs: 3_600_000 }),
     mtls: { mode: 'disabled', unavailable: () => undefined },
     clock,
   });

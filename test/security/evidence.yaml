@@ -83,7 +83,7 @@ promises:
       - "a token is good to its end and no longer than the skew beyond"
     runtime/sidecar/inbound/decide.test.ts:
       - "a skew beyond five minutes is five minutes"
-    runtime/sidecar/spiffe/keeper.test.ts:
+    runtime/sidecar/spiffe/identity-source.test.ts:
       - "a clock jump past the expiry is detected at once"
   Integrity:
     runtime/sidecar/inbound/token.test.ts:
@@ -257,7 +257,7 @@ promises:
     runtime/operator/issuer-keys.test.ts:
       - "the operator fetches the keys of the platform's realm and of its registrars, whatever a namespace sets"
       - "a pod is handed only the keys of its own address and authorities"
-    runtime/sidecar/inbound/keeper.test.ts:
+    runtime/sidecar/inbound/jwks-cache.test.ts:
       - "offered keys serve only while there are no fetched ones, and end an hour after they were fetched"
     sidecar-envoy/readiness.test.ts:
       - "keys of the operator serve only if they are of this address and authority, and not too old"
@@ -403,7 +403,7 @@ promises:
     sidecar-cluster/rollout.suite.ts:
       - "a rollout loses no call, and waits while its new pod cannot get the keys of the issuer"
   SPIRE outage:
-    runtime/sidecar/spiffe/keeper.test.ts:
+    runtime/sidecar/spiffe/identity-source.test.ts:
       - "while the agent is down the last SVID stays and is degraded, and it expires without a further message"
       - "a missing registration entry is reported with a reason, retried indefinitely, and logged once"
     process/io/spiffe-client.test.ts:

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { systemClock } from '../../runtime/process/clock.ts';
 import { createHealth } from '../../runtime/process/health.ts';
 import { createLog } from '../../runtime/process/log.ts';
-import { watchCapture } from '../../runtime/sidecar/capture/keeper.ts';
+import { watchCapture } from '../../runtime/sidecar/capture/monitor.ts';
 
 const [folder = '', ...addresses] = process.argv.slice(2);
 const health = createHealth();

@@ -92,7 +92,7 @@ export const unheard: CallEnds = { ended: () => undefined, allEnded: () => undef
 
 /** No timeout fires, however slow the machine is. A test shortens the one that is its subject. */
 const noTimeouts = {
-  restSeconds: 3_600,
+  inboundIdleSeconds: 3_600,
   connectSeconds: 3_600,
   headersSeconds: 3_600,
   inspectSeconds: 3_600,

@@ -43,7 +43,7 @@ test('10,000 callers are answered and stay; Envoy keeps to its memory, takes no 
 });
 
 test('an idle connection is closed, with or without a request before; a stream that is silent stays', async () => {
-  await using bed = await startBed({ intent: { limits: { restSeconds: 1 } } });
+  await using bed = await startBed({ intent: { limits: { inboundIdleSeconds: 1 } } });
   const { stream, idle } = await whilePaused(bed, async () => {
     const held = send(bed, 'GET /?held=one HTTP/1.1\r\nhost: agent\r\nconnection: close\r\n\r\n');
     const answered = send(bed);
@@ -57,7 +57,7 @@ test('an idle connection is closed, with or without a request before; a stream t
 });
 
 test('an HTTP/2 caller has a hundred requests at once, and refusals that it does not take are not kept', async () => {
-  await using bed = await startBed({ intent: { limits: { restSeconds: 1 } } });
+  await using bed = await startBed({ intent: { limits: { inboundIdleSeconds: 1 } } });
   bed.rule('inbound', () => denied);
   const { settings } = await whilePaused(bed, async () => {
     const session = http2.connect(bed.url(), { settings: { initialWindowSize: 0 } }).on('error', () => undefined);

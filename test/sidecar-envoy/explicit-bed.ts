@@ -44,14 +44,14 @@ export async function startExplicitBed() {
 
 function useOutboundRules(bed: Bed): void {
   const { ip, gateway } = bed.namespace;
-  const placeOf = placesIn({
+  const checkAddress = placesIn({
     'tool.test': [gateway],
     'plain.test': [gateway],
     'closed.test': [gateway],
     'me.test': [ip],
     'here.test': ['127.0.0.1'],
   });
-  const rules = { routes, placeOf, own: [ip], clock: systemClock };
+  const rules = { routes, checkAddress, own: [ip], clock: systemClock };
   const outbound = createOutbound({
     mtls: { mode: 'disabled', unavailable: () => undefined },
     ...rules,

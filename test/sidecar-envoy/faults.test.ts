@@ -198,7 +198,7 @@ test("a terminating pod closes its callers' connections, idle or not, and keeps 
   const headers = { connection: 'keep-alive' };
   const idle = send(bed);
   assert.doesNotMatch(String(await once(idle, 'data')), /connection: close/);
-  bed.envoy.discourage();
+  bed.envoy.encourageReconnect();
   await closed(idle);
   // During a delayed close the connection looks open to the caller, and a request on it is lost.
   assert.equal(await bed.stat('http.inbound.downstream_cx_delayed_close_timeout'), 0);

@@ -10,9 +10,9 @@ import { createMetrics } from '../../runtime/process/metrics.ts';
 import type { Decision, RequestHead } from '../../runtime/sidecar/decision.ts';
 import { createBypass } from '../../runtime/sidecar/inbound/bypass.ts';
 import { createInbound, type InboundOptions } from '../../runtime/sidecar/inbound/decide.ts';
-import { createKeeper, type KeeperOptions } from '../../runtime/sidecar/inbound/keeper.ts';
-import { createVerified } from '../../runtime/sidecar/inbound/verified-tokens.ts';
-import { createAddresses } from '../../runtime/sidecar/outbound/addresses.ts';
+import { createJwksCache, type JwksCacheOptions } from '../../runtime/sidecar/inbound/jwks-cache.ts';
+import { createVerifiedTokens } from '../../runtime/sidecar/inbound/verified-tokens.ts';
+import { createAddressCheck } from '../../runtime/sidecar/outbound/addresses.ts';
 import { createTokenCache } from '../../runtime/sidecar/outbound/cache.ts';
 import { createOutbound } from '../../runtime/sidecar/outbound/decide.ts';
 import { createTokenFetcher, type TokenFetcherOptions } from '../../runtime/sidecar/outbound/fetch.ts';
@@ -97,27 +97,27 @@ export const bearer = (token: string): Headers => ({ authorization: `Bearer ${to
 export function inbound(
   t: TestContext,
   { issuer, jwksUrl }: Realm,
-  wish: Partial<KeeperOptions & InboundOptions> = {},
+  wish: Partial<JwksCacheOptions & InboundOptions> = {},
 ) {
   // Keys age, and are fetched again, only when the test advances this.
   const time = fakeClock();
   const base = { ...parts(t), clock: { ...time, now: () => new Date() } };
-  const keeper = createKeeper({ ...base, url: jwksUrl, ...wish });
-  keeper.start();
-  t.after(() => keeper.stop());
+  const jwksCache = createJwksCache({ ...base, url: jwksUrl, ...wish });
+  jwksCache.start();
+  t.after(() => jwksCache.stop());
   const decide = createInbound({
     ...base,
     issuer,
     audiences: [],
     clientId: () => ({ kind: 'known', id: 'agent-a' }),
     bypass: createBypass(defaultBypassPaths, []),
-    keeper,
-    verified: createVerified(),
+    jwksCache,
+    verified: createVerifiedTokens(),
     isMtlsRequired: false,
     ...wish,
   });
   const ask = async (token: string) => outcomeOf(await decide(head('inbound', 'agent-a', bearer(token)), noSignal));
-  return { decide, ask, keeper, time, timeouts: base.client.timeouts };
+  return { decide, ask, jwksCache, time, timeouts: base.client.timeouts };
 }
 
 /** The outbound rules of `agent-a`, with one route, whose host is anywhere. */
@@ -142,7 +142,7 @@ export function outbound(
     routes: read.value,
     fallback: undefined,
     tokenFor: createTokenCache({ ...base, fetchToken, clientId: () => realm.agent.id }),
-    placeOf: createAddresses({ clock: systemClock, resolve: async () => ['10.0.0.7'] }),
+    checkAddress: createAddressCheck({ clock: systemClock, resolve: async () => ['10.0.0.7'] }),
     mtls: { mode: 'disabled', unavailable: () => undefined },
     clock: systemClock,
   });

@@ -75,10 +75,10 @@ for (const [what, fault] of Object.entries(faults)) {
     show(fault);
     const client = patientClient(t);
     client.timeouts.appliedMs = 400;
-    const { ask, keeper, time } = inbound(t, realm, { client });
+    const { ask, jwksCache, time } = inbound(t, realm, { client });
     const token = await lasting(realm.issuer);
     assert.equal(await ask(token), '503 keys_unavailable keys-unavailable');
-    assert.notEqual(keeper.outage(), undefined);
+    assert.notEqual(jwksCache.outage(), undefined);
     show(undefined);
     client.timeouts.appliedMs = waitTimeoutMs;
     await time.advance(30_000);
@@ -86,7 +86,7 @@ for (const [what, fault] of Object.entries(faults)) {
     show(fault);
     client.timeouts.appliedMs = 400;
     await time.advance(300_000);
-    await eventually(() => keeper.degraded() !== undefined);
+    await eventually(() => jwksCache.degraded() !== undefined);
     assert.equal(await ask(token), 'token');
   });
 

@@ -73,7 +73,7 @@ test('the issuer is compared and never asked: keys may come from another address
   assert.equal(await ask(await admin.token(realm.name, realm.caller)), 'token');
   const wrong = inbound(t, { ...realm, jwksUrl: `${realm.issuer}/nothing-here` });
   assert.equal(await wrong.ask(await admin.token(realm.name, realm.caller)), '503 keys_unavailable keys-unavailable');
-  assert.match(wrong.keeper.outage() ?? '', /nothing-here answers with status 404/);
+  assert.match(wrong.jwksCache.outage() ?? '', /nothing-here answers with status 404/);
 });
 
 test("a caller's token becomes one for the tool alone, which still says who the caller is", async (t) => {
@@ -251,7 +251,7 @@ test('a Keycloak that hangs, then is gone: held keys serve to their bound, held 
   for (const { timeouts } of [incoming, outgoing]) timeouts.appliedMs = 500;
   await eventually(async () => {
     await incoming.time.advance(10_000);
-    assert.match(incoming.keeper.degraded() ?? '', /does not answer within 0\.5 s/);
+    assert.match(incoming.jwksCache.degraded() ?? '', /does not answer within 0\.5 s/);
   });
   assert.equal(await incoming.ask(first), 'token');
   assert.equal(await incoming.ask(second), 'token', 'also one that was not seen before');
@@ -269,7 +269,7 @@ test('a Keycloak that hangs, then is gone: held keys serve to their bound, held 
   await keycloak.stop();
   await eventually(async () => {
     await incoming.time.advance(3_600_000);
-    assert.match(incoming.keeper.outage() ?? '', /refuses connections/);
+    assert.match(incoming.jwksCache.outage() ?? '', /refuses connections/);
   });
   assert.equal(await incoming.ask(first), '503 keys_unavailable keys-unavailable');
   const gone = await outbound(t, realm, { route: toToolX }).decision(bearer(second));

@@ -9,7 +9,7 @@ import { createMetrics } from '../../runtime/process/metrics.ts';
 import { createWorkloadApi } from '../../runtime/sidecar/spiffe/client.ts';
 import { runSpiffeHelper } from '../../runtime/sidecar/spiffe/helper.ts';
 import type { Identity } from '../../runtime/sidecar/spiffe/identity.ts';
-import { createIdentityKeeper } from '../../runtime/sidecar/spiffe/keeper.ts';
+import { createIdentitySource } from '../../runtime/sidecar/spiffe/identity-source.ts';
 import type { X509Svid } from '../../runtime/sidecar/spiffe/svid.ts';
 import { spireBinaries } from '../lab/binaries.ts';
 import { ensureBinaries, pathOf } from '../lab/build.ts';
@@ -25,7 +25,7 @@ const pod = { namespace: 'team1', serviceAccount: 'weather' };
 /** The identity of this process, kept as in a pod. */
 export function keptIdentity(spire: Pick<Spire, 'socketPath' | 'trustDomain'>) {
   const metrics = createMetrics({ process: false });
-  const keeper = createIdentityKeeper({
+  const source = createIdentitySource({
     api: createWorkloadApi(spire.socketPath),
     trustDomain: spire.trustDomain,
     pod,
@@ -34,12 +34,12 @@ export function keptIdentity(spire: Pick<Spire, 'socketPath' | 'trustDomain'>) {
     metrics,
   });
   const ending = new AbortController();
-  const end = keeper.run(ending.signal);
+  const end = source.run(ending.signal);
   const stop = (): Promise<void> => {
     ending.abort();
     return end;
   };
-  return { identity: keeper.identity, metric: (series: string) => metric({ metrics }, series), stop };
+  return { identity: source.identity, metric: (series: string) => metric({ metrics }, series), stop };
 }
 
 /** spiffe-helper as it runs in its container, writing to `directory`. */

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { after, before, suite, type TestContext, test } from 'node:test';
 import { createLocalJWKSet, type JSONWebKeySet, jwtVerify } from 'jose';
 import { readJwtBundles, readX509Bundles } from '../../runtime/sidecar/spiffe/bundle.ts';
-import { createWorkloadApi, type Take } from '../../runtime/sidecar/spiffe/client.ts';
+import { createWorkloadApi, type OnMessage } from '../../runtime/sidecar/spiffe/client.ts';
 import { type IdentityState, readyLine } from '../../runtime/sidecar/spiffe/identity.ts';
 import { type Spire, startSpire } from '../lab/spire/spire.ts';
 import { eventually, waitTimeoutMs } from '../support/engine-bed.ts';
@@ -161,7 +161,7 @@ function createdApi(t: TestContext, { socketPath }: Spire) {
   return api;
 }
 
-async function firstMessage(follow: (take: Take, signal: AbortSignal) => Promise<unknown>): Promise<Uint8Array> {
+async function firstMessage(follow: (take: OnMessage, signal: AbortSignal) => Promise<unknown>): Promise<Uint8Array> {
   const ending = new AbortController();
   let first: Uint8Array | undefined;
   await follow((bytes) => {

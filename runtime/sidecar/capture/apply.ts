@@ -9,8 +9,8 @@ import { CodedError, errorCode } from '../../process/errors.ts';
 import type { Log } from '../../process/types.ts';
 import { type Backend, backendChoice, backends, type Evidence, isNode } from './backend.ts';
 import { type CaptureSettings, captureSettings } from './capture-settings.ts';
-import { extrasToTry, lackOf } from './extras.ts';
-import { type Ended, type Failure, type FailureKind, failureOf, mostInformative } from './failure.ts';
+import { extrasToTry, missingExtrasWarnings } from './extras.ts';
+import { type FailedCommand, type Failure, type FailureKind, failureOf, mostInformative } from './failure.ts';
 import { checkText, removalText, restoreText } from './restore.ts';
 import { captureRules, type Extras, type Family, families, type Rule } from './rules.ts';
 import { deviations, type Holds, savedTables } from './saved.ts';
@@ -32,7 +32,7 @@ export function proxyInit(env: Readonly<Record<string, string | undefined>>, log
 
 /** Uses the first backend that accepts the rules, and removes leftovers of failed attempts and earlier runs. */
 function capture(settings: CaptureSettings, log: Log): void {
-  const evidence: Evidence = { wanted: settings.backend, saved: savedRules(), modules: contents('/proc/modules') };
+  const evidence: Evidence = { wanted: settings.backend, saved: savedRules(), modules: readProcFile('/proc/modules') };
   if (isNode(evidence)) {
     throw new CodedError(
       'CAPTURE_FAILED',
@@ -42,11 +42,11 @@ function capture(settings: CaptureSettings, log: Log): void {
   const { order, because } = backendChoice(evidence);
   const failures: Failure[] = [];
   for (const backend of order) {
-    const outcome = captureWithMost(backend, settings, evidence.saved[backend] ?? '');
+    const outcome = captureWithBestExtras(backend, settings, evidence.saved[backend] ?? '');
     if ('rules' in outcome) {
       for (const other of backends) if (other !== backend) clear(other);
       const { ipv6, rules, warning, extras } = outcome;
-      for (const lack of lackOf(extras)) log.warn(lack);
+      for (const message of missingExtrasWarnings(extras)) log.warn(message);
       if (warning !== undefined) log.warn('IPv6 is not captured: the pod has no IPv6 address', { why: warning });
       log.info('traffic captured', {
         backend,
@@ -73,17 +73,17 @@ interface Captured {
 }
 
 /** The failures that a missing kernel module can cause. */
-const ofModules: readonly FailureKind[] = ['no-match', 'no-table', 'no-backend', 'other'];
+const missingModuleFailures: readonly FailureKind[] = ['no-match', 'no-table', 'no-backend', 'other'];
 
 /**
  * Installs the rules with as many optional features as the kernel supports. If every attempt fails, returns the last
  * failure.
  */
-function captureWithMost(backend: Backend, settings: CaptureSettings, saved: string): Captured | Failure {
-  const [most, ...fewer] = extrasToTry(savedTables(saved));
-  let outcome = captureWith(backend, settings, most);
+function captureWithBestExtras(backend: Backend, settings: CaptureSettings, saved: string): Captured | Failure {
+  const [best, ...fewer] = extrasToTry(savedTables(saved));
+  let outcome = captureWith(backend, settings, best);
   for (const extras of fewer) {
-    if ('rules' in outcome || !ofModules.includes(outcome.kind)) break;
+    if ('rules' in outcome || !missingModuleFailures.includes(outcome.kind)) break;
     clear(backend);
     outcome = captureWith(backend, settings, extras);
   }
@@ -91,7 +91,7 @@ function captureWithMost(backend: Backend, settings: CaptureSettings, saved: str
 }
 
 function captureWith(backend: Backend, settings: CaptureSettings, extras: Extras): Captured | Failure {
-  const ipv6 = ipv6In(contents('/proc/net/if_inet6'));
+  const ipv6 = ipv6In(readProcFile('/proc/net/if_inet6'));
   const v4 = captureFamily(backend, 'ipv4', captureRules(settings, 'ipv4', extras));
   if (typeof v4 !== 'number') return v4;
   if (ipv6 === 'off') return { ipv6, extras, rules: v4 };
@@ -120,8 +120,8 @@ function captureFamily(backend: Backend, family: Family, rules: readonly Rule[])
  */
 function clear(backend: Backend): void {
   for (const family of families) {
-    const there = save(backend, family);
-    const text = 'text' in there ? removalText(savedTables(there.text)) : '';
+    const current = save(backend, family);
+    const text = 'text' in current ? removalText(savedTables(current.text)) : '';
     if (text !== '') restore(backend, family, text);
   }
 }
@@ -139,17 +139,17 @@ const timeoutMs = 30_000;
 /** How long to wait if another program holds the iptables lock. */
 const lockSeconds = 10;
 
-function save(backend: Backend, family: Family): { readonly text: string } | Ended {
+function save(backend: Backend, family: Family): { readonly text: string } | FailedCommand {
   return run(`${prefix[family]}-${backend}-save`, []);
 }
 
 /** Returns undefined on success. */
-function restore(backend: Backend, family: Family, text: string): Ended | undefined {
-  const ended = run(`${prefix[family]}-${backend}-restore`, ['--noflush', '--wait', String(lockSeconds)], text);
-  return 'command' in ended ? ended : undefined;
+function restore(backend: Backend, family: Family, text: string): FailedCommand | undefined {
+  const result = run(`${prefix[family]}-${backend}-restore`, ['--noflush', '--wait', String(lockSeconds)], text);
+  return 'command' in result ? result : undefined;
 }
 
-function run(program: string, args: readonly string[], input = ''): { readonly text: string } | Ended {
+function run(program: string, args: readonly string[], input = ''): { readonly text: string } | FailedCommand {
   const { status, stdout, stderr, error } = spawnSync(program, args, {
     input,
     encoding: 'utf8',
@@ -161,7 +161,7 @@ function run(program: string, args: readonly string[], input = ''): { readonly t
 }
 
 /** Reads a file in `/proc`. Returns undefined if this kernel does not have the file. */
-function contents(file: string): string | undefined {
+function readProcFile(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {

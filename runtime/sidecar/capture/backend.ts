@@ -17,7 +17,7 @@ export interface Evidence {
 }
 
 /** The backends in the order in which to try them, and the reason for the first choice. */
-export interface Choice {
+export interface BackendChoice {
   readonly order: readonly [Backend, ...Backend[]];
   readonly because: string;
 }
@@ -27,11 +27,11 @@ export interface Choice {
  * same time, so the other backend is the fallback. Whether a backend really works is checked later, by reading the
  * rules back.
  */
-export function backendChoice({ wanted, saved, modules }: Evidence): Choice {
+export function backendChoice({ wanted, saved, modules }: Evidence): BackendChoice {
   if (wanted !== undefined) return { order: [wanted], because: 'IPTABLES_BACKEND says so' };
   const clues = [
-    { first: richest(saved, /^:ROSSOCTL_/gm), because: 'an earlier run left its chains there' },
-    { first: richest(saved, /^-A /gm), because: 'it already holds rules of others' },
+    { first: withMoreMatches(saved, /^:ROSSOCTL_/gm), because: 'an earlier run left its chains there' },
+    { first: withMoreMatches(saved, /^-A /gm), because: 'it already holds rules of others' },
     { first: loadedAlone(modules), because: 'it alone is loaded' },
   ];
   const { first = 'nft', because = 'it is the current one' } = clues.find((clue) => clue.first !== undefined) ?? {};
@@ -39,7 +39,7 @@ export function backendChoice({ wanted, saved, modules }: Evidence): Choice {
 }
 
 /** Returns the backend whose saved rules match `pattern` more often, or undefined for a tie. */
-function richest(saved: Evidence['saved'], pattern: RegExp): Backend | undefined {
+function withMoreMatches(saved: Evidence['saved'], pattern: RegExp): Backend | undefined {
   const count = (backend: Backend) => saved[backend]?.match(pattern)?.length ?? 0;
   const difference = count('nft') - count('legacy');
   if (difference === 0) return undefined;

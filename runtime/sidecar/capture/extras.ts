@@ -27,7 +27,7 @@ export function extrasToTry(saved: Saved): readonly [Extras, ...Extras[]] {
 }
 
 /** Returns a warning for each extra that could not be installed. */
-export function lackOf({ mesh, notesRefusals }: Extras): readonly string[] {
+export function missingExtrasWarnings({ mesh, notesRefusals }: Extras): readonly string[] {
   const lacks = [
     mesh !== 'tested' &&
       "this pod must be restarted when it joins or leaves Istio's ambient mesh; to avoid that, load iptable_raw and xt_connmark on the node",

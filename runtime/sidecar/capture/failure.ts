@@ -1,7 +1,7 @@
 /** Turns the output of a failed iptables command into a message that tells the user what to do. */
 
 /** A command that failed. */
-export interface Ended {
+export interface FailedCommand {
   /** The program and its arguments. */
   readonly command: string;
   /** Standard error and standard output. */
@@ -26,10 +26,10 @@ export type FailureKind =
 interface Row {
   readonly kind: FailureKind;
   readonly pattern: RegExp;
-  readonly todo: string;
+  readonly remedy: string;
 }
 
-const allow =
+const permissionRemedy =
   'allow them in this namespace (Pod Security "privileged", or an SCC that grants them), or set authBridgeMode: proxy-sidecar, which captures nothing';
 
 /** The first matching row wins. Lock errors come first, because they also say "permission denied". */
@@ -37,44 +37,48 @@ const rows: readonly Row[] = [
   {
     kind: 'no-program',
     pattern: /^ENOENT\b/,
-    todo: 'the image lacks iptables for this backend: use the image of this release, or set IPTABLES_BACKEND to the other one',
+    remedy:
+      'the image lacks iptables for this backend: use the image of this release, or set IPTABLES_BACKEND to the other one',
   },
   {
     kind: 'no-answer',
     pattern: /^ETIMEDOUT\b/,
-    todo: 'it did not end in time: look at the load of the node; the container is started again',
+    remedy: 'it did not end in time: look at the load of the node; the container is started again',
   },
   {
     kind: 'lock-held',
     pattern: /holding the xtables lock/i,
-    todo: 'another program holds the lock of iptables; the container is started again',
+    remedy: 'another program holds the lock of iptables; the container is started again',
   },
   {
     kind: 'lock-file',
     pattern: /lock file/i,
-    todo: 'the lock file cannot be written: mount an emptyDir at /run, or set XTABLES_LOCKFILE to a path that can be written',
+    remedy:
+      'the lock file cannot be written: mount an emptyDir at /run, or set XTABLES_LOCKFILE to a path that can be written',
   },
   {
     kind: 'no-capability',
     pattern: /permission denied|operation not permitted|you must be root/i,
-    todo: `the container needs user 0 and the capabilities NET_ADMIN and NET_RAW: ${allow}`,
+    remedy: `the container needs user 0 and the capabilities NET_ADMIN and NET_RAW: ${permissionRemedy}`,
   },
   {
     kind: 'no-match',
     pattern: /couldn't load (match|target)|RULE_(APPEND|INSERT) failed|no chain\/target\/match/i,
-    todo: 'the kernel or the image lacks a match or target that the rules need: load xt_owner, xt_mark, xt_conntrack, xt_REDIRECT, xt_nat and ipt_REJECT on the node',
+    remedy:
+      'the kernel or the image lacks a match or target that the rules need: load xt_owner, xt_mark, xt_conntrack, xt_REDIRECT, xt_nat and ipt_REJECT on the node',
   },
   {
     // The legacy backend prints this for both causes.
     kind: 'no-table',
     pattern: /unable to initialize table/i,
-    todo: `either the container lacks the capabilities NET_ADMIN and NET_RAW: ${allow}; or the node lacks the older tables: load iptable_nat and iptable_mangle on it`,
+    remedy: `either the container lacks the capabilities NET_ADMIN and NET_RAW: ${permissionRemedy}; or the node lacks the older tables: load iptable_nat and iptable_mangle on it`,
   },
   {
     kind: 'no-backend',
     pattern:
       /table does not exist|insmod|protocol not supported|not supported by protocol|CHAIN_ADD failed|TABLE_ADD failed|could not fetch rule set|incompatible/i,
-    todo: 'the kernel does not offer this backend with tables nat, mangle and filter: load nf_tables and nft_compat, or iptable_nat and iptable_mangle, on the node',
+    remedy:
+      'the kernel does not offer this backend with tables nat, mangle and filter: load nf_tables and nft_compat, or iptable_nat and iptable_mangle, on the node',
   },
 ];
 
@@ -85,11 +89,11 @@ export interface Failure {
   readonly sentence: string;
 }
 
-export function failureOf({ command, output, errorCode }: Ended): Failure {
-  const said = output.trim().replaceAll(/\s*\n\s*/g, ' | ');
-  const found = rows.find(({ pattern }) => pattern.test(errorCode ?? said));
-  const todo = found?.todo ?? 'see what it said';
-  return { kind: found?.kind ?? 'other', sentence: `${command} failed: ${todo} (${errorCode ?? said})` };
+export function failureOf({ command, output, errorCode }: FailedCommand): Failure {
+  const details = output.trim().replaceAll(/\s*\n\s*/g, ' | ');
+  const found = rows.find(({ pattern }) => pattern.test(errorCode ?? details));
+  const remedy = found?.remedy ?? 'see what it said';
+  return { kind: found?.kind ?? 'other', sentence: `${command} failed: ${remedy} (${errorCode ?? details})` };
 }
 
 /**

@@ -48,7 +48,7 @@ const refuse = (match: string, why: string): Guard => ({ match, target: reset, w
  * for rejections that no caller can cause while the redirects work. The mask gives each list a single entry, which
  * changes with every rejection.
  */
-function noted({ family, notesRefusals }: Guarded, direction: keyof typeof refusalLists, match: string): string {
+function recorded({ family, notesRefusals }: Guarded, direction: keyof typeof refusalLists, match: string): string {
   const note = `-m recent --set --name ${refusalLists[direction]} --mask ${everyAddress[family]} --rsource`;
   return notesRefusals ? `${match} ${note}` : match;
 }
@@ -71,7 +71,7 @@ export function arrivalGuards(guarded: Guarded): readonly Guard[] {
     pass(port(inboundPort), 'redirected to the proxy'),
     pass(`${port(ztunnel.plainPort)} ${redirected}`, 'redirected to ztunnel, which delivers to the proxy'),
     refuse(port(ztunnel.plainPort), 'dialled, not redirected'),
-    refuse(noted(guarded, 'inbound', `${opening} -m conntrack --ctstate NEW`), 'not redirected to the proxy'),
+    refuse(recorded(guarded, 'inbound', `${opening} -m conntrack --ctstate NEW`), 'not redirected to the proxy'),
     refuse(opening, 'not tracked, so not redirected'),
     ...['udp', 'sctp'].map((protocol) => ({ match: `-p ${protocol}`, target, why: 'no token can be asked for' })),
   ];
@@ -94,15 +94,15 @@ export function departureGuards(guarded: Guarded): readonly Guard[] {
     ),
     pass(proxy(settings), "the proxy's own"),
     pass(`-d ${loopback[family]} ${port(outboundPort)}`, 'redirected to the proxy'),
-    refuse(noted(guarded, 'outbound', `-p tcp ${claimed}`), "the application's, and not redirected to the proxy"),
+    refuse(recorded(guarded, 'outbound', `-p tcp ${claimed}`), "the application's, and not redirected to the proxy"),
     ...deliverable.map((each) =>
       pass(`-o lo ${port(each)} ${marked}`, 'ztunnel delivers to the proxy or an open port'),
     ),
-    refuse(noted(guarded, 'inbound', `-o lo -p tcp ${marked}`), 'ztunnel would deliver past the proxy'),
+    refuse(recorded(guarded, 'inbound', `-o lo -p tcp ${marked}`), 'ztunnel would deliver past the proxy'),
     pass(marked, 'ztunnel carries on what the proxy sent'),
     pass(`-o lo ${direct}`, 'the pod with itself'),
     ...outboundExclude.map((each) => pass(dialled(each), 'excluded by annotation')),
-    refuse(noted(guarded, 'outbound', '-p tcp'), 'not redirected to the proxy'),
+    refuse(recorded(guarded, 'outbound', '-p tcp'), 'not redirected to the proxy'),
   ];
 }
 
@@ -117,6 +117,9 @@ function istioSidecarGuards(guarded: Guarded): readonly Guard[] {
     ...openPorts(guarded.settings).map((each) =>
       pass(`${answer} ${dialled(each)}`, 'health, or excluded by annotation'),
     ),
-    refuse(noted(guarded, 'inbound', `${answer} -m owner --uid-owner ${istioProxyUid}`), "Istio's sidecar came first"),
+    refuse(
+      recorded(guarded, 'inbound', `${answer} -m owner --uid-owner ${istioProxyUid}`),
+      "Istio's sidecar came first",
+    ),
   ];
 }

@@ -24,10 +24,10 @@ export function checkText(table: Table, rule: string): string {
 /** Returns the input that removes our chains and jumps, or an empty string if there are none. */
 export function removalText(saved: Saved): string {
   return tablesOf(chains, (table, own) => {
-    const there = own.filter(({ name }) => hasChain(saved, table, name));
+    const existing = own.filter(({ name }) => hasChain(saved, table, name));
     return [
-      ...there.flatMap((chain) => withoutJumps(chain, saved)),
-      ...there.flatMap(({ name }) => [`-F ${name}`, `-X ${name}`]),
+      ...existing.flatMap((chain) => withoutJumps(chain, saved)),
+      ...existing.flatMap(({ name }) => [`-F ${name}`, `-X ${name}`]),
     ];
   });
 }

@@ -82,7 +82,7 @@ export function callEndLog(direction: Direction): JsonObject {
 /**
  * If the line reports the end of a call, passes it to `ends` and returns true. Returns false for Envoy's own log lines.
  */
-export function tellCallEnd(line: string, ends: CallEnds): boolean {
+export function reportCallEnd(line: string, ends: CallEnds): boolean {
   if (!line.startsWith(prefix)) return false;
   const [, key = '', ...fields] = line.split(' ').map((field) => (field === '-' ? undefined : field));
   ends.ended(key, callEndOf(fields));

@@ -19,7 +19,7 @@ export function trafficClusters(intent: Intent, identity: TlsIdentity | undefine
  * TLS cluster exists only while the pod has an identity.
  */
 export function outboundClusters(intent: Intent, identity: TlsIdentity | undefined): readonly Named[] {
-  const outbound = originalDestination(clusters.outbound, intent, elsewhere);
+  const outbound = originalDestination(clusters.outbound, intent, destinationOverride);
   if (!isReadyForMtls(intent) || identity === undefined) return [outbound];
   return [outbound, { ...outbound, name: clusters.outboundMtls, transportSocket: outboundTls(identity) }];
 }
@@ -30,16 +30,18 @@ export function outboundClusters(intent: Intent, identity: TlsIdentity | undefin
 export function ownClusters(sockets: Sockets): JsonObject[] {
   const processors = (['inbound', 'outbound'] as const).map((direction) => ({
     // Setting the limit here makes it apply from the first request, before the processor's SETTINGS frame arrives.
-    ...own(clusters.processor[direction], sockets.processor[direction], { maxConcurrentStreams: callLimits.calls }),
+    ...unixSocketCluster(clusters.processor[direction], sockets.processor[direction], {
+      maxConcurrentStreams: callLimits.calls,
+    }),
     altStatName: 'processor',
   }));
-  return [own(clusters.discovery, sockets.discovery), ...processors];
+  return [unixSocketCluster(clusters.discovery, sockets.discovery), ...processors];
 }
 
 /**
  * Lets the processor override the destination of an outbound request through dynamic metadata. No header can do that.
  */
-const elsewhere: JsonObject = {
+const destinationOverride: JsonObject = {
   metadataKey: { key: metadata.namespace, path: [{ key: metadata.destination }] },
 };
 
@@ -55,12 +57,12 @@ function originalDestination(name: string, intent: Intent, loadBalancing: JsonOb
     type: 'ORIGINAL_DST',
     lbPolicy: 'CLUSTER_PROVIDED',
     originalDstLbConfig: { useHttpHeader: false, ...loadBalancing },
-    ...connections(intent),
+    ...connectionSettings(intent),
   };
 }
 
 /** Connection settings shared by the traffic clusters. */
-export function connections(intent: Intent): JsonObject {
+export function connectionSettings(intent: Intent): JsonObject {
   const { connectSeconds, headersCount } = limitsOf(intent);
   return {
     connectTimeout: seconds(connectSeconds),
@@ -90,17 +92,19 @@ export const http2: JsonObject = Object.freeze({
   initialConnectionWindowSize: 1024 * 1024,
 });
 
-const most = 4_294_967_295;
+const maxUint32 = 4_294_967_295;
 
 /**
  * Turns Envoy's circuit breakers off. Their default of 1,024 concurrent requests suits a load balancer, but an agent
  * may keep more streams open. The overload protection already limits connections.
  */
 const unlimited: JsonObject = {
-  thresholds: [{ maxConnections: most, maxPendingRequests: most, maxRequests: most, maxRetries: most }],
+  thresholds: [
+    { maxConnections: maxUint32, maxPendingRequests: maxUint32, maxRequests: maxUint32, maxRetries: maxUint32 },
+  ],
 };
 
-function own(name: string, socket: string, http2ProtocolOptions: JsonObject = {}): JsonObject {
+function unixSocketCluster(name: string, socket: string, http2ProtocolOptions: JsonObject = {}): JsonObject {
   return {
     name,
     type: 'STATIC',

@@ -58,28 +58,28 @@ export const newStream: StreamState = Object.freeze({ types: new Map(), count: 0
  * NACK while a newer version is pending. A request with a stale nonce is ignored, because Envoy repeats its resource
  * names in the next request.
  */
-export function receive(before: StreamState, request: DiscoveryRequest, now: XdsSnapshot): DiscoveryStep {
+export function receive(before: StreamState, request: DiscoveryRequest, snapshot: XdsSnapshot): DiscoveryStep {
   const known = before.types.get(request.typeUrl);
   const names = wanted(request);
   if (known === undefined || request.responseNonce === '') {
-    return answer(before, request.typeUrl, { ...blank, accepted: request.versionInfo, names }, now);
+    return respond(before, request.typeUrl, { ...blank, accepted: request.versionInfo, names }, snapshot);
   }
   if (request.responseNonce !== known.nonce) return { state: before, responses: [] };
   const verdict = request.errorDetail === undefined ? 'accepted' : 'refused';
   // Envoy may have dropped a resource while it was not subscribed, so a new name gets a response even if nothing changed.
   const hasNewName = names?.some((name) => known.names?.includes(name) !== true) === true;
   const type = { ...acknowledged(known, request), names, ...(hasNewName ? { sent: '', accepted: '' } : {}) };
-  return { ...answer(before, request.typeUrl, type, now), verdict };
+  return { ...respond(before, request.typeUrl, type, snapshot), verdict };
 }
 
 /** Handles a new snapshot. It responds for each type whose subscribed resources differ from those last sent. */
-export function update(before: StreamState, now: XdsSnapshot): DiscoveryStep {
+export function update(before: StreamState, snapshot: XdsSnapshot): DiscoveryStep {
   const responses: DiscoveryResponse[] = [];
   let state = before;
-  for (const url of now.keys()) {
+  for (const url of snapshot.keys()) {
     const known = state.types.get(url);
     if (known === undefined) continue;
-    const step = answer(state, url, known, now);
+    const step = respond(state, url, known, snapshot);
     responses.push(...step.responses);
     state = step.state;
   }
@@ -127,8 +127,8 @@ function wanted({ typeUrl: url, resourceNames }: DiscoveryRequest): readonly str
  * while none of the named resources exists, because an empty response would stop a listener from waiting for its
  * secret.
  */
-function answer(before: StreamState, url: string, type: TypeState, now: XdsSnapshot): DiscoveryStep {
-  const all = now.get(url) ?? [];
+function respond(before: StreamState, url: string, type: TypeState, snapshot: XdsSnapshot): DiscoveryStep {
+  const all = snapshot.get(url) ?? [];
   const resources = type.names === undefined ? all : all.filter(({ name }) => type.names?.includes(name));
   const version = versionOf(resources);
   const isChanged = version !== type.sent && (resources.length > 0 || type.names === undefined);

@@ -3,11 +3,11 @@
  * application uses Envoy as an explicit HTTP proxy.
  */
 
-import { connectionBuffer, connections, outboundClusters } from './clusters.ts';
+import { connectionBuffer, connectionSettings, outboundClusters } from './clusters.ts';
 import { http, type Variant } from './http.ts';
 import { originalDestination, tlsInspector } from './inspection.ts';
 import { type Explicit, type Intent, limitsOf, seconds } from './intent.ts';
-import { inbound, undrained, untouched } from './listeners.ts';
+import { inbound, tcpProxy, undrained } from './listeners.ts';
 import { clusters, extension, type JsonObject, metadata, type Named } from './names.ts';
 import type { TlsIdentity } from './secrets.ts';
 
@@ -46,7 +46,7 @@ function toApplication(intent: Intent, port: number | undefined): Named {
   return {
     name: clusters.inbound,
     type: 'STATIC',
-    ...connections(intent),
+    ...connectionSettings(intent),
     loadAssignment: { clusterName: clusters.inbound, endpoints },
   };
 }
@@ -84,7 +84,7 @@ function tunnel(intent: Intent): Named {
     listenerFiltersTimeout: seconds(limitsOf(intent).inspectSeconds),
     continueOnListenerFiltersTimeout: true,
     filterChains: [
-      { name: 'tls', filterChainMatch: { transportProtocol: 'tls' }, filters: [untouched('outbound_tls', intent)] },
+      { name: 'tls', filterChainMatch: { transportProtocol: 'tls' }, filters: [tcpProxy('outbound_tls', intent)] },
     ],
     defaultFilterChain: { name: 'http', filters: [http('outbound', intent)] },
   };

@@ -8,7 +8,7 @@ import { accessLog } from './access-log.ts';
 import { callEndLog } from './call-ends.ts';
 import { http2 } from './clusters.ts';
 import { type Intent, limitsOf, seconds } from './intent.ts';
-import { answers, closeAfterUpstreamFailure, isForMtls } from './local-replies.ts';
+import { closeAfterUpstreamFailure, isForMtls, localReplyMappers } from './local-replies.ts';
 import { clusters, extension, type JsonObject, metadata, requestAttributes } from './names.ts';
 import { http1, ignoredUpgrades, noteRequest, removeForgedTrailers, restoreRequest } from './transparency.ts';
 
@@ -30,7 +30,7 @@ export interface Variant {
 
 /** Returns the network filter that handles HTTP/1 and HTTP/2 for one direction. */
 export function http(direction: Direction, intent: Intent, variant?: Variant): JsonObject {
-  const { idleSeconds, restSeconds, headersSeconds, headersKb, headersCount } = limitsOf(intent);
+  const { idleSeconds, inboundIdleSeconds, headersSeconds, headersKb, headersCount } = limitsOf(intent);
   const isInbound = direction === 'inbound';
   return extension('envoy.filters.network.http_connection_manager', manager, {
     statPrefix: direction,
@@ -40,7 +40,7 @@ export function http(direction: Direction, intent: Intent, variant?: Variant): J
     internalAddressConfig: {},
     serverHeaderTransformation: 'PASS_THROUGH',
     commonHttpProtocolOptions: {
-      idleTimeout: seconds(isInbound ? restSeconds : idleSeconds),
+      idleTimeout: seconds(isInbound ? inboundIdleSeconds : idleSeconds),
       maxHeadersCount: headersCount,
     },
     earlyHeaderMutationExtensions: [noteRequest(direction)],
@@ -61,10 +61,10 @@ export function http(direction: Direction, intent: Intent, variant?: Variant): J
     requestHeadersTimeout: seconds(headersSeconds),
     streamIdleTimeout: seconds(idleSeconds),
     // Discards a response that the client does not read.
-    streamFlushTimeout: seconds(isInbound ? restSeconds : idleSeconds),
+    streamFlushTimeout: seconds(isInbound ? inboundIdleSeconds : idleSeconds),
     upgradeConfigs: upgrades[direction].map((upgradeType) => ({ upgradeType })),
     accessLog: [...accessLog(direction, intent), callEndLog(direction)],
-    localReplyConfig: { mappers: answers(direction, intent) },
+    localReplyConfig: { mappers: localReplyMappers(direction, intent) },
     routeConfig: {
       name: direction,
       virtualHosts: [{ name: direction, domains: ['*'], routes: routes(direction, variant?.connect) }],

@@ -26,7 +26,7 @@ export const inboundTlsInspector: JsonObject = extension(
 );
 
 /** Disables a listener filter on the server-first ports. The end of a port range is exclusive. */
-const notFor: JsonObject = {
+const exceptServerFirstPorts: JsonObject = {
   filterDisabled: {
     orMatch: {
       rules: serverFirstPorts.map((port) => ({ destinationPortRange: { start: port, end: port + 1 } })),
@@ -35,10 +35,10 @@ const notFor: JsonObject = {
 };
 
 /** Detects TLS, except on server-first ports. */
-export const tlsInspector: JsonObject = { ...inboundTlsInspector, ...notFor };
+export const tlsInspector: JsonObject = { ...inboundTlsInspector, ...exceptServerFirstPorts };
 
 /** Detects HTTP/1 and HTTP/2, except on server-first ports. */
 export const httpInspector: JsonObject = {
   ...extension('envoy.filters.listener.http_inspector', `${filters}.http_inspector.v3.HttpInspector`),
-  ...notFor,
+  ...exceptServerFirstPorts,
 };

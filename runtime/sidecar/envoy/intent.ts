@@ -26,7 +26,7 @@ export interface Intent {
    * Whether the agent is quarantined. Envoy then refuses outbound TLS and plain TCP, and the processor refuses HTTP.
    * Default: false.
    */
-  readonly isClosed?: boolean;
+  readonly isQuarantined?: boolean;
   /** Set in `proxy-sidecar` mode, and undefined if the pod's traffic is captured. */
   readonly explicit?: Explicit | undefined;
   /** Allowed destination ports for TCP that is neither TLS nor HTTP; undefined allows all. */
@@ -62,7 +62,7 @@ export interface Limits {
   /** The idle timeout of every request, and of the application's outbound HTTP connections. */
   readonly idleSeconds: number;
   /** How long an inbound HTTP connection may stay open without a request. */
-  readonly restSeconds: number;
+  readonly inboundIdleSeconds: number;
   /** The timeout for connecting to the destination of a request. */
   readonly connectSeconds: number;
   /** How long a client may take to send all its headers. */
@@ -84,7 +84,7 @@ export const defaultLimits: Limits = Object.freeze({
   connections: 10_000,
   heapMiB: 200,
   idleSeconds: 3_600,
-  restSeconds: 60,
+  inboundIdleSeconds: 60,
   connectSeconds: 10,
   headersSeconds: 15,
   headersKb: 60,

@@ -38,7 +38,7 @@ export function inbound(intent: Intent, hasIdentity: boolean): Named {
       ...(isCaptured ? [originalDestination] : []),
       ...(isReadyForMtls(intent) ? [inboundTlsInspector] : []),
     ],
-    filterChains: [...(isCaptured ? refusals(intent) : []), ...(isTls && hasIdentity ? [tls] : [])],
+    filterChains: [...(isCaptured ? ownPortChains(intent) : []), ...(isTls && hasIdentity ? [tls] : [])],
     defaultFilterChain: plain,
   });
 }
@@ -48,15 +48,15 @@ export function inbound(intent: Intent, hasIdentity: boolean): Named {
  * `plainTcpPorts` restricts it. Neither passes in quarantine.
  */
 function outbound(intent: Intent): Named {
-  const passing = untouched('outbound_tcp', intent);
-  const isLimited = intent.plainTcpPorts !== undefined || intent.isClosed === true;
+  const passing = tcpProxy('outbound_tcp', intent);
+  const isLimited = intent.plainTcpPorts !== undefined || intent.isQuarantined === true;
   return listener('outbound', intent, {
     listenerFilters: [originalDestination, tlsInspector, httpInspector],
     filterChains: [
-      ...refusals(intent),
-      ...known(intent),
+      ...ownPortChains(intent),
+      ...tlsAndHttpChains(intent),
       ...plainPorts(intent).flatMap((destinationPort) => [
-        ...known(intent, { destinationPort }),
+        ...tlsAndHttpChains(intent, { destinationPort }),
         { name: `tcp-${destinationPort}`, filterChainMatch: { destinationPort }, filters: [passing] },
       ]),
     ],
@@ -68,8 +68,8 @@ function outbound(intent: Intent): Named {
 }
 
 /** Drops duplicates and our own ports: Envoy refuses a listener with two identical matches. */
-function plainPorts({ plainTcpPorts = [], ports, isClosed = false }: Intent): readonly number[] {
-  if (isClosed) return [];
+function plainPorts({ plainTcpPorts = [], ports, isQuarantined = false }: Intent): readonly number[] {
+  if (isQuarantined) return [];
   return [...new Set(plainTcpPorts)].filter((port) => port !== ports.inbound && port !== ports.outbound);
 }
 
@@ -77,14 +77,14 @@ function plainPorts({ plainTcpPorts = [], ports, isClosed = false }: Intent): re
  * Returns the TLS and HTTP filter chains. Envoy matches on the port first and does not backtrack, so each port that has
  * a chain needs its own copy of these two.
  */
-function known(intent: Intent, match: { readonly destinationPort?: number } = {}): JsonObject[] {
+function tlsAndHttpChains(intent: Intent, match: { readonly destinationPort?: number } = {}): JsonObject[] {
   const name = (kind: string): string =>
     match.destinationPort === undefined ? kind : `${kind}-${match.destinationPort}`;
   return [
     {
       name: name('tls'),
       filterChainMatch: { ...match, transportProtocol: 'tls' },
-      filters: [intent.isClosed === true ? refused(intent) : untouched('outbound_tls', intent)],
+      filters: [intent.isQuarantined === true ? refused(intent) : tcpProxy('outbound_tls', intent)],
     },
     {
       name: name('http'),
@@ -119,7 +119,7 @@ function listener(direction: Direction, intent: Intent, rest: JsonObject): Named
  * connection was not redirected, or would loop. Matching the port is enough, because no legitimate call targets a
  * sidecar's port.
  */
-function refusals(intent: Intent): JsonObject[] {
+function ownPortChains(intent: Intent): JsonObject[] {
   return (['inbound', 'outbound'] as const).map((own) => ({
     name: `to-${own}`,
     filterChainMatch: { destinationPort: intent.ports[own] },
@@ -130,11 +130,11 @@ function refusals(intent: Intent): JsonObject[] {
 }
 
 function refused(intent: Intent): JsonObject {
-  return untouched('outbound_refused', intent, clusters.refused);
+  return tcpProxy('outbound_refused', intent, clusters.refused);
 }
 
 /** Returns a TCP proxy filter, which forwards a connection unchanged. */
-export function untouched(statPrefix: string, intent: Intent, cluster: string = clusters.outbound): JsonObject {
+export function tcpProxy(statPrefix: string, intent: Intent, cluster: string = clusters.outbound): JsonObject {
   return extension('envoy.filters.network.tcp_proxy', 'envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy', {
     statPrefix,
     cluster,

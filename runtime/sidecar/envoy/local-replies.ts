@@ -13,12 +13,12 @@ import { extension, type JsonObject, metadata } from './names.ts';
  * Returns the mappers of Envoy's `localReplyConfig`. Envoy uses the first one that matches. The processor's refusals
  * are left as they are.
  */
-export function answers(direction: Direction, intent: Intent): JsonObject[] {
+export function localReplyMappers(direction: Direction, intent: Intent): JsonObject[] {
   return [
     ...(direction === 'outbound' ? mtlsFailures(intent) : []),
     ...unreachable[direction](intent),
-    notRepeated,
-    ...unfit(direction, intent),
+    retryBufferOverflow,
+    ...limitFailures(direction, intent),
   ];
 }
 
@@ -40,7 +40,7 @@ const requestId = `%REQ(X-REQUEST-ID):${requestIdLength}%`;
 
 const asJson = (jsonFormat: JsonObject): JsonObject => ({ contentType: 'application/json', jsonFormat });
 
-const answer = (filter: JsonObject, error: string, description: string, headers: JsonObject = {}): JsonObject => ({
+const mapper = (filter: JsonObject, error: string, description: string, headers: JsonObject = {}): JsonObject => ({
   filter,
   bodyFormatOverride: asJson({ error, error_description: description, request_id: requestId }),
   headersToAdd: Object.entries({ ...headers, [requestIdHeader]: requestId }).map(([key, value]) => ({
@@ -56,14 +56,14 @@ const timedOut = (intent: Intent): JsonObject =>
   both(flagged('UF'), { durationFilter: compared('GE', 900 * limitsOf(intent).connectSeconds) });
 
 /** The sidecar cannot see NetworkPolicies, so it can only hint at them. */
-const closed =
+const networkPolicyHint =
   'a NetworkPolicy that keeps this pod from it looks like this: see condition NetworkPolicyReady of the AgentCards of both, and the policies of both namespaces';
 
 /** Marks upstream failures for the Lua filter, which removes the header. */
 const mark = 'x-rossoctl-unreachable';
 
 const failed = (filter: JsonObject, error: string, description: string): JsonObject =>
-  answer(filter, error, description, { [mark]: '1' });
+  mapper(filter, error, description, { [mark]: '1' });
 
 const letThrough = (why: string): string => `The request was let through, and ${why}.`;
 
@@ -94,7 +94,10 @@ const noDestination = flagged('UF', 'UC', 'UH', 'NC');
 const unreachable: Readonly<Record<Direction, (intent: Intent) => readonly JsonObject[]>> = {
   inbound: () => [...inEachForm(noDestination, "the agent's own application does not answer: %RESPONSE_CODE_DETAILS%")],
   outbound: (intent) => [
-    ...inEachForm(timedOut(intent), `its destination takes no connection (%RESPONSE_CODE_DETAILS%): ${closed}`),
+    ...inEachForm(
+      timedOut(intent),
+      `its destination takes no connection (%RESPONSE_CODE_DETAILS%): ${networkPolicyHint}`,
+    ),
     ...inEachForm(noDestination, 'its destination does not answer: %RESPONSE_CODE_DETAILS%'),
   ],
 };
@@ -103,7 +106,7 @@ const unreachable: Readonly<Record<Direction, (intent: Intent) => readonly JsonO
  * Envoy responds with 507 if a request body outgrows the retry buffer while a retry is pending. This turns it into a
  * 503.
  */
-const notRepeated: JsonObject = {
+const retryBufferOverflow: JsonObject = {
   ...upstreamFailure(
     withStatus(507),
     'the server refused it unread; it is too large to be repeated here, so try again',
@@ -127,7 +130,10 @@ function mtlsFailures(intent: Intent): readonly JsonObject[] {
       flagged('UC'),
       "the destination ended the connection without an answer, as one does that does not take this pod's certificate: %RESPONSE_CODE_DETAILS%",
     ],
-    [timedOut(intent), `the destination takes no connection, or speaks no TLS and waits. For the first, ${closed}`],
+    [
+      timedOut(intent),
+      `the destination takes no connection, or speaks no TLS and waits. For the first, ${networkPolicyHint}`,
+    ],
     [
       flagged('UF', 'UH'),
       'the destination does not answer (Connection_refused), speaks no TLS (WRONG_VERSION_NUMBER), or has no certificate that is trusted here (CERTIFICATE_VERIFY_FAILED): %UPSTREAM_TRANSPORT_FAILURE_REASON%',
@@ -143,40 +149,40 @@ function mtlsFailures(intent: Intent): readonly JsonObject[] {
 }
 
 /** Envoy's limit on response headers. */
-const answerKb = 80;
+const responseHeadersKb = 80;
 
 /**
  * Returns the mappers for Envoy's size limits and timeouts, which are matched by status. They do not affect the
  * application's responses. The only one of these statuses that the processor also returns is 431, and it has the same
  * cause.
  */
-function unfit(direction: Direction, intent: Intent): readonly JsonObject[] {
+function limitFailures(direction: Direction, intent: Intent): readonly JsonObject[] {
   const { headersKb, headersCount, headersSeconds, idleSeconds, processorSeconds } = limitsOf(intent);
   const whose = direction === 'inbound' ? "the agent's application" : 'the destination';
   return [
-    answer(
+    mapper(
       withStatus(431),
       'headers_too_large',
       `The agent's sidecar takes ${headersKb} KiB of headers and ${headersCount} of them: send fewer, or smaller tokens and cookies.`,
     ),
-    answer(
+    mapper(
       withStatus(408),
       'request_timeout',
       `The agent's sidecar waits ${headersSeconds} s for headers and ${idleSeconds} s for more of a request (%RESPONSE_CODE_DETAILS%).`,
     ),
-    answer(
+    mapper(
       withStatus(502),
       'invalid_answer',
-      `The request was let through, and what ${whose} answers is no HTTP, or has more than ${answerKb} KiB or ${headersCount} of headers: %RESPONSE_CODE_DETAILS%.`,
+      `The request was let through, and what ${whose} answers is no HTTP, or has more than ${responseHeadersKb} KiB or ${headersCount} of headers: %RESPONSE_CODE_DETAILS%.`,
     ),
-    answer(
+    mapper(
       both(withStatus(504), flagged('SI')),
       'answer_timeout',
       `The request was let through, and for ${idleSeconds} s nothing came from ${whose}.`,
     ),
     // If the processor times out, Envoy responds with 504 regardless of `statusOnError`.
     {
-      ...answer(
+      ...mapper(
         withStatus(504),
         'temporarily_unavailable',
         `The request was not let through: the agent's sidecar made no decision within ${processorSeconds} s. Try again, and see the log of the pod's container envoy-proxy.`,

@@ -12,7 +12,7 @@ import { type Clock, pause } from '../../process/clock.ts';
 import { CodedError, sentenceOf } from '../../process/errors.ts';
 import type { Log } from '../../process/types.ts';
 import type { AdminClient } from './admin/client.ts';
-import { type CallEnds, tellCallEnd } from './call-ends.ts';
+import { type CallEnds, reportCallEnd } from './call-ends.ts';
 import { type JsonObject, socketsIn } from './names.ts';
 import { logFormat, logLine } from './output.ts';
 import { versionProblem } from './version.ts';
@@ -43,10 +43,10 @@ export interface Envoy {
    * Encourages callers to reconnect, so that they reach another pod. Envoy closes a connection after each response, or
    * after three idle seconds. It still accepts new connections.
    */
-  discourage(): void;
+  encourageReconnect(): void;
   /**
    * Keeps accepting requests for `drainSeconds`, but closes their connections afterwards. Then stops Envoy as soon as
-   * both directions are idle, or when `budgetMs` has passed. The first phase is skipped after `discourage`, because the
+   * both directions are idle, or when `budgetMs` has passed. The first phase is skipped after `encourageReconnect`, because the
    * application has already exited.
    */
   drain(budgetMs: number): Promise<void>;
@@ -91,27 +91,27 @@ export function startEnvoy(options: EnvoyOptions): Envoy {
     stdio: ['ignore', options.onAccess === undefined ? 'inherit' : 'pipe', 'pipe'],
     env: {},
   });
-  follow(child, options);
-  const over = new AbortController();
-  const ended = endOf(child).finally(() => over.abort());
+  forwardOutput(child, options);
+  const exited = new AbortController();
+  const ended = endOf(child).finally(() => exited.abort());
   let failure: string | undefined = 'Envoy is starting';
   void watch();
 
   async function watch(): Promise<void> {
     const begunMs = clock.monotonicMs();
     let isLogged = false;
-    while (!over.signal.aborted) {
+    while (!exited.signal.aborted) {
       failure = await readinessProblem(admin);
       if (failure === undefined && !isLogged) {
         isLogged = true;
         log.info('Envoy serves', { afterMs: Math.round(clock.monotonicMs() - begunMs) });
       }
-      await pause(clock, failure === undefined ? settledMs : startingMs, over.signal);
+      await pause(clock, failure === undefined ? readyPollMs : startingPollMs, exited.signal);
     }
     failure = 'Envoy has ended';
   }
 
-  let isDiscouraged = false;
+  let isEncouragingReconnect = false;
   async function step(path: string): Promise<void> {
     await admin.post(path).catch((error: unknown) => {
       log.warn('Envoy did not take a step of its drain', { path, error: sentenceOf(error) });
@@ -119,20 +119,20 @@ export function startEnvoy(options: EnvoyOptions): Envoy {
   }
 
   async function drain(budgetMs: number): Promise<void> {
-    const budget = AbortSignal.any([over.signal, AbortSignal.timeout(budgetMs)]);
-    if (!isDiscouraged) await step('/healthcheck/fail');
+    const budget = AbortSignal.any([exited.signal, AbortSignal.timeout(budgetMs)]);
+    if (!isEncouragingReconnect) await step('/healthcheck/fail');
     await step('/drain_listeners?graceful&inboundonly');
-    if (!isDiscouraged) await pause(clock, drainSeconds * 1000, budget);
+    if (!isEncouragingReconnect) await pause(clock, drainSeconds * 1000, budget);
     // Counts Envoy as busy if it does not answer.
-    while (!budget.aborted && (await isBusy(admin).catch(() => true))) await pause(clock, busyMs, budget);
+    while (!budget.aborted && (await isBusy(admin).catch(() => true))) await pause(clock, drainPollMs, budget);
     await kill();
   }
 
-  async function kill(graceMs = lateMs): Promise<void> {
+  async function kill(graceMs = defaultGraceMs): Promise<void> {
     child.kill('SIGTERM');
-    const late = clock.after(graceMs, () => child.kill('SIGKILL'));
+    const cancelKill = clock.after(graceMs, () => child.kill('SIGKILL'));
     await ended;
-    late();
+    cancelKill();
   }
 
   return {
@@ -141,8 +141,8 @@ export function startEnvoy(options: EnvoyOptions): Envoy {
       return failure;
     },
     ended,
-    discourage: () => {
-      isDiscouraged = true;
+    encourageReconnect: () => {
+      isEncouragingReconnect = true;
       void step('/healthcheck/fail');
       // Envoy rereads the file only when it is replaced.
       writeFileSync(`${ending}.new`, '1');
@@ -153,10 +153,10 @@ export function startEnvoy(options: EnvoyOptions): Envoy {
   };
 }
 
-const startingMs = 50;
-const settledMs = 1_000;
-const busyMs = 200;
-const lateMs = 3_000;
+const startingPollMs = 50;
+const readyPollMs = 1_000;
+const drainPollMs = 200;
+const defaultGraceMs = 3_000;
 
 /**
  * Returns why Envoy is not ready, or undefined if it is. Envoy's own `/ready` is not enough, because it ignores
@@ -189,12 +189,12 @@ async function isBusy(admin: AdminClient): Promise<boolean> {
  * Forwards Envoy's own log to ours, and reports call ends. The access log is already JSON, so it is passed on
  * unchanged.
  */
-function follow({ stdout, stderr }: ChildProcess, { log, onAccess, ends }: EnvoyOptions): void {
+function forwardOutput({ stdout, stderr }: ChildProcess, { log, onAccess, ends }: EnvoyOptions): void {
   if (stdout !== null && onAccess !== undefined) createInterface({ input: stdout }).on('line', onAccess);
   if (stderr === null) return;
   const lines = createInterface({ input: stderr }).on('close', () => ends.allEnded());
   lines.on('line', (text) => {
-    if (tellCallEnd(text, ends)) return;
+    if (reportCallEnd(text, ends)) return;
     const { level, component, message } = logLine(text);
     log[level](`envoy: ${message}`, { component });
   });

@@ -36,7 +36,7 @@ export interface SupervisorOptions {
   readonly onAccess?: (line: string) => void;
 }
 
-export interface Supervisor extends Pick<Envoy, 'discourage'> {
+export interface Supervisor extends Pick<Envoy, 'encourageReconnect'> {
   /** Why Envoy is not ready, or which configuration it has rejected. Undefined if all is well. */
   readonly failure: string | undefined;
   /** Resolves with the reason when Envoy exits, unless it is being replaced. */
@@ -47,7 +47,7 @@ export interface Supervisor extends Pick<Envoy, 'discourage'> {
    * Starts or lifts a quarantine. Starting one replaces the Envoy process, because nothing else closes every connection
    * at once. A drain would give connections five more seconds, and would not touch unchanged filter chains.
    */
-  setClosed(isClosed: boolean): void;
+  setQuarantined(isQuarantined: boolean): void;
   /**
    * Waits until Envoy has accepted its configuration and all listeners are active, and then resolves with undefined.
    * Otherwise it resolves with the problem. If the process is being replaced, `withinMs` (default 10,000) starts when
@@ -78,15 +78,15 @@ export async function superviseEnvoy(options: SupervisorOptions): Promise<Superv
    * Builds the current snapshot. After the identity expires, TLS stays on only if this Envoy process already has the
    * certificate. Otherwise its listener would wait for one, and serve nothing in the meantime.
    */
-  function now(): XdsSnapshot {
+  function currentSnapshot(): XdsSnapshot {
     const state = identity?.state;
     servesTls = intent.mtls !== 'disabled' && (state?.kind === 'held' || (state?.kind === 'expired' && servesTls));
     return snapshot(intent, tlsIdentity(state), servesTls);
   }
 
-  const discovery = await serveDiscovery({ socket: sockets.discovery, snapshot: now(), log, metrics });
-  const publish = (): void => discovery.publish(now());
-  const unfollow = identity?.subscribe(publish);
+  const discovery = await serveDiscovery({ socket: sockets.discovery, snapshot: currentSnapshot(), log, metrics });
+  const publish = (): void => discovery.publish(currentSnapshot());
+  const unsubscribe = identity?.subscribe(publish);
   const envoy = replaceable(() => startEnvoy({ ...options, bootstrap: bootstrap(intent, sockets) }));
 
   function change(part: Partial<Intent>): void {
@@ -101,14 +101,14 @@ export async function superviseEnvoy(options: SupervisorOptions): Promise<Superv
       return envoy.current().failure ?? discovery.refusals[0];
     },
     ended: envoy.ended,
-    discourage: () => envoy.current().discourage(),
+    encourageReconnect: () => envoy.current().encourageReconnect(),
     configure: ({ mtls, plainTcpPorts }) => change({ mtls, plainTcpPorts }),
-    setClosed: (isClosed) => {
-      if (isClosed && intent.isClosed !== true) {
+    setQuarantined: (isQuarantined) => {
+      if (isQuarantined && intent.isQuarantined !== true) {
         envoy.replace();
         servesTls = false;
       }
-      change({ isClosed });
+      change({ isQuarantined });
     },
     settled: async (signal, withinMs = 10_000) => {
       await envoy.replaced();
@@ -119,7 +119,7 @@ export async function superviseEnvoy(options: SupervisorOptions): Promise<Superv
     },
     stop: async (budgetMs) => {
       await envoy.drain(budgetMs);
-      unfollow?.();
+      unsubscribe?.();
       discovery.close();
     },
   };

@@ -104,7 +104,7 @@ export function createCalls(respond: Respond, send: (frames: string) => void) {
     forget(call);
   }
 
-  function ask(call: Call, message: Buffer): void {
+  function dispatch(call: Call, message: Buffer): void {
     call.arriving = undefined;
     hold(call, 0);
     call.cancel = respond(message, (answer) => end(call, answer));
@@ -114,13 +114,13 @@ export function createCalls(respond: Respond, send: (frames: string) => void) {
     const { arriving } = call;
     if (arriving === undefined) return;
     if (arriving.bytes === noBytes) {
-      if (isWhole(piece)) return ask(call, piece.subarray(prefixBytes));
+      if (isWhole(piece)) return dispatch(call, piece.subarray(prefixBytes));
       arriving.bytes = Buffer.alloc(prefixBytes);
     }
     const copied = piece.copy(arriving.bytes, arriving.filled);
     arriving.filled += copied;
     if (arriving.filled < arriving.bytes.length) return;
-    if (!arriving.isPrefix) return ask(call, arriving.bytes);
+    if (!arriving.isPrefix) return dispatch(call, arriving.bytes);
     const length = arriving.bytes.readUInt32BE(1);
     if (arriving.bytes[0] !== 0 || length > callLimits.messageBytes) return end(call, grpcStatus.invalidArgument);
     if (!hold(call, length)) return end(call, grpcStatus.resourceExhausted);

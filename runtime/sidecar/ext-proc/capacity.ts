@@ -8,7 +8,7 @@ export interface CapacityOptions {
 }
 
 /** Each direction has its own limit, so that neither can starve the other. */
-export function createCapacity({ requests = 1_000, bytes: most = 16 * 1024 * 1024 }: CapacityOptions = {}) {
+export function createCapacity({ requests = 1_000, bytes: maxBytes = 16 * 1024 * 1024 }: CapacityOptions = {}) {
   const taken = { requests: 0, bytes: 0 };
   return {
     /**
@@ -16,7 +16,7 @@ export function createCapacity({ requests = 1_000, bytes: most = 16 * 1024 * 102
      * limit is reached.
      */
     take: (bytes: number) => {
-      if (taken.requests >= requests || taken.bytes + bytes > most) return undefined;
+      if (taken.requests >= requests || taken.bytes + bytes > maxBytes) return undefined;
       taken.requests += 1;
       taken.bytes += bytes;
       return () => {

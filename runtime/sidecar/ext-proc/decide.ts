@@ -54,12 +54,14 @@ function pending(
 ): Pending {
   const { promise, resolve } = Promise.withResolvers<Decision | undefined>();
   const settle = (decision: Decision | undefined, abortReason?: Error): void => {
-    disarm();
+    cancelTimer();
     resolve(decision);
     if (abortReason !== undefined) controller.abort(abortReason);
   };
-  const disarm = clock.after(deadlineMs, () => settle(late, new Error(`not finished within ${deadlineMs} ms`)));
-  ruling.then(settle, (error: unknown) => settle(controller.signal.aborted ? late : failure(log, head, error)));
+  const cancelTimer = clock.after(deadlineMs, () =>
+    settle(timedOut, new Error(`not finished within ${deadlineMs} ms`)),
+  );
+  ruling.then(settle, (error: unknown) => settle(controller.signal.aborted ? timedOut : failure(log, head, error)));
   return { kind: 'pending', decision: promise, cancel: () => settle(undefined, callerGone) };
 }
 
@@ -73,7 +75,7 @@ const callerGone = new Error('the caller went away');
  */
 export function decideAtOnce({ rules, log }: Pick<DecideOptions, 'rules' | 'log'>, head: RequestHead): Decision {
   try {
-    const decision = rules[head.direction](head, ended);
+    const decision = rules[head.direction](head, alreadyAborted);
     if (!(decision instanceof Promise)) return decision;
     // The aborted signal may reject the promise.
     decision.catch(() => undefined);
@@ -88,9 +90,9 @@ function failure(log: Log, { direction }: RequestHead, error: unknown): CallRefu
   return failed;
 }
 
-const ended = AbortSignal.abort(new Error('there is no room to wait'));
+const alreadyAborted = AbortSignal.abort(new Error('there is no room to wait'));
 
-const late: CallRefusal = {
+const timedOut: CallRefusal = {
   kind: 'refuse',
   reason: 'deadline',
   status: 503,
@@ -101,7 +103,7 @@ const late: CallRefusal = {
 };
 
 const overloaded: CallRefusal = {
-  ...late,
+  ...timedOut,
   reason: 'overload',
   description: 'Too many requests are being decided; try again.',
 };

@@ -9,7 +9,7 @@ import { Fields, numeric, sized } from './protobuf.ts';
 /** All values of each header, keyed by its lower-case name. Pseudo-headers such as `:path` are included. */
 export type Headers = ReadonlyMap<string, readonly string[]>;
 
-export interface Question {
+export interface ProcessingRequest {
   readonly head: RequestHead;
   readonly headers: Headers;
   /** The size of Envoy's message. */
@@ -43,7 +43,7 @@ const tags = {
  * Returns undefined if the message is not about request headers, and throws if it is malformed. `direction` comes from
  * the socket, never from the request.
  */
-export function questionOf(direction: Direction, message: Buffer): Question | undefined {
+export function parseProcessingRequest(direction: Direction, message: Buffer): ProcessingRequest | undefined {
   const found: Found = {
     headers: new Map(),
     isAboutHeaders: false,

@@ -33,7 +33,7 @@ const fields = {
 export function reply(decision: Decision, headers: Headers, stamp: Stamp, callKey?: string): string {
   if (decision.kind === 'refuse') return refused(decision, headers, stamp);
   if (decision.answer !== undefined) return immediate(200, decision.reason, decision.answer);
-  return passed(decision, headers, stamp) + way(decision, callKey);
+  return passed(decision, headers, stamp) + routingMetadata(decision, callKey);
 }
 
 /**
@@ -95,7 +95,7 @@ function passed(decision: Pass, headers: Headers, { set = {}, remove = [] }: Sta
 }
 
 /** Encodes the dynamic metadata with the request's destination, whether it needs mutual TLS, and its call key. */
-function way({ destination, isMtls = false }: Pass, callKey: string | undefined): string {
+function routingMetadata({ destination, isMtls = false }: Pass, callKey: string | undefined): string {
   if (destination === undefined && !isMtls && callKey === undefined) return '';
   const where = destination && member(metadata.destination, nested(fields.value.text, endpointText(destination)));
   const how = isMtls ? member(metadata.mtls, scalar(fields.value.bool, 1)) : '';

@@ -9,13 +9,13 @@ import { createRandomIds } from '../../process/random-ids.ts';
 import type { Decided, Decision, Direction, RequestHead } from '../decision.ts';
 import type { CallEnd, CallEndListener } from '../envoy/call-ends.ts';
 import { type Stamp, untraced } from '../trace/stamp.ts';
+import { type ActiveCalls, createActiveCalls } from './active-calls.ts';
 import { type EndCall, grpcStatus, type Respond } from './calls.ts';
 import { type CapacityOptions, createCapacity } from './capacity.ts';
 import { createDecider, type DecideOptions, decideAtOnce } from './decide.ts';
-import { type Question, questionOf } from './headers.ts';
+import { type ProcessingRequest, parseProcessingRequest } from './headers.ts';
 import { processorMeter } from './metrics.ts';
 import { fitOf, reply, tooLarge } from './reply.ts';
-import { createUnderWay, type UnderWay } from './under-way.ts';
 
 export interface ResponderOptions extends DecideOptions {
   /** The limit on pending decisions in each direction. Beyond it, only synchronous decisions are made. */
@@ -39,7 +39,7 @@ export interface ResponderOptions extends DecideOptions {
 export function createResponder(
   direction: Direction,
   options: ResponderOptions,
-  underWay: UnderWay = createUnderWay(),
+  activeCalls: ActiveCalls = createActiveCalls(),
 ): Respond {
   const ids = createRandomIds();
   const { clock, log, onDecided, onEnded, trace = (head) => untraced(head, ids) } = options;
@@ -49,7 +49,7 @@ export function createResponder(
   let silentUntilMs = 0;
 
   function answer(
-    { head, headers, bytes }: Question,
+    { head, headers, bytes }: ProcessingRequest,
     ruled: Decision | undefined,
     begunMs: number,
     end: EndCall,
@@ -62,7 +62,8 @@ export function createResponder(
       const stamp = fit === 'tight' ? untraced(head, ids) : trace(head, decision, begunMs);
       const decided = { head, decision, requestId: stamp.requestId, traceId: stamp.traceId };
       const status = ownStatus(decision);
-      const callKey = status === undefined ? underWay.add(followerOf(decided, stamp, begunMs), bytes) : undefined;
+      const callKey =
+        status === undefined ? activeCalls.add(endListenerFor(decided, stamp, begunMs), bytes) : undefined;
       end(reply(decision, headers, stamp, callKey));
       record(() => onDecided?.(decided));
       if (status !== undefined) record(() => onEnded?.(decided, endingNow(status, begunMs, clock)));
@@ -71,7 +72,7 @@ export function createResponder(
     }
   }
 
-  function followerOf(decided: Decided, { endListener }: Stamp, begunMs: number): CallEndListener {
+  function endListenerFor(decided: Decided, { endListener }: Stamp, begunMs: number): CallEndListener {
     return {
       ended: (end) => {
         endListener?.ended(end);
@@ -85,9 +86,9 @@ export function createResponder(
     };
   }
 
-  function record(tell: () => void): void {
+  function record(report: () => void): void {
     try {
-      tell();
+      report();
     } catch (error) {
       if (clock.monotonicMs() < silentUntilMs) return;
       silentUntilMs = clock.monotonicMs() + 60_000;
@@ -100,28 +101,28 @@ export function createResponder(
     end(grpcStatus.internal);
   }
 
-  function respond(question: Question, end: EndCall): ReturnType<Respond> {
+  function respond(request: ProcessingRequest, end: EndCall): ReturnType<Respond> {
     const begunMs = clock.monotonicMs();
-    const leave = capacity.take(question.bytes);
-    const ruled = leave === undefined ? decideAtOnce(options, question.head) : decide(question.head);
+    const release = capacity.take(request.bytes);
+    const ruled = release === undefined ? decideAtOnce(options, request.head) : decide(request.head);
     if (ruled.kind !== 'pending') {
-      leave?.();
-      return answer(question, ruled, begunMs, end);
+      release?.();
+      return answer(request, ruled, begunMs, end);
     }
     meter.waiting(1);
     void ruled.decision.then((decision) => {
-      leave?.();
+      release?.();
       meter.waiting(-1);
-      return answer(question, decision, begunMs, end);
+      return answer(request, decision, begunMs, end);
     });
     return ruled.cancel;
   }
 
   return (message, end) => {
     try {
-      const question = questionOf(direction, message);
+      const request = parseProcessingRequest(direction, message);
       // Envoy is configured to send request headers only.
-      return question === undefined ? end(grpcStatus.invalidArgument) : respond(question, end);
+      return request === undefined ? end(grpcStatus.invalidArgument) : respond(request, end);
     } catch (error) {
       return fail(error, end);
     }

@@ -9,10 +9,10 @@ import net, { type Socket } from 'node:net';
 import type { Log } from '../../process/types.ts';
 import type { Direction } from '../decision.ts';
 import type { CallEnds } from '../envoy/call-ends.ts';
+import { createActiveCalls } from './active-calls.ts';
 import type { Respond } from './calls.ts';
 import { createConnection } from './connection.ts';
 import { createResponder, type ResponderOptions } from './respond.ts';
-import { createUnderWay } from './under-way.ts';
 
 export interface ProcessorOptions extends ResponderOptions {
   /** One Unix socket for each direction. Existing files at these paths are replaced. */
@@ -31,7 +31,7 @@ const maxConnections = 64;
 
 export async function serveProcessor(options: ProcessorOptions): Promise<Processor> {
   const { sockets, log } = options;
-  const underWay = createUnderWay();
+  const activeCalls = createActiveCalls();
   const open = new Set<() => void>();
   const servers: net.Server[] = [];
   const close = (): void => {
@@ -41,7 +41,7 @@ export async function serveProcessor(options: ProcessorOptions): Promise<Process
   using onFailure = new DisposableStack();
   onFailure.defer(close);
   for (const direction of ['inbound', 'outbound'] as const) {
-    const respond = createResponder(direction, options, underWay);
+    const respond = createResponder(direction, options, activeCalls);
     const server = net.createServer((socket) => {
       const end = serveConnection(socket, respond, log);
       open.add(end);
@@ -55,7 +55,7 @@ export async function serveProcessor(options: ProcessorOptions): Promise<Process
     chmodSync(sockets[direction], 0o600);
   }
   onFailure.move();
-  return { ends: underWay, close };
+  return { ends: activeCalls, close };
 }
 
 /**

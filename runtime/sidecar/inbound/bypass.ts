@@ -28,7 +28,7 @@ export type PathAccess =
   | { readonly kind: 'protected' }
   | { readonly kind: 'refused'; readonly why: string };
 
-export interface Asked {
+export interface BypassRequest {
   readonly method: string;
   /** The path as it was sent, including the query. */
   readonly path: string;
@@ -59,7 +59,7 @@ export function createBypass(
   globs: readonly string[],
   probes: readonly Probe[],
   cardPath?: string,
-): (asked: Asked) => PathAccess {
+): (request: BypassRequest) => PathAccess {
   const matchers = globs.map(matcherOf);
   const open = new Set(probes.map(({ port, path }) => `${port} ${path}`));
   return ({ method, path, port }) => {

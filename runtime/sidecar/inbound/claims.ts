@@ -71,7 +71,7 @@ const hasAny = (claims: JsonObject, names: readonly string[]): boolean =>
   names.some((name) => Object.hasOwn(claims, name));
 
 /** Claims with which providers name the client, the scopes or the purpose of an access token. */
-const ofAccess = ['azp', 'appid', 'client_id', 'cid', 'scope', 'scp', 'idtyp', 'typ', 'token_use'];
+const accessTokenClaims = ['azp', 'appid', 'client_id', 'cid', 'scope', 'scp', 'idtyp', 'typ', 'token_use'];
 
 /**
  * Tests that recognise an ID, refresh or logout token. There are several, because providers mark such tokens
@@ -87,11 +87,14 @@ const signsOfAnotherUse: readonly ((claims: JsonObject) => boolean)[] = [
   ({ jti }) => typeof jti === 'string' && jti.startsWith('ID.'),
   // Microsoft Entra ID names the client in every access token, so an Entra token without a client is an ID token.
   (claims) =>
-    hasAny(claims, ['tid']) && ['1.0', '2.0'].some((ver) => ver === claims['ver']) && !hasAny(claims, ofAccess),
+    hasAny(claims, ['tid']) &&
+    ['1.0', '2.0'].some((ver) => ver === claims['ver']) &&
+    !hasAny(claims, accessTokenClaims),
   // Authentik's access token is its ID token with `azp` and `uid` added.
-  (claims) => claims['acr'] === 'goauthentik.io/providers/oauth2/default' && !hasAny(claims, ['uid', ...ofAccess]),
+  (claims) =>
+    claims['acr'] === 'goauthentik.io/providers/oauth2/default' && !hasAny(claims, ['uid', ...accessTokenClaims]),
   // A nonce is not enough by itself, because access tokens of Keycloak and Authentik can have one too.
-  (claims) => hasAny(claims, ['nonce']) && !hasAny(claims, ofAccess),
+  (claims) => hasAny(claims, ['nonce']) && !hasAny(claims, accessTokenClaims),
 ];
 
 /** Accepting ID tokens would let any client of a user act as that user. */

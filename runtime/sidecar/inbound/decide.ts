@@ -8,16 +8,16 @@ import type { Clock } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import type { Decide, Decision, Facts, Pass, RequestHead } from '../decision.ts';
 import { andThen } from '../outbound/and-then.ts';
-import type { Asked, PathAccess } from './bypass.ts';
+import type { BypassRequest, PathAccess } from './bypass.ts';
 import type { KeySet } from './jwks.ts';
-import type { Keeper, Keys } from './keeper.ts';
+import type { JwksCache, Keys } from './jwks-cache.ts';
 import { normalPath } from './normal-path.ts';
 import { isOpenPost } from './open-posts.ts';
 import { isPreflight } from './preflight.ts';
 import { type InboundRefusal, inboundRefusal, type RefusalDetail } from './refusals.ts';
 import { metadataAnswer, metadataUrl } from './resource-metadata.ts';
 import { verifyToken } from './token.ts';
-import type { Verified } from './verified-tokens.ts';
+import type { VerifiedTokens } from './verified-tokens.ts';
 
 /**
  * The pod's own OAuth client id. It is `pending` until the client has been created, and `none` if the pod is not meant
@@ -34,9 +34,9 @@ export interface InboundOptions {
   /** The accepted audiences, in addition to the pod's own client id. */
   readonly audiences: readonly string[];
   readonly clientId: () => ClientId;
-  readonly bypass: (asked: Asked) => PathAccess;
-  readonly keeper: Pick<Keeper, 'keys' | 'refetched'>;
-  readonly verified: Verified;
+  readonly bypass: (request: BypassRequest) => PathAccess;
+  readonly jwksCache: Pick<JwksCache, 'keys' | 'refetched'>;
+  readonly verified: VerifiedTokens;
   /** Default `verifyToken`. */
   readonly verify?: typeof verifyToken;
   readonly clock: Clock;
@@ -142,7 +142,7 @@ function authorized(values: readonly string[], check: Check): Outcome | Promise<
 
 /** Returns the function that checks a token. For a cached token it returns synchronously. */
 function tokenCheck(options: InboundOptions): (token: string, signal: AbortSignal) => Outcome | Promise<Outcome> {
-  const { keeper, verified, clock } = options;
+  const { jwksCache, verified, clock } = options;
   const verifications = options.metrics.counter<'result'>({
     name: 'rossoctl_sidecar_token_verifications_total',
     help: 'Tokens of inbound calls: remembered from before, verified, or refused.',
@@ -166,7 +166,7 @@ function tokenCheck(options: InboundOptions): (token: string, signal: AbortSigna
   }
 
   async function withNewerKeys(old: KeySet, token: string, signal: AbortSignal): Promise<Outcome> {
-    const { keys, isDoubtful } = await keeper.refetched(signal);
+    const { keys, isDoubtful } = await jwksCache.refetched(signal);
     if (keys.kind === 'none') return { reason: 'keys-unavailable', retryAfterSeconds: keys.retryAfterSeconds };
     const outcome = keys.fingerprint === old.fingerprint ? 'key-unknown' : await judge(options, keys, token);
     return outcome === 'key-unknown' && isDoubtful ? 'keys-unavailable' : outcome;
@@ -175,7 +175,7 @@ function tokenCheck(options: InboundOptions): (token: string, signal: AbortSigna
   return (token, signal) => {
     const audiences = audiencesOf(options);
     if (audiences.length === 0) return withoutAudience(options.clientId());
-    const keys = keeper.keys(signal);
+    const keys = jwksCache.keys(signal);
     return keys instanceof Promise ? keys.then((it) => withKeys(it, token, signal)) : withKeys(keys, token, signal);
   };
 }
@@ -202,13 +202,13 @@ async function judge(options: InboundOptions, keys: KeySet, token: string): Prom
   if (bearer === undefined) return reason;
   // A wrong audience is refused even while the client id is pending, because other audiences are configured and the id
   // may never arrive.
-  return { ...(reason === 'audience' ? notForUs(expectations.audiences) : { reason }), facts: { bearer } };
+  return { ...(reason === 'audience' ? wrongAudience(expectations.audiences) : { reason }), facts: { bearer } };
 }
 
 const maxNamed = 3;
 
 /** This names the expected audiences, which is safe because the token's signature has been verified. */
-function notForUs(audiences: readonly string[]): Refused {
+function wrongAudience(audiences: readonly string[]): Refused {
   const named = audiences.slice(0, maxNamed).join(', ');
   return { reason: 'audience', description: `the token is not for this agent: get one for the audience ${named}` };
 }

@@ -6,7 +6,7 @@ import type { RequestHead } from '../decision.ts';
  * Browsers never send these headers in a preflight. With any of them, a server might treat the request as something
  * more than a preflight.
  */
-const foreign = ['authorization', 'upgrade', 'x-http-method', 'x-http-method-override', 'x-method-override'];
+const forbiddenHeaders = ['authorization', 'upgrade', 'x-http-method', 'x-http-method-override', 'x-method-override'];
 
 /**
  * A preflight has exactly one value for each of these headers. The patterns exclude commas, because Envoy joins
@@ -19,6 +19,6 @@ export function isPreflight({ method, hasBody, values }: RequestHead): boolean {
     method === 'OPTIONS' &&
     !hasBody &&
     Object.entries(required).every(([name, form]) => form.test(values(name).join(','))) &&
-    foreign.every((name) => values(name).length === 0)
+    forbiddenHeaders.every((name) => values(name).length === 0)
   );
 }

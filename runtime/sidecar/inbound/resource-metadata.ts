@@ -15,7 +15,7 @@ const wellKnown = '/.well-known/oauth-protected-resource';
  */
 const plainAuthority = /^[\w.:[\]-]+$/;
 const plainPath = /^(?:\/[\w.~%:@+-]*)*$/;
-const longestPath = 512;
+const maxPathLength = 512;
 
 export interface MetadataOptions {
   /**
@@ -62,7 +62,7 @@ export function metadataUrl(head: RequestHead, { namespace }: MetadataOptions): 
 
 function plainPathOf(sent: string): string | undefined {
   const [path = ''] = sent.split('?', 1);
-  return path.length <= longestPath && plainPath.test(path) ? path : undefined;
+  return path.length <= maxPathLength && plainPath.test(path) ? path : undefined;
 }
 
 function originOf(head: RequestHead, namespace: string | undefined): string | undefined {

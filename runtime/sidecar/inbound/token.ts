@@ -72,11 +72,11 @@ export async function verifyToken(
   if (header === undefined || claims === undefined) return invalid('malformed');
   const violation = headerViolation(header);
   if (violation !== undefined) return invalid(violation);
-  const held = { ...expectations, claims, nowSeconds: now.getTime() / 1000 };
-  const refused = earlyViolation(held) ?? (await signatureViolation(token, keyFor));
+  const context = { ...expectations, claims, nowSeconds: now.getTime() / 1000 };
+  const refused = earlyViolation(context) ?? (await signatureViolation(token, keyFor));
   if (refused !== undefined) return invalid(refused);
   const bearer = bearerOf(claims);
-  const late = lateViolation(held);
+  const late = lateViolation(context);
   if (late !== undefined) return { kind: 'invalid', violation: late, bearer };
   return { kind: 'valid', untilMs: (Number(claims['exp']) + expectations.skewSeconds) * 1000, bearer };
 }

@@ -4,7 +4,7 @@ import { sha256Hex } from '../../encoding/digest.ts';
 import { createLru } from '../../encoding/lru.ts';
 import type { Bearer, Facts } from '../decision.ts';
 
-export interface Verified {
+export interface VerifiedTokens {
   /**
    * Returns the facts about a cached token that is still valid at `nowMs` (wall clock). `generation` identifies the
    * current keys and client id, and the cache is cleared when it changes.
@@ -19,8 +19,8 @@ export interface Verified {
 const maxTokens = 10_000;
 
 /** Only valid tokens are cached, so a flood of invalid ones cannot evict them. */
-export function createVerified(most = maxTokens): Verified {
-  const entries = createLru<{ readonly untilMs: number; readonly facts: Facts }>(most);
+export function createVerifiedTokens(maxEntries = maxTokens): VerifiedTokens {
+  const entries = createLru<{ readonly untilMs: number; readonly facts: Facts }>(maxEntries);
   let current = '';
   return {
     get: (token, generation, nowMs) => {

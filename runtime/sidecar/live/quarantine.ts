@@ -21,7 +21,7 @@ export interface QuarantineState {
 
 export interface QuarantineParts {
   readonly state: QuarantineState;
-  readonly envoy: Pick<Supervisor, 'setClosed' | 'settled'>;
+  readonly envoy: Pick<Supervisor, 'setQuarantined' | 'settled'>;
   readonly saved: Saved;
   readonly clock: Clock;
   readonly log: Log;
@@ -55,10 +55,12 @@ export function quarantineHandler(parts: QuarantineParts): TopicHandler<TopicBod
   const attempts = createAttempts(parts);
 
   async function confirm({ signal, waitingFor }: AttemptContext): Promise<Outcome> {
-    const isClosed = state.quarantine !== null;
-    waitingFor({ sentence: isClosed ? 'Envoy is being replaced' : 'Envoy has not accepted its new configuration yet' });
-    const obstacle = await envoy.settled(signal, isClosed ? replacementTimeoutMs : undefined);
-    return isClosed || obstacle === undefined ? { outcome: 'in-force' } : obstacle;
+    const isQuarantined = state.quarantine !== null;
+    waitingFor({
+      sentence: isQuarantined ? 'Envoy is being replaced' : 'Envoy has not accepted its new configuration yet',
+    });
+    const obstacle = await envoy.settled(signal, isQuarantined ? replacementTimeoutMs : undefined);
+    return isQuarantined || obstacle === undefined ? { outcome: 'in-force' } : obstacle;
   }
 
   return {
@@ -66,7 +68,7 @@ export function quarantineHandler(parts: QuarantineParts): TopicHandler<TopicBod
     offer: (quarantine, answer) => {
       state.quarantine = quarantine;
       saved.write(quarantineFile, quarantine ?? {});
-      envoy.setClosed(quarantine !== null);
+      envoy.setQuarantined(quarantine !== null);
       if (quarantine === null) log.info('the agent is open');
       else log.warn('the agent is in quarantine', { reason: quarantine.reason });
       attempts.begin(confirm, answer);

@@ -12,22 +12,26 @@ import { untilAborted } from '../../process/until-aborted.ts';
  * The result is `there` if the address belongs to the host, `elsewhere` if the host resolves to `address` instead, and
  * `unknown` if the lookup failed.
  */
-export type Place =
+export type AddressCheck =
   | { readonly kind: 'there' }
   | { readonly kind: 'elsewhere'; readonly address: string }
   | { readonly kind: 'unknown' };
 
 /** Returns synchronously if the host's addresses are cached. Rejects if the signal is already aborted. */
-export type PlaceOf = (host: string, destination: string | undefined, signal: AbortSignal) => Place | Promise<Place>;
+export type CheckAddress = (
+  host: string,
+  destination: string | undefined,
+  signal: AbortSignal,
+) => AddressCheck | Promise<AddressCheck>;
 
-export interface AddressesOptions {
+export interface AddressCheckOptions {
   readonly resolve: (host: string) => Promise<readonly string[]>;
   readonly clock: Clock;
   /** How long the result of a lookup is cached. Default 5,000. */
   readonly ttlMs?: number;
 }
 
-interface Known {
+interface CachedLookup {
   /** Empty if the lookup failed. */
   readonly addresses: readonly string[];
   readonly atMs: number;
@@ -36,7 +40,7 @@ interface Known {
 /**
  * If the destination is not among the cached addresses, the host is looked up again once the cache entry is this old.
  */
-const leastMs = 1_000;
+const minRecheckMs = 1_000;
 const maxHosts = 1_000;
 /** Lookups outlive their requests, so without a limit cancelled requests could pile them up. */
 const maxLookups = 256;
@@ -45,11 +49,11 @@ const maxLookups = 256;
  * The agent may learn of a new address before the sidecar does, for example for a headless Service. So the host is
  * resolved again before a request is sent to a different address.
  */
-export function createAddresses({ resolve, clock, ttlMs = 5_000 }: AddressesOptions): PlaceOf {
-  const known = createLru<Known>(maxHosts);
-  const lookups = new Map<string, Promise<Known>>();
+export function createAddressCheck({ resolve, clock, ttlMs = 5_000 }: AddressCheckOptions): CheckAddress {
+  const known = createLru<CachedLookup>(maxHosts);
+  const lookups = new Map<string, Promise<CachedLookup>>();
 
-  function lookUp(host: string): Promise<Known> {
+  function lookUp(host: string): Promise<CachedLookup> {
     const running = lookups.get(host);
     if (running !== undefined) return running;
     if (lookups.size >= maxLookups) return Promise.resolve({ addresses: [], atMs: clock.monotonicMs() });
@@ -72,12 +76,12 @@ export function createAddresses({ resolve, clock, ttlMs = 5_000 }: AddressesOpti
     const held = known.get(host);
     const ageMs = held === undefined ? Infinity : clock.monotonicMs() - held.atMs;
     const isIn = wanted !== undefined && held?.addresses.includes(wanted) === true;
-    if (held !== undefined && ageMs < (isIn ? ttlMs : leastMs)) return placeAmong(held.addresses, wanted);
-    return untilAborted(lookUp(host), signal).then((found) => placeAmong(found?.addresses ?? [], wanted));
+    if (held !== undefined && ageMs < (isIn ? ttlMs : minRecheckMs)) return checkAgainst(held.addresses, wanted);
+    return untilAborted(lookUp(host), signal).then((found) => checkAgainst(found?.addresses ?? [], wanted));
   };
 }
 
-function placeAmong(addresses: readonly string[], wanted: string | undefined): Place {
+function checkAgainst(addresses: readonly string[], wanted: string | undefined): AddressCheck {
   if (wanted !== undefined && addresses.includes(wanted)) return { kind: 'there' };
   const [address] = addresses;
   return address === undefined ? { kind: 'unknown' } : { kind: 'elsewhere', address };

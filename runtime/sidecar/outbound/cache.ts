@@ -19,7 +19,7 @@ export interface TokenCacheOptions {
   readonly clock: Clock;
   readonly metrics: Metrics;
   /** The maximum total length of the cached tokens. Default 8,388,608. */
-  readonly mostCharacters?: number;
+  readonly maxCharacters?: number;
   /** The maximum number of concurrent fetches. Calls that would need another fetch are refused. Default 256. */
   readonly maxFetches?: number;
 }
@@ -65,7 +65,7 @@ const weightOf = (outcome: TokenOutcome): number =>
 /** The cache keys are digests, so the callers' tokens are not stored. */
 export function createTokenCache(options: TokenCacheOptions): TokenFor {
   const { clock, fetchToken, maxFetches = 256 } = options;
-  const entries = createLru<Entry>(options.mostCharacters ?? 8_388_608);
+  const entries = createLru<Entry>(options.maxCharacters ?? 8_388_608);
   const fetches = new Map<string, Promise<TokenOutcome>>();
   const lookups = options.metrics.counter<'result'>({
     name: 'rossoctl_sidecar_token_cache_total',
@@ -77,14 +77,14 @@ export function createTokenCache(options: TokenCacheOptions): TokenFor {
     const running = fetches.get(key);
     if (running !== undefined) return running;
     if (fetches.size >= maxFetches) return undefined;
-    const fetching = fetchAndKeep(key, spec);
+    const fetching = fetchAndStore(key, spec);
     fetches.set(key, fetching);
     return fetching;
   }
 
-  async function fetchAndKeep(key: string, spec: TokenSpec): Promise<TokenOutcome> {
+  async function fetchAndStore(key: string, spec: TokenSpec): Promise<TokenOutcome> {
     try {
-      return keep(key, spec, await fetchToken(spec));
+      return store(key, spec, await fetchToken(spec));
     } finally {
       fetches.delete(key);
     }
@@ -94,7 +94,7 @@ export function createTokenCache(options: TokenCacheOptions): TokenFor {
    * Updates the cache after a fetch. Returns the outcome for the waiting calls, which is the old token if the fetch
    * failed and that token is still usable.
    */
-  function keep(key: string, spec: TokenSpec, outcome: TokenOutcome): TokenOutcome {
+  function store(key: string, spec: TokenSpec, outcome: TokenOutcome): TokenOutcome {
     const nowMs = clock.monotonicMs();
     const before = entries.get(key);
     const hasFailed = outcome.kind === 'unavailable' || outcome.kind === 'misconfigured';
@@ -121,7 +121,7 @@ export function createTokenCache(options: TokenCacheOptions): TokenFor {
     lookups.inc({ result: fetches.has(key) ? 'joined' : 'miss' });
     const fetching = fetchShared(key, spec);
     if (fetching !== undefined) return untilAborted(fetching, signal);
-    return isUsable(entry, nowMs) ? entry.outcome : crowded;
+    return isUsable(entry, nowMs) ? entry.outcome : tooManyFetches;
   };
 }
 
@@ -129,7 +129,7 @@ function isUsable(entry: Entry | undefined, nowMs: number): entry is Entry {
   return entry?.outcome.kind === 'token' && nowMs < entry.usableUntilMs;
 }
 
-const crowded: TokenOutcome = {
+const tooManyFetches: TokenOutcome = {
   kind: 'unavailable',
   description: 'too many tokens are being fetched at once',
   retryAfterSeconds: 1,

@@ -28,29 +28,29 @@ export interface CredentialTexts {
   readonly nextSecret?: string | undefined;
 }
 
-const longest = 4_096;
+const maxLength = 4_096;
 
 /**
  * Returns a hint about where the credential files should come from. `secret` is the name of the mounted Secret, or
  * undefined if a container writes the files.
  */
-export function makerOf(namespace: string, secret: string | undefined): string {
+export function credentialsHint(namespace: string, secret: string | undefined): string {
   if (secret === undefined) return 'the log of container client-registration says what it waits for';
   return `Secret ${secret} in namespace ${namespace} must hold ${credentialFiles.id} and ${credentialFiles.secret}; where the operator registers clients, see condition ClientRegistered of the AgentRuntime, else create it`;
 }
 
 /**
  * Validates the contents of the credential files, ignoring a byte order mark and trailing whitespace. If the id is
- * missing, the hint `maker` is appended to the message.
+ * missing, the hint `hint` is appended to the message.
  */
-export function credentialsOf(texts: CredentialTexts, directory: string, maker?: string): Credentials {
+export function credentialsOf(texts: CredentialTexts, directory: string, hint?: string): Credentials {
   const [id, secret, nextSecret = ''] = [texts.id, texts.secret, texts.nextSecret].map((text) =>
     text?.replace(/^\uFEFF/, '').trimEnd(),
   );
   const missing = (why: string): Credentials => ({ kind: 'missing', why, isAbsent: id === undefined });
   if (id === undefined || id === '') {
     const state = id === undefined ? 'is not there yet' : 'is empty';
-    const next = maker === undefined ? '' : `: ${maker}`;
+    const next = hint === undefined ? '' : `: ${hint}`;
     return missing(`the OAuth client of this pod is not known: ${directory}/${credentialFiles.id} ${state}${next}`);
   }
   for (const [file, value] of Object.entries({ [credentialFiles.id]: id, [credentialFiles.secret]: secret ?? '' })) {
@@ -66,7 +66,7 @@ function rotation(secret: string | undefined, nextSecret: string): { readonly ne
 }
 
 function problemOf(value: string): string | undefined {
-  if (value.length > longest) return `is longer than ${longest} characters`;
+  if (value.length > maxLength) return `is longer than ${maxLength} characters`;
   // oxlint-disable-next-line no-control-regex -- they are what is looked for
   return /[\x00-\x1f\x7f]/.test(value) ? 'holds control characters' : undefined;
 }

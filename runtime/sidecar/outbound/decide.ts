@@ -9,7 +9,7 @@ import type { TokenOutcome } from '../../oauth/token-response.ts';
 import type { Clock } from '../../process/clock.ts';
 import type { Bearer, CallRefusal, Decide, Decision, Facts, Pass, RequestHead } from '../decision.ts';
 import type { MtlsMode } from '../envoy/intent.ts';
-import type { Place, PlaceOf } from './addresses.ts';
+import type { AddressCheck, CheckAddress } from './addresses.ts';
 import { andThen } from './and-then.ts';
 import type { TokenFor } from './cache.ts';
 import { isService } from './names.ts';
@@ -37,7 +37,7 @@ export interface OutboundOptions {
   readonly bearerOf?: (tokenDigest: string) => Bearer | undefined;
   /** Looks up the renewed token that replaces a caller's token in a long task. By default there is none. */
   readonly taskTokenFor?: Tasks['tokenFor'];
-  readonly placeOf: PlaceOf;
+  readonly checkAddress: CheckAddress;
   /** The pod's own addresses. No token is ever sent to them. */
   readonly own?: readonly string[];
   readonly mtls: OutboundMtls;
@@ -109,7 +109,7 @@ function isShortName({ head, authority }: Call): boolean {
 function asService(options: OutboundOptions, call: Call): Decision | Promise<Decision> {
   const { head, authority, signal } = call;
   const host = `${authority.host}.svc`;
-  return andThen(options.placeOf(host, head.destination?.address, signal), ({ kind }) => {
+  return andThen(options.checkAddress(host, head.destination?.address, signal), ({ kind }) => {
     const isThatService = head.destination === undefined ? kind !== 'unknown' : kind === 'there';
     if (!isThatService) return outboundRefusal('no-route');
     return decide(options, { ...call, authority: { ...authority, host } });
@@ -144,7 +144,7 @@ function routed(options: OutboundOptions, call: Call, route: Route): Decision | 
   const { subject } = call;
   if (route.action === 'passthrough') {
     const pass = { kind: 'pass', reason: 'passthrough' } as const;
-    return subject === undefined ? pass : bound(options, call, pass);
+    return subject === undefined ? pass : pinnedToHost(options, call, pass);
   }
   if (route.action !== 'exchange') return outboundRefusal('denied');
   if (subject !== undefined) return exchanged(options, call, route.target, 'exchange');
@@ -169,7 +169,7 @@ function exchanged(
     if (decision.kind !== 'pass') return decision;
     // The exchange succeeded, so the identity provider has verified the caller's token and its claims can be trusted.
     call.facts.bearer = call.claimed;
-    return bound(options, call, decision);
+    return pinnedToHost(options, call, decision);
   });
 }
 
@@ -207,18 +207,18 @@ async function timed({ clock }: OutboundOptions, { facts }: Call, token: Promise
 }
 
 /** Sends the request to the host that it names. Otherwise a forged Host header could carry a token to another address. */
-function bound(options: OutboundOptions, call: Call, pass: Pass): Decision | Promise<Decision> {
-  const place = options.placeOf(call.authority.host, call.head.destination?.address, call.signal);
-  return andThen(place, (it) => sentTo(options, call, pass, it));
+function pinnedToHost(options: OutboundOptions, call: Call, pass: Pass): Decision | Promise<Decision> {
+  const check = options.checkAddress(call.authority.host, call.head.destination?.address, call.signal);
+  return andThen(check, (it) => sentTo(options, call, pass, it));
 }
 
-function sentTo(options: OutboundOptions, { head, authority }: Call, pass: Pass, place: Place): Decision {
-  if (place.kind === 'unknown') return outboundRefusal('unresolved');
-  const address = place.kind === 'elsewhere' ? place.address : head.destination?.address;
+function sentTo(options: OutboundOptions, { head, authority }: Call, pass: Pass, check: AddressCheck): Decision {
+  if (check.kind === 'unknown') return outboundRefusal('unresolved');
+  const address = check.kind === 'elsewhere' ? check.address : head.destination?.address;
   if (address !== undefined && !isAddress(address)) return outboundRefusal('unresolved');
   if (address !== undefined && isOwn(address, options.own)) return outboundRefusal('itself');
-  if (place.kind === 'there') return pass;
-  return { ...pass, destination: { address: place.address, port: authority.port ?? defaultPort } };
+  if (check.kind === 'there') return pass;
+  return { ...pass, destination: { address: check.address, port: authority.port ?? defaultPort } };
 }
 
 /**

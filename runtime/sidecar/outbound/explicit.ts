@@ -5,7 +5,7 @@
 
 import { authorityOf, isAddress, sameAddress } from '../../encoding/authority.ts';
 import type { CallRefusal, Decide, Decision, Endpoint, RequestHead } from '../decision.ts';
-import type { PlaceOf } from './addresses.ts';
+import type { CheckAddress } from './addresses.ts';
 import { andThen } from './and-then.ts';
 import { defaultPort, isOwn } from './decide.ts';
 import type { FindAddresses } from './find.ts';
@@ -16,7 +16,7 @@ export interface ExplicitOptions {
   /** The rules for captured calls. */
   readonly outbound: Decide;
   readonly routes: readonly Route[];
-  readonly placeOf: PlaceOf;
+  readonly checkAddress: CheckAddress;
   /** The pod's own addresses. */
   readonly own: readonly string[];
   /** The port of the outbound proxy. */
@@ -46,7 +46,7 @@ function proxied(options: ExplicitOptions, head: RequestHead, signal: AbortSigna
     const wanted = { host: authority.host, port: authority.port ?? defaultPort };
     const remove = [...(decision.remove ?? []), ...forTheProxy];
     return andThen(
-      decision.destination ?? placed(options, wanted, signal),
+      decision.destination ?? resolveEndpoint(options, wanted, signal),
       (destination): Decision =>
         'kind' in destination ? { ...destination, facts: decision.facts ?? {} } : { ...decision, destination, remove },
     );
@@ -62,22 +62,22 @@ async function tunnelled(options: ExplicitOptions, head: RequestHead, signal: Ab
   if (authority?.port === undefined) return outboundRefusal('authority', { description: needsPort });
   const route = routeOf(options.routes, authority.host);
   if (route?.action === 'deny') return { ...outboundRefusal('denied'), facts: { route: route.host } };
-  const destination = await placed(options, { host: authority.host, port: authority.port }, signal);
+  const destination = await resolveEndpoint(options, { host: authority.host, port: authority.port }, signal);
   return 'kind' in destination ? destination : { kind: 'pass', reason: 'tunnel', destination };
 }
 
 const needsPort = 'a tunnel needs a host with its port: CONNECT HOST:PORT';
 
-function placed(
-  { placeOf, own, port: ours }: ExplicitOptions,
+function resolveEndpoint(
+  { checkAddress, own, port: ours }: ExplicitOptions,
   { host, port }: { readonly host: string; readonly port: number },
   signal: AbortSignal,
 ): Endpoint | CallRefusal | Promise<Endpoint | CallRefusal> {
-  return andThen(placeOf(host, undefined, signal), (place) => {
-    if (place.kind !== 'elsewhere' || !isAddress(place.address)) {
+  return andThen(checkAddress(host, undefined, signal), (check) => {
+    if (check.kind !== 'elsewhere' || !isAddress(check.address)) {
       return outboundRefusal('unresolved', { description: 'the host cannot be looked up' });
     }
-    return port === ours && isOwn(place.address, own) ? outboundRefusal('loop') : { address: place.address, port };
+    return port === ours && isOwn(check.address, own) ? outboundRefusal('loop') : { address: check.address, port };
   });
 }
 

@@ -13,7 +13,7 @@ import { type Assertion, type Credentials, credentialsOf } from './credentials.t
 export interface CredentialsWatchOptions extends WatchDirectoryOptions {
   readonly directory: string;
   /** See `credentialsOf`. */
-  readonly maker?: string;
+  readonly hint?: string;
   readonly log: Log;
 }
 
@@ -22,18 +22,18 @@ export interface LiveCredentials {
   stop(): void;
 }
 
-const largest = 16_384;
+const maxFileBytes = 16_384;
 const defaultPollMs = 10_000;
 
 /** Reads and watches the files. Missing files are not an error. */
 export async function openCredentials(options: CredentialsWatchOptions): Promise<LiveCredentials> {
-  const { directory, maker, log } = options;
-  let current = await readCredentials(directory, maker);
+  const { directory, hint, log } = options;
+  let current = await readCredentials(directory, hint);
   let reloading = Promise.resolve();
   if (current.kind === 'missing') log.info('no OAuth client yet', { why: current.why });
 
   async function reload(): Promise<void> {
-    const next = await readCredentials(directory, maker);
+    const next = await readCredentials(directory, hint);
     if (JSON.stringify(next) === JSON.stringify(current)) return;
     current = next;
     log.info('OAuth client changed', next.kind === 'held' ? { client: next.id } : { why: next.why });
@@ -55,15 +55,15 @@ export async function openCredentials(options: CredentialsWatchOptions): Promise
  * Reads all files from one version of the directory, so that an id never pairs with another version's secret. Retries if the
  * kubelet swaps `..data` meanwhile.
  */
-async function readCredentials(directory: string, maker?: string): Promise<Credentials> {
-  const before = await stateOf(directory);
+async function readCredentials(directory: string, hint?: string): Promise<Credentials> {
+  const before = await currentVersionOf(directory);
   const texts = {
     id: await read(path.join(before, credentialFiles.id)),
     secret: await read(path.join(before, credentialFiles.secret)),
     nextSecret: await read(path.join(before, credentialFiles.nextSecret)),
   };
-  const isSame = before === (await stateOf(directory));
-  return isSame ? credentialsOf(texts, directory, maker) : readCredentials(directory, maker);
+  const isSame = before === (await currentVersionOf(directory));
+  return isSame ? credentialsOf(texts, directory, hint) : readCredentials(directory, hint);
 }
 
 /**
@@ -82,7 +82,7 @@ export function serviceAccountToken(file: string | undefined): Assertion {
   };
 }
 
-async function stateOf(directory: string): Promise<string> {
+async function currentVersionOf(directory: string): Promise<string> {
   return realpath(path.join(directory, '..data')).catch(() => directory);
 }
 
@@ -90,8 +90,8 @@ async function stateOf(directory: string): Promise<string> {
 async function read(file: string): Promise<string | undefined> {
   try {
     await using handle = await open(file);
-    const buffer = Buffer.alloc(largest);
-    const { bytesRead } = await handle.read(buffer, 0, largest, 0);
+    const buffer = Buffer.alloc(maxFileBytes);
+    const { bytesRead } = await handle.read(buffer, 0, maxFileBytes, 0);
     return buffer.toString('utf8', 0, bytesRead);
   } catch {
     return undefined;
@@ -106,11 +106,11 @@ export async function writeCredentials(
   directory: string,
   { id, secret }: { readonly id: string; readonly secret: string },
 ): Promise<boolean> {
-  const isNew = await writeWhole(path.join(directory, credentialFiles.secret), secret);
-  return (await writeWhole(path.join(directory, credentialFiles.id), id)) || isNew;
+  const isNew = await writeAtomically(path.join(directory, credentialFiles.secret), secret);
+  return (await writeAtomically(path.join(directory, credentialFiles.id), id)) || isNew;
 }
 
-async function writeWhole(file: string, text: string): Promise<boolean> {
+async function writeAtomically(file: string, text: string): Promise<boolean> {
   if ((await readFile(file, 'utf8').catch(() => undefined)) === text) return false;
   await writeFile(`${file}.new`, text, { mode: 0o600 });
   await rename(`${file}.new`, file);

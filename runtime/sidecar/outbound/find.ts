@@ -54,9 +54,9 @@ async function openSearch({ paths = files, withinMs = 5_000 }: FinderOptions) {
 
   /** Tries the host with each search domain, and returns the records of the first name that has any. */
   async function search<T>(host: string, query: Query<T>): Promise<readonly T[]> {
-    const over = AbortSignal.timeout(withinMs);
+    const timedOut = AbortSignal.timeout(withinMs);
     for (const name of candidates(host, settings)) {
-      const found = await untilAborted(query(resolver, name), over);
+      const found = await untilAborted(query(resolver, name), timedOut);
       if (found === undefined) throw new CodedError(TIMEOUT, `${host} was not looked up within ${withinMs / 1000} s`);
       if (found.length > 0) return found;
     }

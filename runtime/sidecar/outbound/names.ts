@@ -15,7 +15,7 @@ export interface NameSettings {
   readonly ndots: number;
 }
 
-const most = { lines: 10_000, servers: 3, search: 32 };
+const max = { lines: 10_000, servers: 3, search: 32 };
 
 /** Parses the formats of `hosts(5)` and `resolv.conf(5)`. Invalid entries are ignored. */
 export function nameSettings(hostsText: string, resolvText: string): NameSettings {
@@ -37,8 +37,8 @@ export function nameSettings(hostsText: string, resolvText: string): NameSetting
     .findLast((option) => /^ndots:\d{1,2}$/.test(option));
   return {
     hosts,
-    servers: servers.filter(isAddress).slice(0, most.servers),
-    search: last('search').slice(0, most.search),
+    servers: servers.filter(isAddress).slice(0, max.servers),
+    search: last('search').slice(0, max.search),
     ndots: ndots === undefined ? 1 : Number(ndots.slice('ndots:'.length)),
   };
 }
@@ -46,7 +46,7 @@ export function nameSettings(hostsText: string, resolvText: string): NameSetting
 /** Splits each line into words, and drops comments and empty lines. */
 function words(text: string): readonly (readonly string[])[] {
   return text
-    .split('\n', most.lines)
+    .split('\n', max.lines)
     .map((line) =>
       line
         .replace(/[#;].*$/, '')

@@ -32,7 +32,7 @@ export function watchClient(fetchToken: FetchToken, credentials: () => unknown, 
   let isTrying = false;
   const current = (): Refusal | undefined => (refused?.used === credentials() ? refused : undefined);
 
-  async function tryUntilTaken(time: Clock): Promise<void> {
+  async function retryUntilAccepted(time: Clock): Promise<void> {
     isTrying = true;
     for (let tries = 0; current() !== undefined; tries += 1) {
       await pause(time, delayMs(retries, tries, Math.random), stopping.signal);
@@ -54,7 +54,7 @@ export function watchClient(fetchToken: FetchToken, credentials: () => unknown, 
       if (outcome.kind === 'misconfigured' && isClientRefused(outcome)) {
         const trial = { tokenUrl: spec.tokenUrl, scopes: spec.scopes, audience: '', subject: undefined };
         refused = { used, why: outcome.description, trial };
-        if (clock !== undefined && !isTrying) void tryUntilTaken(clock);
+        if (clock !== undefined && !isTrying) void retryUntilAccepted(clock);
       }
       return outcome;
     },

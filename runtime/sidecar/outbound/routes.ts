@@ -14,7 +14,7 @@ export type Route = {
   readonly host: string;
   readonly matches: (host: string) => boolean;
   /** Restricts the route to some ports and paths. */
-  readonly isFor?: (target: Place) => boolean;
+  readonly isFor?: (target: PortAndPath) => boolean;
   /** If it is undefined, `mtls.mode` decides. */
   readonly mtls?: RouteText['mtls'];
 } & (
@@ -23,14 +23,14 @@ export type Route = {
 );
 
 /** The port and path of a request. */
-export interface Place {
+export interface PortAndPath {
   readonly port: number;
   /** The path as it was sent, including the query. */
   readonly path: string;
 }
 
 /** `host` must be normalised by `authorityOf`. Without `place`, only the host is matched. */
-export function routeOf(routes: readonly Route[], host: string, place?: Place): Route | undefined {
+export function routeOf(routes: readonly Route[], host: string, place?: PortAndPath): Route | undefined {
   return routes.find(({ matches, isFor }) => matches(host) && (place === undefined || (isFor?.(place) ?? true)));
 }
 
@@ -51,7 +51,7 @@ export function providerRoutes(urls: readonly string[]): readonly Route[] {
   }));
 }
 
-function placeIn(url: string): readonly (Place & { readonly host: string })[] {
+function placeIn(url: string): readonly (PortAndPath & { readonly host: string })[] {
   const parsed = URL.parse(url);
   const host = authorityOf(parsed?.host ?? '')?.host;
   if (parsed?.protocol !== 'http:' || host === undefined) return [];
@@ -62,7 +62,7 @@ function placeIn(url: string): readonly (Place & { readonly host: string })[] {
  * Returns true if `target` has this port, and this path or one below it. A path with dot segments, escapes, parameters
  * or backslashes never matches.
  */
-function isWithin(target: Place, { port, path }: Place): boolean {
+function isWithin(target: PortAndPath, { port, path }: PortAndPath): boolean {
   const [sent = ''] = target.path.split('?', 1);
   if (target.port !== port || /\/\.|[%;\\]/.test(sent)) return false;
   return sent === path || sent.startsWith(`${path}/`);

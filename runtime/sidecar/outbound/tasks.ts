@@ -144,7 +144,7 @@ export function createTasks({ renew, clock, metrics, maxTasks = 2_000 }: TasksOp
  */
 function oldestOfBusiestUser(tasks: ReadonlyMap<string, Task>): string {
   const byUser = Map.groupBy(tasks, ([, task]) => task.user);
-  const busiest = [...byUser.values()].reduce((most, each) => (each.length > most.length ? each : most));
+  const busiest = [...byUser.values()].reduce((largest, each) => (each.length > largest.length ? each : largest));
   return busiest[0]?.[0] ?? '';
 }
 

@@ -33,7 +33,7 @@ export function askApplication({
     const probe = known.get(query);
     return probe === undefined
       ? Promise.resolve(report('no container of this pod is probed so'))
-      : ask(probe, address, request).then((reason) => report(reason));
+      : runProbe(probe, address, request).then((reason) => report(reason));
   };
 }
 
@@ -43,19 +43,23 @@ function report(reason: string | undefined): HealthReport {
   return { ok: line.ok, checks: [line], degraded: [] };
 }
 
-async function ask(probe: ApplicationProbe, address: string, request: IncomingMessage): Promise<string | undefined> {
-  const gone = new AbortController();
-  const leave = () => gone.abort();
+async function runProbe(
+  probe: ApplicationProbe,
+  address: string,
+  request: IncomingMessage,
+): Promise<string | undefined> {
+  const disconnected = new AbortController();
+  const onClose = () => disconnected.abort();
   const { socket } = request;
   socket.setTimeout(0);
-  socket.once('close', leave);
+  socket.once('close', onClose);
   try {
-    await (probe.kind === 'tcp' ? connect : get)({ probe, address, request, signal: gone.signal });
+    await (probe.kind === 'tcp' ? connect : get)({ probe, address, request, signal: disconnected.signal });
     return undefined;
   } catch (error) {
     return `port ${probe.port}: ${sentenceOf(error).trim()}`;
   } finally {
-    socket.off('close', leave);
+    socket.off('close', onClose);
   }
 }
 
@@ -87,7 +91,15 @@ async function get({ probe: { port, path }, address: host, request, signal }: At
 }
 
 /** Hop-by-hop headers, which are not forwarded to the application. */
-const ofHop = new Set(['connection', 'keep-alive', 'upgrade', 'te', 'transfer-encoding', 'content-length', 'expect']);
+const hopByHopHeaders = new Set([
+  'connection',
+  'keep-alive',
+  'upgrade',
+  'te',
+  'transfer-encoding',
+  'content-length',
+  'expect',
+]);
 
 /**
  * Replaces the health port in `Host` with the application's port. A `Host` header that the probe sets itself is kept.
@@ -95,6 +107,6 @@ const ofHop = new Set(['connection', 'keep-alive', 'upgrade', 'te', 'transfer-en
 function headersFor({ headers, socket }: IncomingMessage, port: number): OutgoingHttpHeaders {
   const own = `:${socket.localPort}`;
   const { host = '' } = headers;
-  const kept = Object.entries(headers).filter(([name]) => !ofHop.has(name));
+  const kept = Object.entries(headers).filter(([name]) => !hopByHopHeaders.has(name));
   return { ...Object.fromEntries(kept), host: host.endsWith(own) ? `${host.slice(0, -own.length)}:${port}` : host };
 }

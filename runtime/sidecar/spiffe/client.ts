@@ -15,7 +15,7 @@ import { socketCandidates } from './socket-path.ts';
  * `unreachable` means that the agent did not respond or the connection was lost. `ended` means that the stream was
  * closed, and `failed` covers every other error.
  */
-export interface Ending {
+export interface CallEnding {
   readonly kind: 'no-entry' | 'unreachable' | 'ended' | 'failed';
   /** A sentence without a full stop, beginning with "the SPIRE agent". */
   readonly sentence: string;
@@ -26,7 +26,7 @@ export interface Ending {
 }
 
 /** Receives one message. It must not throw or keep the bytes. */
-export type Take = (bytes: Uint8Array) => void;
+export type OnMessage = (bytes: Uint8Array) => void;
 
 /**
  * The methods never reject. A streaming call resolves with the reason why it ended, also when `signal` aborts. Messages
@@ -34,21 +34,21 @@ export type Take = (bytes: Uint8Array) => void;
  */
 export interface WorkloadApi {
   /** Streams an `X509SVIDResponse` at the start and after each change. */
-  x509Svids(take: Take, signal: AbortSignal): Promise<Ending>;
+  x509Svids(onMessage: OnMessage, signal: AbortSignal): Promise<CallEnding>;
   /** Streams an `X509BundlesResponse` at the start and after each change. */
-  x509Bundles(take: Take, signal: AbortSignal): Promise<Ending>;
+  x509Bundles(onMessage: OnMessage, signal: AbortSignal): Promise<CallEnding>;
   /** Streams a `JWTBundlesResponse` at the start and after each change. */
-  jwtBundles(take: Take, signal: AbortSignal): Promise<Ending>;
+  jwtBundles(onMessage: OnMessage, signal: AbortSignal): Promise<CallEnding>;
   /** Requests a `JWTSVIDResponse` for this SPIFFE ID. It times out after five seconds. */
-  jwtSvid(audiences: readonly string[], spiffeId: string): Promise<Uint8Array | Ending>;
+  jwtSvid(audiences: readonly string[], spiffeId: string): Promise<Uint8Array | CallEnding>;
   /** Cancels current and future calls. */
   close(): void;
 }
 
 /** The timeout for a JWT-SVID, which the agent may have to sign first. */
-const tokenMs = 5_000;
+const jwtTimeoutMs = 5_000;
 /** The timeout for a stream's first message. Attesting a new pod through the kubelet can take half a minute. */
-const firstMs = 60_000;
+const firstMessageTimeoutMs = 60_000;
 
 const options: ChannelOptions = {
   'grpc.max_receive_message_length': 4 * 1024 * 1024,
@@ -68,47 +68,47 @@ export function createWorkloadApi(socketPath: string, clock = systemClock): Work
   const channels = createChannels(socketPath);
   const closing = new AbortController();
 
-  function follow(method: string, take: Take, asked: AbortSignal): Promise<Ending> {
+  function follow(method: string, onMessage: OnMessage, asked: AbortSignal): Promise<CallEnding> {
     const signal = AbortSignal.any([asked, closing.signal]);
     if (signal.aborted) return Promise.resolve(cancelled);
-    const { promise, resolve } = Promise.withResolvers<Ending>();
+    const { promise, resolve } = Promise.withResolvers<CallEnding>();
     const request = requestBytes(method.replace('Fetch', ''), {});
     const { client, end } = channels.current();
     const call = client.makeServerStreamRequest(pathOf(method), same, same, request, header());
     const detach = cancelWith(call, signal);
-    let ending: Ending | undefined;
-    const disarm = clock.after(firstMs, () => {
-      ending = silent(firstMs);
+    let ending: CallEnding | undefined;
+    const cancelTimer = clock.after(firstMessageTimeoutMs, () => {
+      ending = timedOut(firstMessageTimeoutMs);
       call.cancel();
     });
     call.on('data', (bytes: Buffer) => {
-      disarm();
-      take(bytes);
+      cancelTimer();
+      onMessage(bytes);
     });
     call.on('status', (found) => (ending ??= end(found)));
     // The `status` event reports the same error, but an `error` event without a listener would crash the process.
     call.on('error', () => {});
     // Resolves on `close`, because `status` may be emitted before the last message.
     call.on('close', () => {
-      disarm();
+      cancelTimer();
       detach();
       resolve(ending ?? end({ code: status.OK, details: '' }));
     });
     return promise;
   }
 
-  function jwtSvid(audiences: readonly string[], spiffeId: string): Promise<Uint8Array | Ending> {
+  function jwtSvid(audiences: readonly string[], spiffeId: string): Promise<Uint8Array | CallEnding> {
     if (closing.signal.aborted) return Promise.resolve(cancelled);
-    const { promise, resolve } = Promise.withResolvers<Uint8Array | Ending>();
+    const { promise, resolve } = Promise.withResolvers<Uint8Array | CallEnding>();
     const request = requestBytes('JWTSVID', { audience: [...audiences], spiffeId });
     const { client, end } = channels.current();
     const call = client.makeUnaryRequest(pathOf('FetchJWTSVID'), same, same, request, header(), (error, answer) => {
-      disarm();
+      cancelTimer();
       detach();
       resolve(answer ?? end(error ?? { code: status.OK, details: '' }));
     });
-    const disarm = clock.after(tokenMs, () => {
-      resolve(silent(tokenMs));
+    const cancelTimer = clock.after(jwtTimeoutMs, () => {
+      resolve(timedOut(jwtTimeoutMs));
       call.cancel();
     });
     const detach = cancelWith(call, closing.signal);
@@ -116,9 +116,9 @@ export function createWorkloadApi(socketPath: string, clock = systemClock): Work
   }
 
   return {
-    x509Svids: (take, signal) => follow('FetchX509SVID', take, signal),
-    x509Bundles: (take, signal) => follow('FetchX509Bundles', take, signal),
-    jwtBundles: (take, signal) => follow('FetchJWTBundles', take, signal),
+    x509Svids: (onMessage, signal) => follow('FetchX509SVID', onMessage, signal),
+    x509Bundles: (onMessage, signal) => follow('FetchX509Bundles', onMessage, signal),
+    jwtBundles: (onMessage, signal) => follow('FetchJWTBundles', onMessage, signal),
     jwtSvid,
     close: () => {
       closing.abort();
@@ -150,11 +150,11 @@ function cancelWith(call: { cancel(): void }, signal: AbortSignal): () => void {
   return () => signal.removeEventListener('abort', cancel);
 }
 
-const silent = (ms: number): Ending => ({
+const timedOut = (ms: number): CallEnding => ({
   kind: 'unreachable',
   sentence: `the SPIRE agent did not answer within ${ms / 1000} s`,
 });
-const cancelled: Ending = { kind: 'ended', sentence: 'the SPIRE agent is no longer asked' };
+const cancelled: CallEnding = { kind: 'ended', sentence: 'the SPIRE agent is no longer asked' };
 
 const same = (bytes: Buffer): Buffer => bytes;
 const pathOf = (method: string): string => `/SpiffeWorkloadAPI/${method}`;
@@ -174,7 +174,7 @@ const socketErrors: readonly (readonly [code: string, words: string])[] = [
   ['EACCES', 'this user may not connect to it'],
 ];
 
-function endingOf({ code, details }: Pick<StatusObject, 'code' | 'details'>, socketPath: string): Ending {
+function endingOf({ code, details }: Pick<StatusObject, 'code' | 'details'>, socketPath: string): CallEnding {
   const shown = plainText(details, 300);
   switch (code) {
     case status.OK:

@@ -12,8 +12,8 @@ import type { SidecarHealth } from '../health-checks.ts';
 import { createWorkloadApi } from './client.ts';
 import { clearSvidFiles, endOfSvidFiles, type SvidFiles, writeSvidFiles } from './files.ts';
 import { degradedLine, type Identity, type IdentityState, readyLine } from './identity.ts';
+import { createIdentitySource, type PodNames } from './identity-source.ts';
 import type { JwtAnswer } from './jwt-cache.ts';
-import { createIdentityKeeper, type PodNames } from './keeper.ts';
 
 export interface SpiffeHelperSettings {
   /** The path of the Workload API's socket, from `SPIFFE_ENDPOINT_SOCKET`. */
@@ -53,15 +53,15 @@ export async function runSpiffeHelper(
     });
   }
   const api = createWorkloadApi(settings.socketPath, clock);
-  const keeper = createIdentityKeeper({ api, trustDomain, pod, clock, log, metrics });
-  const following = { log, clock, identity: keeper.identity };
-  const writer = createWriter(settings, following);
+  const source = createIdentitySource({ api, trustDomain, pod, clock, log, metrics });
+  const writerParts = { log, clock, identity: source.identity };
+  const writer = createWriter(settings, writerParts);
   const removals = [
-    health.ready('svid-files', () => fileLine(keeper.identity.state, settings) ?? writer.problem()),
-    health.degraded('spiffe-identity', () => degradedLine(keeper.identity.state)),
+    health.ready('svid-files', () => fileLine(source.identity.state, settings) ?? writer.problem()),
+    health.degraded('spiffe-identity', () => degradedLine(source.identity.state)),
     health.degraded('jwt-svid', () => writer.tokenFailure()),
   ];
-  await Promise.all([keeper.run(signal), keepWriting(writer, following, signal)]);
+  await Promise.all([source.run(signal), keepWriting(writer, writerParts, signal)]);
   for (const remove of removals) remove();
 }
 
@@ -72,16 +72,16 @@ function fileLine(state: IdentityState, { directory }: SpiffeHelperSettings): st
 
 const backOff = { baseMs: 1_000, capMs: 30_000, jitter: 0 };
 /** The longest sleep, since the wall clock may jump. */
-const longestMs = 60_000;
+const maxSleepMs = 60_000;
 
-interface Following {
+interface WriterParts {
   readonly log: Log;
   readonly clock: Clock;
   readonly identity: Identity;
 }
 
 /** Syncs the files when the identity changes or a renewal or expiry is due. */
-async function keepWriting(writer: Writer, { log, clock, identity }: Following, signal: AbortSignal): Promise<void> {
+async function keepWriting(writer: Writer, { log, clock, identity }: WriterParts, signal: AbortSignal): Promise<void> {
   let changed = new AbortController();
   const unsubscribe = identity.subscribe(() => changed.abort());
   let failures = 0;
@@ -94,14 +94,14 @@ async function keepWriting(writer: Writer, { log, clock, identity }: Following, 
     logged = failed ? sync : undefined;
     const ms = failed ? delayMs(backOff, failures++, () => 0) : sync;
     if (!failed) failures = 0;
-    await pause(clock, Math.min(ms, longestMs), AbortSignal.any([signal, changed.signal]));
+    await pause(clock, Math.min(ms, maxSleepMs), AbortSignal.any([signal, changed.signal]));
   }
   unsubscribe();
 }
 
 type Writer = ReturnType<typeof createWriter>;
 
-function createWriter({ directory, audiences }: SpiffeHelperSettings, { log, clock, identity }: Following) {
+function createWriter({ directory, audiences }: SpiffeHelperSettings, { log, clock, identity }: WriterParts) {
   let written: string | undefined;
   let failure: string | undefined;
   let tokenFailure: string | undefined;
@@ -109,7 +109,7 @@ function createWriter({ directory, audiences }: SpiffeHelperSettings, { log, clo
   /** Returns the milliseconds until the next sync. */
   async function write(): Promise<number> {
     const { state } = identity;
-    if (state.kind !== 'held') return clearEnded(state.kind === 'none' && state.withdrawal !== undefined);
+    if (state.kind !== 'held') return clearIfExpired(state.kind === 'none' && state.withdrawal !== undefined);
     const token = audiences.length === 0 ? undefined : await identity.jwt(...audiences);
     tokenFailure = token !== undefined && 'unavailable' in token ? `no JWT-SVID: ${token.unavailable}` : undefined;
     const files = filesOf(state, token);
@@ -123,15 +123,15 @@ function createWriter({ directory, audiences }: SpiffeHelperSettings, { log, clo
   }
 
   /** Files of a previous run stay until they expire or the identity is withdrawn. */
-  async function clearEnded(isWithdrawn: boolean): Promise<number> {
+  async function clearIfExpired(isWithdrawn: boolean): Promise<number> {
     const end = await endOfSvidFiles(directory);
-    if (end === undefined) return longestMs;
+    if (end === undefined) return maxSleepMs;
     const leftMs = end + 1 - clock.now().getTime();
     if (leftMs > 0 && !isWithdrawn) return leftMs;
     await clearSvidFiles(directory);
     written = undefined;
     log.error(`SVID files removed: ${isWithdrawn ? 'the identity was withdrawn' : 'they had ended'}`, { directory });
-    return longestMs;
+    return maxSleepMs;
   }
 
   return {
@@ -164,6 +164,6 @@ function filesOf({ svid }: Extract<IdentityState, { kind: 'held' }>, token: JwtA
  * after a second.
  */
 function waitMs(token: JwtAnswer | undefined, now: number): number {
-  if (token === undefined) return longestMs;
+  if (token === undefined) return maxSleepMs;
   return 'unavailable' in token ? 5_000 : Math.max(1_000, token.renewAt - now);
 }

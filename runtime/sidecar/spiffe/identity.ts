@@ -34,12 +34,12 @@ export interface Identity {
   jwt(...audiences: readonly string[]): Promise<JwtAnswer>;
 }
 
-export interface Known {
+export interface IdentityRecord {
   /** When the sidecar began to ask for an identity. */
-  readonly begun: Date;
+  readonly startedAt: Date;
   readonly svid: X509Svid | undefined;
   /** When `svid` was received. */
-  readonly came: Date;
+  readonly receivedAt: Date;
   /** Why no updates arrive; undefined if the stream is healthy. */
   readonly failure: string | undefined;
   /** Ignored while there is an `svid`. */
@@ -47,12 +47,15 @@ export interface Known {
 }
 
 /** Returns the state at `now`. A certificate is still valid at exactly its `notAfter` time. */
-export function stateAt({ begun, svid, came, failure, withdrawal }: Known, now: Date): IdentityState {
+export function stateAt(
+  { startedAt, svid, receivedAt, failure, withdrawal }: IdentityRecord,
+  now: Date,
+): IdentityState {
   if (svid === undefined) {
-    const none = { kind: 'none', since: begun, reason: failure ?? 'the SPIRE agent has not answered yet' } as const;
+    const none = { kind: 'none', since: startedAt, reason: failure ?? 'the SPIRE agent has not answered yet' } as const;
     return withdrawal === undefined ? none : { ...none, since: withdrawal.at, withdrawal };
   }
-  if (now.getTime() <= svid.notAfter) return { kind: 'held', since: came, svid, failure };
+  if (now.getTime() <= svid.notAfter) return { kind: 'held', since: receivedAt, svid, failure };
   const reason = failure ?? 'the SPIRE agent has given no newer one';
   return { kind: 'expired', since: new Date(svid.notAfter), svid, reason };
 }

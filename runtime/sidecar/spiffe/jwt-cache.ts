@@ -23,7 +23,7 @@ export interface JwtCacheOptions {
  * evicted.
  */
 const maxEntries = 64;
-const most = { audiences: 16, characters: 2048 };
+const max = { audiences: 16, characters: 2048 };
 /** Failures are cached this long to protect the SPIRE agent. */
 const failureMs = 1_000;
 /** A token counts as old at this age, because Keycloak by default refuses it at five minutes, whatever its expiry. */
@@ -60,9 +60,9 @@ export function createJwtCache(options: JwtCacheOptions): (audiences: readonly s
 }
 
 function audiencesProblem(audiences: readonly string[]): string | undefined {
-  const isOne = (audience: string) => audience !== '' && audience.length <= most.characters;
-  if (audiences.length > 0 && audiences.length <= most.audiences && audiences.every(isOne)) return undefined;
-  return `a JWT-SVID is for 1 to ${most.audiences} audiences of at most ${most.characters} characters`;
+  const isOne = (audience: string) => audience !== '' && audience.length <= max.characters;
+  if (audiences.length > 0 && audiences.length <= max.audiences && audiences.every(isOne)) return undefined;
+  return `a JWT-SVID is for 1 to ${max.audiences} audiences of at most ${max.characters} characters`;
 }
 
 async function refresh({ ask, clock }: JwtCacheOptions, audiences: readonly string[], entry: Entry): Promise<void> {

@@ -6,7 +6,7 @@
 import { bytesOfBase64Url } from '../../encoding/base64.ts';
 import { isObject } from '../../encoding/json.ts';
 import { type JsonObject, parseStrictJson } from '../../encoding/strict-json.ts';
-import { answerIn } from './messages.ts';
+import { decodeResponse } from './messages.ts';
 
 export interface JwtSvid {
   /** The compact JWS. It is a bearer credential. */
@@ -31,7 +31,7 @@ const limits = { bytes: 64 * 1024, depth: 16 };
 
 /** Returns the first token in the response, or an error message that never quotes the token. Never throws. */
 export function readJwtSvid(bytes: Uint8Array, asked: JwtAsked): JwtSvid | string {
-  const message = answerIn('JWTSVIDResponse', bytes)?.svids[0];
+  const message = decodeResponse('JWTSVIDResponse', bytes)?.svids[0];
   if (message === undefined) return 'the answer holds no JWT-SVID';
   const { svid: token, spiffeId } = message;
   const claims = claimsOf(token);

@@ -26,7 +26,7 @@ interface Answers {
 }
 
 /** Returns undefined if `bytes` cannot be decoded. */
-export function answerIn<N extends keyof Answers>(name: N, bytes: Uint8Array): Answers[N] | undefined {
+export function decodeResponse<N extends keyof Answers>(name: N, bytes: Uint8Array): Answers[N] | undefined {
   const description = messageOf(name);
   try {
     return fromBinary(description, bytes, { readUnknownFields: false }) as unknown as Answers[N];

@@ -10,7 +10,7 @@ import { leafRefusal } from '../../signature/x509/certificate-rules.ts';
 import { maxCertificates } from '../../signature/x509/chain.ts';
 import { parseSpiffeId, type SpiffeId, spiffeIdOf } from '../../signature/x509/spiffe-id.ts';
 import { type Bundle, type ByTrustDomain, derBundle, derParts, pemOf, x509Bundles } from './bundle.ts';
-import { answerIn } from './messages.ts';
+import { decodeResponse } from './messages.ts';
 
 export interface X509Svid {
   /** For example, `spiffe://cluster.local/ns/team1/sa/weather`. */
@@ -53,12 +53,12 @@ export interface SvidRefusal {
   readonly detail: string;
 }
 
-type Answer = NonNullable<ReturnType<typeof answerIn<'X509SVIDResponse'>>>;
+type Answer = NonNullable<ReturnType<typeof decodeResponse<'X509SVIDResponse'>>>;
 type SvidMessage = Answer['svids'][number];
 
 /** Reads the first (default) SVID, which must belong to `trustDomain` if that is set. The caller checks expiry. Never throws. */
 export function readX509Svid(bytes: Uint8Array, trustDomain: string | undefined): X509Svid | SvidRefusal {
-  const answer = answerIn('X509SVIDResponse', bytes);
+  const answer = decodeResponse('X509SVIDResponse', bytes);
   if (answer === undefined) return refused('malformed-message', 'it is no X509SVIDResponse');
   const [message] = answer.svids;
   if (message === undefined) return refused('no-svid', 'it holds no SVID');

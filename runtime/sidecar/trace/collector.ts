@@ -4,7 +4,7 @@
 
 import { authorityOf, isAddress } from '../../encoding/authority.ts';
 import type { Decide, Decision, RequestHead } from '../decision.ts';
-import type { Place, PlaceOf } from '../outbound/addresses.ts';
+import type { AddressCheck, CheckAddress } from '../outbound/addresses.ts';
 import { andThen } from '../outbound/and-then.ts';
 import { defaultPort } from '../outbound/decide.ts';
 import { outboundRefusal } from '../outbound/refusals.ts';
@@ -14,7 +14,7 @@ export interface CollectorOptions {
   readonly endpoint: string | undefined;
   /** The application uses the sidecar as an explicit proxy, so it needs a CONNECT tunnel for gRPC and TLS. */
   readonly isExplicit: boolean;
-  readonly placeOf: PlaceOf;
+  readonly checkAddress: CheckAddress;
 }
 
 const signals = [
@@ -27,7 +27,7 @@ const signals = [
  * Wraps the outbound rules `others` so that exports to the collector pass. A request with an `Authorization` header is
  * left to `others`, because the header may hold a caller's token.
  */
-export function withCollector(others: Decide, { endpoint = '', isExplicit, placeOf }: CollectorOptions): Decide {
+export function withCollector(others: Decide, { endpoint = '', isExplicit, checkAddress }: CollectorOptions): Decide {
   const url = URL.parse(endpoint);
   const host = authorityOf(url?.host ?? '')?.host;
   if (url === null || host === undefined) return others;
@@ -49,7 +49,7 @@ export function withCollector(others: Decide, { endpoint = '', isExplicit, place
     const named = isExport(head) ? authorityOf(head.authority) : undefined;
     if (named?.host !== host || (named.port ?? defaultPort) !== port) return others(head, signal);
     const dialled = isExplicit ? undefined : head.destination?.address;
-    return andThen(placeOf(host, dialled, signal), (place) => sentTo(place, dialled, port));
+    return andThen(checkAddress(host, dialled, signal), (place) => sentTo(place, dialled, port));
   };
 }
 
@@ -57,7 +57,7 @@ export function withCollector(others: Decide, { endpoint = '', isExplicit, place
  * Pins the request to the collector's address and port. Otherwise a forged Host header would open a path to any
  * destination.
  */
-function sentTo(place: Place, dialled: string | undefined, port: number): Decision {
+function sentTo(place: AddressCheck, dialled: string | undefined, port: number): Decision {
   const address = place.kind === 'elsewhere' ? place.address : dialled;
   if (place.kind === 'unknown' || address === undefined || !isAddress(address)) {
     // Most clusters have no collector at first. With the reason `collector`, the refusal gets no audit line and does

@@ -61,14 +61,14 @@ for (const [who, { env = {}, isFound = false, clientId }, awaited] of rows) {
       identity: undefined,
       credentials: 'CREDENTIALS_DIR' in env ? { current, stop: () => {} } : undefined,
       resolve: () => (isFound ? Promise.resolve(['no address']) : Promise.reject(new Error('unknown name'))),
-      placeOf: () => assert.fail('no call is made'),
+      checkAddress: () => assert.fail('no call is made'),
       skew: createClockSkew(clock),
       onKeys: () => assert.fail('there are no keys'),
     };
     const rules = createRules(proxySettings({ ...common, ...env }), parts);
     t.after(() => Promise.all([rules.keys.close(), rules.tokens.close()]));
-    rules.keys.keeper.start();
-    await rules.keys.keeper.keys(noSignal);
+    rules.keys.jwksCache.start();
+    await rules.keys.jwksCache.keys(noSignal);
     const found = [awaitedKeys(rules, parts) && 'keys', awaitedClient(rules, parts) && 'client'];
     assert.equal(found.join('') || 'nothing', awaited);
   });

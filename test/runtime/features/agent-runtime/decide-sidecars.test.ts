@@ -8,7 +8,7 @@ import test from 'node:test';
 import { conditionOf } from '../../../../runtime/api/conditions.ts';
 import type { Observed, PodFacts } from '../../../../runtime/features/agent-runtime/observed.ts';
 import type { FailedCheck } from '../../../../runtime/features/agent-runtime/sidecar-health/report.ts';
-import { createKeeper } from '../../../../runtime/sidecar/inbound/keeper.ts';
+import { createJwksCache } from '../../../../runtime/sidecar/inbound/jwks-cache.ts';
 import type { PodTrouble } from '../../../../runtime/workload/readiness/pod-trouble.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { telemetry } from '../../process/fixtures.ts';
@@ -31,7 +31,7 @@ const reach = 'Check the SPIRE agent on the pod’s node, and the setting spiffe
 const noKeys = "no token can be checked: the issuer's keys were never fetched: http://k refuses connections";
 /** This message comes from the sidecar's own code, so that a rewording there makes this test fail. */
 const awaitedKeys =
-  createKeeper({
+  createJwksCache({
     url: 'http://k',
     client: scriptedIdp(refusesConnections),
     clock: fakeClock(),

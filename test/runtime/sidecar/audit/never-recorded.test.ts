@@ -6,8 +6,8 @@ import * as fc from 'fast-check';
 import { sha256Hex } from '../../../../runtime/encoding/digest.ts';
 import { createRandomIds } from '../../../../runtime/process/random-ids.ts';
 import type { Direction } from '../../../../runtime/sidecar/decision.ts';
+import { createActiveCalls } from '../../../../runtime/sidecar/ext-proc/active-calls.ts';
 import { createResponder } from '../../../../runtime/sidecar/ext-proc/respond.ts';
-import { createUnderWay } from '../../../../runtime/sidecar/ext-proc/under-way.ts';
 import type { Span } from '../../../../runtime/sidecar/trace/span.ts';
 import { createTracer } from '../../../../runtime/sidecar/trace/tracer.ts';
 import { requestBytes } from '../ext-proc/fixtures.ts';
@@ -109,10 +109,10 @@ test('no secret of a request is in any line, span, metric or report', async () =
     },
   });
   const options = { rules: await rulesBed(), clock, metrics, log, trace: tracer.stamp, onDecided: audit.record };
-  const underWay = createUnderWay();
+  const activeCalls = createActiveCalls();
   const responders = {
-    inbound: createResponder('inbound', options, underWay),
-    outbound: createResponder('outbound', options, underWay),
+    inbound: createResponder('inbound', options, activeCalls),
+    outbound: createResponder('outbound', options, activeCalls),
   };
   const recorded: string[] = [];
   const assertClean = (...texts: readonly string[]): void => {
@@ -134,7 +134,7 @@ test('no secret of a request is in any line, span, metric or report', async () =
         answered.resolve(answer);
       });
       await answered.promise;
-      underWay.allEnded();
+      activeCalls.allEnded();
       assertClean(...bed.written.splice(0), JSON.stringify(spans.splice(0)), JSON.stringify(audit.reports.current()));
     }),
     { numRuns: 400 },

@@ -1,7 +1,7 @@
 /** The real rules of both directions, as `rules.ts` joins them, with an identity provider that the test scripts. */
 
 import type { TokenOutcome } from '../../../../runtime/oauth/token-response.ts';
-import { createVerified } from '../../../../runtime/sidecar/inbound/verified-tokens.ts';
+import { createVerifiedTokens } from '../../../../runtime/sidecar/inbound/verified-tokens.ts';
 import { createOutbound } from '../../../../runtime/sidecar/outbound/decide.ts';
 import { bed } from '../inbound/bed.ts';
 import { issuer } from '../inbound/fixtures.ts';
@@ -12,7 +12,7 @@ export const exchangedToken = 'exchanged-SECRET';
 const refusal: TokenOutcome = { kind: 'refused', status: 401, code: 'invalid_token' };
 
 export async function rulesBed() {
-  const verified = createVerified();
+  const verified = createVerifiedTokens();
   const { decide: inbound, clock } = await bed({ verified, servesMetadata: true });
   const outbound = createOutbound({
     issuer,
@@ -25,7 +25,7 @@ export async function rulesBed() {
     fallback: undefined,
     tokenFor: ({ audience }) => Promise.resolve(audience === 'picky' ? refusal : granted(exchangedToken)),
     bearerOf: verified.bearerOf,
-    placeOf: placesIn({ 'maps.tools.svc': ['10.1.0.5'], legacy: ['10.1.0.5'] }),
+    checkAddress: placesIn({ 'maps.tools.svc': ['10.1.0.5'], legacy: ['10.1.0.5'] }),
     mtls: { mode: 'disabled', unavailable: () => undefined },
     clock,
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { endpointOf, endpointText, questionOf } from '../../../../runtime/sidecar/ext-proc/headers.ts';
+import { endpointOf, endpointText, parseProcessingRequest } from '../../../../runtime/sidecar/ext-proc/headers.ts';
 import { requestBytes } from './fixtures.ts';
 
 const header = (key: string, value: string) => ({ key, rawValue: Buffer.from(value, 'latin1') });
@@ -32,7 +32,7 @@ const asked = requestBytes({
 });
 
 test('a request is converted to the input of the rules', () => {
-  const { values, ...head } = questionOf('inbound', asked)?.head ?? assert.fail();
+  const { values, ...head } = parseProcessingRequest('inbound', asked)?.head ?? assert.fail();
   assert.deepEqual(head, {
     direction: 'inbound',
     method: 'POST',
@@ -51,7 +51,7 @@ test('a request is converted to the input of the rules', () => {
 
 test('absent attributes are undefined', () => {
   const message = requestBytes({ request: { case: 'requestHeaders', value: { endOfStream: true } } });
-  const { method, destination, isTls, hasBody } = questionOf('outbound', message)?.head ?? assert.fail();
+  const { method, destination, isTls, hasBody } = parseProcessingRequest('outbound', message)?.head ?? assert.fail();
   assert.deepEqual(
     { method, destination, isTls, hasBody },
     {
@@ -65,9 +65,13 @@ test('absent attributes are undefined', () => {
 
 test('messages about anything else have no headers', () => {
   for (const name of ['requestBody', 'responseHeaders', 'responseBody', 'requestTrailers', 'responseTrailers']) {
-    assert.equal(questionOf('inbound', requestBytes({ request: { case: name, value: {} } })), undefined, name);
+    assert.equal(
+      parseProcessingRequest('inbound', requestBytes({ request: { case: name, value: {} } })),
+      undefined,
+      name,
+    );
   }
-  assert.equal(questionOf('inbound', requestBytes({})), undefined);
+  assert.equal(parseProcessingRequest('inbound', requestBytes({})), undefined);
 });
 
 /** Field 1000 in each wire type: a number of ten bytes, 64 bits, a length, 32 bits. */
@@ -99,7 +103,8 @@ test('whatever the generated codec writes is read back, and other fields are ski
       observabilityMode: true,
     });
     const { head, headers } =
-      questionOf('inbound', Buffer.concat([Buffer.from(unknown.join(''), 'hex'), message])) ?? assert.fail();
+      parseProcessingRequest('inbound', Buffer.concat([Buffer.from(unknown.join(''), 'hex'), message])) ??
+      assert.fail();
     const grouped = Map.groupBy(sent, ([key]) => key.toLowerCase());
     assert.deepEqual(
       [...headers],
@@ -120,7 +125,7 @@ test('a message that is cut inside a field, or has a group or an endless number,
   const cut = Array.from({ length: whole.length - 1 }, (_, at) => whole.subarray(0, at + 1));
   const others = ['0b', '12020a050a030a0161', `08${'ff'.repeat(10)}01`, `12${'ff'.repeat(9)}01`];
   for (const bytes of [...cut, ...others.map((hex) => Buffer.from(hex, 'hex'))]) {
-    assert.throws(() => questionOf('inbound', bytes), /message/, bytes.toString('hex'));
+    assert.throws(() => parseProcessingRequest('inbound', bytes), /message/, bytes.toString('hex'));
   }
 });
 

@@ -3,8 +3,8 @@
 import { defaultBypassPaths } from '../../../../runtime/config/schema/bypass-paths.ts';
 import { createBypass } from '../../../../runtime/sidecar/inbound/bypass.ts';
 import { createInbound, type InboundOptions } from '../../../../runtime/sidecar/inbound/decide.ts';
-import { createKeeper } from '../../../../runtime/sidecar/inbound/keeper.ts';
-import { createVerified } from '../../../../runtime/sidecar/inbound/verified-tokens.ts';
+import { createJwksCache } from '../../../../runtime/sidecar/inbound/jwks-cache.ts';
+import { createVerifiedTokens } from '../../../../runtime/sidecar/inbound/verified-tokens.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { noSignal, telemetry } from '../../process/fixtures.ts';
 import { answer, type Reply, scriptedIdp } from '../idp/scripted-idp.ts';
@@ -16,16 +16,16 @@ export async function bed(options: Partial<InboundOptions> = {}, reply: Reply = 
   const client = scriptedIdp(reply);
   const clock = fakeClock(now);
   const { log, metrics } = telemetry();
-  const keeper = createKeeper({ url: 'https://idp.example/certs', client, clock, metrics, log });
-  keeper.start();
+  const jwksCache = createJwksCache({ url: 'https://idp.example/certs', client, clock, metrics, log });
+  jwksCache.start();
   await clock.advance(0);
   const decide = createInbound({
     issuer,
     audiences: ['agent-a'],
     clientId: () => ({ kind: 'none' }),
     bypass: createBypass(defaultBypassPaths, []),
-    keeper,
-    verified: createVerified(),
+    jwksCache,
+    verified: createVerifiedTokens(),
     clock,
     metrics,
     isMtlsRequired: false,
@@ -35,5 +35,5 @@ export async function bed(options: Partial<InboundOptions> = {}, reply: Reply = 
     const decision = await decide(head(spec), noSignal);
     return decision.kind === 'pass' ? decision.reason : `${decision.status} ${decision.error} ${decision.reason}`;
   };
-  return { decide, ask, client, clock, metrics, keeper };
+  return { decide, ask, client, clock, metrics, jwksCache };
 }

@@ -188,7 +188,7 @@ test('concurrent fetches and the cache’s size are bounded', async () => {
     retryAfterSeconds: 1,
   });
   assert.equal(specs.length, 3);
-  const small = bed({ mostCharacters: 1_000 });
+  const small = bed({ maxCharacters: 1_000 });
   for (let i = 0; i < 10; i++) await small.get(specFor(`a${i}`));
   await small.get(specFor('a9'));
   assert.equal(small.specs.length, 10);

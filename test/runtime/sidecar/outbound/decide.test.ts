@@ -39,7 +39,7 @@ function bed(options: Partial<OutboundOptions> = {}, outcome?: TokenOutcome) {
       specs.push(spec);
       return outcome ?? { kind: 'token', token: `for-${spec.audience}`, lifeSeconds: 60 };
     },
-    placeOf: placesIn(book, looked),
+    checkAddress: placesIn(book, looked),
     mtls: { mode: 'disabled', unavailable: () => undefined },
     clock,
     ...options,
@@ -170,8 +170,8 @@ test('an ambiguous address notation is not an address, and gets no token', async
 });
 
 test('the pod itself gets no token, by whatever name', async () => {
-  const placeOf = placesIn({ localhost: ['127.0.0.1'], me: ['10.1.0.77'], zero: ['0.0.0.0'], six: ['::1'] });
-  const { ask } = bed({ placeOf, own: ['10.1.0.77'] });
+  const checkAddress = placesIn({ localhost: ['127.0.0.1'], me: ['10.1.0.77'], zero: ['0.0.0.0'], six: ['::1'] });
+  const { ask } = bed({ checkAddress, own: ['10.1.0.77'] });
   for (const authority of ['localhost:8080', 'me', 'zero', 'six']) {
     const decision = await ask({ ...withToken, authority });
     assert.equal(decision.kind === 'refuse' && decision.reason, 'itself', authority);
@@ -183,7 +183,7 @@ test('the pod itself gets no token, by whatever name', async () => {
 test('NAME.NAMESPACE is decided as NAME.NAMESPACE.svc where the call goes to that Service', async () => {
   const names = ['plain', 'routed', 'closed', 'own'].map((name) => [`${name}.tools.svc`, ['10.1.0.5']] as const);
   const { decide } = bed({
-    placeOf: placesIn({ ...Object.fromEntries(names), 'own.tools': ['10.1.0.5'], 'example.com': ['10.1.0.5'] }),
+    checkAddress: placesIn({ ...Object.fromEntries(names), 'own.tools': ['10.1.0.5'], 'example.com': ['10.1.0.5'] }),
     routes: routesOf(
       { host: 'routed.tools.svc', audience: 'routed' },
       { host: 'own.tools', audience: 'own' },

@@ -27,7 +27,7 @@ function bed(outbound: Decide = () => passing) {
       return outbound(head, signal);
     },
     routes,
-    placeOf: placesIn(book),
+    checkAddress: placesIn(book),
     own: ['10.9.9.9'],
     port: 15123,
   });

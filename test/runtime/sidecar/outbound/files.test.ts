@@ -9,8 +9,8 @@ import {
   type Credentials,
   type CredentialTexts,
   createOwnAuth,
+  credentialsHint,
   credentialsOf,
-  makerOf,
 } from '../../../../runtime/sidecar/outbound/credentials.ts';
 import { openCredentials } from '../../../../runtime/sidecar/outbound/files.ts';
 import { telemetry, tempDir, until } from '../../process/fixtures.ts';
@@ -67,9 +67,9 @@ test('a next secret is held only if it is usable and another one', () => {
 });
 
 test('the source of the files is named only while they are missing', () => {
-  const maker = makerOf('team1', 'credentials-of-weather');
+  const hint = credentialsHint('team1', 'credentials-of-weather');
   const why = (texts: CredentialTexts) => {
-    const read = credentialsOf(texts, '/dir', maker);
+    const read = credentialsOf(texts, '/dir', hint);
     return read.kind === 'missing' ? read.why : '';
   };
   assert.equal(
@@ -77,7 +77,7 @@ test('the source of the files is named only while they are missing', () => {
     'the OAuth client of this pod is not known: /dir/client-id.txt is not there yet: Secret credentials-of-weather in namespace team1 must hold client-id.txt and client-secret.txt; where the operator registers clients, see condition ClientRegistered of the AgentRuntime, else create it',
   );
   assert.equal(why({ id: 'a\nb', secret: 'c' }), '/dir/client-id.txt holds control characters');
-  assert.equal(makerOf('team1', undefined), 'the log of container client-registration says what it waits for');
+  assert.equal(credentialsHint('team1', undefined), 'the log of container client-registration says what it waits for');
 });
 
 test('client authentication, by each method', async () => {

@@ -3,7 +3,7 @@
 import type { TokenSpec } from '../../../../runtime/oauth/token-request.ts';
 import type { TokenOutcome } from '../../../../runtime/oauth/token-response.ts';
 import type { Decision, RequestHead } from '../../../../runtime/sidecar/decision.ts';
-import { createAddresses } from '../../../../runtime/sidecar/outbound/addresses.ts';
+import { createAddressCheck } from '../../../../runtime/sidecar/outbound/addresses.ts';
 import { type Route, readRoutes } from '../../../../runtime/sidecar/outbound/routes.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { type HeadSpec, head, issuer, now, nowSeconds } from '../inbound/fixtures.ts';
@@ -65,5 +65,5 @@ export function placesIn(hosts: Readonly<Record<string, readonly string[]>>, loo
     lookups.push(host);
     return hosts[host] ?? Promise.reject(new Error('ENOTFOUND'));
   };
-  return createAddresses({ clock: fakeClock(now), resolve });
+  return createAddressCheck({ clock: fakeClock(now), resolve });
 }

@@ -18,7 +18,7 @@ test('if the default audience gets no token, the refusal is about the missing ro
       routes: routesOf({ host: 'tool-x', audience: 'tool-x' }),
       fallback,
       tokenFor: () => outcome,
-      placeOf: placesIn({}, []),
+      checkAddress: placesIn({}, []),
       mtls: { mode: 'disabled', unavailable: () => undefined },
       clock: fakeClock(now),
     })(call({ headers: { authorization: `Bearer ${callersToken}` }, authority }), noSignal);

@@ -24,7 +24,7 @@ async function decision(mtls: OutboundMtls, spec: HeadSpec) {
     routes: [...routes, ...providerRoutes(['http://keycloak.idp.svc:8080/'])],
     fallback: undefined,
     tokenFor: async ({ audience }) => ({ kind: 'token', token: `for-${audience}`, lifeSeconds: 60 }),
-    placeOf: async () => ({ kind: 'elsewhere', address: '10.1.0.4' }),
+    checkAddress: async () => ({ kind: 'elsewhere', address: '10.1.0.4' }),
     mtls,
     clock: fakeClock(now),
   });

@@ -18,7 +18,7 @@ function bed() {
       subjects.push(subject);
       return granted('exchanged');
     },
-    placeOf: placesIn({ 'tool-x': ['10.1.0.5'] }),
+    checkAddress: placesIn({ 'tool-x': ['10.1.0.5'] }),
     mtls: { mode: 'disabled', unavailable: () => undefined },
     clock: fakeClock(now),
   });

@@ -41,7 +41,7 @@ function bed(maxTasks = 10) {
     fallback: undefined,
     tokenFor: ({ subject }) => granted(`for ${subject?.token}`),
     taskTokenFor: tasks.tokenFor,
-    placeOf: placesIn({ 'tool-x': ['10.1.0.5'], legacy: ['10.1.0.5'] }),
+    checkAddress: placesIn({ 'tool-x': ['10.1.0.5'], legacy: ['10.1.0.5'] }),
     mtls: { mode: 'disabled', unavailable: () => undefined },
     clock,
   });

@@ -1,29 +1,35 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { degradedLine, type Known, readyLine, stateAt } from '../../../../runtime/sidecar/spiffe/identity.ts';
+import { degradedLine, type IdentityRecord, readyLine, stateAt } from '../../../../runtime/sidecar/spiffe/identity.ts';
 import { isSvidRefusal, readX509Svid } from '../../../../runtime/sidecar/spiffe/svid.ts';
 import { foreignRoot, id, leafOf, svidFields, svidResponse } from './answers.ts';
 
 const end = '2027-01-01T00:00:00Z';
 const read = readX509Svid(svidResponse([svidFields(leafOf({ notAfter: end }))]), undefined);
 const svid = isSvidRefusal(read) ? assert.fail(read.detail) : read;
-const begun = new Date('2026-06-01T00:00:00Z');
-const came = new Date('2026-06-01T00:00:05Z');
-const nothing: Known = { begun, svid: undefined, came: begun, failure: undefined };
-const held: Known = { begun, svid, came, failure: undefined };
+const startedAt = new Date('2026-06-01T00:00:00Z');
+const receivedAt = new Date('2026-06-01T00:00:05Z');
+const nothing: IdentityRecord = { startedAt, svid: undefined, receivedAt: startedAt, failure: undefined };
+const held: IdentityRecord = { startedAt, svid, receivedAt, failure: undefined };
 const cut = 'the SPIRE agent does not answer at /run/agent.sock: nothing listens on it';
 
 const none = (reason: string) => `no SPIFFE identity yet: ${reason}`;
 const ended = (reason: string) => `the SPIFFE identity ${id} ended at ${end}: ${reason}`;
 const notRenewed = `the SPIFFE identity ${id} is not kept up and ends at ${end}: ${cut}`;
 const afterEnd = new Date(Date.parse(end) + 1);
-const since = { none: begun, held: came, expired: new Date(end) };
+const since = { none: startedAt, held: receivedAt, expired: new Date(end) };
 
-const rows: readonly (readonly [what: string, Known, now: Date, kind: keyof typeof since, degraded?: string])[] = [
-  ['no answer yet', nothing, came, 'none', none('the SPIRE agent has not answered yet')],
-  ['no agent', { ...nothing, failure: cut }, came, 'none', none(cut)],
-  ['valid', held, came, 'held'],
-  ['valid, without an agent', { ...held, failure: cut }, came, 'held', notRenewed],
+const rows: readonly (readonly [
+  what: string,
+  IdentityRecord,
+  now: Date,
+  kind: keyof typeof since,
+  degraded?: string,
+])[] = [
+  ['no answer yet', nothing, receivedAt, 'none', none('the SPIRE agent has not answered yet')],
+  ['no agent', { ...nothing, failure: cut }, receivedAt, 'none', none(cut)],
+  ['valid', held, receivedAt, 'held'],
+  ['valid, without an agent', { ...held, failure: cut }, receivedAt, 'held', notRenewed],
   ['in its last second', held, new Date(end), 'held'],
   ['expired, without an agent', { ...held, failure: cut }, afterEnd, 'expired', ended(cut)],
   ['expired, with a silent agent', held, afterEnd, 'expired', ended('the SPIRE agent has given no newer one')],
@@ -45,7 +51,7 @@ test('roots that were left out make the identity degraded, in one line', () => {
     }),
     undefined,
   );
-  const state = stateAt({ ...held, svid: isSvidRefusal(found) ? assert.fail(found.detail) : found }, came);
+  const state = stateAt({ ...held, svid: isSvidRefusal(found) ? assert.fail(found.detail) : found }, receivedAt);
   assert.equal(readyLine(state), undefined);
   assert.match(degradedLine(state) ?? '', /^the bundle of a\.example is left out: .* \(and 1 more\)$/);
 });

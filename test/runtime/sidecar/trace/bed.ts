@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { createRandomIds } from '../../../../runtime/process/random-ids.ts';
 import type { Decision } from '../../../../runtime/sidecar/decision.ts';
-import { tellCallEnd } from '../../../../runtime/sidecar/envoy/call-ends.ts';
+import { reportCallEnd } from '../../../../runtime/sidecar/envoy/call-ends.ts';
 import type { TraceSettings } from '../../../../runtime/sidecar/telemetry-settings.ts';
 import { createSpanSink } from '../../../../runtime/sidecar/trace/sink.ts';
 import type { Span } from '../../../../runtime/sidecar/trace/span.ts';
@@ -36,7 +36,7 @@ export function bed(trace: Partial<TraceSettings> = {}) {
   const tracer = createTracer({ ...parts, sink, ids: createRandomIds() });
   const stamp = (spec: HeadSpec, decision: Decision = pass) => tracer.stamp(head(spec), decision, 0);
   const end = ({ endListener }: Stamp, outcome = '200 - -') =>
-    tellCallEnd(`call 1 1000 500 0 ${outcome} HTTP/2 10.0.0.1`, {
+    reportCallEnd(`call 1 1000 500 0 ${outcome} HTTP/2 10.0.0.1`, {
       ended: (_key, told) => endListener?.ended(told),
       allEnded: () => undefined,
     });

@@ -5,7 +5,7 @@ import { noSignal } from '../../process/fixtures.ts';
 import { type HeadSpec, head } from '../inbound/fixtures.ts';
 import { placesIn } from '../outbound/fixtures.ts';
 
-const placeOf = placesIn({ 'otel.obs': ['10.0.0.1'] });
+const checkAddress = placesIn({ 'otel.obs': ['10.0.0.1'] });
 const sent = {
   method: 'POST',
   authority: 'otel.obs:4317',
@@ -39,7 +39,7 @@ const rows: readonly (readonly [string, HeadSpec, Partial<CollectorOptions>, str
 
 for (const [what, spec, options, expected] of rows) {
   test(`the platform's collector: ${what}`, async () => {
-    const all = { endpoint: 'http://otel.obs:4317', isExplicit: false, placeOf, ...options };
+    const all = { endpoint: 'http://otel.obs:4317', isExplicit: false, checkAddress, ...options };
     const decide = withCollector(() => ({ kind: 'pass', reason: others }), all);
     const decision = await decide(head({ ...sent, ...spec }), noSignal);
     const to = decision.kind === 'pass' ? decision.destination : undefined;

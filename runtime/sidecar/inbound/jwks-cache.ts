@@ -12,7 +12,7 @@ import type { Log } from '../../process/types.ts';
 import { untilAborted } from '../../process/until-aborted.ts';
 import { type KeySet, readKeySet } from './jwks.ts';
 
-export interface KeeperOptions {
+export interface JwksCacheOptions {
   /** The JWKS URL. Its host may differ from that of the issuer, whose name is only compared with tokens. */
   readonly url: string;
   readonly client: IdpClient;
@@ -34,7 +34,7 @@ export interface KeeperOptions {
 
 export type Keys = ({ readonly kind: 'held' } & KeySet) | { readonly kind: 'none'; readonly retryAfterSeconds: number };
 
-export interface Keeper {
+export interface JwksCache {
   /** Starts fetching in the background. */
   start(): void;
   /** Returns the current keys. It waits for a running fetch only if there are no usable keys. */
@@ -64,7 +64,7 @@ export interface Keeper {
 
 export const maxKeyAgeMs = 3_600_000;
 
-interface Held {
+interface CachedKeys {
   readonly keys: KeySet;
   /** When they were fetched, by the monotonic clock. */
   readonly atMs: number;
@@ -79,10 +79,10 @@ const firstRetries = { backOff: { ...retries, capMs: 6_000 }, count: 30 } as con
 const refreshJitter = 0.1;
 
 /** Fetches are shared between requests, and a cancelled request does not abort one. */
-export function createKeeper(options: KeeperOptions): Keeper {
+export function createJwksCache(options: JwksCacheOptions): JwksCache {
   const { url, log, clock, refreshMs = 300_000, maxAgeMs = maxKeyAgeMs, coolDownMs = 30_000 } = options;
-  let fetched: Held | undefined;
-  let offered: Held | undefined;
+  let fetched: CachedKeys | undefined;
+  let offered: CachedKeys | undefined;
   let failure: string | undefined;
   let failures = 0;
   let inFlight: Promise<void> | undefined;
@@ -92,10 +92,10 @@ export function createKeeper(options: KeeperOptions): Keeper {
   let cancel = (): void => undefined;
   let isStopped = false;
   const meter = options.metrics && keysMeter(options.metrics);
-  const ageMsOf = (held: Held | undefined): number => clock.monotonicMs() - (held?.atMs ?? -Infinity);
+  const ageMsOf = (held: CachedKeys | undefined): number => clock.monotonicMs() - (held?.atMs ?? -Infinity);
 
   /** Chooses between the fetched and the offered keys. The result may have expired. */
-  function inUse(): Held | undefined {
+  function inUse(): CachedKeys | undefined {
     return ageMsOf(fetched) > maxAgeMs && offered !== undefined && offered.atMs > (fetched?.atMs ?? -Infinity)
       ? offered
       : fetched;
@@ -131,7 +131,7 @@ export function createKeeper(options: KeeperOptions): Keeper {
     scheduleNext('keys' in outcome ? 0 : Math.min((outcome.retryAfterSeconds ?? 0) * 1000, refreshMs));
   }
 
-  function settle(outcome: Outcome): void {
+  function settle(outcome: FetchResult): void {
     meter?.fetched('keys' in outcome);
     if ('keys' in outcome) {
       const isNew = outcome.keys.fingerprint !== fetched?.keys.fingerprint;
@@ -206,11 +206,11 @@ export function createKeeper(options: KeeperOptions): Keeper {
 }
 
 /** `answered` is the issuer's own error text, for the log. */
-type Outcome =
+type FetchResult =
   | { readonly keys: KeySet }
   | { readonly problem: string; readonly answered?: string; readonly retryAfterSeconds?: number | undefined };
 
-async function fetchKeys({ client, url, timeoutMs = 5_000 }: KeeperOptions): Promise<Outcome> {
+async function fetchKeys({ client, url, timeoutMs = 5_000 }: JwksCacheOptions): Promise<FetchResult> {
   const answer = await client.ask({ method: 'GET', url, timeoutMs });
   if (answer.kind === 'no-answer') return { problem: answer.why };
   const { status, body, retryAfterSeconds } = answer;

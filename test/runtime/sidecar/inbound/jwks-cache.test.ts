@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { createKeeper } from '../../../../runtime/sidecar/inbound/keeper.ts';
+import { createJwksCache } from '../../../../runtime/sidecar/inbound/jwks-cache.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { noSignal, telemetry } from '../../process/fixtures.ts';
 import { answer, type Reply, refusesConnections, scriptedIdp } from '../idp/scripted-idp.ts';
@@ -15,20 +15,20 @@ async function started(reply: Parameters<typeof scriptedIdp>[0]) {
   const client = scriptedIdp(reply);
   const clock = fakeClock();
   const { log, metrics } = telemetry();
-  const keeper = createKeeper({ url, client, clock, metrics, log });
-  keeper.start();
+  const jwksCache = createJwksCache({ url, client, clock, metrics, log });
+  jwksCache.start();
   await clock.advance(0);
-  return { keeper, client, clock, metrics };
+  return { jwksCache, client, clock, metrics };
 }
 
 const good = answer(jwksOf(first));
 
 test('the first request waits for the first fetch, until it is aborted', async () => {
   const fetched = Promise.withResolvers<Reply>();
-  const { keeper, client } = await started(() => fetched.promise);
+  const { jwksCache, client } = await started(() => fetched.promise);
   const ended = new AbortController();
-  const given = Promise.resolve(keeper.keys(ended.signal));
-  const waiting = Promise.resolve(keeper.keys(noSignal));
+  const given = Promise.resolve(jwksCache.keys(ended.signal));
+  const waiting = Promise.resolve(jwksCache.keys(noSignal));
   ended.abort();
   assert.equal((await given).kind, 'none');
   fetched.resolve(good);
@@ -37,11 +37,11 @@ test('the first request waits for the first fetch, until it is aborted', async (
 });
 
 test('keys are fetched again every five minutes', async () => {
-  const { keeper, client, clock } = await started(good);
+  const { jwksCache, client, clock } = await started(good);
   client.say(answer(jwksOf(second)));
   await clock.advance(300_000);
   assert.equal(client.asked.length, 2);
-  keeper.stop();
+  jwksCache.stop();
   await clock.advance(900_000);
   assert.equal(client.asked.length, 2);
 });
@@ -51,9 +51,9 @@ test('a busy issuer is not asked before its Retry-After, which counts for five m
     [60, 60_000],
     [86_400, 300_000],
   ] as const) {
-    const { keeper, client, clock } = await started(answer('', 503, { retryAfterSeconds }));
+    const { jwksCache, client, clock } = await started(answer('', 503, { retryAfterSeconds }));
     await clock.advance(waitMs - 1);
-    await keeper.refetched(noSignal);
+    await jwksCache.refetched(noSignal);
     assert.equal(client.asked.length, 1);
     await clock.advance(1);
     assert.equal(client.asked.length, 2);
@@ -61,42 +61,42 @@ test('a busy issuer is not asked before its Retry-After, which counts for five m
 });
 
 test('an unknown key causes one fetch per cool-down, however many requests have it', async () => {
-  const { keeper, client, clock } = await started(good);
-  const before = await keeper.keys(noSignal);
+  const { jwksCache, client, clock } = await started(good);
+  const before = await jwksCache.keys(noSignal);
   client.say(answer(jwksOf(first, second)));
-  const all = await Promise.all(Array.from({ length: 50 }, () => keeper.refetched(noSignal)));
+  const all = await Promise.all(Array.from({ length: 50 }, () => jwksCache.refetched(noSignal)));
   assert.equal(client.asked.length, 2);
   assert.ok(all.every(({ keys, isDoubtful }) => keys.kind === 'held' && keys.count === 2 && !isDoubtful));
   const [after] = all;
   assert.ok(before.kind === 'held' && after?.keys.kind === 'held' && before.fingerprint !== after.keys.fingerprint);
   await clock.advance(29_000);
-  await keeper.refetched(noSignal);
+  await jwksCache.refetched(noSignal);
   assert.equal(client.asked.length, 2);
   await clock.advance(1_000);
-  await keeper.refetched(noSignal);
+  await jwksCache.refetched(noSignal);
   assert.equal(client.asked.length, 3);
 });
 
 test('in an outage the keys serve for an hour; then nothing can be checked until it ends', async () => {
-  const { keeper, client, clock } = await started(good);
+  const { jwksCache, client, clock } = await started(good);
   client.say(refusesConnections);
   await clock.advance(3_599_000);
-  assert.equal((await keeper.keys(noSignal)).kind, 'held');
-  assert.equal((await keeper.refetched(noSignal)).isDoubtful, true);
+  assert.equal((await jwksCache.keys(noSignal)).kind, 'held');
+  assert.equal((await jwksCache.refetched(noSignal)).isDoubtful, true);
   assert.match(
-    keeper.degraded() ?? '',
+    jwksCache.degraded() ?? '',
     /60 min old and serve for 60 min: https:\/\/idp.example\/certs refuses connections/,
   );
-  assert.equal(keeper.outage(), undefined);
+  assert.equal(jwksCache.outage(), undefined);
   await clock.advance(2_000);
-  const gone = await keeper.keys(noSignal);
+  const gone = await jwksCache.keys(noSignal);
   assert.ok(gone.kind === 'none' && gone.retryAfterSeconds >= 1 && gone.retryAfterSeconds <= 30, JSON.stringify(gone));
-  assert.match(keeper.outage() ?? '', /are older than 60 min.*refuses connections/);
-  assert.equal(keeper.degraded(), undefined);
+  assert.match(jwksCache.outage() ?? '', /are older than 60 min.*refuses connections/);
+  assert.equal(jwksCache.degraded(), undefined);
   client.say(good);
   await clock.advance(30_000);
-  assert.equal((await keeper.keys(noSignal)).kind, 'held');
-  assert.equal(keeper.outage() ?? keeper.degraded(), undefined);
+  assert.equal((await jwksCache.keys(noSignal)).kind, 'held');
+  assert.equal(jwksCache.outage() ?? jwksCache.degraded(), undefined);
 });
 
 const nonsense: readonly (readonly [what: string, reply: Reply, why: RegExp])[] = [
@@ -109,11 +109,11 @@ const nonsense: readonly (readonly [what: string, reply: Reply, why: RegExp])[] 
 
 for (const [what, reply, why] of nonsense) {
   test(`${what} instead of keys: the previous keys stay`, async () => {
-    const { keeper, client, clock } = await started(good);
+    const { jwksCache, client, clock } = await started(good);
     client.say(reply);
     await clock.advance(300_000);
-    assert.equal((await keeper.keys(noSignal)).kind, 'held');
-    assert.match(keeper.degraded() ?? '', why);
+    assert.equal((await jwksCache.keys(noSignal)).kind, 'held');
+    assert.match(jwksCache.degraded() ?? '', why);
   });
 }
 
@@ -127,36 +127,36 @@ test('a pod that starts before its issuer asks at least every six seconds, for a
 });
 
 test('a failed first fetch is retried within seconds, with back-off, and shows in metrics', async () => {
-  const { keeper, client, clock, metrics } = await started(refusesConnections);
-  assert.deepEqual(await keeper.keys(noSignal), { kind: 'none', retryAfterSeconds: 1 });
-  assert.match(keeper.outage() ?? '', /were never fetched.*refuses connections/);
+  const { jwksCache, client, clock, metrics } = await started(refusesConnections);
+  assert.deepEqual(await jwksCache.keys(noSignal), { kind: 'none', retryAfterSeconds: 1 });
+  assert.match(jwksCache.outage() ?? '', /were never fetched.*refuses connections/);
   await clock.advance(1_000);
   assert.equal(client.asked.length, 2);
   await clock.advance(600_000);
   assert.ok(client.asked.length > 20 && client.asked.length < 60, `${client.asked.length} fetches in ten minutes`);
   const text = await metrics.text();
   assert.match(text, /rossoctl_sidecar_jwks_fetches_total\{result="failure"\} \d+/);
-  assert.equal(keeper.ageSeconds(), undefined);
+  assert.equal(jwksCache.ageSeconds(), undefined);
 });
 
 test('offered keys serve only while there are no fetched ones, and end an hour after they were fetched', async () => {
-  const { keeper, client, clock } = await started(refusesConnections);
+  const { jwksCache, client, clock } = await started(refusesConnections);
   const inUse = async () => {
-    const keys = await keeper.keys(noSignal);
+    const keys = await jwksCache.keys(noSignal);
     return keys.kind === 'held' ? /k\d(?=")/.exec(keys.text.split('"kid":')[1] ?? '')?.[0] : undefined;
   };
-  keeper.offer(jwksOf(second), 3_000_000);
-  keeper.offer(jwksOf(first), 3_100_000);
+  jwksCache.offer(jwksOf(second), 3_000_000);
+  jwksCache.offer(jwksOf(first), 3_100_000);
   assert.equal(await inUse(), 'k2', 'an older offer does not replace a newer one');
   await clock.advance(600_001);
   assert.equal(await inUse(), undefined);
 
-  keeper.offer(jwksOf(second), 0);
+  jwksCache.offer(jwksOf(second), 0);
   client.say(good);
   await clock.advance(30_000);
   client.say(refusesConnections);
   await clock.advance(600_000);
-  keeper.offer(jwksOf(second), 0);
+  jwksCache.offer(jwksOf(second), 0);
   assert.equal(await inUse(), 'k1');
   await clock.advance(3_000_001);
   assert.equal(await inUse(), 'k2');

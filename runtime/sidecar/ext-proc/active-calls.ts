@@ -5,7 +5,7 @@
 
 import type { CallEndListener, CallEnds } from '../envoy/call-ends.ts';
 
-export interface UnderWay extends CallEnds {
+export interface ActiveCalls extends CallEnds {
   /**
    * Starts tracking a call, and returns the key to give to Envoy. `bytes` is the size of the request's headers, which
    * the listener may keep in memory.
@@ -13,7 +13,7 @@ export interface UnderWay extends CallEnds {
   add(endListener: CallEndListener, bytes: number): string;
 }
 
-export interface UnderWayLimits {
+export interface ActiveCallLimits {
   readonly calls: number;
   readonly bytes: number;
 }
@@ -22,7 +22,7 @@ export interface UnderWayLimits {
  * Envoy never reports the end of a call whose client disconnected while the processor's response was in transit. To
  * bound memory, the oldest calls are dropped when a limit is exceeded.
  */
-export function createUnderWay(limits: UnderWayLimits = { calls: 10_000, bytes: 8 * 1024 * 1024 }): UnderWay {
+export function createActiveCalls(limits: ActiveCallLimits = { calls: 10_000, bytes: 8 * 1024 * 1024 }): ActiveCalls {
   const calls = new Map<string, { readonly endListener: CallEndListener; readonly bytes: number }>();
   let added = 0;
   let heldBytes = 0;

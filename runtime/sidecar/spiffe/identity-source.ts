@@ -7,8 +7,8 @@ import { type BackOff, delayMs } from '../../process/back-off.ts';
 import { type Clock, pause } from '../../process/clock.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import type { Log } from '../../process/types.ts';
-import type { Ending, WorkloadApi } from './client.ts';
-import { type Identity, type IdentityState, type Known, readyLine, stateAt, timeText } from './identity.ts';
+import type { CallEnding, WorkloadApi } from './client.ts';
+import { type Identity, type IdentityRecord, type IdentityState, readyLine, stateAt, timeText } from './identity.ts';
 import { createJwtCache } from './jwt-cache.ts';
 import { readJwtSvid } from './jwt-svid.ts';
 import { identityMeters } from './metrics.ts';
@@ -20,7 +20,7 @@ export interface PodNames {
   readonly serviceAccount: string;
 }
 
-export interface KeeperOptions {
+export interface IdentitySourceOptions {
   /** The client is closed when `run` ends. */
   readonly api: WorkloadApi;
   /** The required trust domain (`SPIFFE_TRUST_DOMAIN`). If it is undefined, any trust domain is accepted. */
@@ -33,7 +33,7 @@ export interface KeeperOptions {
   readonly random?: () => number;
 }
 
-export interface IdentityKeeper {
+export interface IdentitySource {
   readonly identity: Identity;
   /** Call once. Runs until `signal` aborts, and never rejects. */
   run(signal: AbortSignal): Promise<void>;
@@ -58,26 +58,26 @@ const denialMs = 60_000;
 const withdrawing: readonly SvidReason[] = ['no-svid', 'trust-domain-mismatch'];
 
 /** The SPIRE agent is not contacted until `run` is called. */
-export function createIdentityKeeper(options: KeeperOptions): IdentityKeeper {
+export function createIdentitySource(options: IdentitySourceOptions): IdentitySource {
   const { api, clock } = options;
-  const memory = createMemory(options);
+  const store = createIdentityStore(options);
   const cached = createJwtCache({
     clock,
-    owner: memory.spiffeId,
-    ask: (audiences) => jwt(options, memory, audiences),
+    owner: store.spiffeId,
+    ask: (audiences) => jwt(options, store, audiences),
   });
   return {
     identity: {
       get state() {
-        return memory.state();
+        return store.state();
       },
-      subscribe: memory.subscribe,
+      subscribe: store.subscribe,
       jwt: (...audiences) => cached(audiences),
     },
     async run(signal) {
-      await follow(options, memory, signal);
+      await follow(options, store, signal);
       api.close();
-      memory.stop();
+      store.stop();
     },
   };
 }
@@ -86,22 +86,26 @@ export function createIdentityKeeper(options: KeeperOptions): IdentityKeeper {
  * Keeps a stream open until `signal` aborts. If the agent ends a working stream with a denial, the identity is
  * withdrawn at once (SPIFFE Workload API, section 5.2.1).
  */
-async function follow({ api, clock, random = Math.random }: KeeperOptions, memory: Memory, signal: AbortSignal) {
+async function follow(
+  { api, clock, random = Math.random }: IdentitySourceOptions,
+  store: IdentityStore,
+  signal: AbortSignal,
+) {
   let failures = 0;
   /**
    * A denial at or after this monotonic time withdraws the identity. Any other kind of failure resets it to undefined.
    */
   let withdrawAtMs: number | undefined;
-  const take = (bytes: Uint8Array): void => {
+  const onMessage = (bytes: Uint8Array): void => {
     failures = 0;
     withdrawAtMs = -Infinity;
-    memory.take(bytes);
+    store.onMessage(bytes);
   };
   while (!signal.aborted) {
-    const ending = await api.x509Svids(take, signal);
+    const ending = await api.x509Svids(onMessage, signal);
     const nowMs = clock.monotonicMs();
     withdrawAtMs = ending.kind === 'no-entry' ? (withdrawAtMs ?? nowMs + denialMs) : undefined;
-    if (!signal.aborted) memory.lose(ending, nowMs >= (withdrawAtMs ?? Infinity));
+    if (!signal.aborted) store.onStreamEnd(ending, nowMs >= (withdrawAtMs ?? Infinity));
     await pause(clock, ending.isRejected === true ? rejectedMs : delayMs(backOff, failures++, random), signal);
   }
 }
@@ -110,8 +114,8 @@ async function follow({ api, clock, random = Math.random }: KeeperOptions, memor
  * Fetches a JWT-SVID. It needs a valid X.509-SVID first, because that gives a SPIFFE ID whose trust domain has been
  * checked.
  */
-async function jwt({ api, clock, pod }: KeeperOptions, memory: Memory, audiences: readonly string[]) {
-  const state = memory.state();
+async function jwt({ api, clock, pod }: IdentitySourceOptions, store: IdentityStore, audiences: readonly string[]) {
+  const state = store.state();
   if (state.kind !== 'held') return readyLine(state) ?? 'no SPIFFE identity';
   const { spiffeId } = state.svid;
   const answer = await api.jwtSvid(audiences, spiffeId);
@@ -119,26 +123,26 @@ async function jwt({ api, clock, pod }: KeeperOptions, memory: Memory, audiences
   return readJwtSvid(answer, { audiences, spiffeId, now: clock.now().getTime() });
 }
 
-function sentenceOf({ kind, sentence }: Ending, { namespace, serviceAccount }: PodNames): string {
+function sentenceOf({ kind, sentence }: CallEnding, { namespace, serviceAccount }: PodNames): string {
   if (kind !== 'no-entry') return sentence;
   const pod = `this pod (namespace ${namespace}, service account ${serviceAccount})`;
   return `the SPIRE agent knows no entry for ${pod}; it needs a ClusterSPIFFEID or a registration entry that selects it`;
 }
 
-type Memory = ReturnType<typeof createMemory>;
+type IdentityStore = ReturnType<typeof createIdentityStore>;
 
 /** Holds the identity, its subscribers and its expiry timer. */
-function createMemory({ trustDomain, pod, clock, log, metrics }: KeeperOptions) {
+function createIdentityStore({ trustDomain, pod, clock, log, metrics }: IdentitySourceOptions) {
   const meters = identityMeters(metrics, clock);
   const listeners = new Set<(state: IdentityState) => void>();
-  const begun = clock.now();
-  let known: Known = { begun, svid: undefined, came: begun, failure: undefined };
-  let cancelEnd = (): void => {};
+  const startedAt = clock.now();
+  let record: IdentityRecord = { startedAt, svid: undefined, receivedAt: startedAt, failure: undefined };
+  let cancelExpiry = (): void => {};
   meters.connected(false);
-  const state = (): IdentityState => stateAt(known, clock.now());
+  const state = (): IdentityState => stateAt(record, clock.now());
 
-  function become(next: Known): void {
-    known = next;
+  function setRecord(next: IdentityRecord): void {
+    record = next;
     for (const listener of listeners) {
       try {
         listener(state());
@@ -152,39 +156,39 @@ function createMemory({ trustDomain, pod, clock, log, metrics }: KeeperOptions) 
    * Notifies the subscribers when the SVID expires. The timer is set again if it fires early, which can happen if its
    * delay was capped or the wall clock changed.
    */
-  function awaitEnd(svid: X509Svid): void {
-    cancelEnd();
-    cancelEnd = clock.after(svid.notAfter + 1 - clock.now().getTime(), () => {
-      if (state().kind === 'held') return awaitEnd(svid);
-      log.error('SPIFFE identity ended', { spiffeId: svid.spiffeId, reason: known.failure });
-      return become(known);
+  function scheduleExpiry(svid: X509Svid): void {
+    cancelExpiry();
+    cancelExpiry = clock.after(svid.notAfter + 1 - clock.now().getTime(), () => {
+      if (state().kind === 'held') return scheduleExpiry(svid);
+      log.error('SPIFFE identity ended', { spiffeId: svid.spiffeId, reason: record.failure });
+      return setRecord(record);
     });
   }
 
-  function fail(failure: string, words: string): void {
-    if (failure === known.failure) return;
-    log.warn(words, { reason: failure, held: known.svid?.spiffeId });
-    become({ ...known, failure });
+  function fail(failure: string, logMessage: string): void {
+    if (failure === record.failure) return;
+    log.warn(logMessage, { reason: failure, held: record.svid?.spiffeId });
+    setRecord({ ...record, failure });
   }
 
   function withdraw(failure: string): void {
-    const spiffeId = known.svid?.spiffeId;
+    const spiffeId = record.svid?.spiffeId;
     if (spiffeId !== undefined) {
-      cancelEnd();
+      cancelExpiry();
       meters.withdrawn();
       log.error('SPIFFE identity withdrawn', { spiffeId, reason: failure });
-    } else if (known.withdrawal !== undefined) return;
-    become({ ...known, svid: undefined, failure, withdrawal: { at: clock.now(), spiffeId } });
+    } else if (record.withdrawal !== undefined) return;
+    setRecord({ ...record, svid: undefined, failure, withdrawal: { at: clock.now(), spiffeId } });
   }
 
   return {
     state,
-    spiffeId: () => known.svid?.spiffeId,
+    spiffeId: () => record.svid?.spiffeId,
     subscribe: (listener: (state: IdentityState) => void) => {
       listeners.add(listener);
       return () => void listeners.delete(listener);
     },
-    take(bytes: Uint8Array): void {
+    onMessage(bytes: Uint8Array): void {
       meters.connected(true);
       const read = readX509Svid(bytes, trustDomain);
       if (isSvidRefusal(read)) {
@@ -196,14 +200,14 @@ function createMemory({ trustDomain, pod, clock, log, metrics }: KeeperOptions) 
       meters.taken(read.notAfter);
       log.info('SPIFFE identity taken', { spiffeId: read.spiffeId, notAfter: timeText(new Date(read.notAfter)) });
       for (const warning of read.warnings) log.warn("part of the SPIRE agent's answer is not used", { warning });
-      become({ ...known, svid: read, came: clock.now(), failure: undefined });
-      return awaitEnd(read);
+      setRecord({ ...record, svid: read, receivedAt: clock.now(), failure: undefined });
+      return scheduleExpiry(read);
     },
-    lose(ending: Ending, isWithdrawn: boolean): void {
+    onStreamEnd(ending: CallEnding, isWithdrawn: boolean): void {
       meters.connected(ending.kind === 'no-entry' || ending.kind === 'failed');
       fail(sentenceOf(ending, pod), 'no SPIFFE identity from the agent');
       if (isWithdrawn) withdraw(sentenceOf(ending, pod));
     },
-    stop: () => cancelEnd(),
+    stop: () => cancelExpiry(),
   };
 }

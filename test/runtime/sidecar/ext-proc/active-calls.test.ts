@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tellCallEnd } from '../../../../runtime/sidecar/envoy/call-ends.ts';
-import { createUnderWay } from '../../../../runtime/sidecar/ext-proc/under-way.ts';
+import { reportCallEnd } from '../../../../runtime/sidecar/envoy/call-ends.ts';
+import { createActiveCalls } from '../../../../runtime/sidecar/ext-proc/active-calls.ts';
 
 function bed() {
   const told: string[] = [];
-  const underWay = createUnderWay({ calls: 2, bytes: 100 });
+  const activeCalls = createActiveCalls({ calls: 2, bytes: 100 });
   const tell = (name: string, what: string) => () => void told.push(`${name} ${what}`);
   const add = (name: string, bytes = 1) =>
-    underWay.add({ ended: tell(name, 'ended'), cut: tell(name, 'cut'), lost: tell(name, 'lost') }, bytes);
-  const end = (key: string) => tellCallEnd(`call ${key} 1000 500 0 200 - - HTTP/2 10.0.0.1`, underWay);
-  return { told, underWay, add, end };
+    activeCalls.add({ ended: tell(name, 'ended'), cut: tell(name, 'cut'), lost: tell(name, 'lost') }, bytes);
+  const end = (key: string) => reportCallEnd(`call ${key} 1000 500 0 200 - - HTTP/2 10.0.0.1`, activeCalls);
+  return { told, activeCalls, add, end };
 }
 
 test('a call ends once, by its own key or with Envoy', () => {
-  const { told, underWay, add, end } = bed();
+  const { told, activeCalls, add, end } = bed();
   const [first, second] = [add('a'), add('b')];
   for (const key of [second, second, 'unknown']) end(key);
-  underWay.allEnded();
+  activeCalls.allEnded();
   end(first);
   assert.deepEqual(told, ['b ended', 'a cut']);
 });

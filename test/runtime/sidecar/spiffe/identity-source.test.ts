@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { bytesOf } from '../../../../runtime/sidecar/grpc/messages.ts';
-import type { Ending, Take, WorkloadApi } from '../../../../runtime/sidecar/spiffe/client.ts';
+import type { CallEnding, OnMessage, WorkloadApi } from '../../../../runtime/sidecar/spiffe/client.ts';
 import { degradedLine, type IdentityState, readyLine } from '../../../../runtime/sidecar/spiffe/identity.ts';
-import { createIdentityKeeper } from '../../../../runtime/sidecar/spiffe/keeper.ts';
+import { createIdentitySource } from '../../../../runtime/sidecar/spiffe/identity-source.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { telemetry } from '../../process/fixtures.ts';
 import { id, jwtResponse, leafOf, svidFields, svidResponse } from './answers.ts';
 
-const denied: Ending = { kind: 'no-entry', sentence: 'the SPIRE agent knows no entry (no identity issued)' };
-const away: Ending = {
+const denied: CallEnding = { kind: 'no-entry', sentence: 'the SPIRE agent knows no entry (no identity issued)' };
+const away: CallEnding = {
   kind: 'unreachable',
   sentence: 'the SPIRE agent does not answer at /a.sock: nothing listens on it',
 };
@@ -18,7 +18,7 @@ const away: Ending = {
 function bed(t: TestContext) {
   const clock = fakeClock(new Date('2026-06-01T00:00:00Z'));
   const { log, lines, metrics } = telemetry();
-  const calls: { readonly take: Take; readonly end: (ending: Ending) => void; readonly atMs: number }[] = [];
+  const calls: { readonly take: OnMessage; readonly end: (ending: CallEnding) => void; readonly atMs: number }[] = [];
   const tokens: string[] = [];
   let isClosed = false;
   const api: WorkloadApi = {
@@ -38,9 +38,9 @@ function bed(t: TestContext) {
     close: () => void (isClosed = true),
   };
   const pod = { namespace: 'team1', serviceAccount: 'weather-sa' };
-  const keeper = createIdentityKeeper({ api, trustDomain: 'example.org', pod, clock, log, metrics, random: () => 0 });
+  const source = createIdentitySource({ api, trustDomain: 'example.org', pod, clock, log, metrics, random: () => 0 });
   const stop = new AbortController();
-  const done = keeper.run(stop.signal);
+  const done = source.run(stop.signal);
   t.after(async () => {
     stop.abort();
     await done;
@@ -52,7 +52,7 @@ function bed(t: TestContext) {
     return Number(line?.slice(name.length));
   };
   const last = () => calls.at(-1) ?? assert.fail('the agent was not asked');
-  return { clock, calls, last, identity: keeper.identity, lines, metric, tokens };
+  return { clock, calls, last, identity: source.identity, lines, metric, tokens };
 }
 
 const kindOf = ({ kind }: IdentityState) => kind;
@@ -130,7 +130,7 @@ test('while the agent is down the last SVID stays and is degraded, and it expire
 
 const withdrawals: readonly (readonly [
   what: string,
-  act: (call: { take: Take; end: (ending: Ending) => void }) => void,
+  act: (call: { take: OnMessage; end: (ending: CallEnding) => void }) => void,
 ])[] = [
   ['a denial that ends a served stream', ({ end }) => end(denied)],
   ['an answer without an SVID', ({ take }) => take(svidResponse([]))],
