@@ -5,7 +5,7 @@ import {
   defaultLeaseTimes,
   type LeaseTimes,
   leaseTimesViolation,
-  longestLeaseTimes,
+  maxLeaseTimes,
 } from '../../runtime/api/lease-times.ts';
 import type { Violation } from '../../runtime/config/violation.ts';
 import { withoutUndefined } from '../../runtime/encoding/json.ts';
@@ -14,8 +14,7 @@ interface Props {
   readonly leaderElection?: Partial<LeaseTimes> | undefined;
 }
 
-const seconds = (field: keyof LeaseTimes) =>
-  Type.Optional(Type.Integer({ minimum: 1, maximum: longestLeaseTimes[field] }));
+const seconds = (field: keyof LeaseTimes) => Type.Optional(Type.Integer({ minimum: 1, maximum: maxLeaseTimes[field] }));
 
 export const LeaderElection = Type.Object({
   leaseDurationSeconds: seconds('leaseDurationSeconds'),

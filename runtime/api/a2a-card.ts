@@ -25,9 +25,9 @@ const lengths = { name: 256, version: 128, url: 2048, transport: 256, protocolVe
 export function agentSummary(card: object): AgentSummary {
   const members: JsonRecord = { ...card };
   const { url, transport, protocolVersion } = interfacesOf(members)[0] ?? {};
-  const spoken = protocolVersion ?? cardVersion(members);
+  const effectiveVersion = protocolVersion ?? cardVersion(members);
   const found = { name: member(members, 'name'), version: member(members, 'version'), url, transport };
-  return shown({ ...found, protocolVersion: spoken });
+  return sanitised({ ...found, protocolVersion: effectiveVersion });
 }
 
 /** Returns every interface that has a URL, in order of precedence. */
@@ -65,7 +65,7 @@ function member(object: JsonRecord, ...names: readonly string[]): string | undef
 
 const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
 
-function shown(found: { readonly [name in keyof typeof lengths]: string | undefined }): AgentSummary {
+function sanitised(found: { readonly [name in keyof typeof lengths]: string | undefined }): AgentSummary {
   const names = Object.keys(lengths) as (keyof typeof lengths)[];
   const texts = names.map((name) => [name, plainText(found[name] ?? '', lengths[name])] as const);
   return Object.fromEntries(texts.filter(([, text]) => text !== ''));

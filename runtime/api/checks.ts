@@ -3,7 +3,7 @@
  * its behalf.
  */
 
-export interface Outcome {
+export interface CheckOutcome {
   readonly result: 'ok' | 'warning' | 'failed' | 'unknown';
   /** What the check found and, unless the result is `ok`, what to do about it. */
   readonly message: string;
@@ -19,13 +19,13 @@ export type OperatorCheckId =
   | 'collector'
   | 'clocks';
 
-export interface OperatorCheck extends Outcome {
+export interface OperatorCheck extends CheckOutcome {
   readonly id: OperatorCheckId;
   /** Set if the result concerns a team's pod. Only viewers who may see this namespace receive the result. */
   readonly namespace?: string;
 }
 
-export const ok = (message: string): Outcome => ({ result: 'ok', message });
-export const warning = (message: string): Outcome => ({ result: 'warning', message });
-export const failed = (message: string): Outcome => ({ result: 'failed', message });
-export const unknown = (message: string): Outcome => ({ result: 'unknown', message });
+export const ok = (message: string): CheckOutcome => ({ result: 'ok', message });
+export const warning = (message: string): CheckOutcome => ({ result: 'warning', message });
+export const failed = (message: string): CheckOutcome => ({ result: 'failed', message });
+export const unknown = (message: string): CheckOutcome => ({ result: 'unknown', message });

@@ -182,7 +182,7 @@ export const clientConditionTypes = ['ClientRegistered', 'AudiencesGranted'] as 
 export const quietClientWaitMs = 30_000;
 
 /** The reasons of `ClientRegistered` that are temporary and need no action from the user. */
-export const passingClientReasons: readonly string[] = ['ClientPending', 'ProviderUnavailable'];
+export const transientClientReasons: readonly string[] = ['ClientPending', 'ProviderUnavailable'];
 
 /** Returns a function that builds conditions of one type. The compiler accepts only the reasons of that type. */
 export function runtimeCondition<T extends keyof typeof agentRuntimeReasons>(type: T) {

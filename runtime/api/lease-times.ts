@@ -17,7 +17,7 @@ export const defaultLeaseTimes: LeaseTimes = {
 };
 
 /** The maximum retry period is well below two minutes, after which `rossoctl status` considers a Lease abandoned. */
-export const longestLeaseTimes: LeaseTimes = {
+export const maxLeaseTimes: LeaseTimes = {
   leaseDurationSeconds: 3600,
   renewDeadlineSeconds: 3600,
   retryPeriodSeconds: 60,
@@ -38,11 +38,11 @@ export function leaseTimesViolation(
     path: nameOf(field),
     message: `${times[field]} must be more than ${than}, or ${otherwise}`,
   });
-  const told = (field: keyof LeaseTimes): string => `${nameOf(field)} (${times[field]})`;
+  const withValue = (field: keyof LeaseTimes): string => `${nameOf(field)} (${times[field]})`;
   if (times.leaseDurationSeconds <= times.renewDeadlineSeconds)
-    return tooShort('leaseDurationSeconds', told('renewDeadlineSeconds'), 'two replicas could write at once');
+    return tooShort('leaseDurationSeconds', withValue('renewDeadlineSeconds'), 'two replicas could write at once');
   if (times.renewDeadlineSeconds <= jitter * times.retryPeriodSeconds) {
-    const than = `${jitter} times ${told('retryPeriodSeconds')}`;
+    const than = `${jitter} times ${withValue('retryPeriodSeconds')}`;
     return tooShort('renewDeadlineSeconds', than, 'the leader gives up before it renews');
   }
   return undefined;

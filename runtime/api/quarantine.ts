@@ -70,7 +70,7 @@ export function quarantineEntries(list: ConfigMap | undefined): readonly Quarant
  * Returns the entries that quarantine the subject. The entry with its own key comes first, followed by entries that
  * name its workload.
  */
-export function entriesClosing(
+export function entriesFor(
   entries: readonly QuarantineEntry[],
   { namespace, runtime, workload }: QuarantineSubject,
 ): readonly QuarantineEntry[] {

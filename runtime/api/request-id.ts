@@ -6,7 +6,7 @@
 import { fleet } from './fleet-access.ts';
 
 /** A sidecar keeps at most this many characters of a request id that the caller supplied. */
-export const longestId = 64;
+export const maxIdLength = 64;
 
 /** `problem` explains why the text cannot be the id of any request, so that a search would be pointless. */
 export type PastedId = { readonly id: string } | { readonly problem: string };
@@ -41,7 +41,7 @@ export function pastedId(pasted: string): PastedId {
   if (/[^!-~]/.test(text)) return { problem: 'An id has no blanks and only ASCII characters.' };
   if (text.length < fleet.shortestId) return { problem: `Give at least ${fleet.shortestId} characters of the id.` };
   const traceId = traceForms.map((form) => form.exec(text)?.[1]).find((found) => found !== undefined);
-  return { id: traceId?.toLowerCase() ?? text.slice(0, longestId) };
+  return { id: traceId?.toLowerCase() ?? text.slice(0, maxIdLength) };
 }
 
 function withoutPunctuation(text: string): string {
@@ -60,7 +60,7 @@ export function hasId(
   // A request id that the caller supplied may begin with a bracket, which `pastedId` would have removed.
   const skipped = opening.exec(requestId)?.[0].length ?? 0;
   return (
-    [0, skipped].some((from) => requestId.toLowerCase().startsWith(wanted.slice(0, longestId - from), from)) ||
+    [0, skipped].some((from) => requestId.toLowerCase().startsWith(wanted.slice(0, maxIdLength - from), from)) ||
     // A caller may also use its traceparent as the request id.
     traceForms.some((form) => form.exec(requestId)?.[1]?.toLowerCase() === wanted) ||
     traceId.startsWith(wanted) ||
@@ -76,6 +76,6 @@ export function mayHaveId(json: string, id: string): boolean {
   const beginning = id
     .toLowerCase()
     .replace(/^0+/, '')
-    .slice(0, longestId / 2);
+    .slice(0, maxIdLength / 2);
   return json.toLowerCase().includes(JSON.stringify(beginning).slice(1, -1));
 }

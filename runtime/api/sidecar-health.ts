@@ -21,7 +21,7 @@ export interface FailedCheck {
 export const healthTopic = 'health';
 
 const maxFailedChecks = 8;
-const longest = 500;
+const maxMessageLength = 500;
 
 /**
  * Returns each failed check once, with the blocking checks first. Returns undefined if the value is not a health
@@ -45,7 +45,7 @@ function failedCheckOf(line: unknown, isBlocking: boolean): FailedCheck | undefi
   if (!isObject(line) || line['ok'] !== false) return undefined;
   const { name, reason } = line;
   if (typeof name !== 'string') return undefined;
-  const says = typeof reason === 'string' ? withoutAge(plainText(reason, longest)) : '';
+  const says = typeof reason === 'string' ? withoutAge(plainText(reason, maxMessageLength)) : '';
   return { check: plainText(name, 64), says, isBlocking };
 }
 

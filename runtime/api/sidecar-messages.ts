@@ -5,9 +5,16 @@
 
 import { isObject, type JsonRecord, member } from '../encoding/json.ts';
 import { plainText } from '../encoding/plain-text.ts';
-import { type Answer, type HandedKeys, type Hello, type Topic, type TopicBodies, topics } from './sidecar-stream.ts';
+import {
+  type HandedKeys,
+  type Hello,
+  type Topic,
+  type TopicAnswer,
+  type TopicBodies,
+  topics,
+} from './sidecar-stream.ts';
 
-const longestSentence = 300;
+const maxSentenceLength = 300;
 
 const isVersion = (value: unknown): value is string => typeof value === 'string' && /^[0-9a-f]{16}$/.test(value);
 
@@ -30,7 +37,7 @@ export function readHello({ release, level, has, takesKeys }: JsonRecord): Hello
  * Returns undefined unless the message is an answer about a known topic. Text from the pod is untrusted, so it is
  * sanitised and truncated.
  */
-export function readAnswer(message: unknown): Answer | undefined {
+export function readAnswer(message: unknown): TopicAnswer | undefined {
   const topic = topicOf(message);
   if (topic === undefined || !isObject(message)) return undefined;
   const { version, has, outcome, fault } = message;
@@ -39,7 +46,7 @@ export function readAnswer(message: unknown): Answer | undefined {
   if (outcome !== 'waiting' && outcome !== 'refused') return undefined;
   const [setting, sentence] = [member(fault, 'setting'), member(fault, 'sentence')];
   const isVariable = typeof setting === 'string' && /^[A-Z][A-Z0-9_]{0,63}$/.test(setting);
-  const said = typeof sentence === 'string' ? plainText(sentence, longestSentence) : '';
+  const said = typeof sentence === 'string' ? plainText(sentence, maxSentenceLength) : '';
   const cleaned = { setting: isVariable ? setting : undefined, sentence: said || 'the pod gives no reason' };
   return { topic, version, has, outcome, fault: cleaned };
 }
@@ -78,6 +85,6 @@ export const isBodyOf: { readonly [T in Topic]: (body: unknown) => body is Topic
 export function readRefusal(message: unknown): { readonly cause: string; readonly sentence: string } | undefined {
   const refused = member(message, 'refused');
   if (!isObject(refused)) return undefined;
-  const text = (value: unknown): string => (typeof value === 'string' ? plainText(value, longestSentence) : '');
+  const text = (value: unknown): string => (typeof value === 'string' ? plainText(value, maxSentenceLength) : '');
   return { cause: text(refused['cause']), sentence: text(refused['sentence']) };
 }

@@ -70,7 +70,7 @@ export interface Fault {
  * The result of applying a document. After `waiting` the sidecar keeps retrying, and after `refused` it does not. In
  * both cases the last good version stays in effect.
  */
-export type Outcome =
+export type ApplyOutcome =
   | { readonly outcome: 'in-force' }
   | { readonly outcome: 'waiting' | 'refused'; readonly fault: Fault };
 
@@ -103,7 +103,7 @@ export function keySourceOf(url: string, authorities: string): string {
 }
 
 /** A sidecar's answer to the document with this `version`. `has` is the version that is in effect afterwards. */
-export type Answer = Outcome & { readonly topic: Topic; readonly version: string; readonly has: string };
+export type TopicAnswer = ApplyOutcome & { readonly topic: Topic; readonly version: string; readonly has: string };
 
 export function versionOf(body: TopicBodies[Topic]): string {
   return sha256Hex(canonicalJson(body)).slice(0, 16);

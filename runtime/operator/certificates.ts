@@ -69,12 +69,12 @@ function watchesOf(settings: Settings): readonly Watch[] {
  */
 const newAuthorityMs = 300_000;
 
-export function keepCertificate(dependencies: CertificateDependencies): CertificateKeeper {
+export function startCertificates(dependencies: CertificateDependencies): CertificateKeeper {
   const { settings, client, cache, health, metrics, log } = dependencies;
   const reader = liveReader(client);
   const configurations = configurationsOf(settings);
   const shared = { reader, configurations, endpoint: endpointOf(settings), newAuthorityMs, health, metrics, log };
-  const keeper =
+  const certificates =
     settings.certificates === 'files'
       ? followCertificateFiles({ ...shared, directory: settings.certificateDir })
       : keepCertificates({
@@ -85,6 +85,6 @@ export function keepCertificate(dependencies: CertificateDependencies): Certific
           labels: { [labels.managedBy]: managedBy },
           fieldManager: fieldManagers.certificates,
         });
-  for (const watch of watchesOf(settings)) cache.subscribe(watch, () => keeper.refresh());
-  return keeper;
+  for (const watch of watchesOf(settings)) cache.subscribe(watch, () => certificates.refresh());
+  return certificates;
 }

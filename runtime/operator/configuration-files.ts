@@ -12,7 +12,7 @@ import { CodedError } from '../process/errors.ts';
 import { type LiveFile, openLiveFile } from '../process/live-file.ts';
 import type { Metrics } from '../process/metrics.ts';
 
-interface Opening {
+interface FileOptions {
   readonly log: Log;
   readonly metrics: Metrics;
 }
@@ -23,7 +23,7 @@ type Parse = (text: string, source: LayerSource) => Layer<unknown> | LayerProble
 export function openConfigurationFile(
   path: string,
   parse: Parse,
-  { log, metrics }: Opening,
+  { log, metrics }: FileOptions,
 ): Promise<LiveFile<FileText>> {
   const empty: FileText = { text: undefined, path };
   const shared = { path, empty, log, metrics };

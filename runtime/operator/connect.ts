@@ -27,7 +27,7 @@ export interface Clients {
    * An unthrottled client for admission, TokenReviews and shutdown, which must not queue behind the controllers'
    * requests.
    */
-  readonly prompt: Client;
+  readonly urgent: Client;
   /** A client only for the Lease, so that renewals never wait behind other requests. */
   readonly lease: Client;
   readonly transport: Transport;
@@ -46,22 +46,22 @@ export function createClients(options: {
     ...shared,
     limiter: createLimiter({ perSecond: settings.qps, burst: settings.burst }, clock),
   });
-  const promptTransport = createTransport({ ...shared, limiter: unlimited });
+  const urgentTransport = createTransport({ ...shared, limiter: unlimited });
   const leaseTransport = createTransport({
     ...shared,
     limiter: createLimiter({ perSecond: 10, burst: 20 }, clock),
     deadlineMs: 5_000,
   });
   const work = createClient(transport);
-  const prompt = createClient(promptTransport);
+  const urgent = createClient(urgentTransport);
   const lease = createClient(leaseTransport);
   return {
     work,
-    prompt,
+    urgent,
     lease,
     transport,
     close: async () => {
-      await Promise.all([work, prompt, lease].map((client) => client.close()));
+      await Promise.all([work, urgent, lease].map((client) => client.close()));
     },
   };
 }

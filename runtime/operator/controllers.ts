@@ -57,7 +57,7 @@ export interface Shared {
  * Returns a function that creates new controllers each time this replica becomes the leader. Gauges read the memory of
  * the controllers that registered them, so the previous controllers' gauges are removed first.
  */
-export function controllersOfTerms(shared: Shared): () => readonly Controller[] {
+export function controllerFactory(shared: Shared): () => readonly Controller[] {
   const gauges = new Set<string>();
   const makeGauge = shared.metrics.gauge.bind(shared.metrics);
   const metrics: Metrics = {

@@ -25,7 +25,7 @@ import { createRoutes, type RoutesOptions } from '../fleet/routes.ts';
 import type { Sources } from '../fleet/views/sources.ts';
 import { hostAndPort } from '../polling/failure.ts';
 import type { LedgerReader } from '../workload/sidecars/ledger-types.ts';
-import { type ChecksOptions, makeChecks } from './checks/checks.ts';
+import { type ChecksOptions, runChecks } from './checks/checks.ts';
 import type { PodSkew } from './checks/clocks.ts';
 import type { Shared } from './controllers.ts';
 import { pageFiles } from './page-files.ts';
@@ -72,7 +72,7 @@ export function fleetSites(options: FleetOptions): readonly Site[] {
     clock,
   });
   const access = createAccess({ reviews, clock, operatorNamespace, watched });
-  const checks = () => makeChecks({ ...options, reader: cache }, skewsOf(options.sums));
+  const checks = () => runChecks({ ...options, reader: cache }, skewsOf(options.sums));
   return [createRoutes({ access, files: pageFiles, holding, passOn, checks, clock, log })];
 }
 

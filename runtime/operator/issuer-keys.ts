@@ -53,7 +53,7 @@ const refreshMs = 30_000;
 /** Connected pods are sent an unchanged key set only this often. A pod that connects always gets the latest. */
 const resendMs = 300_000;
 /** Changes come in bursts, so they are debounced. */
-const quietMs = 200;
+const debounceMs = 200;
 
 /**
  * Returns the URLs to fetch keys from. The namespace's layer is ignored, so that no team can choose where the operator
@@ -81,7 +81,7 @@ export function keepIssuerKeys({ cache, layers, watches, files, clock, log }: Is
 
   function start(source: string, { url, authorities }: KeyAddress): () => void {
     const client = createIdpClient({ authorities, maxBytes, userAgent: 'rossoctl-operator' });
-    let toldMs = -Infinity;
+    let sentMs = -Infinity;
     const jwksCache = createJwksCache({
       url,
       refreshMs,
@@ -94,8 +94,8 @@ export function keepIssuerKeys({ cache, layers, watches, files, clock, log }: Is
         const fetchedMs = clock.monotonicMs() - ageMs;
         const isSame = current.get(source)?.keySet === keySet;
         current.set(source, { source, keySet, fetchedMs });
-        if (isSame && fetchedMs - toldMs < resendMs) return;
-        toldMs = fetchedMs;
+        if (isSame && fetchedMs - sentMs < resendMs) return;
+        sentMs = fetchedMs;
         for (const listener of listeners) listener(current);
       },
     });
@@ -127,7 +127,7 @@ export function keepIssuerKeys({ cache, layers, watches, files, clock, log }: Is
     for (const [source, address] of addresses) if (!stops.has(source)) stops.set(source, start(source, address));
   }
 
-  const soon = (): void => void (cancel ??= clock.after(quietMs, follow));
+  const soon = (): void => void (cancel ??= clock.after(debounceMs, follow));
   const ends = [
     cache.subscribe(watches.platform, soon),
     cache.subscribe(agentRuntimes, ({ old, now }) => (old === undefined || now === undefined ? soon() : undefined)),

@@ -29,10 +29,10 @@ import { createMetrics } from '../process/metrics.ts';
 import { serveStatus } from '../process/status-server.ts';
 import { createLedger } from '../workload/sidecars/ledger.ts';
 import { services } from '../workload/watches.ts';
-import { keepCertificate } from './certificates.ts';
+import { startCertificates } from './certificates.ts';
 import { openConfigurationFile } from './configuration-files.ts';
 import { createClients } from './connect.ts';
-import { controllersOfTerms } from './controllers.ts';
+import { controllerFactory } from './controllers.ts';
 import { createElectedManager } from './elected-manager.ts';
 import { fleetSites, replicaAddress } from './fleet.ts';
 import { watchInstallation } from './install/installation.ts';
@@ -83,7 +83,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
     configFile: files.config,
     gatesFile: files.gates,
   });
-  const live = liveReader(clients.prompt);
+  const live = liveReader(clients.urgent);
 
   const installation = watchInstallation({ settings, cache, health, metrics, log });
   /** A replica that has been the leader stays ready after it loses the Lease, because its webhooks still work. */
@@ -111,7 +111,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   const shared = { settings, layers, watches, files, metrics, clock, log, ledger };
   const webhookCheck = createWebhookCheck({ ...shared, reader: cache, health });
   const injector = injectorWatch(settings.instance);
-  manager.addControllers(controllersOfTerms({ ...shared, injector, webhookProblem: webhookCheck.problem }));
+  manager.addControllers(controllerFactory({ ...shared, injector, webhookProblem: webhookCheck.problem }));
   manager.addController(webhookCheck.controller);
 
   const needed = [...authBridgeReads, watches.platform, watches.gates, watches.defaults] as readonly Watch[];
@@ -140,14 +140,14 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
     settings.healthPort === settings.metricsPort
       ? metricsServer
       : await serveStatus({ port: settings.healthPort, health, metrics });
-  const keeper = keepCertificate({ settings, client, cache, health, metrics, log });
+  const certificates = startCertificates({ settings, client, cache, health, metrics, log });
   const { sums, hear: onReport } = createReports({ ...shared, cache, keepsRefusals: settings.fleet });
   const issuerKeys = settings.streamPort === 'off' ? undefined : keepIssuerKeys({ ...shared, cache });
   addStreams(manager, {
     ...shared,
     issuerKeys,
-    certificate: keeper.certificate,
-    client: clients.prompt,
+    certificate: certificates.certificate,
+    client: clients.urgent,
     health,
     onReport,
   });
@@ -157,7 +157,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   const warning = { ...admitting, needsEnabledNamespace: settings.requireNamespaceLabel };
   const server = await serveWebhooks({
     port: settings.webhookPort,
-    certificate: await keeper.certificate,
+    certificate: await certificates.certificate,
     webhooks: [
       createAuthBridgeWebhook({
         ...admitting,
@@ -173,11 +173,11 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
     sites: fleetSites({
       ...shared,
       cache,
-      client: clients.prompt,
+      client: clients.urgent,
       sums,
       manager,
       injector,
-      certificate: keeper.certificate,
+      certificate: certificates.certificate,
     }),
     admission: createAdmission({ log, metrics, clock }),
     health,
@@ -194,8 +194,8 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   return {
     manager,
     stop: async () => {
-      await releaseIfUninstalling({ manager, client: clients.prompt, settings, log });
-      keeper.stop();
+      await releaseIfUninstalling({ manager, client: clients.urgent, settings, log });
+      certificates.stop();
       version.stop();
       issuerKeys?.stop();
       for (const file of Object.values(files)) file.stop();

@@ -4,7 +4,7 @@
  */
 
 import { agentCardDefaults, type BindingScope, bindingScopes } from '../api/agent-card.ts';
-import { defaultLeaseTimes, type LeaseTimes, longestLeaseTimes } from '../api/lease-times.ts';
+import { defaultLeaseTimes, type LeaseTimes, maxLeaseTimes } from '../api/lease-times.ts';
 import { files, install } from '../api/names.ts';
 import { streamPort } from '../api/sidecar-stream.ts';
 import {
@@ -34,7 +34,7 @@ function leaseOption(field: keyof LeaseTimes, flag: string, help: string): Optio
   return {
     flag,
     help,
-    parse: wholeSeconds(longestLeaseTimes[field]),
+    parse: wholeSeconds(maxLeaseTimes[field]),
     placeholder: 'N',
     default: defaultLeaseTimes[field],
   };

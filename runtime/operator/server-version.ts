@@ -17,7 +17,7 @@ export interface ServerVersion {
 }
 
 /** The oldest supported minor version. It is the first that serves ValidatingAdmissionPolicy and match conditions. */
-export const leastMinor = 30;
+export const minSupportedMinor = 30;
 export const firstWithNativeSidecars = 29;
 const retryMs = 2_000;
 
@@ -36,8 +36,8 @@ export function watchServerVersion(transport: Pick<Transport, 'request'>, clock:
       }
       if (Number.isNaN(minor)) await pause(clock, retryMs, stopping.signal);
     }
-    if (Number.isNaN(minor) || minor >= leastMinor) return;
-    problem = `Kubernetes 1.${minor} has no admission policies, so anybody may set the operator's labels: upgrade the cluster to 1.${leastMinor} or newer`;
+    if (Number.isNaN(minor) || minor >= minSupportedMinor) return;
+    problem = `Kubernetes 1.${minor} has no admission policies, so anybody may set the operator's labels: upgrade the cluster to 1.${minSupportedMinor} or newer`;
     log.error('Kubernetes is too old', { fault: problem });
   }
   void ask();

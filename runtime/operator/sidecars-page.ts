@@ -22,7 +22,7 @@ export interface SidecarsPageOptions extends Pick<Shared, 'settings' | 'layers' 
 /**
  * A page is cached for this many times as long as it took to build, so building pages uses at most a tenth of a core.
  */
-const keptFactor = 10;
+const cacheFactor = 10;
 
 /** Returns the handler of the page. A replica that is not the leader responds with an empty object. */
 export function createSidecarsPage(options: SidecarsPageOptions) {
@@ -34,7 +34,7 @@ export function createSidecarsPage(options: SidecarsPageOptions) {
     const beganMs = clock.monotonicMs();
     if (last === undefined || beganMs >= last.untilMs) {
       const page = pageOf(options);
-      last = { page, untilMs: beganMs + keptFactor * (clock.monotonicMs() - beganMs) };
+      last = { page, untilMs: beganMs + cacheFactor * (clock.monotonicMs() - beganMs) };
     }
     const { page } = last;
     return namespace === undefined

@@ -27,7 +27,7 @@ export interface WebhookCheck {
 }
 
 /** `unknown` means that the request failed before it reached the webhook, for example because the CRD is missing. */
-type Outcome = 'answered' | 'unknown' | WebhookFailure;
+type WebhookCheckResult = 'answered' | 'unknown' | WebhookFailure;
 
 interface State {
   /** Undefined until a check has had a clear result. */
@@ -113,7 +113,7 @@ function expose(current: () => State, { health, metrics }: WebhookCheckOptions):
  * Creates an AgentCard as a dry run, which needs no extra permission. One webhook stands for all, because they share a
  * Service and a port.
  */
-async function tryWebhook(dryRun: DryRun, settings: CheckSettings): Promise<Outcome> {
+async function tryWebhook(dryRun: DryRun, settings: CheckSettings): Promise<WebhookCheckResult> {
   const name = 'rossoctl-webhook-check';
   const { apiVersion, kind } = kinds.agentCard;
   const spec = { targetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name } };
@@ -134,7 +134,7 @@ async function tryWebhook(dryRun: DryRun, settings: CheckSettings): Promise<Outc
  * The error text can contain a different port number on each attempt. The first text is kept for as long as the remedy
  * stays the same.
  */
-function nextState(before: State, outcome: Outcome, nowMs: number): State {
+function nextState(before: State, outcome: WebhookCheckResult, nowMs: number): State {
   if (outcome === 'unknown') return before;
   if (outcome === 'answered') return { isReachable: true };
   const { cause, remedy, mayBeTransient } = outcome;

@@ -8,7 +8,7 @@ import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { conditionOf } from '../api/conditions.ts';
 import type { ConfigMap } from '../api/kubernetes.ts';
 import { configMaps } from '../api/names.ts';
-import { entriesClosing, type QuarantineEntry, type QuarantineSubject, quarantineEntries } from '../api/quarantine.ts';
+import { entriesFor, type QuarantineEntry, type QuarantineSubject, quarantineEntries } from '../api/quarantine.ts';
 import { fateOf, heldQuarantines, idOf, type QuarantineRecord, recordOf } from '../api/quarantine-record.ts';
 import { known, readable } from '../api/readable.ts';
 import { isEqualJson } from '../encoding/json.ts';
@@ -97,7 +97,7 @@ function reasonIn(list: ConfigMap | undefined, subject: QuarantineSubject): stri
 
 export function entryIn(list: ConfigMap | undefined, subject: QuarantineSubject): QuarantineEntry | undefined {
   const entries = byNamespace(list).get(subject.namespace);
-  return entries && entriesClosing(entries, subject)[0];
+  return entries && entriesFor(entries, subject)[0];
 }
 
 /**

@@ -5,7 +5,7 @@ import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { after, before } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Outcome } from '../../runtime/api/checks.ts';
+import type { CheckOutcome } from '../../runtime/api/checks.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { install, webhookConfigurations } from '../../runtime/api/names.ts';
 import { makeAuthority, makeLeaf } from '../../runtime/engine/certificates/authority.ts';
@@ -20,7 +20,7 @@ import { untilSucceeds } from '../support/until.ts';
 import { platformConfig, putConfigMap, type Written } from '../support/workload-objects.ts';
 import { replaceFile } from './objects.ts';
 
-type Checks = readonly (Outcome & { readonly id: string })[];
+type Checks = readonly (CheckOutcome & { readonly id: string })[];
 export type Undo = () => unknown;
 
 const days = (count: number) => new Date(Date.now() + count * 86_400_000);

@@ -6,7 +6,7 @@ import { crdNames } from '../../runtime/api/crds.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { monitoringKinds, monitoringNames } from '../../runtime/api/monitoring.ts';
 import { install, labels, policyType, webhooks } from '../../runtime/api/names.ts';
-import type { Outcome as Answer } from '../../runtime/api/sidecar-stream.ts';
+import type { ApplyOutcome as TopicAnswer } from '../../runtime/api/sidecar-stream.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { followAsPod } from '../support/followers.ts';
 import type { OperatorBed } from '../support/operator-bed.ts';
@@ -188,7 +188,7 @@ export async function faultsOneByOne(bed: OperatorBed): Promise<void> {
     await enrol(client, workload('StatefulSet', namespace, key.name));
     await client.mergePatch({ kind: kinds.statefulSet, ...key }, { spec: { replicas: 1 } });
     const pod = await untilSucceeds(() => client.get(kinds.pod, { namespace, name: 'weather-0' }));
-    let answer: Answer = { outcome: 'in-force' };
+    let answer: TopicAnswer = { outcome: 'in-force' };
     const follower = await followAsPod(bed, pod, { port: streamPort, answer: () => answer });
     t.after(() => follower.stop());
     await markReady(client, pod);

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, test } from 'node:test';
-import type { Outcome } from '../../runtime/api/checks.ts';
+import type { CheckOutcome } from '../../runtime/api/checks.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { install } from '../../runtime/api/names.ts';
 import { cli } from '../runtime/cli/run-cli.ts';
@@ -30,7 +30,7 @@ const rossoctl = (...argv: readonly string[]) => cli([...argv, '--kubeconfig', b
 /** `result: message` of one check. */
 async function checked(id: string): Promise<string> {
   const { out } = await rossoctl('doctor', '--json');
-  const { checks } = JSON.parse(out) as { readonly checks: readonly (Outcome & { readonly id: string })[] };
+  const { checks } = JSON.parse(out) as { readonly checks: readonly (CheckOutcome & { readonly id: string })[] };
   const found = checks.find((check) => check.id === id);
   return `${found?.result}: ${found?.message}`;
 }

@@ -10,7 +10,7 @@ import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { install, operatorPodLabels } from '../../runtime/api/names.ts';
-import type { Outcome } from '../../runtime/api/sidecar-stream.ts';
+import type { ApplyOutcome } from '../../runtime/api/sidecar-stream.ts';
 import { findFreePort } from '../lab/ports.ts';
 import { assertUsageError, cli } from '../runtime/cli/run-cli.ts';
 import { eventually } from '../support/engine-bed.ts';
@@ -51,7 +51,7 @@ describe('the proof that a change is in force', () => {
   let operator: OperatorProcess;
   let follower: Follower;
   let kubelet: Awaited<ReturnType<typeof standInForKubelet>>;
-  let answer = (): Outcome | Promise<Outcome> => ({ outcome: 'in-force' });
+  let answer = (): ApplyOutcome | Promise<ApplyOutcome> => ({ outcome: 'in-force' });
   const inForce = answer;
   const untilInForce = () => untilSays(new RegExp(`^InForce: Version ${follower.settings.version()} `));
 
@@ -95,7 +95,7 @@ describe('the proof that a change is in force', () => {
           ({ objectRef, requestReceivedTimestamp: at }) =>
             objectRef?.subresource === 'status' && Date.parse(at) >= beganMs,
         );
-    const answered = Promise.withResolvers<Outcome>();
+    const answered = Promise.withResolvers<ApplyOutcome>();
     answer = () => answered.promise;
     await configure('tokenExchange: { audience: hidden-value }\n');
     assert.equal((await rossoctl('proxy-status', '--exit-code')).code, 1);

@@ -37,7 +37,7 @@ test('admissions, the Lease and the shutdown check bypass the rate limit that co
   await clients.work.get(kinds.namespace, key);
   const held = AbortSignal.timeout(300);
   await assert.rejects(clients.work.get(kinds.namespace, key, { signal: held }));
-  for (const client of [clients.prompt, clients.lease]) {
+  for (const client of [clients.urgent, clients.lease]) {
     const found = await liveReader(client).get(kinds.namespace, key);
     assert.equal(found?.metadata.name, 'there');
   }

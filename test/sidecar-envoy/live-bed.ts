@@ -8,7 +8,7 @@ import type { Server } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { status } from '@grpc/grpc-js';
-import type { HandedKeys, Outcome, Topic, TopicBodies } from '../../runtime/api/sidecar-stream.ts';
+import type { ApplyOutcome, HandedKeys, Topic, TopicBodies } from '../../runtime/api/sidecar-stream.ts';
 import { ensureEnvoy } from '../../scripts/envoy.ts';
 import { type Once, type Streams, scriptedAgent } from '../process/io/scripted-agent.ts';
 import { listening, type Owner, tempDir, until } from '../runtime/process/fixtures.ts';
@@ -32,7 +32,7 @@ export interface LiveOptions {
 
 interface Answer {
   readonly id: number;
-  readonly outcome: Outcome;
+  readonly outcome: ApplyOutcome;
   /** In force when it was given. */
   readonly version: string;
   /** Since the offer, by the sidecar's clock. */
@@ -216,7 +216,7 @@ async function startContainer(namespace: Namespace, env: Variables) {
       const id = (count += 1);
       child.send({ id, topic, body });
       const all = () => answers.filter((answer) => answer.id === id);
-      const first = async (isWanted: (outcome: Outcome) => boolean): Promise<Answer> => {
+      const first = async (isWanted: (outcome: ApplyOutcome) => boolean): Promise<Answer> => {
         const find = () => all().find(({ outcome }) => isWanted(outcome));
         await until(
           () => hasEnded() || find() !== undefined,

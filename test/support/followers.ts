@@ -9,8 +9,8 @@ import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { configMaps, containers, install, webhookConfigurationsOf } from '../../runtime/api/names.ts';
 import {
+  type ApplyOutcome,
   type HandedKeys,
-  type Outcome,
   operatorAccess,
   operatorHost,
   quarantineVariable,
@@ -42,7 +42,7 @@ export interface Cluster {
 }
 
 /** How the pod answers a document. Undefined: it does not. */
-export type Answering = (topic: Topic, body: unknown) => Outcome | undefined | Promise<Outcome | undefined>;
+export type Answering = (topic: Topic, body: unknown) => ApplyOutcome | undefined | Promise<ApplyOutcome | undefined>;
 
 export interface SidecarOptions {
   /** Of an operator's `--stream-port`, or of `startStreamService`. */

@@ -1,12 +1,12 @@
 /** Defines what a check of `rossoctl doctor` receives and returns, and how results are combined. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
-import { type OperatorCheck, type Outcome, unknown } from '../../api/checks.ts';
+import { type CheckOutcome, type OperatorCheck, unknown } from '../../api/checks.ts';
 import { ApiError, ApiUnreachable } from '../../engine/errors.ts';
 import type { LiveReader } from '../../engine/types.ts';
 import type { Api } from '../cluster/connection.ts';
 
-export interface Finding extends Outcome {
+export interface Finding extends CheckOutcome {
   /** The result may soon change by itself, so `--wait` keeps waiting. */
   readonly isPending?: boolean;
 }

@@ -3,7 +3,7 @@
  * of pods.
  */
 
-import { type Outcome, ok, unknown, warning } from '../../api/checks.ts';
+import { type CheckOutcome, ok, unknown, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { Lease } from '../../api/kubernetes.ts';
 import { skewText, toleratedSkewMs } from '../../operator/checks/clocks.ts';
@@ -19,7 +19,7 @@ export async function clocks(cluster: Cluster): Promise<Finding> {
   return worstOf([nodes, others]);
 }
 
-export async function nodeClocks({ reader, operatorNamespace }: Cluster): Promise<Outcome> {
+export async function nodeClocks({ reader, operatorNamespace }: Cluster): Promise<CheckOutcome> {
   const [leases, { config }] = await Promise.all([
     reader.list(kinds.lease, { namespace: 'kube-node-lease' }),
     readPlatformSettings(reader, operatorNamespace),

@@ -1,12 +1,12 @@
 /** The checks of the cluster's prerequisites, which can run before the platform is installed. */
 
-import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
+import { type CheckOutcome, failed, ok, unknown, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import { spiffeCsiDriver } from '../../config/injection/components.ts';
 import { spiffeDemand, spiffeNeed } from '../../config/injection/spiffe-demand.ts';
 import { andMore } from '../../encoding/sentence.ts';
 import { isAllowed } from '../../engine/client/access-review.ts';
-import { firstWithNativeSidecars, leastMinor, minorOf } from '../../operator/server-version.ts';
+import { firstWithNativeSidecars, minorOf, minSupportedMinor } from '../../operator/server-version.ts';
 import { readPlatformSettings } from '../cluster/configuration.ts';
 import { ifForbidden } from '../cluster/connection.ts';
 import type { Cluster } from './check.ts';
@@ -15,11 +15,14 @@ import { conditionsOf } from './conditions.ts';
 /** A kubelet may be this many minor versions older than the API server. */
 const skew = 3;
 
-export async function kubernetesVersion({ version, reader }: Pick<Cluster, 'version' | 'reader'>): Promise<Outcome> {
+export async function kubernetesVersion({
+  version,
+  reader,
+}: Pick<Cluster, 'version' | 'reader'>): Promise<CheckOutcome> {
   const minor = minorOf(version);
   if (minor === undefined) return unknown(`The API server gives its version as "${version}".`);
-  if (minor < leastMinor) {
-    return failed(`Kubernetes ${version} is too old. Upgrade the cluster to 1.${leastMinor} or newer.`);
+  if (minor < minSupportedMinor) {
+    return failed(`Kubernetes ${version} is too old. Upgrade the cluster to 1.${minSupportedMinor} or newer.`);
   }
   const nodes = minor - skew < firstWithNativeSidecars ? await reader.list(kinds.node).catch(ifForbidden([])) : [];
   const [old, ...more] = nodes
@@ -56,7 +59,7 @@ export const installed = {
 export async function installPermissions({
   client,
   operatorNamespace,
-}: Pick<Cluster, 'client' | 'operatorNamespace'>): Promise<Outcome> {
+}: Pick<Cluster, 'client' | 'operatorNamespace'>): Promise<CheckOutcome> {
   const deniedOf = (groups: Readonly<Record<string, readonly string[]>>, namespace?: string) =>
     Object.entries(groups).flatMap(([group, resources]) =>
       resources.map(async (resource) =>
@@ -70,7 +73,7 @@ export async function installPermissions({
   return failed(`You may not create ${denied.join(', ')}. Install as a cluster administrator.`);
 }
 
-export async function spire(cluster: Cluster): Promise<Outcome> {
+export async function spire(cluster: Cluster): Promise<CheckOutcome> {
   const { reader, operatorNamespace } = cluster;
   const settings = await readPlatformSettings(reader, operatorNamespace);
   if (!settings.gates.spiffeHelper) return withoutSpire('The feature gate spiffeHelper is false', spiffeNeed(settings));
@@ -92,7 +95,7 @@ export async function spire(cluster: Cluster): Promise<Outcome> {
 }
 
 /** `asking` names the setting or AgentRuntime that requires a SPIFFE identity, if there is one. */
-function withoutSpire(cause: string, asking: string | undefined): Outcome {
+function withoutSpire(cause: string, asking: string | undefined): CheckOutcome {
   const lack = `${cause}, so pods get no SPIFFE identity`;
   if (asking === undefined) return ok(`${lack}. No setting needs one. Only mutual TLS and signed cards would.`);
   return warning(

@@ -1,6 +1,6 @@
 /** Checks that the agents' NetworkPolicies let them reach the cluster's DNS. */
 
-import { type Outcome, ok, unknown, warning } from '../../api/checks.ts';
+import { type CheckOutcome, ok, unknown, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import { labels, policyType } from '../../api/names.ts';
 import type { DnsProfile } from '../../config/schema/network-policy.ts';
@@ -17,7 +17,7 @@ const noNames = 'so restricted agents cannot resolve names';
  * Compares the configured DNS profile with the DNS pods that are running. Cloud DNS on GKE has no pods, so it cannot be
  * confirmed.
  */
-export async function dns(cluster: Cluster): Promise<Outcome> {
+export async function dns(cluster: Cluster): Promise<CheckOutcome> {
   const { reader, operatorNamespace } = cluster;
   if (!(await hasOwnPolicies(cluster)))
     return ok('No agent has a NetworkPolicy of the operator, so none restricts DNS.');

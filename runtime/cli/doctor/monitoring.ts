@@ -3,14 +3,14 @@
  * the sidecars.
  */
 
-import { type Outcome, ok, warning } from '../../api/checks.ts';
+import { type CheckOutcome, ok, warning } from '../../api/checks.ts';
 import { monitoringKinds, monitoringNames } from '../../api/monitoring.ts';
 import { isNotFound } from '../../engine/errors.ts';
 import { readPlatformSettings } from '../cluster/configuration.ts';
 import type { Cluster } from './check.ts';
 import { hasOwnPolicies } from './dns.ts';
 
-export async function monitoring(cluster: Cluster): Promise<Outcome> {
+export async function monitoring(cluster: Cluster): Promise<CheckOutcome> {
   const { reader, operatorNamespace } = cluster;
   const monitors = await reader
     .list(monitoringKinds.podMonitor, { namespace: operatorNamespace })

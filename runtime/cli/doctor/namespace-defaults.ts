@@ -1,6 +1,6 @@
 /** Finds ConfigMaps with namespace defaults that are invalid, or that are ignored because their label is misspelt. */
 
-import { failed, type Outcome, ok, warning } from '../../api/checks.ts';
+import { type CheckOutcome, failed, ok, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import { labels } from '../../api/names.ts';
 import { layersOf } from '../../config/namespace-layers.ts';
@@ -11,7 +11,7 @@ import type { ObjectMeta } from '../../engine/types.ts';
 import { readPlatformConfigMaps } from '../cluster/configuration.ts';
 import type { Cluster } from './check.ts';
 
-export async function namespaceDefaults(cluster: Cluster): Promise<Outcome> {
+export async function namespaceDefaults(cluster: Cluster): Promise<CheckOutcome> {
   const problems = (await invalidDefaults(cluster)).map(({ message }) => message);
   return problems.length === 0 ? misspeltLabels(cluster) : failed(shortClauses(problems, 1));
 }
@@ -28,7 +28,7 @@ async function invalidDefaults({ reader, namespace: only, operatorNamespace }: C
     .filter(({ source }) => source.layer === 'namespace');
 }
 
-async function misspeltLabels({ client, namespace }: Cluster): Promise<Outcome> {
+async function misspeltLabels({ client, namespace }: Cluster): Promise<CheckOutcome> {
   const found: string[] = [];
   const where = { namespace, labels: `${labels.defaults}!=true`, metadataOnly: true };
   await eachPage(client, kinds.configMap, where, {

@@ -3,7 +3,7 @@
  * on the SPIFFE CSI driver.
  */
 
-import { type Outcome, ok, warning } from '../../api/checks.ts';
+import { type CheckOutcome, ok, warning } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import { proxyInitScc } from '../../api/names.ts';
 import { spiffeCsiDriver } from '../../config/injection/components.ts';
@@ -20,7 +20,7 @@ const sccKind: Kind = {
   namespaced: false,
 };
 
-export async function openShift({ client, reader, operatorNamespace }: Cluster): Promise<Outcome> {
+export async function openShift({ client, reader, operatorNamespace }: Cluster): Promise<CheckOutcome> {
   const listed = await client.list(sccKind).catch((error: unknown) => {
     if (!isNotFound(error)) throw error;
   });

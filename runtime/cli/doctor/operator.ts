@@ -1,6 +1,6 @@
 /** The checks of `rossoctl doctor` that examine the operator: its CRDs, pods, health reports, Lease and configuration. */
 
-import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
+import { type CheckOutcome, failed, ok, unknown, warning } from '../../api/checks.ts';
 import { crdManifest, crdSources } from '../../api/crds.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { Pod } from '../../api/kubernetes.ts';
@@ -19,7 +19,7 @@ import { readPlatformConfigMaps } from '../cluster/configuration.ts';
 import { isHeld } from '../cluster/lease.ts';
 import type { Cluster } from './check.ts';
 
-export async function crds({ reader }: Cluster): Promise<Outcome> {
+export async function crds({ reader }: Cluster): Promise<CheckOutcome> {
   for (const known of crdSources.map(crdManifest)) {
     const { name } = known.metadata;
     const live = await reader.get(kinds.customResourceDefinition, { name });
@@ -33,7 +33,7 @@ export async function crds({ reader }: Cluster): Promise<Outcome> {
   return ok('The CRDs of AgentRuntime and AgentCard are installed.');
 }
 
-export async function operatorReady(cluster: Cluster): Promise<Outcome> {
+export async function operatorReady(cluster: Cluster): Promise<CheckOutcome> {
   const namespace = cluster.operatorNamespace;
   const pods = await operatorPods(cluster);
   if (pods.length === 0) {
@@ -62,7 +62,7 @@ function unschedulable(pods: readonly Pod[]): string | undefined {
 }
 
 /** Reads each replica's `/readyz?verbose` through the API server's proxy. */
-export async function operatorHealth(cluster: Cluster): Promise<Outcome> {
+export async function operatorHealth(cluster: Cluster): Promise<CheckOutcome> {
   const pods = (await operatorPods(cluster)).filter(({ status }) => status?.phase === 'Running');
   if (pods.length === 0) return unknown('No pod of the operator runs.');
   const reports = await Promise.all(pods.map((pod) => healthOf(pod, cluster)));
@@ -91,7 +91,7 @@ export async function operatorPods({ reader, operatorNamespace: namespace }: Clu
   return (await reader.list(kinds.pod, { namespace, labels })).filter(isRunning);
 }
 
-export async function leader({ reader, operatorNamespace: namespace }: Cluster): Promise<Outcome> {
+export async function leader({ reader, operatorNamespace: namespace }: Cluster): Promise<CheckOutcome> {
   const name = `${namespace}/${install.lease}`;
   const lease = await reader.get(kinds.lease, { namespace, name: install.lease });
   if (lease === undefined) return unknown(`There is no Lease ${name}: no operator has run with leader election.`);
@@ -101,7 +101,7 @@ export async function leader({ reader, operatorNamespace: namespace }: Cluster):
   );
 }
 
-export async function configuration({ reader, operatorNamespace }: Cluster): Promise<Outcome> {
+export async function configuration({ reader, operatorNamespace }: Cluster): Promise<CheckOutcome> {
   const configMaps = await readPlatformConfigMaps(reader, operatorNamespace);
   if (configMaps.length === 0) return unknown(`Namespace ${operatorNamespace} has no ConfigMap of the platform.`);
   const { problems } = layersOf({ operatorNamespace, namespace: '', configMaps });

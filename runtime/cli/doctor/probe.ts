@@ -4,7 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { failed, type Outcome, ok, unknown } from '../../api/checks.ts';
+import { type CheckOutcome, failed, ok, unknown } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { Pod } from '../../api/kubernetes.ts';
 import { plainText } from '../../encoding/plain-text.ts';
@@ -32,7 +32,7 @@ export interface Probe {
 const limitsMs = { start: 120_000, change: 30_000 } as const;
 const pollMs = 500;
 
-export async function networkEnforced(cluster: Cluster, probe: Probe): Promise<Outcome> {
+export async function networkEnforced(cluster: Cluster, probe: Probe): Promise<CheckOutcome> {
   const { client, reader, operatorNamespace } = cluster;
   const { namespace, image } = probe;
   const { images } = (await readPlatformSettings(reader, operatorNamespace)).config;
@@ -87,7 +87,7 @@ interface ProbeRun extends Pick<Cluster, 'client'> {
  * Runs the probe. The client pod is ready for as long as it can reach the server. The connection must also return once
  * the policy is deleted, to prove that the policy is what blocked it.
  */
-async function runProbe(probeRun: ProbeRun): Promise<Outcome> {
+async function runProbe(probeRun: ProbeRun): Promise<CheckOutcome> {
   const { client, create, objects, probe } = probeRun;
   probe.onStep('1 of 4: starting a server');
   const server = await waitForReadiness(await create(kinds.pod, probePod(objects)), true, limitsMs.start, probeRun);
@@ -136,7 +136,7 @@ function cannotStart({ status }: Pod): boolean {
   return status?.phase === 'Failed' || /BackOff|Never|Invalid|ConfigError/.test(reason);
 }
 
-function notReadyFinding({ spec, status }: Pod, ifRunning: string): Outcome {
+function notReadyFinding({ spec, status }: Pod, ifRunning: string): CheckOutcome {
   const { running, waiting, terminated } = status?.containerStatuses?.[0]?.state ?? {};
   if (running !== undefined) return unknown(`The probe's pod ${ifRunning}.`);
   const cause = waiting ?? terminated;

@@ -1,6 +1,6 @@
 /** Checks that the API server reaches the injection webhook, by creating a pod as a dry run. */
 
-import { failed, type Outcome, ok, unknown } from '../../api/checks.ts';
+import { type CheckOutcome, failed, ok, unknown } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import type { Pod, WebhookEntry } from '../../api/kubernetes.ts';
 import { labels, webhooks } from '../../api/names.ts';
@@ -17,7 +17,7 @@ import type { Cluster } from './check.ts';
 import { operatorPods } from './operator.ts';
 import { restricted } from './probe-objects.ts';
 
-export async function webhookReachable(cluster: Cluster): Promise<Outcome> {
+export async function webhookReachable(cluster: Cluster): Promise<CheckOutcome> {
   const { name } = webhooks.inject;
   const hook = await injector(cluster);
   if (hook === undefined) {
@@ -52,7 +52,7 @@ export async function webhookReachable(cluster: Cluster): Promise<Outcome> {
  */
 const earlyReportMs = 5_000;
 
-async function dryRun(namespace: string, cluster: Cluster): Promise<Outcome> {
+async function dryRun(namespace: string, cluster: Cluster): Promise<CheckOutcome> {
   const trial = cluster.client.create(kinds.pod, trialPod(namespace), { dryRun: true, retries: 0 });
   const deadline = createDeadline(systemClock, undefined, earlyReportMs);
   try {

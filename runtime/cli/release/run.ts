@@ -4,7 +4,7 @@
  */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
-import { entriesClosing } from '../../api/quarantine.ts';
+import { entriesFor } from '../../api/quarantine.ts';
 import type { Arguments } from '../arguments.ts';
 import { CliError, exitCodes } from '../cli-error.ts';
 import type { Terminal } from '../command.ts';
@@ -20,9 +20,7 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
       runtime: each,
       workload: runtime?.spec.targetRef,
     }));
-    const keys = subjects
-      .flatMap((subject) => entriesClosing(entries, { namespace, ...subject }))
-      .map(({ key }) => key);
+    const keys = subjects.flatMap((subject) => entriesFor(entries, { namespace, ...subject })).map(({ key }) => key);
     if (keys.length > 0) await patchList(context, Object.fromEntries(keys.map((key) => [key, null])));
     else if (runtime === undefined)
       throw new CliError(`${agent} is neither an AgentRuntime nor on the quarantine list`);
@@ -50,9 +48,9 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
  * Returns the AgentRuntime with the given name or, if that is gone, the one that now targets the quarantined workload.
  */
 function runtimeOf({ namespace, name, runtimes, entries }: QuarantineContext): AgentRuntime | undefined {
-  const own = entriesClosing(entries, { namespace, runtime: name });
+  const own = entriesFor(entries, { namespace, runtime: name });
   return (
     runtimes.find(({ metadata }) => metadata.name === name) ??
-    runtimes.find(({ spec }) => entriesClosing(own, { namespace, workload: spec.targetRef }).length > 0)
+    runtimes.find(({ spec }) => entriesFor(own, { namespace, workload: spec.targetRef }).length > 0)
   );
 }

@@ -6,7 +6,7 @@
 import type { ClientRemoval } from '../../api/client-removal.ts';
 import type { Log, ObjectRef } from '../../engine/types.ts';
 import { type InstalledObjects, textOf } from '../../operator/install/installed-objects.ts';
-import { ChoiceError, type Chosen, textOf as installText } from '../../operator/install/installs.ts';
+import { ChoiceError, type ChosenInstall, textOf as installText } from '../../operator/install/installs.ts';
 import { meshLabelsText } from '../../operator/install/mesh-labels.ts';
 import { createUninstaller, type Uninstaller } from '../../operator/install/uninstall.ts';
 import { instanceText, nameList } from '../../operator/option-values.ts';
@@ -75,7 +75,7 @@ async function removeAll(uninstaller: Uninstaller, found: InstalledObjects, with
 }
 
 /** Warns that deleting this install's manifests can remove objects that other installs need. */
-function reportOtherInstalls({ namespaces, others }: Chosen, terminal: Terminal): void {
+function reportOtherInstalls({ namespaces, others }: ChosenInstall, terminal: Terminal): void {
   if (namespaces !== undefined) {
     const none = 'none, because other installs watch all of them; their agents stay as they are';
     terminal.err(`namespaces of this install: ${namespaces.length === 0 ? none : namespaces.join(', ')}`);

@@ -8,10 +8,10 @@ import {
   clientConditionTypes,
   conditionOf,
   type DesiredCondition,
-  passingClientReasons,
   quietClientWaitMs,
   runtimeCondition,
   stampConditions,
+  transientClientReasons,
 } from '../../api/conditions.ts';
 import { annotations } from '../../api/names.ts';
 import { providerOf, whereOf } from '../../config/providers.ts';
@@ -225,7 +225,7 @@ export function conditionEvents(
   const { reason, message: note } = now;
   // This is not a warning, because the first client of every new install has to wait for the identity provider to
   // start.
-  const isAwaited = now.status === 'False' && passingClientReasons.includes(reason);
+  const isAwaited = now.status === 'False' && transientClientReasons.includes(reason);
   return [
     { type: reason === 'Registered' || isAwaited ? 'Normal' : 'Warning', reason, action: 'RegisterClient', note },
   ];

@@ -4,7 +4,7 @@
  * `config/injection/access-settings.ts`).
  */
 
-import type { Answer, TopicBodies } from '../../api/sidecar-stream.ts';
+import type { TopicAnswer, TopicBodies } from '../../api/sidecar-stream.ts';
 import { accessPart } from '../../config/injection/access-settings.ts';
 import { lineOf } from '../../encoding/line-stream.ts';
 import type { Ledger } from '../../workload/sidecars/ledger.ts';
@@ -16,7 +16,7 @@ export interface AccessFirst {
    * Passes the answer on to `record`, except for an answer to the access settings that is `waiting` or that leads to
    * another try.
    */
-  onAnswer(answer: Answer, record: (answer: Answer) => void): void;
+  onAnswer(answer: TopicAnswer, record: (answer: TopicAnswer) => void): void;
 }
 
 /**
@@ -54,13 +54,13 @@ export function createAccessFirst(follower: Follower, ledger: Pick<Ledger, 'of'>
   /**
    * If the pod refuses the access settings because of one of their variables, sends them again without that variable.
    */
-  function isRetried(answer: Answer): boolean {
+  function isRetried(answer: TopicAnswer): boolean {
     if (attempt === undefined || answer.outcome !== 'refused' || wanted()?.version !== attempt.whole) return false;
     const blamed = [...attempt.blamed, answer.fault.setting];
     return accessPartOf(wanted()?.body, blamed)?.version !== answer.version && send(attempt.whole, blamed);
   }
 
-  function onAnswerToWhole(answer: Answer): void {
+  function onAnswerToWhole(answer: TopicAnswer): void {
     if (answer.outcome === 'in-force') [confirmed, attempt] = [accessPartOf(wanted()?.body)?.version, undefined];
     else if (attempt?.whole !== answer.version) send(answer.version, [answer.fault.setting]);
   }

@@ -3,7 +3,7 @@
  * documents, so that a change for thousands of pods goes out no faster than the pods answer.
  */
 
-import { type Answer, type HandedKeys, type Topic, topics } from '../../api/sidecar-stream.ts';
+import { type HandedKeys, type Topic, type TopicAnswer, topics } from '../../api/sidecar-stream.ts';
 import { lineOf, longestLine } from '../../encoding/line-stream.ts';
 import type { Clock, Stream, StreamPod } from '../../engine/types.ts';
 import type { Ledger } from '../../workload/sidecars/ledger.ts';
@@ -36,7 +36,7 @@ export interface FanOutOptions {
 export interface FanOut {
   /** Queues the documents that the pod lacks, and sends it the issuer's keys if there are newer ones. */
   offer(follower: Follower): void;
-  answered(follower: Follower, answer: Answer): void;
+  answered(follower: Follower, answer: TopicAnswer): void;
   /** Removes a pod whose stream has ended from the queues. */
   drop(follower: Follower): void;
 }

@@ -32,7 +32,7 @@ const { carried, carriedResults } = configMaps;
 export function createCarriedResourcesController(namespace: string, clock: Clock): Controller<ConfigMap, Observed> {
   const own = { kind: kinds.configMap, namespace };
   const results: Watch<ConfigMap> = { id: 'carried-results-configmap', name: carriedResults.name, ...own };
-  const wakeIf = (isNews: boolean) => (isNews ? [{ namespace, name: carried.name }] : []);
+  const wakeIf = (isRelevant: boolean) => (isRelevant ? [{ namespace, name: carried.name }] : []);
   const ifDeleted = ({ now }: Change) => wakeIf(now === undefined);
   return {
     name: 'carried-resources',

@@ -36,7 +36,7 @@ const fieldManager = 'kubectl';
 const batch = 20;
 /** In mode `fallback`, the user's own tool has this long after it created a workload to create the AgentRuntime too. */
 const graceMs = 5_000;
-const longestRefusal = 600;
+const maxRefusalLength = 600;
 
 type State = 'settled' | 'due' | 'later';
 
@@ -64,7 +64,7 @@ export async function observeDeliveries(
   return Promise.all(
     entries.map(async (entry) => {
       const { resource, key, hash, known, state } = entry;
-      if (turn.has(entry)) return { key, ...(await tried(resource, hash, context)) };
+      if (turn.has(entry)) return { key, ...(await dryRunDelivery(resource, hash, context)) };
       if (state === 'settled') return { key, result: { hash } };
       return { key, result: known?.refusal === undefined ? undefined : known };
     }),
@@ -109,13 +109,13 @@ async function waitingSince(
   return awaitsEnrolment(workloadOf(row, stored)) ? Date.parse(stored.metadata.creationTimestamp ?? '') : undefined;
 }
 
-async function tried({ object }: CarriedResource, hash: string, { dryRun }: ObserveContext) {
+async function dryRunDelivery({ object }: CarriedResource, hash: string, { dryRun }: ObserveContext) {
   const { kind } = watchOf(object.kind);
   const { refusal, failure, isUnanswered = false } = await dryRun(kind as Kind, object, { applyAs: fieldManager });
   const why = refusal ?? failure;
   if (why === undefined) return { result: { hash }, fragment: { kind, body: { ...object }, fieldManager } };
   const isPassing = refusal === undefined || isUnanswered;
-  return { result: { hash, refusal: why.slice(0, longestRefusal), ...(isPassing ? { isPassing } : {}) } };
+  return { result: { hash, refusal: why.slice(0, maxRefusalLength), ...(isPassing ? { isPassing } : {}) } };
 }
 
 function watchOf(kind: string): Watch {

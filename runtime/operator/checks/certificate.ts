@@ -3,7 +3,7 @@
  * trust it.
  */
 
-import { failed, type Outcome, ok, warning } from '../../api/checks.ts';
+import { type CheckOutcome, failed, ok, warning } from '../../api/checks.ts';
 import { certificatesIn, isIssuedBy } from '../../engine/certificates/authority.ts';
 import { bundlesIn } from '../../engine/certificates/webhook-configuration.ts';
 import type { LiveReader } from '../../engine/types.ts';
@@ -15,21 +15,24 @@ import type { Settings } from '../settings.ts';
  */
 const overdueShare = 1 / 5;
 
-interface Place {
+interface CertificateCheckInput {
   readonly settings: Settings;
   readonly live: LiveReader;
   readonly now: Date;
 }
 
 /** A missing webhook configuration is ignored here, because the check `webhook-reachable` reports it. */
-export async function webhookCertificate(pem: string, { settings, live, now }: Place): Promise<Outcome> {
+export async function webhookCertificate(
+  pem: string,
+  { settings, live, now }: CertificateCheckInput,
+): Promise<CheckOutcome> {
   const chain = certificatesIn(pem);
   const [leaf] = chain;
-  const keeper =
+  const remedy =
     settings.certificates === 'files'
       ? 'Whoever issues the mounted certificate, such as cert-manager, renews it and fills in caBundle: see its Certificate.'
       : 'The operator renews it and fills in caBundle: see its log, and let nothing else write that field.';
-  if (leaf === undefined) return failed(`The operator has no certificate. ${keeper}`);
+  if (leaf === undefined) return failed(`The operator has no certificate. ${remedy}`);
   const trusts = (bundle: string) =>
     certificatesIn(bundle).some((authority) =>
       chain.some((each) => each.fingerprint256 === authority.fingerprint256 || isIssuedBy(each, authority)),
@@ -37,14 +40,14 @@ export async function webhookCertificate(pem: string, { settings, live, now }: P
   for (const { kind, name } of configurationsOf(settings)) {
     const found = await live.get(kind, { name });
     if (found !== undefined && !bundlesIn(found).every(trusts)) {
-      return failed(`The caBundle of ${kind.kind} ${name} does not trust the operator's certificate. ${keeper}`);
+      return failed(`The caBundle of ${kind.kind} ${name} does not trust the operator's certificate. ${remedy}`);
     }
   }
   const [beginMs, endMs] = [leaf.validFromDate.getTime(), leaf.validToDate.getTime()];
   const leftMs = endMs - now.getTime();
   const end = leaf.validToDate.toISOString().replace('.000', '');
-  if (leftMs <= 0) return failed(`The operator's certificate ended at ${end}. ${keeper}`);
+  if (leftMs <= 0) return failed(`The operator's certificate ended at ${end}. ${remedy}`);
   if (leftMs < overdueShare * (endMs - beginMs))
-    return warning(`The operator's certificate ends at ${end}, and should have been renewed. ${keeper}`);
+    return warning(`The operator's certificate ends at ${end}, and should have been renewed. ${remedy}`);
   return ok(`The API server trusts it, and it is valid until ${end}.`);
 }

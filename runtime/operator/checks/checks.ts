@@ -4,7 +4,7 @@
  */
 
 import { lookup } from 'node:dns/promises';
-import { failed, type OperatorCheck, type OperatorCheckId, type Outcome, ok, unknown } from '../../api/checks.ts';
+import { type CheckOutcome, failed, type OperatorCheck, type OperatorCheckId, ok, unknown } from '../../api/checks.ts';
 import { kinds } from '../../api/kinds.ts';
 import { readable } from '../../api/readable.ts';
 import { mergeLayers } from '../../config/merge.ts';
@@ -42,14 +42,14 @@ export interface ChecksOptions {
 const limitsMs = { lookup: 2_500, answer: 3_000 } as const;
 
 /** Runs all checks concurrently. It never rejects: a check that throws gets the result `unknown`. */
-export async function makeChecks(options: ChecksOptions, skews: readonly PodSkew[]): Promise<readonly OperatorCheck[]> {
+export async function runChecks(options: ChecksOptions, skews: readonly PodSkew[]): Promise<readonly OperatorCheck[]> {
   const { settings, client, clock } = options;
   const signal = AbortSignal.timeout(limitsMs.lookup + limitsMs.answer);
   const live = liveReader(client, signal);
   const config = configOf(options);
   const self = reviewSelf(client, clock, signal);
-  const outside = config.then((known) => askOutside(known, clock));
-  const looks: Readonly<Record<OperatorCheckId, Promise<Outcome>>> = {
+  const outside = config.then((known) => checkServers(known, clock));
+  const running: Readonly<Record<OperatorCheckId, Promise<CheckOutcome>>> = {
     'webhook-certificate': options.certificate.then(({ current }) =>
       webhookCertificate(current.certificate, { settings, live, now: clock.now() }),
     ),
@@ -65,7 +65,7 @@ export async function makeChecks(options: ChecksOptions, skews: readonly PodSkew
       issuerClock(issuer.time, time, known),
     ),
   };
-  const made = Object.entries(looks).map(async ([id, look]): Promise<OperatorCheck> => {
+  const made = Object.entries(running).map(async ([id, look]): Promise<OperatorCheck> => {
     const { result, message } = await look.catch((error: unknown) =>
       unknown(`The operator could not look: ${sentenceOf(error)}`),
     );
@@ -84,14 +84,14 @@ function configOf({ layers, reader }: ChecksOptions): Promise<PlatformConfig> {
 
 const resolve: Resolve = (host) => lookup(host);
 
-async function askOutside(config: PlatformConfig, clock: Pick<Clock, 'now'>) {
+async function checkServers(config: PlatformConfig, clock: Pick<Clock, 'now'>) {
   const unresolved = await unresolvedNames(config, resolve, AbortSignal.timeout(limitsMs.lookup));
   const asking = { config, unresolved, clock, timeoutMs: limitsMs.answer };
   const [issuer, exported] = await Promise.all([askIssuer(asking), collector(asking)]);
   return { names: dnsNames(unresolved), issuer, exported };
 }
 
-async function trustBundle(settings: Settings, live: LiveReader): Promise<Outcome> {
+async function trustBundle(settings: Settings, live: LiveReader): Promise<CheckOutcome> {
   if (!settings.requireSignature) return ok('Signatures of cards are not verified, so none is needed.');
   const { trustBundleNamespace: namespace, trustBundleConfigMap: name, trustBundleKey: key } = settings;
   const where = `ConfigMap ${namespace}/${name}`;

@@ -1,6 +1,6 @@
 /** The check `clocks`: compares the token issuer's clock with the clocks of the API server and of the agents' pods. */
 
-import { failed, type OperatorCheck, type Outcome, ok, unknown } from '../../api/checks.ts';
+import { type CheckOutcome, failed, type OperatorCheck, ok, unknown } from '../../api/checks.ts';
 import type { PlatformConfig } from '../../config/schema/platform.ts';
 import type { ClockOffset } from '../../process/clock-offset.ts';
 
@@ -24,7 +24,7 @@ export function issuerClock(
   issuer: ClockOffset | undefined,
   apiServer: ClockOffset | undefined,
   config: PlatformConfig,
-): Outcome {
+): CheckOutcome {
   // Keycloak sends no Date header, unless a proxy in front of it adds one.
   if (issuer === undefined) return ok("The issuer's clock is not compared: no answer of it had a Date header.");
   if (apiServer === undefined) return unknown('The API server has not told its time.');

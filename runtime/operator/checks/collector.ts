@@ -7,12 +7,12 @@ import { once } from 'node:events';
 import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { isDeepStrictEqual } from 'node:util';
 import { Client } from 'undici';
-import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
+import { type CheckOutcome, failed, ok, unknown, warning } from '../../api/checks.ts';
 import { compiledDefaults } from '../../config/schema/platform.ts';
 import { errorCode } from '../../process/errors.ts';
-import { type Asking, isRelative, urlOf } from './names.ts';
+import { isRelative, type ServerCheckInput, urlOf } from './names.ts';
 
-export async function collector({ config: { trace }, unresolved, timeoutMs }: Asking): Promise<Outcome> {
+export async function collector({ config: { trace }, unresolved, timeoutMs }: ServerCheckInput): Promise<CheckOutcome> {
   if (trace.sampling.type === 'never') return ok('Sidecars record no traces, so none is needed.');
   const { endpoint, protocol } = trace;
   const url = urlOf(endpoint);

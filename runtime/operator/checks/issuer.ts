@@ -3,7 +3,7 @@
  * the setting that is wrong.
  */
 
-import { failed, type Outcome, ok, unknown, warning } from '../../api/checks.ts';
+import { type CheckOutcome, failed, ok, unknown, warning } from '../../api/checks.ts';
 import { issuerSetting, jwksUrlSetting } from '../../config/injection/sidecar-variables.ts';
 import { defaultIssuer, providerOf } from '../../config/providers.ts';
 import type { PlatformConfig } from '../../config/schema/platform.ts';
@@ -14,16 +14,16 @@ import { discoveryUrl } from '../../oauth/discovery.ts';
 import { createIdpClient, type IdpAnswer, type NoAnswer } from '../../oauth/fetch.ts';
 import { type ClockOffset, offsetOf } from '../../process/clock-offset.ts';
 import { readKeySet } from '../../sidecar/inbound/jwks.ts';
-import type { Asking, Unresolved } from './names.ts';
+import type { ServerCheckInput, Unresolved } from './names.ts';
 
 export interface IssuerFindings {
-  readonly discovery: Outcome;
-  readonly keys: Outcome;
+  readonly discovery: CheckOutcome;
+  readonly keys: CheckOutcome;
   readonly time: ClockOffset | undefined;
 }
 
 /** The keys are fetched from the URL that sidecars use, and never from a URL that the discovery document names. */
-export async function askIssuer({ config, unresolved, clock, timeoutMs }: Asking): Promise<IssuerFindings> {
+export async function askIssuer({ config, unresolved, clock, timeoutMs }: ServerCheckInput): Promise<IssuerFindings> {
   const { identity } = config;
   const http = createIdpClient({ authorities: identity.ca, userAgent: 'rossoctl-operator' });
   const ask = async (setting: string, url: string) =>
@@ -46,7 +46,7 @@ type Answer = IdpAnswer | NoAnswer | Unresolved;
 
 const isServed = (answer: Answer): boolean => textIn(answer, 'issuer') !== undefined;
 
-function discoveryOf(answer: Answer, url: string, config: PlatformConfig): Outcome {
+function discoveryOf(answer: Answer, url: string, config: PlatformConfig): CheckOutcome {
   const { identity } = config;
   if ('host' in answer) {
     if (!answer.isDefault) return unknown('Not checked: see dns-names.');
@@ -63,7 +63,7 @@ function discoveryOf(answer: Answer, url: string, config: PlatformConfig): Outco
   return stated === undefined ? undiscovered(answer, url, config) : compared(stated, config);
 }
 
-function undiscovered(answer: IdpAnswer, url: string, { identity }: PlatformConfig): Outcome {
+function undiscovered(answer: IdpAnswer, url: string, { identity }: PlatformConfig): CheckOutcome {
   const { status } = answer;
   if (status >= 500 || status === 429) return failed(`The identity provider answers ${status} at ${url}. See its log.`);
   if (textIn(answer, 'error') === 'Realm does not exist') {
@@ -77,7 +77,7 @@ function undiscovered(answer: IdpAnswer, url: string, { identity }: PlatformConf
   return hasRealms ? failed(message) : warning(message);
 }
 
-function compared(stated: string, config: PlatformConfig): Outcome {
+function compared(stated: string, config: PlatformConfig): CheckOutcome {
   const wanted = issuerSetting.value(config);
   if (stated === wanted) return ok(`The identity provider answers as ${wanted}.`);
   const named = plainText(stated, 300);
@@ -89,7 +89,7 @@ function compared(stated: string, config: PlatformConfig): Outcome {
   return failed(`${said} Set identity.issuer: ${named}, or give the provider the other as its fixed host name.`);
 }
 
-function keysOf(answer: Answer, url: string, setting: string): Outcome {
+function keysOf(answer: Answer, url: string, setting: string): CheckOutcome {
   if ('host' in answer) return unknown(`Not checked: see ${answer.isDefault ? 'issuer' : 'dns-names'}.`);
   const wrong = (why: string) => failed(`${url} ${why}. New pods of agents can check no token. Check ${setting}.`);
   if (answer.kind === 'no-answer') return wrong(answer.why);

@@ -4,7 +4,7 @@
  */
 
 import { isIP } from 'node:net';
-import { failed, type Outcome, ok, unknown } from '../../api/checks.ts';
+import { type CheckOutcome, failed, ok, unknown } from '../../api/checks.ts';
 import { compiledDefaults, type PlatformConfig } from '../../config/schema/platform.ts';
 import type { Clock } from '../../process/clock.ts';
 import { errorCode } from '../../process/errors.ts';
@@ -23,7 +23,7 @@ export interface Unresolved {
 }
 
 /** The input of a check that contacts a server. Hosts in `unresolved` are not contacted. */
-export interface Asking {
+export interface ServerCheckInput {
   readonly config: PlatformConfig;
   readonly unresolved: readonly Unresolved[];
   readonly clock: Pick<Clock, 'now'>;
@@ -77,7 +77,7 @@ function whyNot(error: unknown): string {
 }
 
 /** Default addresses are ignored here, because the checks `issuer` and `collector` report on them. */
-export function dnsNames(unresolved: readonly Unresolved[]): Outcome {
+export function dnsNames(unresolved: readonly Unresolved[]): CheckOutcome {
   const chosen = unresolved.filter(({ isDefault }) => !isDefault);
   if (chosen.length === 0) return ok('Each host name that the configuration sets has an address.');
   const said = chosen.map(({ host, setting, why }) => `The name ${host} of ${setting} ${why}.`).join(' ');

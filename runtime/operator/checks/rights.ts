@@ -3,7 +3,7 @@
  * one.
  */
 
-import { failed, type Outcome, ok, unknown } from '../../api/checks.ts';
+import { type CheckOutcome, failed, ok, unknown } from '../../api/checks.ts';
 import { install, nameOfInstance } from '../../api/names.ts';
 import { registrarsIn } from '../../config/registrars.ts';
 import type { PlatformConfig } from '../../config/schema/platform.ts';
@@ -26,14 +26,14 @@ interface Right extends Access {
   readonly role: string;
 }
 
-const mostReviews = 32;
-const mostNamed = 6;
+const maxReviews = 32;
+const maxNamed = 6;
 
 /**
  * One review lists all rules for a namespace. Permissions that those rules do not cover are then reviewed one by one,
  * because not every authorizer can list its rules.
  */
-export async function rights(options: RightsOptions): Promise<Outcome> {
+export async function rights(options: RightsOptions): Promise<CheckOutcome> {
   const { client, signal } = options;
   const declared = permissionsOf(options).flatMap((permission) => rightsOf(permission, options));
   const byNamespace = [...Map.groupBy(declared, ({ namespace }) => namespace)].map(async ([namespace, wanted]) => {
@@ -43,14 +43,14 @@ export async function rights(options: RightsOptions): Promise<Outcome> {
   const doubtful = [
     ...new Map((await Promise.all(byNamespace)).flat().map((right) => [textOf(right), right])).values(),
   ];
-  const asked = doubtful.slice(0, mostReviews);
+  const asked = doubtful.slice(0, maxReviews);
   const answers = await Promise.all(asked.map((right) => isAllowed(client, right, { signal })));
   const missing = asked.filter((_, at) => !answers[at]);
   if (missing.length > 0) {
-    const named = missing.slice(0, mostNamed).map(textOf).join(', ');
+    const named = missing.slice(0, maxNamed).map(textOf).join(', ');
     const roles = [...new Set(missing.map(({ role }) => role))].join(', ');
     return failed(
-      `The operator may not ${named}${missing.length > mostNamed ? ', and more' : ''}. Apply the manifests of its release: ${roles} or its binding is missing or changed.`,
+      `The operator may not ${named}${missing.length > maxNamed ? ', and more' : ''}. Apply the manifests of its release: ${roles} or its binding is missing or changed.`,
     );
   }
   if (doubtful.length > asked.length) return unknown("The cluster's authorizer does not list the operator's rights.");

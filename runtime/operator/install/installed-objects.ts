@@ -13,8 +13,8 @@ import type { Kind, KubeObject, ObjectMeta, ObjectRef } from '../../engine/types
 import { isMadeByOperator } from '../../features/network-policy/ownership.ts';
 import { selectorText } from '../../workload/selector.ts';
 import {
-  type Chosen,
-  chosenFrom,
+  type ChosenInstall,
+  chooseInstall,
   type Install,
   type InstallPart,
   type InstallQuery,
@@ -38,7 +38,7 @@ export interface InstalledObjects {
   readonly oauthClients: number;
   /** The keys in the quarantine list. */
   readonly closedAgents: readonly string[];
-  readonly install: Chosen;
+  readonly install: ChosenInstall;
 }
 
 /** The namespaces to search. Undefined means all namespaces. */
@@ -81,7 +81,7 @@ export async function findInstalledObjects(
     all(client, bindingKind),
     all(client, policyKind),
   ]);
-  const chosen = chosenFrom(installs, asked);
+  const chosen = chooseInstall(installs, asked);
   const ours = policiesOf(chosen);
   const isOurs = ({ metadata: { name = '' } }: KubeObject) => ours.includes(name);
   return {
@@ -124,7 +124,7 @@ async function closedAgentsIn(client: Client, namespace: string): Promise<readon
 }
 
 /** Returns the names of the admission policies to delete. Shared policies are kept while another install exists. */
-function policiesOf({ instances, others }: Chosen): readonly string[] {
+function policiesOf({ instances, others }: ChosenInstall): readonly string[] {
   const own = instances.filter((instance) => !others.some((other) => other.instances.includes(instance)));
   return [
     ...own.map((instance) => nameOfInstance(policies.labelProtection, instance)),

@@ -45,7 +45,7 @@ export interface InstallQuery {
 }
 
 /** The selected install. */
-export interface Chosen extends Omit<Install, 'namespaces'> {
+export interface ChosenInstall extends Omit<Install, 'namespaces'> {
   /**
    * The namespaces of the install's AgentRuntimes and AgentCards. Undefined means all namespaces, because there is no
    * other install.
@@ -74,7 +74,7 @@ export interface InstallScope {
  */
 export function installsIn(parts: readonly InstallPart[], scope: InstallScope): readonly Install[] {
   const instance = scope.instance ?? newestInstance(parts.filter((part) => operatorNamespaceOf(part) === scope.own));
-  const byPlace = Map.groupBy(parts, (part) => hostOf(part, { ...scope, instance }));
+  const byPlace = Map.groupBy(parts, (part) => installNamespaceOf(part, { ...scope, instance }));
   return [...byPlace].map(([namespace, its]) => installOf(namespace, its, scope.gone));
 }
 
@@ -117,7 +117,7 @@ function operatorNamespaceOf(part: InstallPart): string | undefined {
 }
 
 /** Returns the namespace of the install that the part belongs to. */
-function hostOf(part: InstallPart, { own, instance = '', gone }: InstallScope): string {
+function installNamespaceOf(part: InstallPart, { own, instance = '', gone }: InstallScope): string {
   const place = operatorNamespaceOf(part);
   if (place !== undefined && ('deployment' in part || !gone.includes(place))) return place;
   const its = instanceOf(part) ?? '';
@@ -155,7 +155,7 @@ function given({ spec }: Deployment, { flag, env }: Option<unknown>): string | u
 }
 
 /** Selects the requested install, by default the one in the default namespace. Throws `ChoiceError`. */
-export function chosenFrom(installs: readonly Install[], asked: InstallQuery): Chosen {
+export function chooseInstall(installs: readonly Install[], asked: InstallQuery): ChosenInstall {
   const namespace = asked.namespace ?? namespaceOfInstance(installs, asked.instance);
   const seen = installs.find((each) => each.namespace === namespace);
   const others = installs.filter((each) => each !== seen);
@@ -218,7 +218,7 @@ function ownNamespaces({
   instance,
   namespaces,
   others,
-}: Install & Pick<Chosen, 'others'>): Chosen['namespaces'] {
+}: Install & Pick<ChosenInstall, 'others'>): ChosenInstall['namespaces'] {
   if (others.length === 0 && instance === '') return undefined;
   if (namespaces.length > 0) return namespaces.filter((name) => !others.some((other) => isWatchedBy(name, other)));
   throw new ChoiceError(

@@ -10,7 +10,7 @@ import { type Client, liveReader } from '../../engine/client/client.ts';
 import { systemClock } from '../../process/clock.ts';
 import { type InstalledObjects, remove, resourcesIn } from './installed-objects.ts';
 
-interface Waiting {
+interface RemovalOptions {
   readonly report: (line: string) => void;
   /** The timeout for each of the two steps: releasing the workloads and removing the clients. */
   readonly withinMs: number;
@@ -22,7 +22,7 @@ const pollMs = 250;
 export async function removeOAuthClients(
   client: Client,
   { resources, install }: InstalledObjects,
-  { report, withinMs }: Waiting,
+  { report, withinMs }: RemovalOptions,
 ): Promise<readonly ClientRemoval[]> {
   const failed = (what: string) => [{ outcome: 'failed', text: `${what} within ${withinMs / 1000} s` } as const];
   const runtimes = (all: typeof resources) => all.filter(({ kind }) => kind === kinds.agentRuntime);

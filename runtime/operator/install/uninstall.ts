@@ -16,7 +16,6 @@ import { systemClock } from '../../process/clock.ts';
 import { createMetrics } from '../../process/metrics.ts';
 import { noVerification } from '../controllers.ts';
 import { createElectedManager } from '../elected-manager.ts';
-import { closedWorkloadNotes } from './closed-workloads.ts';
 import {
   findInstalledObjects,
   type InstalledObjects,
@@ -25,9 +24,10 @@ import {
   removeAll,
   resourcesIn,
 } from './installed-objects.ts';
-import type { Chosen, InstallQuery } from './installs.ts';
+import type { ChosenInstall, InstallQuery } from './installs.ts';
 import { findMeshNamespaces, meshLabelsText, releaseMeshNamespace } from './mesh-labels.ts';
 import { removeOAuthClients } from './oauth-clients.ts';
+import { quarantineWarnings } from './quarantined-workloads.ts';
 
 export interface UninstallOptions {
   readonly connection: Connection;
@@ -74,7 +74,7 @@ export function createUninstaller(options: UninstallOptions): Uninstaller {
         await releaseMeshNamespace(client, namespace);
         report(`${meshLabelsText(namespace)} released`);
       }
-      for (const note of await closedWorkloadNotes(liveReader(client), found.install.namespaces)) report(note);
+      for (const note of await quarantineWarnings(liveReader(client), found.install.namespaces)) report(note);
       return left;
     },
     close: () => client.close(),
@@ -85,7 +85,7 @@ export function createUninstaller(options: UninstallOptions): Uninstaller {
 async function released(
   options: UninstallOptions & { readonly onLeft: (count: number) => void },
   client: Client,
-  install: Chosen,
+  install: ChosenInstall,
 ): Promise<readonly ObjectRef[]> {
   const remaining = () => resourcesIn(client, install.namespaces);
   let left = await remaining();
@@ -107,7 +107,7 @@ async function released(
 async function createReleaseManager(
   { connection, log }: UninstallOptions,
   client: Client,
-  { namespace, namespaces }: Chosen,
+  { namespace, namespaces }: ChosenInstall,
 ) {
   const clock = systemClock;
   const metrics = createMetrics({ process: false });
@@ -126,7 +126,7 @@ async function createReleaseManager(
     name: identity,
     identity,
     // A deleted or terminating namespace has no competing operator and accepts no new Lease.
-    isElected: await isThere(client, namespace),
+    isElected: await isActiveNamespace(client, namespace),
     cache,
     clock,
     log,
@@ -165,7 +165,7 @@ async function createReleaseManager(
   };
 }
 
-async function isThere(client: Client, name: string): Promise<boolean> {
+async function isActiveNamespace(client: Client, name: string): Promise<boolean> {
   const namespace = await liveReader(client).get(kinds.namespace, { name });
   return namespace !== undefined && namespace.metadata.deletionTimestamp === undefined;
 }

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Outcome } from '../../api/sidecar-stream.ts';
+import type { ApplyOutcome } from '../../api/sidecar-stream.ts';
 import { type Clock, pause } from '../../process/clock.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Metrics } from '../../process/metrics.ts';
@@ -53,7 +53,7 @@ export interface Supervisor extends Pick<Envoy, 'encourageReconnect'> {
    * Otherwise it resolves with the problem. If the process is being replaced, `withinMs` (default 10,000) starts when
    * the old one has exited.
    */
-  settled(signal: AbortSignal, withinMs?: number): Promise<Outcome | undefined>;
+  settled(signal: AbortSignal, withinMs?: number): Promise<ApplyOutcome | undefined>;
   /** See `Envoy.drain`. */
   stop(budgetMs: number): Promise<void>;
 }
@@ -171,7 +171,7 @@ async function settled(
   { discovery, admin, clock }: SupervisorOptions & { readonly discovery: DiscoveryServer },
   signal: AbortSignal,
   withinMs: number,
-): Promise<Outcome | undefined> {
+): Promise<ApplyOutcome | undefined> {
   const untilMs = clock.monotonicMs() + withinMs;
   for (;;) {
     const [refusal] = discovery.refusals;

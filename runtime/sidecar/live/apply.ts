@@ -4,7 +4,7 @@
  * and save the settings.
  */
 
-import { type Fault, type Outcome, versionOf } from '../../api/sidecar-stream.ts';
+import { type ApplyOutcome, type Fault, versionOf } from '../../api/sidecar-stream.ts';
 import { type Clock, pause } from '../../process/clock.ts';
 import type { Log } from '../../process/types.ts';
 import type { Environment } from '../environment.ts';
@@ -44,7 +44,7 @@ export function settingsHandler(parts: SettingsParts): TopicHandler<Variables> {
   const { state, env, traffic, envoy, identity, saved, log } = parts;
   const attempts = createAttempts(parts);
 
-  async function attempt(document: Variables, context: AttemptContext): Promise<Outcome> {
+  async function attempt(document: Variables, context: AttemptContext): Promise<ApplyOutcome> {
     const reading = readDocument({ ...env, ...state.inForce.variables }, document);
     if ('fault' in reading) return { outcome: 'refused', ...reading };
     const { settings } = reading;
@@ -82,14 +82,14 @@ export function settingsHandler(parts: SettingsParts): TopicHandler<Variables> {
 }
 
 /** The outcome of an attempt that was aborted. It is never sent to the operator. */
-const withdrawn: Outcome = { outcome: 'refused', fault: { sentence: 'a newer change has replaced this one' } };
+const withdrawn: ApplyOutcome = { outcome: 'refused', fault: { sentence: 'a newer change has replaced this one' } };
 
 /** Fetches the keys that the new rules need. Returns undefined on success, and otherwise the outcome to report. */
 async function awaitKeys(
   { clock }: SettingsParts,
   { fetchKeys }: PreparedRules,
   { signal, waitingFor }: AttemptContext,
-): Promise<Outcome | undefined> {
+): Promise<ApplyOutcome | undefined> {
   if (fetchKeys === undefined) return undefined;
   const fault = (sentence: string): Fault => ({ setting: fetchKeys.setting, sentence });
   waitingFor(fault("the issuer's keys are being fetched"));

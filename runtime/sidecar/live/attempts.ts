@@ -3,7 +3,7 @@
  * with back-off until the document is applied or refused. A newer document aborts the attempts for the previous one.
  */
 
-import type { Fault, Outcome } from '../../api/sidecar-stream.ts';
+import type { ApplyOutcome, Fault } from '../../api/sidecar-stream.ts';
 import { type BackOff, delayMs } from '../../process/back-off.ts';
 import { type Clock, pause } from '../../process/clock.ts';
 import { sentenceOf } from '../../process/errors.ts';
@@ -19,11 +19,11 @@ export interface AttemptContext {
   readonly waitingFor: (fault: Fault) => void;
 }
 
-type Attempt = (context: AttemptContext) => Promise<Outcome>;
+type Attempt = (context: AttemptContext) => Promise<ApplyOutcome>;
 
 export interface Attempts {
   /** Starts trying a new document. Calls `answer` within a second, and again whenever the outcome changes. */
-  begin(attempt: Attempt, answer: (outcome: Outcome) => void): void;
+  begin(attempt: Attempt, answer: (outcome: ApplyOutcome) => void): void;
   /** Aborts the current attempts without answering. */
   readonly withdraw: () => void;
 }
@@ -35,7 +35,7 @@ export function createAttempts({ clock, log }: { readonly clock: Clock; readonly
   let current = new AbortController();
   let queue = Promise.resolve();
 
-  function begin(attempt: Attempt, answer: (outcome: Outcome) => void): void {
+  function begin(attempt: Attempt, answer: (outcome: ApplyOutcome) => void): void {
     current.abort();
     current = new AbortController();
     const { signal } = current;
@@ -43,7 +43,7 @@ export function createAttempts({ clock, log }: { readonly clock: Clock; readonly
     let awaited: Fault = { sentence: 'the previous change is being rolled back' };
     const cancel = clock.after(answerMs, () => report({ outcome: 'waiting', fault: awaited }));
 
-    function report(outcome: Outcome): void {
+    function report(outcome: ApplyOutcome): void {
       cancel();
       if (signal.aborted || JSON.stringify(outcome) === lastReported) return;
       lastReported = JSON.stringify(outcome);
@@ -63,7 +63,7 @@ export function createAttempts({ clock, log }: { readonly clock: Clock; readonly
     queue = queue.then(run);
   }
 
-  function failed(error: unknown): Outcome {
+  function failed(error: unknown): ApplyOutcome {
     log.error('a change failed', { error });
     return { outcome: 'refused', fault: { sentence: `the sidecar failed, see its log: ${sentenceOf(error)}` } };
   }

@@ -4,7 +4,7 @@
  */
 
 import { isBodyOf, readDocument, readHandedKeys } from '../../api/sidecar-messages.ts';
-import { type Answer, type Hello, type Outcome, type Topic, topics } from '../../api/sidecar-stream.ts';
+import { type ApplyOutcome, type Hello, type Topic, type TopicAnswer, topics } from '../../api/sidecar-stream.ts';
 import { truncated } from '../../encoding/plain-text.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Metrics } from '../../process/metrics.ts';
@@ -14,7 +14,7 @@ export interface Dispatcher {
   versions(): Hello['has'];
   readonly takesKeys: Hello['takesKeys'];
   /** Handles a document of a known topic or the issuer's keys, and ignores every other message. */
-  dispatch(message: unknown, answer: (answer: Answer) => void): void;
+  dispatch(message: unknown, answer: (answer: TopicAnswer) => void): void;
   /**
    * Aborts the documents that are not applied yet. Call it when the stream ends, because the operator could not learn
    * that they took effect.
@@ -52,7 +52,7 @@ export function createDispatcher(handlers: TopicHandlers, metrics: Metrics): Dis
 }
 
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- it ties the handler to the check of the body
-function offer<T extends Topic>(handlers: ByTopic, topic: T, body: unknown, answer: (outcome: Outcome) => void) {
+function offer<T extends Topic>(handlers: ByTopic, topic: T, body: unknown, answer: (outcome: ApplyOutcome) => void) {
   const isBody: (typeof isBodyOf)[T] = isBodyOf[topic];
   try {
     if (isBody(body)) return handlers[topic].offer(body, answer);
@@ -63,7 +63,7 @@ function offer<T extends Topic>(handlers: ByTopic, topic: T, body: unknown, answ
   }
 }
 
-function shortened(outcome: Outcome): Outcome {
+function shortened(outcome: ApplyOutcome): ApplyOutcome {
   if (outcome.outcome === 'in-force') return outcome;
   return { ...outcome, fault: { ...outcome.fault, sentence: truncated(outcome.fault.sentence, maxSentenceLength) } };
 }

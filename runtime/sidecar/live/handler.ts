@@ -3,7 +3,7 @@
  * topic.
  */
 
-import type { HandedKeys, Outcome, Topic, TopicBodies } from '../../api/sidecar-stream.ts';
+import type { ApplyOutcome, HandedKeys, Topic, TopicBodies } from '../../api/sidecar-stream.ts';
 
 export interface TopicHandler<Body> {
   /** Returns the version that is in effect. */
@@ -15,7 +15,7 @@ export interface TopicHandler<Body> {
    * A later offer replaces this one, which then gets no more answers and cannot take effect after the later one.
    * Offering the version that is in effect therefore cancels the attempts for any other.
    */
-  offer(body: Body, answer: (outcome: Outcome) => void): void;
+  offer(body: Body, answer: (outcome: ApplyOutcome) => void): void;
   /**
    * Cancels an offer that is not in effect yet. It is called when the stream ends, because the operator may want
    * something else by now.

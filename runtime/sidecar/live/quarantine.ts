@@ -4,7 +4,7 @@
  */
 
 import { Type } from 'typebox';
-import { type Outcome, quarantineVariable, type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
+import { type ApplyOutcome, quarantineVariable, type TopicBodies, versionOf } from '../../api/sidecar-stream.ts';
 import type { Clock } from '../../process/clock.ts';
 import type { Log } from '../../process/types.ts';
 import type { Decide, Direction } from '../decision.ts';
@@ -54,7 +54,7 @@ export function quarantineHandler(parts: QuarantineParts): TopicHandler<TopicBod
   const { state, envoy, saved, log } = parts;
   const attempts = createAttempts(parts);
 
-  async function confirm({ signal, waitingFor }: AttemptContext): Promise<Outcome> {
+  async function confirm({ signal, waitingFor }: AttemptContext): Promise<ApplyOutcome> {
     const isQuarantined = state.quarantine !== null;
     waitingFor({
       sentence: isQuarantined ? 'Envoy is being replaced' : 'Envoy has not accepted its new configuration yet',

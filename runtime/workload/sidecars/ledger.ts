@@ -4,7 +4,7 @@
  */
 
 import type { FailedCheck } from '../../api/sidecar-health.ts';
-import { type Answer, type Hello, type Topic, topics } from '../../api/sidecar-stream.ts';
+import { type Hello, type Topic, type TopicAnswer, topics } from '../../api/sidecar-stream.ts';
 import { isEqualJson } from '../../encoding/json.ts';
 import { keyText } from '../../encoding/object-key.ts';
 import type { Clock, ObjectKey } from '../../engine/types.ts';
@@ -37,7 +37,7 @@ export interface Ledger extends LedgerReader {
   sent(podUid: string, topic: Topic): void;
   /** Records that the operator cannot send the wanted version. */
   refuse(podUid: string, topic: Topic, sentence: string): void;
-  answer(podUid: string, answer: Answer): void;
+  answer(podUid: string, answer: TopicAnswer): void;
   noteHealth(podUid: string, failedChecks: readonly FailedCheck[]): void;
   /**
    * Records the `resourceVersion` of ConfigMaps by `NAMESPACE/NAME`. Undefined means that the ConfigMap was deleted.

@@ -3,7 +3,7 @@
  * decide when to send the next document.
  */
 
-import type { Answer } from '../../api/sidecar-stream.ts';
+import type { TopicAnswer } from '../../api/sidecar-stream.ts';
 import type { TopicEntry } from './ledger-types.ts';
 
 export interface TopicProgress {
@@ -17,7 +17,7 @@ export interface TopicProgress {
    */
   readonly isPending: boolean;
   /** The answer to the last document. */
-  readonly last?: Answer | undefined;
+  readonly last?: TopicAnswer | undefined;
 }
 
 export function stateOf({ inForce, wanted, isPending, last }: TopicProgress): Pick<TopicEntry, 'state' | 'fault'> {
@@ -46,7 +46,7 @@ export function afterSend(progress: TopicProgress): TopicProgress {
 }
 
 /** If the answer is about an earlier document than the one in flight, it only updates the version in effect. */
-export function afterAnswer(progress: TopicProgress, answer: Answer): TopicProgress {
+export function afterAnswer(progress: TopicProgress, answer: TopicAnswer): TopicProgress {
   const inForce = answer.outcome === 'in-force' ? answer.version : answer.has;
   if (progress.underWay !== undefined && progress.underWay !== answer.version) return { ...progress, inForce };
   return { inForce, wanted: progress.wanted, isPending: answer.outcome === 'waiting', last: answer };

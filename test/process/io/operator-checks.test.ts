@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import type { Outcome } from '../../../runtime/api/checks.ts';
+import type { CheckOutcome } from '../../../runtime/api/checks.ts';
 import { compiledDefaults, type PlatformConfig } from '../../../runtime/config/schema/platform.ts';
 import { issuerClock, podClocks } from '../../../runtime/operator/checks/clocks.ts';
 import { collector } from '../../../runtime/operator/checks/collector.ts';
@@ -36,7 +36,7 @@ async function findings({ identity, trace, faults = {} }: Case): Promise<string>
   const unresolved = await unresolvedNames(config, noAddress, new AbortController().signal);
   const asking = { config, unresolved, clock: systemClock, timeoutMs: faults.hangs ? 50 : waitTimeoutMs };
   const { discovery, keys } = await askIssuer(asking);
-  const all: Record<string, Outcome> = {
+  const all: Record<string, CheckOutcome> = {
     names: dnsNames(unresolved),
     issuer: discovery,
     keys,

@@ -7,8 +7,8 @@ import {
   clientConditionTypes,
   conditionOf,
   type DesiredCondition,
-  passingClientReasons,
   runtimeCondition,
+  transientClientReasons,
 } from '../../../api/conditions.ts';
 import { containers } from '../../../api/names.ts';
 import { componentsOf } from '../../../config/injection/components.ts';
@@ -43,7 +43,7 @@ export function awaitedClient(
   const meanwhile = isFirst ? untilEnrolled(workload) : 'keeps its pods until its new OAuth client exists';
   return {
     reason: 'ClientAwaited',
-    phase: why === undefined || passingClientReasons.includes(why.reason) ? 'Pending' : 'Error',
+    phase: why === undefined || transientClientReasons.includes(why.reason) ? 'Pending' : 'Error',
     message: [why?.message, `${workload.ref.kind} ${workload.name} ${meanwhile}.`].filter(Boolean).join(' '),
   };
 }

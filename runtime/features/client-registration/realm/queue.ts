@@ -3,7 +3,7 @@
  * the whole realm, the queue pauses with back-off, and then runs one job at a time until one succeeds.
  */
 
-import { passingClientReasons } from '../../../api/conditions.ts';
+import { transientClientReasons } from '../../../api/conditions.ts';
 import { createFairQueue } from '../../../encoding/fair-queue.ts';
 import type { Clock } from '../../../engine/types.ts';
 import { type BackOff, delayMs } from '../../../process/back-off.ts';
@@ -118,7 +118,7 @@ export function createQueue<J extends Job>(options: QueueOptions<J>): Queue<J> {
     const isFailureOrRecovery = result !== undefined || failure !== undefined;
     failure = result;
     if (result !== undefined) {
-      const backOff = passingClientReasons.includes(result.reason) ? outageBackOff : refusalBackOff;
+      const backOff = transientClientReasons.includes(result.reason) ? outageBackOff : refusalBackOff;
       cancelPause = clock.after(Math.max(delayMs(backOff, failuresInARow, random), result.retryAfterMs), resume);
     }
     failuresInARow = result === undefined ? 0 : failuresInARow + 1;

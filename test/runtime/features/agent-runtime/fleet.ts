@@ -8,7 +8,7 @@ import type { AgentRuntimeSpec, AgentRuntimeStatus } from '../../../../runtime/a
 import { conditionOf } from '../../../../runtime/api/conditions.ts';
 import type { Pod } from '../../../../runtime/api/kubernetes.ts';
 import { annotations, containers } from '../../../../runtime/api/names.ts';
-import { type Outcome, type Topic, versionOf } from '../../../../runtime/api/sidecar-stream.ts';
+import { type ApplyOutcome, type Topic, versionOf } from '../../../../runtime/api/sidecar-stream.ts';
 import { configHash, defaultsHash } from '../../../../runtime/config/config-hash.ts';
 import { followsAnnotation, shapeOf } from '../../../../runtime/config/injection/follows.ts';
 import type { Layers } from '../../../../runtime/config/layers.ts';
@@ -77,7 +77,7 @@ export function createFleet(first: Layers = noLayers) {
         return self;
       },
       disconnect: () => ledger.disconnect(uid),
-      answer: (outcome: Outcome = { outcome: 'in-force' }, topic: Topic = 'settings') => {
+      answer: (outcome: ApplyOutcome = { outcome: 'in-force' }, topic: Topic = 'settings') => {
         const version = sent[topic];
         if (version === undefined || ledger.of(uid)?.isConnected !== true) return;
         if (outcome.outcome === 'in-force') apply(topic);

@@ -7,7 +7,7 @@ import type { Deployment, WebhookConfiguration } from '../../../../runtime/api/k
 import { nameOfInstance } from '../../../../runtime/api/names.ts';
 import {
   ChoiceError,
-  chosenFrom,
+  chooseInstall,
   type InstallPart,
   type InstallQuery,
   installsIn,
@@ -56,7 +56,7 @@ const two = [registration('blue-system', blue), operator('green-system', green),
 
 function choose(signs: readonly InstallPart[], asked: InstallQuery = {}, gone: readonly string[] = []) {
   const installs = installsIn(signs, { own: asked.namespace ?? 'rossoctl-system', instance: asked.instance, gone });
-  const { namespace, instance, namespaces, registrations, others } = chosenFrom(installs, asked);
+  const { namespace, instance, namespaces, registrations, others } = chooseInstall(installs, asked);
   return [namespace, instance, namespaces, registrations.map(({ name }) => name), others.length];
 }
 

@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Outcome } from '../../../../runtime/api/sidecar-stream.ts';
+import type { ApplyOutcome } from '../../../../runtime/api/sidecar-stream.ts';
 import { createAttempts } from '../../../../runtime/sidecar/live/attempts.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 import { hourMs, telemetry } from '../../process/fixtures.ts';
 
-const inForce: Outcome = { outcome: 'in-force' };
-const waiting = (sentence: string): Outcome => ({ outcome: 'waiting', fault: { sentence } });
+const inForce: ApplyOutcome = { outcome: 'in-force' };
+const waiting = (sentence: string): ApplyOutcome => ({ outcome: 'waiting', fault: { sentence } });
 
 function bed() {
   const clock = fakeClock();
-  const answers: Outcome[] = [];
-  const answer = (outcome: Outcome) => void answers.push(outcome);
+  const answers: ApplyOutcome[] = [];
+  const answer = (outcome: ApplyOutcome) => void answers.push(outcome);
   return { clock, answers, answer, attempts: createAttempts({ clock, log: telemetry().log }) };
 }
 
 test('what takes long is answered within a second with what it waits for, and again when it is in force', async () => {
   const { clock, answers, answer, attempts } = bed();
-  const done = Promise.withResolvers<Outcome>();
+  const done = Promise.withResolvers<ApplyOutcome>();
   attempts.begin(({ waitingFor }) => {
     waitingFor({ sentence: 'keys' });
     return done.promise;

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import * as fc from 'fast-check';
-import type { Answer, Outcome } from '../../../../runtime/api/sidecar-stream.ts';
+import type { ApplyOutcome, TopicAnswer } from '../../../../runtime/api/sidecar-stream.ts';
 import type { Reader } from '../../../../runtime/engine/types.ts';
 import { createLedger, type Ledger } from '../../../../runtime/workload/sidecars/ledger.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
@@ -15,7 +15,8 @@ import '../../../support/seed.ts';
 const runtime = { namespace: 'team1', name: 'weather' };
 const fault = { setting: 'JWKS_URL', sentence: 'refuses connections' };
 const versions = (settings: string | undefined) => ({ quarantine: undefined, settings });
-const outcomeOf = (outcome: Outcome['outcome']): Outcome => (outcome === 'in-force' ? { outcome } : { outcome, fault });
+const outcomeOf = (outcome: ApplyOutcome['outcome']): ApplyOutcome =>
+  outcome === 'in-force' ? { outcome } : { outcome, fault };
 
 function connect(ledger: Ledger, uid: string, has: string, wanted: string | undefined): void {
   const hello = { release: '0.1.0', level: 1, has: { settings: has } };
@@ -41,7 +42,7 @@ function following(...uids: readonly string[]) {
       for (const uid of uids) ledger.want(uid, runtime, versions(version));
       for (const uid of uids) if (ledger.isDue(uid, 'settings')) ledger.sent(uid, 'settings');
     },
-    answer: (uid: string, version: string, outcome: Outcome['outcome']) =>
+    answer: (uid: string, version: string, outcome: ApplyOutcome['outcome']) =>
       ledger.answer(uid, { topic: 'settings', version, has: 'a', ...outcomeOf(outcome) }),
   };
 }
@@ -132,9 +133,9 @@ function simulation() {
   const ledger = createLedger(fakeClock());
   const pod: { has: string; trying?: string | undefined } = { has: 'a' };
   const down: string[] = [];
-  const up: Answer[] = [];
+  const up: TopicAnswer[] = [];
   let wanted: string | undefined = 'a';
-  const conclude = (version: string, outcome: Outcome['outcome']): void => {
+  const conclude = (version: string, outcome: ApplyOutcome['outcome']): void => {
     if (outcome === 'in-force') pod.has = version;
     pod.trying = outcome === 'waiting' ? version : undefined;
     if (ledger.of('one')?.isConnected) up.push({ topic: 'settings', version, has: pod.has, ...outcomeOf(outcome) });
@@ -150,7 +151,7 @@ function simulation() {
       ledger.sent('one', 'settings');
       down.push(wanted);
     },
-    receive: (outcome: Outcome['outcome']) => down.splice(0, 1).forEach((version) => conclude(version, outcome)),
+    receive: (outcome: ApplyOutcome['outcome']) => down.splice(0, 1).forEach((version) => conclude(version, outcome)),
     succeed: () => pod.trying !== undefined && conclude(pod.trying, 'in-force'),
     hear: () => up.splice(0, 1).forEach((answer) => ledger.answer('one', answer)),
     lose,

@@ -13,10 +13,7 @@ import { stopCommand } from '../../workload/stop-command.ts';
  * Returns one message for each such workload, ending in a command that stops it. Without `namespaces`, it searches all
  * namespaces.
  */
-export async function closedWorkloadNotes(
-  live: LiveReader,
-  namespaces?: readonly string[],
-): Promise<readonly string[]> {
+export async function quarantineWarnings(live: LiveReader, namespaces?: readonly string[]): Promise<readonly string[]> {
   const found = workloadRows.map(async ({ kind, watch }) => {
     const all = await live.list(watch.kind, { labels: labels.type }).catch(noneIfForbidden);
     return all.flatMap(({ metadata: { namespace = '', name = '', annotations: own = {} } }) => {
