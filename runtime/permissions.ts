@@ -1,4 +1,7 @@
-/** Every permission of the operator: the sum of what each feature declares beside its code. Roles are made from it, and checked against it. */
+/**
+ * Collects the RBAC permissions that each feature declares beside its code. The constructs build the operator's roles
+ * from this list, and the installed roles are checked against it.
+ */
 
 import { managesSpireOperands } from './api/spire-operands.ts';
 import type { Permission } from './engine/types.ts';
@@ -30,12 +33,12 @@ import {
 
 export { carrierWritePermissions } from './operator/carried/permissions.ts';
 
-/** What an install uses, as far as it takes rights. */
+/** The options of an install that affect which permissions the operator needs. */
 export interface Uses {
   readonly deploymentName: string;
   readonly instance: string | undefined;
   readonly makesCertificate: boolean;
-  /** Only where signatures are verified. */
+  /** The location of the trust bundle. Undefined unless the install verifies card signatures. */
   readonly trustBundle: { readonly namespace: string; readonly name: string } | undefined;
   readonly enforcesNetworkPolicies: boolean;
   readonly registration: RegistrationUse;

@@ -1,4 +1,4 @@
-/** Parses and normalizes request authorities and IP addresses. */
+/** Parses and normalizes IP addresses and the authority (`host:port`) of a request. */
 
 export interface Authority {
   /** Lower case, without port, trailing dot or IPv6 brackets. No IDNA conversion is applied. */
@@ -8,7 +8,10 @@ export interface Authority {
 
 const longest = 253;
 
-/** Undefined if invalid. RFC 9110 section 4.2.4 forbids user info, and RFC 3986 section 3.2.2 allows only ASCII. */
+/**
+ * Returns undefined if the authority is invalid. RFC 9110 section 4.2.4 forbids user info, and RFC 3986 section 3.2.2
+ * allows only ASCII.
+ */
 export function authorityOf(authority: string): Authority | undefined {
   const match = /^(?:\[([0-9a-f:.]+)\]|((?:(?![:@/?#\\[\]])[!-~])+))(?::(\d{0,5}))?$/i.exec(authority);
   if (match === null) return undefined;

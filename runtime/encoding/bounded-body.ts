@@ -4,7 +4,10 @@ import { Buffer } from 'node:buffer';
 
 export interface Bounds {
   readonly maxBytes: number;
-  /** Default 16,384, about the packets in 16 MiB. A chunk (RFC 9112 section 7.1) may hold a single byte. */
+  /**
+   * The maximum number of chunks. A chunk (RFC 9112 section 7.1) may hold a single byte. The default, 16,384, is about
+   * the number of network packets in 16 MiB.
+   */
   readonly maxPieces?: number;
 }
 

@@ -1,10 +1,15 @@
-/** Canonical JSON (RFC 8785): one text for one value, whatever the order in which it was built. */
+/**
+ * Writes canonical JSON (RFC 8785), so that equal values give equal text whatever the order of their members. The
+ * configuration hash and card signatures depend on it.
+ */
 
 /**
- * The RFC 8785 form of a JSON value: members sorted by UTF-16 code units, ECMAScript numbers, no white space, no Unicode normalisation.
- * Used for the configuration hash and for signatures, so it refuses what has no JSON form instead of guessing: throws `TypeError`
- * naming the place (a JSON Pointer) of a non-finite number, `undefined`, a function, a symbol, a bigint, a lone surrogate (RFC 7493
- * section 2.1), or an object that is neither a plain object nor an array.
+ * Returns the RFC 8785 form of a value: members sorted by UTF-16 code units, ECMAScript numbers, no white space and no
+ * Unicode normalisation.
+ *
+ * Throws a `TypeError` with a JSON Pointer for any value that has no JSON form: a non-finite number, `undefined`, a
+ * function, a symbol, a bigint, a lone surrogate (RFC 7493 section 2.1), or an object that is neither plain nor an
+ * array.
  */
 export function canonicalJson(value: unknown): string {
   return styledJson(value, rfc8785);
@@ -12,18 +17,18 @@ export function canonicalJson(value: unknown): string {
 
 /** The choices in which writers of compact, sorted JSON differ. */
 export interface JsonStyle {
-  /** Order of member names. Absent: by UTF-16 code units (RFC 8785 section 3.2.3). */
+  /** Orders member names. The default is by UTF-16 code units (RFC 8785 section 3.2.3). */
   readonly compare?: (a: string, b: string) => number;
-  /** The text of a string that holds no lone surrogate. */
+  /** Encodes a string. The string never contains a lone surrogate. */
   readonly string: (value: string) => string;
-  /** The text of a finite number. */
+  /** Encodes a finite number. */
   readonly number: (value: number) => string;
 }
 
-/** `JSON.stringify` escapes exactly what RFC 8785 section 3.2.2.2 asks for, once lone surrogates are out. */
+/** For strings without lone surrogates, `JSON.stringify` escapes exactly as RFC 8785 section 3.2.2.2 requires. */
 const rfc8785: JsonStyle = { string: (value) => JSON.stringify(value), number: (value) => JSON.stringify(value) };
 
-/** Compact JSON with sorted members in another style; refuses what `canonicalJson` refuses. */
+/** Writes compact JSON with sorted members in the given style. Throws for the same values as `canonicalJson`. */
 export function styledJson(value: unknown, style: JsonStyle): string {
   return text(value, style, []);
 }
@@ -55,7 +60,7 @@ function string(value: string, style: JsonStyle, path: Path): string {
 
 function array(items: readonly unknown[], style: JsonStyle, path: Path): string {
   const parts: string[] = [];
-  // An index loop, because `map` skips holes and a hole would then vanish instead of being refused.
+  // `map` would skip the holes of a sparse array. An index loop visits them, so that they are rejected.
   for (let i = 0; i < items.length; i++) {
     path.push(i);
     parts.push(text(items[i], style, path));
@@ -78,7 +83,7 @@ function object(value: object, style: JsonStyle, path: Path): string {
   return `{${parts.join(',')}}`;
 }
 
-/** A name in a JSON Pointer (RFC 6901 section 3). */
+/** Escapes a member name for use in a JSON Pointer (RFC 6901 section 3). */
 export function pointerToken(key: string): string {
   return key.replaceAll('~', '~0').replaceAll('/', '~1');
 }

@@ -1,13 +1,16 @@
-/** Ranges of IP addresses in CIDR notation, as numbers that can be compared. */
+/** Parses and compares IP address ranges in CIDR notation. */
 
 export interface Cidr {
   readonly bits: 32 | 128;
   readonly value: bigint;
-  /** Leading bits that all addresses of the range share. */
+  /** The number of leading bits that all addresses in the range share. */
   readonly prefix: number;
 }
 
-/** `10.0.0.0/8`, `fd00::/8`; `undefined` for anything else: no prefix, leading zeros, IPv4 inside IPv6, a zone. */
+/**
+ * Parses a range such as `10.0.0.0/8` or `fd00::/8`. Returns undefined if the prefix length is missing, or if the text
+ * has leading zeros, a zone, or an IPv4 address inside an IPv6 one.
+ */
 export function parseCidr(text: string): Cidr | undefined {
   const [address, length, ...rest] = text.length > 64 ? [] : text.split('/');
   if (address === undefined || length === undefined || rest.length > 0 || !isNumber(length)) return undefined;
@@ -17,12 +20,12 @@ export function parseCidr(text: string): Cidr | undefined {
   return value === undefined || prefix > bits ? undefined : { bits, value, prefix };
 }
 
-/** False where an address has bits beyond the prefix, as in `10.1.2.3/8`. */
+/** Returns false if the address has bits set beyond the prefix, as in `10.1.2.3/8`. */
 export function isCanonical(cidr: Cidr): boolean {
   return (cidr.value & hostMask(cidr)) === 0n;
 }
 
-/** True when every address of `inner` is one of `outer`, and `outer` has others too. */
+/** Whether `outer` contains all of `inner` and is larger. */
 export function isStrictlyWithin(inner: Cidr, outer: Cidr): boolean {
   const isSmaller = inner.bits === outer.bits && inner.prefix > outer.prefix;
   return isSmaller && (inner.value & ~hostMask(outer)) === (outer.value & ~hostMask(outer));
@@ -32,7 +35,7 @@ function hostMask({ bits, prefix }: Cidr): bigint {
   return (1n << BigInt(bits - prefix)) - 1n;
 }
 
-/** Decimal without leading zeros, which some programs read as octal. */
+/** Accepts only decimal numbers without leading zeros, because some programs read those as octal. */
 function isNumber(text: string): boolean {
   return /^(0|[1-9][0-9]{0,2})$/.test(text);
 }
@@ -43,7 +46,7 @@ function ipv4(text: string): bigint | undefined {
   return parts.reduce((sum, part) => (sum << 8n) + BigInt(part), 0n);
 }
 
-/** Eight groups, of which one `::` stands for one or more that are zero. */
+/** An IPv6 address has eight groups. A single `::` may stand for one or more groups of zeros. */
 function ipv6(text: string): bigint | undefined {
   const [head = '', tail, ...more] = text.split('::');
   if (more.length > 0) return undefined;

@@ -1,8 +1,8 @@
-/** SHA-256 as lower-case hex. */
+/** Computes SHA-256 digests. */
 
 import { hash } from 'node:crypto';
 
-/** Digest of the UTF-8 bytes of `text`, or of the bytes given: 64 hex characters. */
+/** Returns 64 lower-case hex characters. A string is hashed as UTF-8. */
 export function sha256Hex(text: string | Uint8Array): string {
   return hash('sha256', text);
 }

@@ -1,11 +1,14 @@
-/** Compact, sorted JSON as Go's `encoding/json` writes maps: not RFC 8785, and needed where a Go program signed. */
+/**
+ * Writes compact, sorted JSON exactly as Go's `encoding/json` writes maps. This differs from RFC 8785, and is needed to
+ * verify signatures that a Go program made.
+ */
 
 import { type JsonStyle, styledJson } from './canonical-json.ts';
 import { unicodeEscape } from './plain-text.ts';
 
 /**
- * Members sorted by UTF-8 bytes; `<`, `>`, `&`, U+2028 and U+2029 escaped; `-0` keeps its sign. Numbers are otherwise as in ECMAScript.
- * Throws `TypeError` for what has no JSON form, as `canonicalJson` does.
+ * Sorts members by their UTF-8 bytes, escapes `<`, `>`, `&`, U+2028 and U+2029, and keeps the sign of `-0`. Other
+ * numbers are written as in ECMAScript. Throws `TypeError` for the same values as `canonicalJson`.
  */
 export function goJson(value: unknown): string {
   return styledJson(value, style);

@@ -8,9 +8,11 @@ export type JsonPatchOperation =
   | { readonly op: 'remove'; readonly path: string };
 
 /**
- * Compares with `===` and descends only where references differ, so the cost follows what was changed and not the size.
- * An existing map or list is never replaced as long as the value at its place is still a map or list.
- * A member whose value is `undefined` counts as absent, as it does in JSON. Operations are in the order in which they apply.
+ * Returns the operations that turn `old` into `now`, in the order in which they must be applied.
+ *
+ * Subtrees that are identical by reference are skipped, so the cost depends on the size of the change. A map or list
+ * that remains a map or list is edited in place and never replaced. A member whose value is `undefined` counts as
+ * absent, as in JSON.
  */
 export function jsonPatch(old: unknown, now: unknown): readonly JsonPatchOperation[] {
   const operations: JsonPatchOperation[] = [];
@@ -27,7 +29,7 @@ function compare(path: string, old: unknown, now: unknown, out: Out): void {
   else out.push({ op: 'replace', path, value: now });
 }
 
-/** Own members only: `__proto__` may be a key of foreign JSON. */
+/** Reads only own members, because untrusted JSON may use `__proto__` as a key. */
 function member(map: JsonRecord, key: string): unknown {
   return Object.hasOwn(map, key) ? map[key] : undefined;
 }
@@ -49,7 +51,7 @@ function compareMaps(path: string, old: JsonRecord, now: JsonRecord, out: Out): 
   }
 }
 
-/** The part of two lists between their common beginning and their common end. */
+/** The parts of two lists that remain after their common prefix and suffix are removed. */
 interface Window {
   readonly path: string;
   readonly start: number;
@@ -95,7 +97,10 @@ function insert({ path, start, old, now }: Window, places: ReadonlyMap<number, n
   }
 }
 
-/** Matches the shorter list as a subsequence of the longer one: index in `long` → index in `short`. */
+/**
+ * Matches `short` as a subsequence of `long`. Returns a map from indexes in `long` to indexes in `short`, or undefined
+ * if it is not a subsequence.
+ */
 function placesIn(short: readonly unknown[], long: readonly unknown[]): ReadonlyMap<number, number> | undefined {
   const places = new Map<number, number>();
   for (const [at, value] of long.entries()) {
@@ -104,7 +109,10 @@ function placesIn(short: readonly unknown[], long: readonly unknown[]): Readonly
   return places.size === short.length ? places : undefined;
 }
 
-/** The same element, changed or not: by reference, or by the `name` that keys most lists of Kubernetes. */
+/**
+ * Whether two values are versions of one list element: the same reference, or the same `name`, which is the key of most
+ * Kubernetes lists.
+ */
 function isSame(one: unknown, other: unknown): boolean {
   if (one === other) return true;
   if (!isObject(one) || !isObject(other)) return false;

@@ -6,7 +6,7 @@ export function isObject(value: unknown): value is JsonRecord {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** The member at a path of keys, or undefined where the path ends early. */
+/** Returns the value at a path of keys, or undefined if the path does not exist. */
 export function member(value: unknown, ...path: readonly string[]): unknown {
   let at = value;
   for (const key of path) {
@@ -40,7 +40,7 @@ export function deepFreeze<T>(value: T): T {
 
 type Defined<T> = { [K in keyof T]?: Exclude<T[K], undefined> };
 
-/** Drops undefined members, which JSON does not have and a comparison must not see. */
+/** Drops members whose value is undefined, so that the object compares equal to its JSON form. */
 export function withoutUndefined<T extends object>(members: T): Defined<T> {
   return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)) as Defined<T>;
 }

@@ -1,10 +1,16 @@
-/** Parses the text of a kubeconfig as kubectl does: only the first document counts, and the last of two equal keys. */
+/**
+ * Parses the text of a kubeconfig as kubectl does. Only the first YAML document counts, and the last of two equal keys
+ * wins.
+ */
 
 import { type Document, LineCounter, parseAllDocuments } from 'yaml';
 import { isObject, type JsonRecord } from './json.ts';
 import { savedText } from './saved-text.ts';
 
-/** Undefined for an empty file. Its errors name a line but never quote it, because it may hold a secret. */
+/**
+ * Returns undefined for an empty file. Errors give a line number but never quote the line, because it may hold a
+ * secret.
+ */
 export function kubeconfigDocument(bytes: Uint8Array): Document | undefined {
   const lineCounter = new LineCounter();
   const text = savedText(bytes) ?? new TextDecoder().decode(bytes);
@@ -14,7 +20,7 @@ export function kubeconfigDocument(bytes: Uint8Array): Document | undefined {
   return document;
 }
 
-/** An empty file is a kubeconfig without entries. Throws if the text is no kubeconfig. */
+/** Treats an empty file as a kubeconfig without entries. Throws if the text is not a kubeconfig. */
 export function parseKubeconfig(bytes: Uint8Array): JsonRecord {
   const value: unknown = kubeconfigDocument(bytes)?.toJS() ?? {};
   if (isObject(value) && (value['kind'] || 'Config') === 'Config') return value;

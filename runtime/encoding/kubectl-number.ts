@@ -6,8 +6,8 @@ const float = /^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$/;
 const dotted = /^\.[0-9]+(_[0-9]+)*([eE][-+]?[0-9]+(_[0-9]+)*)?$/;
 
 /**
- * The value of an unquoted scalar; the text itself when it is no number: `e5`, `.`, `0x` and `1e400` are
- * text, `0o17`, `017` and `0b1111` are 15. Whole numbers of up to 64 bits are bigints.
+ * Returns the numeric value of an unquoted scalar, or the text itself if it is not a number. For example, `0o17`, `017`
+ * and `0b1111` are 15, while `e5`, `.`, `0x` and `1e400` stay text. Integers of up to 64 bits are returned as bigints.
  */
 export function kubectlNumber(text: string): number | bigint | string {
   if (/^\.(nan|NaN|NAN)$/.test(text)) return NaN;
@@ -28,7 +28,7 @@ function wholeNumber(digits: string): bigint | undefined {
   return sign === '-' ? -size : size;
 }
 
-/** The 64-bit limit. Only a number without a sign may be unsigned. */
+/** Returns the largest magnitude that fits in 64 bits. Only a number without a sign may use the unsigned range. */
 function most(sign: string): bigint {
   if (sign === '') return 2n ** 64n - 1n;
   return sign === '-' ? 2n ** 63n : 2n ** 63n - 1n;

@@ -7,7 +7,7 @@ export interface Lru<V> {
   set(key: string, value: V, weight?: number): void;
   delete(key: string): void;
   clear(): void;
-  /** Weight of all entries. */
+  /** Returns the total weight of all entries. */
   weight(): number;
 }
 

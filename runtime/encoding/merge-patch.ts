@@ -2,7 +2,10 @@
 
 import { isObject, type JsonRecord } from './json.ts';
 
-/** `value` with the patch applied: `null` removes a member, anything but an object replaces. What the patch does not change is shared by reference. */
+/**
+ * Returns `value` with the patch applied. In the patch, `null` removes a member, an object is merged, and any other
+ * value replaces the old one. Unchanged subtrees are shared by reference.
+ */
 export function mergePatched<T>(value: T, patch: JsonRecord): T {
   const before: JsonRecord = isObject(value) ? value : {};
   const after: Record<string, unknown> = { ...before };

@@ -1,4 +1,7 @@
-/** Writes the namespace and name of a Kubernetes object as one string, for messages and as the key of a map. */
+/**
+ * Identifies a Kubernetes object by its namespace and name, either as a pair or as one string for messages and map
+ * keys.
+ */
 
 /** An object's metadata, a key or a reference. The name is optional only because it is optional in metadata. */
 interface Named {

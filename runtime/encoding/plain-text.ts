@@ -1,7 +1,7 @@
 /** Makes untrusted text safe to show in conditions, logs and terminals. */
 
-/** Escape sequences of terminals: CSI, OSC up to its end, and the two-character ones. */
-// oxlint-disable-next-line no-control-regex -- they are what is looked for
+/** Matches terminal escape sequences: CSI, OSC up to its terminator, and the two-character sequences. */
+// oxlint-disable-next-line no-control-regex -- the pattern must match control characters
 const escapes = /\u001b(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001b]*(?:\u0007|\u001b\\)?|[@-Z\\-_])?/g;
 
 /** Control characters and line separators. */
@@ -21,7 +21,10 @@ export function plainText(text: string, maxLength = Number.POSITIVE_INFINITY): s
   return points.length <= maxLength ? plain : `${points.slice(0, maxLength - 1).join('')}…`;
 }
 
-/** The first `length` UTF-16 units, followed by `…` if there are more. For text that the caller escapes, as JSON for example. */
+/**
+ * Keeps the first `length` UTF-16 units and appends `…` if there are more. It removes no control characters, so the
+ * caller must escape the result, for example as JSON.
+ */
 export function truncated(text: string, length: number): string {
   return text.length <= length ? text : `${text.slice(0, length).replace(/[\ud800-\udbff]$/, '')}…`;
 }

@@ -10,15 +10,19 @@ export interface JsonObject {
 }
 
 export interface JsonLimits {
-  /** Bytes of the text. */
+  /** The maximum size of the text. */
   readonly bytes: number;
   /** Maximum nesting. The outermost object or array counts as one. */
   readonly depth: number;
 }
 
 /**
- * `encoding`: not UTF-8; `syntax`: no JSON (RFC 8259); `duplicate`: a member name twice in one object, after unescaping;
- * `value`: a lone surrogate or a number beyond a double; `limit`: too large or too deep.
+ * Why a text was rejected. The kinds are:
+ * - `encoding`: the text is not UTF-8.
+ * - `syntax`: the text is not JSON (RFC 8259).
+ * - `duplicate`: an object has two members whose names are equal after unescaping.
+ * - `value`: a string has a lone surrogate, or a number does not fit in a double.
+ * - `limit`: the text is too large or too deeply nested.
  */
 export interface JsonViolation {
   readonly kind: 'encoding' | 'syntax' | 'duplicate' | 'value' | 'limit';
@@ -26,7 +30,10 @@ export interface JsonViolation {
   readonly message: string;
 }
 
-/** The value of the whole text, or why it is refused. Never throws. A byte order mark is no part of JSON and is refused as such. */
+/**
+ * Returns the parsed value or the reason for rejecting the text. Invalid input never throws. A byte order mark is a
+ * syntax error.
+ */
 export function parseStrictJson(
   bytes: Uint8Array,
   limits: JsonLimits,
@@ -61,7 +68,7 @@ function decoded(bytes: Uint8Array): string {
 
 const quote = 0x22;
 const backslash = 0x5c;
-/** By the first character. */
+/** The JSON literals, keyed by their first character. */
 const literals: ReadonlyMap<string | undefined, readonly [text: string, value: Json]> = new Map([
   ['t', ['true', true]],
   ['f', ['false', false]],
@@ -152,7 +159,7 @@ class Parser {
     let at = start + 1;
     let isEscaped = false;
     for (let code = this.#text.charCodeAt(at); code !== quote; code = this.#text.charCodeAt(at)) {
-      // Also false at the end of the text, where the code is NaN.
+      // The negated comparison also catches the end of the text, where the code is NaN.
       if (!(code >= 0x20)) throw this.#unexpected(Math.min(at, this.#text.length));
       if (code === backslash) isEscaped = true;
       at += code === backslash ? 2 : 1;
@@ -224,7 +231,7 @@ export function setMember(members: Record<string, Json>, name: string, value: Js
   else Object.defineProperty(members, name, { value, writable: true, enumerable: true, configurable: true });
 }
 
-/** Quoted, ASCII only, cut after 64 characters. */
+/** Quotes input for a message, escaped to ASCII and truncated to 64 characters. */
 function shown(text: string): string {
   return JSON.stringify(truncated(text, 64)).replaceAll(/[^\x20-\x7e]/g, unicodeEscape);
 }

@@ -1,6 +1,9 @@
 /** Matches `*` patterns without backtracking. */
 
-/** `*` matches zero or more characters. A regular expression could backtrack catastrophically. */
+/**
+ * Whether `text` matches `pattern`, in which `*` matches zero or more characters. It avoids regular expressions, which
+ * could backtrack catastrophically.
+ */
 export function isLike(pattern: string, text: string): boolean {
   const [first = '', ...rest] = pattern.split('*');
   const last = rest.pop();
@@ -17,7 +20,7 @@ export function isLike(pattern: string, text: string): boolean {
   return true;
 }
 
-/** The same for one label or segment: a pattern that is nothing but `*` wants at least one character. */
+/** Like `isLike`, for one DNS label or path segment. A pattern that is only `*` requires at least one character. */
 export function isPartLike(pattern: string, part: string): boolean {
   return pattern === '*' ? part !== '' : isLike(pattern, part);
 }

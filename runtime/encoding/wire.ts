@@ -18,5 +18,5 @@ export type Wire<Model> = Model extends Date
       ? { readonly [Name in keyof Model as Name extends `_${infer Original}` ? Original : Name]: Wire<Model[Name]> }
       : Model;
 
-/** Some fields of a model, as JSON. */
+/** The named fields of a model, as JSON. */
 export type Fields<Model, Name extends keyof Model> = Wire<Pick<Model, Name>>;

@@ -5,9 +5,9 @@ import { kubectlNumber } from './kubectl-number.ts';
 import { unicodeEscape } from './plain-text.ts';
 
 /**
- * Each value as a document of one stream; no anchors, no folding. Text that a reader would take for a number, a boolean or a date is quoted, and
- * characters that some YAML parsers refuse or fold (C1 controls, the line separators of Unicode, non-characters) are escaped, which only double
- * quotes allow.
+ * Writes each value as one document of a YAML stream, without anchors or line folding. Strings that a parser would read
+ * as a number, boolean or date are quoted. Characters that some parsers reject or fold (C1 controls, Unicode line
+ * separators and non-characters) are escaped in double quotes.
  */
 export function yamlText(...values: readonly unknown[]): string {
   return values.map(documentText).join('---\n');

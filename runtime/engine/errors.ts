@@ -13,7 +13,7 @@ export interface ApiFailure {
   /** From `Retry-After`, in milliseconds. */
   readonly retryAfterMs?: number | undefined;
   readonly details?: unknown;
-  /** `GET /api/v1/…`: method and path, no query. */
+  /** The method and path without the query, such as `GET /api/v1/pods`. */
   readonly request: string;
 }
 
@@ -24,7 +24,7 @@ export class ApiError extends CodedError {
   readonly retryAfterMs: number | undefined;
   readonly details: unknown;
   readonly request: string;
-  /** Private, so that no log line repeats it. */
+  /** The body is private so that it never appears in a log line. */
   readonly #body: ApiFailure['body'];
 
   constructor(failure: ApiFailure) {
@@ -42,7 +42,10 @@ export class ApiError extends CodedError {
   }
 }
 
-/** No answer: refused, reset, timed out, or cut off in the middle. Whether a write happened is unknown. Code `API_UNREACHABLE`. */
+/**
+ * The API server sent no complete response, because the connection was refused, was reset or timed out. A write may or
+ * may not have happened.
+ */
 export class ApiUnreachable extends CodedError {
   constructor(request: string, cause: unknown) {
     const why = cause instanceof Error ? cause.message : String(cause);
@@ -50,7 +53,7 @@ export class ApiUnreachable extends CodedError {
   }
 }
 
-/** The cache was asked for a watch that has not completed its first list, or was never started. Code `NOT_SYNCED`. */
+/** The cache was asked to read a watch that was never started or has not completed its first list. */
 export class NotSynced extends CodedError {
   constructor(watch: string, why: string) {
     super('NOT_SYNCED', `watch ${watch} has no complete view yet: ${why}`);
@@ -64,7 +67,7 @@ export class LostLease extends CodedError {
   }
 }
 
-/** The kubeconfig, or the pod's service account files, cannot be used. Code `KUBECONFIG_INVALID`. */
+/** The kubeconfig or the pod's service account files cannot be used. */
 export class InvalidKubeconfig extends CodedError {
   constructor(message: string, options?: ErrorOptions) {
     super('KUBECONFIG_INVALID', message, options);

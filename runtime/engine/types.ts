@@ -4,7 +4,7 @@ export type { Clock } from '../process/clock.ts';
 export type { Metrics } from '../process/metrics.ts';
 export type { Live, Log } from '../process/types.ts';
 
-/** Where an object lives. `namespace` is absent for cluster-scoped kinds. */
+/** Identifies an object of a known kind. `namespace` is absent for cluster-scoped kinds. */
 export interface ObjectKey {
   readonly namespace?: string | undefined;
   readonly name: string;
@@ -35,7 +35,7 @@ export interface ObjectMeta {
   readonly managedFields?: readonly ManagedFields[];
 }
 
-/** Who owns which fields of an object (the API server's record of server-side apply). */
+/** The API server's record of the fields that one field manager owns. */
 export interface ManagedFields {
   readonly manager?: string;
   readonly operation?: 'Apply' | 'Update';
@@ -52,7 +52,7 @@ export interface KubeObject {
   readonly metadata: ObjectMeta;
 }
 
-/** One Kubernetes kind; carries the type of its objects. Constants live in `api/kinds.ts`. */
+/** Describes a Kubernetes kind and carries the TypeScript type of its objects. The constants are in `api/kinds.ts`. */
 export interface Kind<T extends KubeObject = KubeObject> {
   readonly apiVersion: string;
   readonly kind: string;
@@ -60,11 +60,11 @@ export interface Kind<T extends KubeObject = KubeObject> {
   readonly namespaced: boolean;
   /** Names of additional map fields that server-side apply replaces as a whole. */
   readonly atomic?: readonly string[] | undefined;
-  /** Phantom: never set at run time. */
+  /** Only carries the type `T`. It is never set at run time. */
   readonly object?: T;
 }
 
-/** A reference to one object; `uid`, when given, must be the live object's. */
+/** A reference to one object. If `uid` is given, it must match the live object. */
 export interface ObjectRef extends ObjectKey {
   readonly kind: Kind;
   readonly uid?: string | undefined;
@@ -75,12 +75,12 @@ export interface ObjectRef extends ObjectKey {
  * also the handle for `Reader`, so features that pass the same constant share one watch.
  */
 export interface Watch<T extends KubeObject = KubeObject> {
-  /** Unique, for logs and metrics: `deployments`, `defaults-configmaps`. */
+  /** A unique name for logs and metrics, such as `deployments`. */
   readonly id: string;
   readonly kind: Kind<T>;
-  /** Only this namespace. Default: every namespace the install watches (cluster-scoped kinds: the cluster). */
+  /** Limits the watch to one namespace. By default it covers every namespace that the install watches. */
   readonly namespace?: string;
-  /** Only the object of this name (field selector `metadata.name`). */
+  /** Limits the watch to the object of this name, with a field selector. */
   readonly name?: string;
   /** Label selector in the API's text form, for example `rossoctl.io/type in (agent,tool)`. */
   readonly labels?: string;
@@ -88,11 +88,14 @@ export interface Watch<T extends KubeObject = KubeObject> {
   readonly metadataOnly?: boolean;
   /** Trims an object for the cache; must keep apiVersion, kind and metadata. Default: drops only `managedFields`. */
   keep?(object: T): T;
-  /** Secondary look-ups: index name → the values under which an object is found. */
+  /** Secondary indexes, keyed by index name. */
   readonly indexes?: Readonly<Record<string, IndexOf<T>>>;
 }
 
-/** The values under which an object is found. Typed as a method so that a `Watch<Deployment>` is a `Watch` too. */
+/**
+ * Returns the index values under which an object is found. It is typed as a method so that a `Watch<Deployment>` is
+ * assignable to `Watch`.
+ */
 export type IndexOf<T extends KubeObject> = { valuesOf(object: T): readonly string[] }['valuesOf'];
 
 /** Filters a list. An object must match both `index` and `namespace`. */
@@ -123,8 +126,9 @@ export interface LiveReader {
 }
 
 /**
- * Sends a create through authorization, validation and admission, and stores nothing. The answer is empty if only the name is taken.
- * With `applyAs` it sends a forced server-side apply of that field manager instead. Throws if the API server cannot be reached.
+ * Sends a create through authorization, validation and admission without storing anything. With `applyAs`, it sends a
+ * forced server-side apply under that field manager instead. The result is empty if the only problem is that the name
+ * is already taken. Throws if the API server cannot be reached.
  */
 export type DryRun = <T extends KubeObject>(
   kind: Kind<T>,
@@ -135,21 +139,26 @@ export type DryRun = <T extends KubeObject>(
 export interface DryRunAnswer<T> {
   /** The object as it would be stored. */
   readonly created?: T;
-  /** Why it would not be stored. */
+  /** The API server's reason for rejecting the object. */
   readonly refusal?: string;
-  /** The refusal is that a webhook could not be called. Only the dry run of an apply tells. */
+  /**
+   * Whether the object was rejected because a webhook could not be called. It is set only for the dry run of an apply.
+   */
   readonly isUnanswered?: boolean;
-  /** Why the API server could not tell, for example under load. */
+  /** The error that kept the API server from deciding, for example overload. */
   readonly failure?: string;
 }
 
-/** A partial object for server-side apply: exactly the fields its field manager owns. With `metadata.uid` it can never create. */
+/**
+ * A partial object for server-side apply, with exactly the fields that its field manager owns. If it has
+ * `metadata.uid`, applying it never creates an object.
+ */
 export interface Fragment {
   readonly kind: Kind;
   readonly body: KubeObject & Readonly<Record<string, unknown>>;
   /** On create, an admission denial (403) that contains this text means another client won the race, and is ignored. */
   readonly lostWhen?: string;
-  /** For an apply. Default: the controller's. */
+  /** The field manager of an apply. The default is the controller's. */
   readonly fieldManager?: string;
 }
 
@@ -164,12 +173,12 @@ export interface MergePatch {
   readonly fieldManager?: string;
 }
 
-/** A Kubernetes event, written only because something happened. */
+/** A Kubernetes event. Plan one only when something has happened, not on every reconcile. */
 export interface KubeEvent {
   readonly type: 'Normal' | 'Warning';
   /** CamelCase, from a small fixed set. */
   readonly reason: string;
-  /** CamelCase verb: what was being done. */
+  /** A CamelCase verb that says what the controller was doing. */
   readonly action: string;
   readonly note: string;
   /** Default: the controller's primary object. */
@@ -191,7 +200,7 @@ export interface Plan<S = unknown> {
   readonly afterMs?: number;
 }
 
-/** What the API server must allow, and why. RBAC is rendered from these and from nothing else. */
+/** A permission that the operator needs, with its reason. All of the operator's RBAC rules are generated from these. */
 export interface Permission {
   /** `''` is the core group. */
   readonly apiGroup: string;
@@ -199,8 +208,12 @@ export interface Permission {
   readonly verbs: readonly Verb[];
   readonly resourceNames?: readonly string[];
   /**
-   * `watched`: every namespace the install watches (ClusterRole in cluster mode, one Role per namespace in namespaced mode);
-   * `own`: the operator's namespace only; `cluster`: cluster-scoped objects, granted in both modes; a namespace: that one alone.
+   * Where the permission applies:
+   * - `watched`: every namespace that the install watches. This is a ClusterRole in cluster mode, and one Role per
+   * namespace in namespaced mode.
+   * - `own`: the operator's namespace.
+   * - `cluster`: cluster-scoped objects, in both modes.
+   * - `{ namespace }`: that namespace only.
    */
   readonly scope: 'watched' | 'own' | 'cluster' | { readonly namespace: string };
   /** One sentence for the administrator who reviews the role. */
@@ -214,29 +227,29 @@ export interface Change<T extends KubeObject = KubeObject> {
   readonly now?: T | undefined;
 }
 
-/** Maps a changed object, old and new, to the primary objects it concerns. */
+/** Maps a change of a watched object to the primary objects that must be reconciled. */
 export interface Trigger<T extends KubeObject = KubeObject> {
   readonly watch: Watch<T>;
   affects(change: Change<T>, reader: Reader): readonly ObjectKey[];
 }
 
-/** What the API server stored, or its refusal: status 400, 403, 404, 409 or 422. */
+/** The stored object, or the API server's rejection with status 400, 403, 404, 409 or 422. */
 export type WriteAnswer<T> = { readonly stored: T } | { readonly status: number; readonly message: string };
 
 /** Writes under the controller's field manager. Every method throws once the lease is lost, or if the API server fails. */
 export interface Writer {
   create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<WriteAnswer<T>>;
-  /** Unconditional unless the object has a `resourceVersion`. */
+  /** Overwrites the object unconditionally, unless it has a `resourceVersion`. */
   replace<T extends KubeObject>(
     kind: Kind<T>,
     object: T,
     options?: { readonly dryRun: boolean; readonly fieldManager: string },
   ): Promise<WriteAnswer<T>>;
-  /** An object that is gone counts as removed. */
+  /** Succeeds if the object is already gone. */
   remove(target: ObjectRef): Promise<void>;
-  /** A ServiceAccount token that lasts ten minutes, the least that Kubernetes allows. */
+  /** Creates a ServiceAccount token that is valid for ten minutes, the minimum that Kubernetes allows. */
   createToken(account: ObjectKey, audience: string): Promise<WriteAnswer<string>>;
-  /** Call it before a write to anything but the API server. */
+  /** Throws if the lease is lost. Call it before writing to any system other than the API server. */
   assertLeading(): void;
 }
 
@@ -251,7 +264,10 @@ export interface Source {
   start(wake: (key: ObjectKey) => void, reader: Reader): () => void;
 }
 
-/** A source whose work alternates between the API server and another system, and so fits in no plan. */
+/**
+ * A source that also writes. It is for work that alternates between the API server and another system, which a `Plan`
+ * cannot express.
+ */
 export interface WritingSource {
   readonly name: string;
   start(wake: (key: ObjectKey) => void, reader: Reader, context: SourceContext): () => void;
@@ -266,13 +282,19 @@ export interface ObserveContext {
   readonly signal: AbortSignal;
 }
 
-/** One controller: observe (all reading) → decide (pure) → the engine executes the plan. */
+/**
+ * A controller. `observe` does all the reading, `decide` is a pure function that returns a plan, and the engine
+ * executes the plan.
+ */
 export interface Controller<T extends KubeObject = KubeObject, O = unknown, S = unknown> {
   readonly name: string;
   /** Field manager of everything it applies. */
   readonly fieldManager: string;
   readonly primary: Watch<T>;
-  /** The conditions that only this controller reports. One that a plan's status lacks is removed, whoever wrote it. */
+  /**
+   * The condition types that only this controller reports. If a plan's status lacks one of them, the engine removes it,
+   * whoever wrote it.
+   */
   readonly conditionTypes?: readonly string[];
   /** Watches that must be synced before the first reconcile, besides `primary` and the triggers'. */
   readonly reads?: readonly Watch[];
@@ -281,16 +303,21 @@ export interface Controller<T extends KubeObject = KubeObject, O = unknown, S = 
   /** Watches that only add hints to messages. If one fails, the controller starts anyway, with stale data or none. */
   readonly hints?: readonly Watch[];
   /**
-   * The watches that the present state of the cluster calls for, such as those on kinds whose CRD exists. Nothing else may use them.
-   * They run only on the leader, and nothing waits for them: reading one throws until it is listed. Each change in them or in
-   * `primary` asks again, and wakes every primary object. Must not throw.
+   * Returns the watches that are needed only in the current state of the cluster, such as those on kinds whose CRD is
+   * installed. It must not throw, and no other code may use these watches.
+   *
+   * They run only on the leader. The controller does not wait for them, so reading one throws until it has synced.
+   * After each change in them or in `primary`, the engine calls this function again and enqueues every primary object.
    */
   readonly dependentWatches?: (reader: Reader) => readonly Watch[];
   readonly triggers: readonly Trigger[];
   readonly sources?: readonly (Source | WritingSource)[];
-  /** Keys reconciled at once. Default 4. */
+  /** The maximum number of keys that are reconciled at once. Default 4. */
   readonly concurrency?: number;
-  /** `spec`: a change of status alone (same generation, labels, annotations, finalizers, deletion) does not wake it. */
+  /**
+   * With `spec`, a change to the status alone does not cause a reconcile. A change of generation, labels, annotations,
+   * finalizers or deletion timestamp does.
+   */
   readonly wakeOn: 'spec' | 'any';
   /** If set, the engine adds this finalizer and calls `release` on deletion. */
   readonly finalizer?: string;
@@ -300,28 +327,31 @@ export interface Controller<T extends KubeObject = KubeObject, O = unknown, S = 
   release?(observed: O): Plan<S>;
 }
 
-/** What a task may use. */
+/** The engine's services to a `LeaderTask`. */
 export interface TaskContext {
   readonly reader: Reader;
   /** Calls `listener` for each existing object, then for each change. Returns the unsubscribe function. */
   readonly subscribe: <T extends KubeObject>(watch: Watch<T>, listener: (change: Change<T>) => void) => () => void;
   /** Calls `listener` when a watch fails, recovers or is refused. Returns the unsubscribe function. */
   readonly onWatchState: (listener: () => void) => () => void;
-  /** Ask before each effect outside of the process. */
+  /** Check this before each effect outside the process. */
   readonly isLeading: () => boolean;
 }
 
-/** Work of the leader that follows the cache without a queue. It starts as a controller does, and stops after the controllers. */
+/**
+ * A task that runs on the leader and follows the cache without a work queue. Like a controller, it starts once its
+ * watches have synced. On shutdown it stops after the controllers.
+ */
 export interface LeaderTask {
   readonly name: string;
   readonly reads: readonly [Watch, ...Watch[]];
-  /** Those of `reads` that it runs without while the API server refuses them. */
+  /** The watches in `reads` that the task runs without while the API server refuses them. */
   readonly optional: readonly Watch[];
   /** Returns the stop function. */
   start(context: TaskContext): () => void;
 }
 
-/** The pod that a token was made for, by the API server's word. */
+/** The pod at the other end of a stream, as the API server's TokenReview identified it. */
 export interface StreamPod {
   readonly namespace: string;
   readonly name: string;
@@ -329,36 +359,39 @@ export interface StreamPod {
 }
 
 export interface Stream {
-  /** One JSON value and a newline. */
+  /** Sends one line, which must be a JSON value followed by a newline. */
   send(line: Uint8Array): void;
   end(): void;
 }
 
 export interface StreamListener {
-  /** Any JSON value. */
+  /** Called with each JSON value that the client sends. The value is not validated. */
   readonly message: (message: unknown) => void;
   readonly closed: () => void;
 }
 
-/** Both are told to the client. `cause` is a label of a metric. */
+/** The reason for rejecting a stream. Both fields are sent to the client, and `cause` is also a metric label. */
 export interface StreamRefusal {
   readonly cause: string;
   readonly sentence: string;
 }
 
 export interface StreamHandler {
-  /** `hello` is the pod's own word. The returned function is called at once. */
+  /**
+   * Decides whether to accept a pod's stream. `hello` comes from the pod and is untrusted. To accept, return a
+   * function, which is called immediately with the stream.
+   */
   readonly accept: (
     pod: StreamPod,
     hello: Readonly<Record<string, unknown>>,
   ) => StreamRefusal | ((stream: Stream) => StreamListener);
-  /** The port is open. */
+  /** Called when the port is open. */
   readonly opened: () => void;
-  /** The port cannot be opened now. */
+  /** Called each time the port cannot be opened. */
   readonly unavailable: () => void;
 }
 
-/** Opens a port for streams from pods. Returns the function that closes it and them. */
+/** Opens a port for streams from pods. Returns the function that closes the port and all its streams. */
 export type ServeStreams = (handler: StreamHandler) => () => void;
 
 /** One admission request, already checked to be a v1 AdmissionReview of the expected kind. */
@@ -374,7 +407,10 @@ export interface AdmissionRequest<T extends KubeObject = KubeObject> {
   readonly user: string;
 }
 
-/** The answer to an admission request. `note` and `reason` are sentences for people. */
+/**
+ * A webhook's decision. `note` is a sentence for people, and `reason` goes into the audit annotations and a metric
+ * label.
+ */
 export type AdmissionDecision<T extends KubeObject = KubeObject> =
   | { readonly kind: 'allow'; readonly reason: string; readonly note: string; readonly warnings?: readonly string[] }
   | { readonly kind: 'deny'; readonly reason: string; readonly note: string; readonly warnings?: readonly string[] }
@@ -387,7 +423,10 @@ export type AdmissionDecision<T extends KubeObject = KubeObject> =
       readonly warnings?: readonly string[];
     };
 
-/** One admission endpoint. A `review` that throws is answered 500, which `failurePolicy: Fail` turns into a refusal. */
+/**
+ * One admission endpoint. If `review` throws, the server responds with 500, which `failurePolicy: Fail` turns into a
+ * denial.
+ */
 export interface Webhook<T extends KubeObject = KubeObject> {
   readonly name: string;
   /** URL path, starting with `/`. */

@@ -1,4 +1,4 @@
-/** Answers each route of the API with what the viewer may see, and nothing else. */
+/** Builds the JSON response for each route of the fleet API, limited to the namespaces that the viewer may see. */
 
 import type { AgentRow, CallsAnswer, FleetError, RefusalGroup } from '../api/fleet.ts';
 import { fleet } from '../api/fleet-access.ts';
@@ -18,18 +18,18 @@ import type { Sources } from './views/sources.ts';
 
 export interface Answering {
   readonly sources: Sources;
-  /** Awaited between the parts of a long view, so that other work gets its turn. */
+  /** Awaited between the steps of a long view, so that other work can run. */
   readonly breathe: () => Promise<void>;
 }
 
 type Asked = Answering & Looking;
 
-/** The JSON without its `Stamp`. */
+/** A response body without its `Stamp`, or an error. */
 export type Answer = { readonly view: object } | FleetError;
 
 const mostGroups = 200;
 
-/** `checks` is answered elsewhere: it waits for the network. */
+/** Handles every route except `checks`, which waits for the network and is handled in `routes.ts`. */
 export async function answerOf(route: Route, viewer: Viewer, answering: Answering): Promise<Answer> {
   const { sources } = answering;
   const namespace = 'namespace' in route ? route.namespace : undefined;

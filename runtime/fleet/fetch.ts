@@ -1,4 +1,7 @@
-/** Passes a request on to the holder of the Lease, which alone hears the sidecars. */
+/**
+ * Forwards a fleet API request from a standby replica to the leader, because only the leader receives the sidecars'
+ * reports.
+ */
 
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
@@ -15,14 +18,14 @@ import { createMemo } from './memo.ts';
 export interface HolderOptions {
   readonly live: LiveReader;
   readonly lease: ObjectKey;
-  /** The name on the certificate of every replica. */
+  /** The host name in the serving certificate, which is the same for every replica. */
   readonly host: string;
-  /** Its CA, as PEM. */
+  /** Returns the CA of that certificate, as PEM. */
   readonly authority: () => string | undefined;
   readonly clock: Clock;
 }
 
-/** A request with this header is not passed on again. */
+/** Marks a forwarded request, so that it is never forwarded twice. */
 const passedHeader = 'x-rossoctl-passed-on';
 const passedHeaders = [fleet.tokenHeader, 'accept-encoding', 'if-none-match'];
 const hopHeaders = new Set(['connection', 'keep-alive', 'transfer-encoding', 'content-length', 'date']);
@@ -33,7 +36,10 @@ const leaderless: FleetError = {
   message: 'No replica of the operator is known to lead. That passes within seconds; if not, run: rossoctl doctor',
 };
 
-/** The certificate is checked before the token is sent: the address may be stale, and another pod's by now. */
+/**
+ * The leader's certificate is verified before the token is sent, because the address in the Lease may be stale and
+ * belong to another pod.
+ */
 export function createPassOn({ live, lease, host, authority, clock }: HolderOptions) {
   const agent = new Agent({ keepAlive: true, timeout: 30_000 });
   const addresses = createMemo<URL | null>(clock, 1_000);

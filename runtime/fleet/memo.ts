@@ -1,17 +1,19 @@
-/** Shares the making of a value among all who ask for it, and keeps it for a while. */
+/**
+ * Caches the results of asynchronous work for a fixed time. Concurrent callers with the same key share one computation.
+ */
 
 import type { Clock } from '../engine/types.ts';
 
 export interface Memo<T> {
-  /** A failure is not kept. */
+  /** Returns the cached value or calls `make`. Failures are not cached. */
   get(key: string, make: () => Promise<T>): Promise<T>;
   has(key: string): boolean;
 }
 
-/** The caller bounds how many keys come in `keptMs`. */
+/** The cache has no size limit, so the caller must limit how many keys it uses within `keptMs`. */
 export function createMemo<T>(clock: Pick<Clock, 'monotonicMs'>, keptMs: number): Memo<T> {
   const making = new Map<string, Promise<T>>();
-  /** The oldest first. */
+  /** The finished results, oldest first. */
   const kept = new Map<string, { readonly value: Promise<T>; readonly untilMs: number }>();
 
   function find(key: string): Promise<T> | undefined {

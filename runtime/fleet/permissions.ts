@@ -1,4 +1,7 @@
-/** What the fleet page needs besides the watches of enrolment, and what its viewers need. */
+/**
+ * The permissions that the operator needs for the fleet page, beyond those for enrolment, and the RBAC rules that its
+ * viewers need.
+ */
 
 import { fleet } from '../api/fleet-access.ts';
 import { kinds } from '../api/kinds.ts';
@@ -29,7 +32,7 @@ export const permissions: readonly Permission[] = Object.freeze([
   },
 ]);
 
-/** Users, paths and request ids of refused calls. */
+/** Lets a viewer see the users, paths and request ids of refused calls. */
 export const activityRule = {
   apiGroups: [apiGroup],
   resources: [`${kinds.agentRuntime.plural}/${fleet.activity}`],

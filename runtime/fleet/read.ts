@@ -1,4 +1,7 @@
-/** Reads from the cache what `rossoctl status` reads of one namespace. */
+/**
+ * Builds the `ClusterView` of one namespace from the operator's cache. `rossoctl status` builds the same view from API
+ * requests.
+ */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import type { NetworkPolicy } from '../api/kubernetes.ts';
@@ -14,7 +17,7 @@ export interface Reading {
   readonly policies: Watch<NetworkPolicy>;
 }
 
-/** `unread` names every kind that cannot be read. */
+/** The result's `unread` lists the kinds that could not be read. */
 export function readNamespace({ reader, policies }: Reading, namespace: string): ClusterView {
   const unread = new Set<string>();
   const list: ListObjects = (watch) => {
@@ -29,7 +32,7 @@ export function readNamespace({ reader, policies }: Reading, namespace: string):
   return { ...view, unread: [...unread] };
 }
 
-/** One that is older than the schema may have none. */
+/** An AgentRuntime that was stored before the schema required a target may have none. */
 export function hasTarget(runtime: AgentRuntime): boolean {
   return targetOf(runtime) !== undefined;
 }

@@ -1,4 +1,4 @@
-/** Puts files, views and errors into HTTP answers: headers, ETag and gzip. */
+/** Turns the fleet page's files, views and errors into HTTP responses, with headers, ETags and gzip. */
 
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { FleetError, Stamp } from '../api/fleet.ts';
@@ -8,7 +8,7 @@ import { release } from '../api/release.ts';
 import { sha256Hex } from '../encoding/digest.ts';
 import type { SiteAnswer, SiteRequest } from '../engine/admission/site.ts';
 
-/** Ready to be sent to any number of clients. */
+/** A response body in plain and compressed form, which can be sent to any number of clients. */
 export interface Content extends PageFile {
   readonly plain: Uint8Array;
 }
@@ -28,7 +28,10 @@ export function fileContent(file: PageFile): Content {
   return { ...file, plain: gunzipSync(file.gzip) };
 }
 
-/** `view` has at least one member. */
+/**
+ * Encodes a view with its stamp. The ETag leaves out `asOf`, so it changes only when the data does. `view` must have at
+ * least one member.
+ */
 export function viewContent(view: object, { asOf, countingSince }: Stamp): Content {
   const timeless = JSON.stringify({ countingSince, ...view });
   const plain = Buffer.from(`{"asOf":${JSON.stringify(asOf)},${timeless.slice(1)}`);

@@ -1,4 +1,4 @@
-/** Reads which of the API's routes a request asks for. */
+/** Parses the path and query of a fleet API request into a `Route`. */
 
 import type { FleetError } from '../api/fleet.ts';
 import { fleet } from '../api/fleet-access.ts';
@@ -13,7 +13,7 @@ const isNamespace = (text: string): boolean => /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9
 const isId = (text: string): boolean => /^[!-~]{1,128}$/.test(text) && text.length >= fleet.shortestId;
 const bad = (message: string): FleetError => ({ error: 'bad-request', message });
 
-/** `path` is below the API's root. Only an id can have escapes. */
+/** `path` is relative to the root of the API. Only a request id may contain percent-escapes. */
 export function routeOf(path: string, query: URLSearchParams): Route | FleetError {
   if (path === 'namespaces' || path === 'checks') return { kind: path };
   if (path === 'agents' || path === 'calls' || path === 'refusals') {

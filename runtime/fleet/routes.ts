@@ -1,4 +1,7 @@
-/** The fleet's routes: the page's files for anybody, and the API for a viewer, from the holder of the Lease. */
+/**
+ * Serves the fleet page and its API. The page's files are public. The API requires a token and is answered by the
+ * leader, to which other replicas forward requests.
+ */
 
 import type { FleetError } from '../api/fleet.ts';
 import { fleet } from '../api/fleet-access.ts';
@@ -17,18 +20,23 @@ import type { Sources } from './views/sources.ts';
 export interface RoutesOptions {
   readonly access: Access;
   readonly files: () => Promise<PageFiles>;
-  /** Undefined on a replica that does not lead. */
+  /**
+   * Returns the data for the views and the time since which it was collected, or undefined if this replica is not the
+   * leader.
+   */
   readonly holding: () => Promise<{ readonly sources: Sources; readonly since: Date } | undefined>;
-  /** Asks the holder instead. */
+  /** Forwards the request to the leader. */
   readonly passOn: (request: SiteRequest) => Promise<SiteAnswer | FleetError>;
-  /** A result that names a namespace is only for those who see it. */
+  /**
+   * Runs the checks of `rossoctl doctor`. A result that names a namespace is shown only to viewers of that namespace.
+   */
   readonly checks: () => Promise<readonly { readonly namespace?: string | undefined }[]>;
   readonly clock: Clock;
   readonly log: Log;
 }
 
 const viewKeptMs = 2_000;
-/** Requests under way: of the accounts of one namespace, and of all. */
+/** The limits on concurrent requests, for the accounts of one namespace and in total. */
 const mostAtOnce = { aNamespace: 16, all: 128 } as const;
 
 const busy: FleetError = { error: 'busy', message: 'Too many requests are under way. Try again in a moment.' };
@@ -61,7 +69,7 @@ export function createRoutes(options: RoutesOptions): Site {
   };
 }
 
-/** The client may be unknown, so it is not told the error's own words. */
+/** Logs the error and returns a generic message, because the client may not be authenticated. */
 function failure(error: unknown, log: Log): FleetError {
   log.warn('a request to the fleet page fails', { err: error });
   const isForbidden = error instanceof Error && 'status' in error && error.status === 403;

@@ -1,22 +1,25 @@
-/** Runs the making of views one after another, with rests, so that it takes a quarter of a core at most and admissions come between. */
+/**
+ * Limits the building of fleet views to a quarter of a CPU core, so that admission requests are not delayed. Views are
+ * built one at a time, with pauses.
+ */
 
 import type { Clock } from '../engine/types.ts';
 
 export interface Turns {
   take<T>(work: () => Promise<T>): Promise<T>;
-  /** For `work` to call between its parts. */
+  /** Pauses if enough work has been done since the last pause. `work` should call it between its steps. */
   readonly breathe: () => Promise<void>;
 }
 
 const longestWorkMs = 2;
 const restFactor = 3;
-/** What looks like longer work is a stalled machine. */
+/** Caps the pause, so that the time during which the process was stalled does not count as work. */
 const longestRestMs = 500;
 
 export function createTurns(clock: Pick<Clock, 'monotonicMs' | 'after'>): Turns {
   let last: Promise<unknown> = Promise.resolve();
   let beganMs = 0;
-  /** Since the last rest, without the part that runs. */
+  /** The time worked since the last pause, excluding the current step. */
   let workedMs = 0;
 
   async function breathe(): Promise<void> {

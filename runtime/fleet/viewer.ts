@@ -1,16 +1,16 @@
-/** Who asks, and what they may see. */
+/** Describes an authenticated user of the fleet API and the namespaces that the user may see. */
 
-/** Namespaces. */
+/** All namespaces, or a list of them. */
 export type Scope = 'all' | readonly string[];
 
 export interface Viewer {
-  /** As the API server names it. */
+  /** The user name, as the API server reports it. */
   readonly account: string;
-  /** The account's namespace; empty for a user that is no ServiceAccount. */
+  /** The namespace of the ServiceAccount. It is empty for other users. */
   readonly home: string;
-  /** Agents and their counts. */
+  /** The namespaces in which the viewer may see agents and their call counts. */
   readonly sees: Scope;
-  /** Users, paths and request ids. It counts only within `sees`. */
+  /** The namespaces in which the viewer may also see users, paths and request ids. It applies only within `sees`. */
   readonly details: Scope;
 }
 

@@ -1,16 +1,16 @@
-/** How long to wait before the n-th retry. */
+/** Computes the delays of exponential back-off with jitter. */
 
 export interface BackOff {
   readonly baseMs: number;
   readonly capMs: number;
-  /** Part of the delay that is random, 0 to 1: the result lies in `[delay × (1 − jitter), delay]`. */
+  /** The random fraction of the delay, from 0 to 1. The result lies in `[delay × (1 − jitter), delay]`. */
   readonly jitter: number;
 }
 
-/** For watches: 0.8 s doubling to 30 s, half of it random, so that many watches do not return at the same moment. */
+/** The back-off of watches. Its large jitter keeps many watches from reconnecting at the same moment. */
 export const watchBackOff: BackOff = { baseMs: 800, capMs: 30_000, jitter: 0.5 };
 
-/** For one key of a queue: 5 ms doubling to 5 minutes. */
+/** The back-off of one key in a work queue. */
 export const keyBackOff: BackOff = { baseMs: 5, capMs: 300_000, jitter: 0.2 };
 
 /** The delay before retry `attempt` (0 is the first), in milliseconds. `random` is uniform in [0, 1). */

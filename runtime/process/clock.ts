@@ -1,15 +1,15 @@
 /** An injectable clock: wall time for timestamps, monotonic time for durations. */
 
 export interface Clock {
-  /** The wall clock. May jump. */
+  /** Returns the wall time, which may jump in either direction. */
   now(): Date;
-  /** Milliseconds since some start; never goes back. */
+  /** Returns milliseconds since an arbitrary start. The value never decreases. */
   monotonicMs(): number;
   /** Calls `fn` once after `ms` and returns the cancel function. The timer keeps the process alive. */
   after(ms: number, fn: () => void): () => void;
 }
 
-/** setTimeout fires at once beyond this. */
+/** `setTimeout` fires immediately if it is given a longer delay. */
 const longestTimerMs = 2 ** 31 - 1;
 
 export const systemClock: Clock = {

@@ -1,6 +1,6 @@
 /** Errors with a stable code that callers and logs match on. */
 
-/** `code` is stable; the message is for people. */
+/** An error whose `code` is stable. Its message is for people and may change. */
 export class CodedError extends Error {
   readonly code: string;
 
@@ -11,12 +11,12 @@ export class CodedError extends Error {
   }
 }
 
-/** The message of any thrown value. */
+/** Returns the message of any thrown value. */
 export function sentenceOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The `code` of any thrown value, such as `ENOENT`. */
+/** Returns the `code` of a thrown error, such as `ENOENT`, if it has one. */
 export function errorCode(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error ? String(error.code) : undefined;
 }

@@ -14,14 +14,14 @@ export interface HealthLine {
 export interface HealthReport {
   readonly ok: boolean;
   readonly checks: readonly HealthLine[];
-  /** Features that do not work at the moment; they never make `ok` false. */
+  /** The features that currently do not work. They never make `ok` false. */
   readonly degraded: readonly HealthLine[];
 }
 
 export interface Health {
-  /** `readyz`: a failure takes this replica out of its Service. */
+  /** Registers a readiness check. A failure takes this replica out of its Service. */
   ready(name: string, check: Check): () => void;
-  /** Listed by `readyz?verbose`, without failing it. */
+  /** Registers a check that `/readyz?verbose` lists, but that never fails readiness. */
   degraded(name: string, check: Check): () => void;
   /** Fails only while the event loop stalls, which a restart would fix. */
   healthz(): HealthReport;
@@ -31,7 +31,7 @@ export interface Health {
 }
 
 export interface HealthOptions {
-  /** Delay of the event loop, in milliseconds, from which `healthz` fails. Default 5,000. */
+  /** `healthz` fails if the event loop is delayed by more than this. Default 5,000. */
   readonly stallMs?: number;
   /** Length of one measurement window for that delay. Default 10,000. */
   readonly windowMs?: number;
@@ -92,7 +92,7 @@ export function renderHealth(health: HealthReport, verbose: boolean): string {
 }
 
 const nsPerMs = 1e6;
-/** Four wake-ups a second: fine enough for stalls of seconds, and nearly free in an idle process. */
+/** Sampling four times a second detects stalls of several seconds, and costs an idle process almost nothing. */
 const resolutionMs = 250;
 
 function watchEventLoop(windowMs: number) {
@@ -110,7 +110,7 @@ function watchEventLoop(windowMs: number) {
   }, windowMs);
   turn.unref();
   return {
-    /** The longest delay of this window and the last. */
+    /** Returns the longest delay in the current and the previous window. */
     worstMs: () => Math.max(lastMs, stallMs()),
     stop: () => {
       clearInterval(turn);

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { FastifyInstance } from 'fastify';
 import { errorCode } from './errors.ts';
 
-/** Listens on `host`; by default on every address, IPv6 included where the machine has it. */
+/** Listens on `host`. The default is every address, including IPv6 if the machine supports it. */
 export async function listen(
   app: Pick<FastifyInstance, 'listen'>,
   { port, host }: { readonly port: number; readonly host?: string },

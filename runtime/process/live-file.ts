@@ -1,4 +1,7 @@
-/** A value read from a mounted file, which follows the file and keeps the last good value. */
+/**
+ * Loads a value from a mounted file and reloads it when the file changes. If the new content is invalid, the last good
+ * value stays in effect.
+ */
 
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -26,7 +29,10 @@ export interface LiveFile<T> extends Live<T> {
 /** The size limit of a ConfigMap, in bytes. */
 const largest = 1024 * 1024;
 
-/** Reads and follows the file. Throws `LIVE_FILE_INVALID` if it is bad from the start: then there is no good value to keep. */
+/**
+ * Reads the file and starts watching it. Throws `LIVE_FILE_INVALID` if the initial content is invalid, because there is
+ * no good value to fall back on.
+ */
 export async function openLiveFile<T>(options: LiveFileOptions<T>): Promise<LiveFile<T>> {
   const { path, log } = options;
   const meter = reloadMeter(options.metrics, path);

@@ -1,4 +1,7 @@
-/** The structured log: JSON lines on standard output, errors as code, message and causes, secrets blanked. */
+/**
+ * The structured logger. It writes JSON lines to standard output, reduces errors to their code, message and causes, and
+ * redacts secrets.
+ */
 
 import { pino } from 'pino';
 import type { Log } from './types.ts';
@@ -15,7 +18,7 @@ export interface LogOptions {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** A log whose lines carry `level` (a word), `time` (RFC 3339), `name`, `msg` and the given fields. */
+/** Creates a logger whose lines have `level` (as a word), `time` (RFC 3339), `name`, `msg` and the given fields. */
 export function createLog(options: LogOptions): Log {
   const { write } = options;
   const settings: pino.LoggerOptions = {

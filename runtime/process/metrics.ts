@@ -1,4 +1,7 @@
-/** The metrics registry: counters, gauges and histograms made once by name, whose series can be removed with their object. */
+/**
+ * A Prometheus metrics registry on top of prom-client. Metrics are created once per name, and a series can be removed
+ * when the object that it describes is deleted.
+ */
 
 import * as prom from 'prom-client';
 
@@ -21,7 +24,9 @@ export interface HistogramSpec<L extends string> extends MetricSpec<L> {
   readonly buckets?: readonly number[];
 }
 
-/** One series of a relayed metric. A histogram's have a `part`, and its buckets the label `le`. */
+/**
+ * One series of a relayed metric. The series of a histogram have a `part`, and its buckets also have the label `le`.
+ */
 export interface Sample {
   readonly part?: 'bucket' | 'sum' | 'count';
   readonly labels: Labels<string>;
@@ -30,12 +35,12 @@ export interface Sample {
 
 export interface RelaySpec extends MetricSpec<string> {
   readonly type: 'counter' | 'histogram';
-  /** Called on each scrape. If it rejects, that scrape has the other metrics and no series of this one. */
+  /** Called on each scrape. If it rejects, the scrape still succeeds, without any series of this metric. */
   readonly read: () => Promise<readonly Sample[]>;
 }
 
 export interface Counter<L extends string> {
-  /** Default `by`: 1. */
+  /** Adds `by`, which defaults to 1. */
   inc(labels: Labels<L>, by?: number): void;
   /** Removes the series, if it exists. */
   remove(labels: Labels<L>): void;
@@ -53,22 +58,24 @@ export interface Histogram<L extends string> {
   remove(labels: Labels<L>): void;
 }
 
-/** The registry. Asking twice for one name gives the same metric; asking for it with another type or other labels throws. */
+/**
+ * Asking twice for one name returns the same metric. Asking for it with a different type or different labels throws.
+ */
 export interface Metrics {
   counter<L extends string = never>(spec: MetricSpec<L>): Counter<L>;
   gauge<L extends string = never>(spec: GaugeSpec<L>): Gauge<L>;
   histogram<L extends string = never>(spec: HistogramSpec<L>): Histogram<L>;
-  /** A metric that another program counts. */
+  /** Registers a metric whose values come from another program. */
   relay(spec: RelaySpec): void;
   /** Removes a metric with all its series. Asking for its name again makes a new one. */
   forget(name: string): void;
-  /** Everything, in the Prometheus text format. */
+  /** Renders all metrics in the Prometheus text format. */
   text(): Promise<string>;
   /** The HTTP content type of `text()`. */
   readonly contentType: string;
 }
 
-/** Half a millisecond to a minute: what admission, reconciling and API requests take. */
+/** The default buckets cover the usual durations of admission, reconciles and API requests. */
 const secondsBuckets: readonly number[] = [
   0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60,
 ];
@@ -84,7 +91,10 @@ export function createMetrics(options: MetricsOptions = {}): Metrics {
   if (options.process ?? true) exposeProcess(registry);
   const made = new Map<string, { readonly shape: string; readonly metric: unknown }>();
 
-  /** The cast is sound: `shape` names the type and the labels, and is compared first. */
+  /**
+   * Returns the existing metric of this name, or creates it. The cast is sound because the type and labels are compared
+   * first.
+   */
   const once = <M>(type: string, spec: MetricSpec<string>, make: () => M): M => {
     const shape = `${type}{${[...(spec.labels ?? [])].sort().join(',')}}`;
     const known = made.get(spec.name);
@@ -155,7 +165,10 @@ function histogram<L extends string>(registry: prom.Registry, spec: HistogramSpe
   };
 }
 
-/** prom-client's own histograms cannot be set. Its registry asks no more of a metric than a name and `get`. */
+/**
+ * The values of prom-client's own histograms cannot be set. Its registry only needs a name and a `get` method, so a
+ * plain object is registered instead.
+ */
 function relay(registry: prom.Registry, { name, help, type, read }: RelaySpec): void {
   const get = async () => {
     const samples = await read().catch(() => []);

@@ -1,22 +1,34 @@
-/** Writes lines to standard output without ever waiting for its reader. */
+/**
+ * Writes lines to standard output without blocking. Lines are buffered while the reader is slow, and dropped when the
+ * buffer is full.
+ */
 
 import { write, writeSync } from 'node:fs';
 
 export interface Output {
-  /** Takes a line with its newline. False, and the line is not written, if `mostBytes` wait already; default `roomFor.log`. */
+  /**
+   * Queues a line, which must end with a newline. Drops it and returns false if at least `maxBytes` are already
+   * buffered. The default is `roomFor.log`.
+   */
   readonly write: (line: string, mostBytes?: number) => boolean;
 }
 
 const mebibyte = 1024 * 1024;
-/** While the reader lags, the access log gives way first, and the program's own log last. */
+/**
+ * The buffer limit for each kind of line. With a slow reader, access log lines are dropped first and the program's own
+ * log last.
+ */
 export const roomFor = { access: mebibyte, audit: 2 * mebibyte, log: 2.5 * mebibyte } as const;
 
-/** What a pipe holds. */
+/** The capacity of a Linux pipe. */
 const batchBytes = 65_536;
-/** Lines that come within this time share a write. */
+/** Lines that arrive within this interval are combined into one write. */
 const gatherMs = 10;
 
-/** A thread of the pool does the writing, and nothing else may write to `fd`. What still waits at the exit is written then. */
+/**
+ * Writes through Node's thread pool, so nothing else may write to `fd`. Lines that are still buffered when the process
+ * exits are written synchronously.
+ */
 export function openOutput(fd = 1): Output {
   const batches: { text: string; bytes: number }[] = [];
   let waitingBytes = 0;
@@ -34,7 +46,7 @@ export function openOutput(fd = 1): Output {
         setTimeout(send, gatherMs, bytes).unref();
         return;
       }
-      // After any other error there is nowhere to say so.
+      // Any other error drops the batch, because there is nowhere to report it.
       const done = error === null ? written : bytes.length;
       waitingBytes -= done;
       if (done < bytes.length) send(bytes.subarray(done));
@@ -46,7 +58,7 @@ export function openOutput(fd = 1): Output {
     try {
       for (const { text } of batches) writeSync(fd, text);
     } catch {
-      // The reader has gone.
+      // The reader has closed the pipe.
     }
   });
 

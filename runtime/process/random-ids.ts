@@ -4,11 +4,11 @@ import { randomFillSync, randomUUID } from 'node:crypto';
 
 export interface RandomIds {
   uuid(): string;
-  /** That many random bytes, at most 4,096, in lower-case hex. */
+  /** Returns `bytes` random bytes, at most 4,096, in lower-case hex. */
   hex(bytes: number): string;
 }
 
-/** Random bytes are drawn in bulk, since each draw costs more than all else about an id. */
+/** Fetches random bytes in bulk, because each fetch costs more than the rest of making an id. */
 export function createRandomIds(): RandomIds {
   const pool = Buffer.alloc(4_096);
   let used = pool.length;

@@ -17,7 +17,10 @@ const soonestMs = 250;
 const soonMs = 1_000;
 const longestSoonMs = 16_000;
 
-/** Starts immediately; runs never overlap. After `soon` or an error it waits 1, 2, 4 … 16 s, but at most `everyMs`. */
+/**
+ * Runs `task` immediately and then every `everyMs`, never twice at once. If the task fails or returns `soon`, the next
+ * run follows after a back-off of 1 to 16 seconds, but no later than `everyMs`.
+ */
 export function repeatTask(parts: RepeatOptions, everyMs: number, task: () => Promise<'done' | 'soon'>): RepeatedTask {
   const end = new AbortController();
   let waiting = new AbortController();

@@ -8,7 +8,7 @@ import { listen, portOf } from './listen.ts';
 import type { Metrics } from './metrics.ts';
 
 export interface StatusServerOptions {
-  /** 0: any free port. */
+  /** Port 0 picks any free port. */
   readonly port: number;
   /** Default: every address. */
   readonly host?: string;
@@ -16,11 +16,14 @@ export interface StatusServerOptions {
   readonly metrics: Metrics;
   /** Handles `/healthz` queries about something other than this process. Returns undefined for ordinary requests. */
   readonly healthOf?: (request: IncomingMessage) => Promise<HealthReport> | undefined;
-  /** Further members of the answer to `/readyz?verbose`. */
+  /** Returns extra members for the response to `/readyz?verbose`. */
   readonly details?: () => Promise<object>;
-  /** Names of checks that count only for `/readyz?serving` and `/readyz?verbose`. A startup probe asks without a query. */
+  /**
+   * The names of checks that count only for `/readyz?serving` and `/readyz?verbose`. The startup probe uses plain
+   * `/readyz`, so these checks cannot fail it.
+   */
   readonly servingChecks?: readonly string[];
-  /** Further pages as JSON, by path. */
+  /** Extra JSON endpoints, keyed by path. */
   readonly pages?: Readonly<Record<string, (query: Readonly<Record<string, unknown>>) => object>>;
   /** How long metrics and details are cached, for a port that untrusted clients can reach. Default 0. */
   readonly metricsAgeMs?: number;
@@ -98,7 +101,7 @@ function send(reply: FastifyReply, report: HealthReport, query: unknown): Fastif
 
 export interface ConnectionLimits {
   readonly total: number;
-  /** Per remote address. */
+  /** The limit for each remote address. */
   readonly perSource: number;
 }
 

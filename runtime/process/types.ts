@@ -1,6 +1,12 @@
-/** Types that every folder may name without depending on a logger or the file system. */
+/**
+ * Types for logging and for reloadable values. Any folder can import them without loading the logger or the file
+ * system.
+ */
 
-/** Structured log: a constant message plus fields. Never a Secret, a token or a whole object. */
+/**
+ * A structured logger. Pass a constant message and put the details in fields. Never log a Secret, a token or a whole
+ * object.
+ */
 export interface Log {
   debug(message: string, fields?: Readonly<Record<string, unknown>>): void;
   info(message: string, fields?: Readonly<Record<string, unknown>>): void;
@@ -9,7 +15,7 @@ export interface Log {
   child(fields: Readonly<Record<string, unknown>>): Log;
 }
 
-/** A validated value that reloads and keeps the last good one. */
+/** A validated value that can change while the process runs. An invalid update leaves the last good value in place. */
 export interface Live<T> {
   readonly current: T;
   /** Calls `listener` after each change of `current`. Returns the unsubscribe function. */

@@ -5,13 +5,16 @@ import { type FSWatcher, watch } from 'node:fs';
 export interface WatchDirectoryOptions {
   /** Events within this interval are merged. Default 100. */
   readonly debounceMs?: number;
-  /** Milliseconds. Default 60,000. */
+  /** The polling interval. Default 60,000. */
   readonly pollMs?: number;
 }
 
 /**
- * Calls `changed` after each change and at each poll, until the returned stop. The directory is watched and not its files, because the
- * kubelet changes a mounted ConfigMap or Secret by swapping the symbolic link `..data`. The directory may be absent, or come later.
+ * Calls `changed` after each change and at each poll, and returns the function that stops watching. The directory need
+ * not exist yet.
+ *
+ * It watches the directory instead of its files, because the kubelet updates a mounted ConfigMap or Secret by swapping
+ * the symbolic link `..data`.
  */
 export function watchDirectory(
   directory: string,

@@ -10,7 +10,7 @@ import type { AdmissionDecision, AdmissionRequest, Kind, KubeObject, Webhook } f
 const apiVersion = 'admission.k8s.io/v1';
 const kind = 'AdmissionReview';
 
-/** The body of an answer, as `admission.k8s.io/v1` defines it. */
+/** The body of a response, as `admission.k8s.io/v1` defines it. */
 export interface AdmissionReview {
   readonly apiVersion: string;
   readonly kind: string;
@@ -84,7 +84,7 @@ function text(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
 
-/** A GroupVersionKind as `Deployment of apps/v1`. */
+/** Formats a GroupVersionKind, for example as `Deployment of apps/v1`. */
 function kindText(value: unknown): string {
   const { group, version, kind: name } = isObject(value) ? value : {};
   return `${text(name)} of ${text(group) === '' ? '' : `${text(group)}/`}${text(version)}`;
@@ -150,7 +150,7 @@ function outcome<T extends KubeObject>(request: AdmissionRequest<T>, decision: A
   return { allowed: true, patchType: 'JSONPatch', patch: Buffer.from(JSON.stringify(operations)).toString('base64') };
 }
 
-/** Beyond these the API server itself cuts or drops warnings. */
+/** The API server truncates or drops warnings that exceed these lengths. */
 const maxWarningLength = 256;
 const maxWarningsLength = 4096;
 

@@ -9,7 +9,10 @@ import { admissionReview, MalformedReview, received } from './admission-review.t
 
 export { respond } from './admission-review.ts';
 
-/** An HTTP answer. 200 carries an AdmissionReview; anything else a sentence, which the API server shows to the user. */
+/**
+ * An HTTP response. With status 200 the body is an AdmissionReview. Otherwise it is a sentence that the API server
+ * shows to the user.
+ */
 export interface AdmissionAnswer {
   readonly status: number;
   readonly body: string;
@@ -24,7 +27,10 @@ export interface AdmissionOptions {
 }
 
 export interface Admission {
-  /** Starts the webhook's counters at 0: Prometheus takes a series that appears with 1 for no increase. */
+  /**
+   * Initializes the webhook's counters to 0, because Prometheus sees no increase in a series that first appears with
+   * the value 1.
+   */
   expect(webhook: Webhook): void;
   /** Never throws, and answers within `deadlineMs` even if the review hangs. */
   answer(webhook: Webhook, body: Buffer, deadlineMs: number): Promise<AdmissionAnswer>;

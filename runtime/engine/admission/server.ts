@@ -22,7 +22,7 @@ export interface ServingCertificate {
 }
 
 export interface WebhookServerOptions {
-  /** 0: any free port. */
+  /** Port 0 picks any free port. */
   readonly port: number;
   /** Default: every address. */
   readonly host?: string;
@@ -52,7 +52,7 @@ export interface RunningServer {
 }
 
 const mebibyte = 1024 * 1024;
-/** Two objects of the 3 MiB that the API server itself accepts. */
+/** A review holds at most two objects, and the API server accepts up to 3 MiB for each. */
 const bodyLimit = 6 * mebibyte;
 /** Longer than the 90 s idle timeout of Go's client, so that we never close a connection it is about to use. */
 const keepAliveMs = 120_000;
@@ -83,7 +83,7 @@ export async function serveWebhooks(options: WebhookServerOptions): Promise<Runn
 
 type WebhookApp = FastifyInstance<Server>;
 
-/** HTTP/1.1: the API server speaks nothing else to webhooks (Kubernetes issue 75791). */
+/** Serves HTTP/1.1 only, because the API server uses nothing else for webhooks (Kubernetes issue 75791). */
 function webhookApp(options: WebhookServerOptions): WebhookApp {
   const { requestTimeoutMs = 15_000 } = options;
   const app = fastify({
@@ -135,8 +135,9 @@ function webhookApp(options: WebhookServerOptions): WebhookApp {
 const clientErrors: Readonly<Record<string, number>> = { ERR_HTTP_REQUEST_TIMEOUT: 408, HPE_HEADER_OVERFLOW: 431 };
 
 /**
- * Node times a connection's first request from the handshake. Go's client pools connections that it has dialled and not needed, and could
- * take a 408 on one as the answer to its next admission. So an unused connection stays as long as an idle one.
+ * Node's timeout for the first request on a connection starts at the handshake. Go's client pools connections that it
+ * dialled but did not need, and could mistake a 408 on one of them for the response to its next review. An unused
+ * connection therefore gets no 408, and stays open as long as an idle one.
  */
 function onClientError({ code }: { readonly code: string }, socket: Socket): void {
   const status = clientErrors[code] ?? 400;
@@ -148,7 +149,7 @@ function onClientError({ code }: { readonly code: string }, socket: Socket): voi
   socket.destroy();
 }
 
-/** In bytes. A chunked body may have any size. */
+/** Returns the declared body size in bytes, or infinity for a chunked body. */
 function declaredLength({ headers }: FastifyRequest): number {
   return headers['transfer-encoding'] === undefined ? Number(headers['content-length'] ?? 0) : Infinity;
 }

@@ -1,11 +1,11 @@
-/** Pages that are served beside the webhooks. */
+/** The interface for serving other pages, such as the fleet page, on the HTTPS port of the webhooks. */
 
-/** A GET or HEAD. */
+/** A GET or HEAD request. */
 export interface SiteRequest {
-  /** Path and query, as they were sent. */
+  /** The path and query, exactly as the client sent them. */
   readonly url: string;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
-  /** The client's. */
+  /** The client's IP address. */
   readonly address: string;
 }
 
@@ -15,9 +15,8 @@ export interface SiteAnswer {
   readonly body?: Uint8Array;
 }
 
-/** Pages on the port of the webhooks. */
 export interface Site {
-  /** It gets every request below this path, which begins and ends with `/`. */
+  /** The path prefix that the site handles. It begins and ends with `/`. */
   readonly path: string;
   answer(request: SiteRequest): Promise<SiteAnswer>;
 }

@@ -68,7 +68,7 @@ export interface CacheOptions {
   readonly streamLists?: boolean;
 }
 
-/** An empty cache; nothing is requested before `start`. */
+/** Creates an empty cache. It sends no request until a watch is started. */
 export function createCache(options: CacheOptions): Cache {
   const { freeze = false, random = Math.random, log } = options;
   const stopping = new AbortController();
@@ -154,7 +154,7 @@ function typed<T extends KubeObject>(kind: Kind<T>, object: KubeObject | undefin
   return object === undefined ? undefined : objectOfKind(kind, object);
 }
 
-/** One entry per watch request. `undefined` stands for the whole cluster. */
+/** Returns the namespaces that each need a watch request. `undefined` stands for the whole cluster. */
 function namespacesOf(
   { kind, namespace }: Watch,
   watched: readonly string[] | undefined,

@@ -159,7 +159,10 @@ interface ListCallbacks {
   readonly onListed: () => void;
 }
 
-/** The sink of one namespace. It logs and skips an object that cannot be stored, so that the watch survives. */
+/**
+ * Creates the sink for one namespace. The sink logs and skips an object that cannot be stored, so that the watch
+ * survives.
+ */
 function sinkOf(
   { watch, log }: CachedWatchOptions,
   store: Store<KubeObject>,

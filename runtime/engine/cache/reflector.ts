@@ -18,7 +18,7 @@ export interface Sink<T extends KubeObject> {
   beginList(): void;
   upsert(object: T): void;
   delete(object: T): void;
-  /** Marks its end: objects that it did not contain have been deleted. */
+  /** Marks the end of the list. Objects that it did not contain have been deleted. */
   endList(): void;
 }
 
@@ -43,7 +43,10 @@ export interface WatchTimings {
   readonly answerMs: number;
 }
 
-/** A connection that dies silently is replaced after two HTTP/2 pings (30 s) or `idleMs`, plus one back-off. */
+/**
+ * With these timings, a connection that dies silently is replaced after two HTTP/2 pings (30 s) or `idleMs`, plus one
+ * back-off.
+ */
 export const defaultTimings: WatchTimings = {
   backOff: watchBackOff,
   healthyMs: 10_000,
@@ -81,7 +84,7 @@ export interface ReflectorDependencies {
 /** Runs until `signal` is aborted; `ended` never rejects. The loop is sequential, so restarts never overlap. */
 export function reflect<T extends KubeObject>(options: ReflectorOptions<T>, signal: AbortSignal) {
   let refreshing: AbortController;
-  /** The signal of the period until the next `refresh`. */
+  /** Returns a signal that aborts at the next `refresh` or when the reflector stops. */
   const nextCycle = (): AbortSignal => {
     refreshing = new AbortController();
     return AbortSignal.any([signal, refreshing.signal]);
@@ -141,7 +144,7 @@ function createMirror<T extends KubeObject>(options: ReflectorOptions<T>) {
   let resourceVersion: string | undefined;
   let isSynced = false;
   let wasAnswered = false;
-  /** Whether the last streamed list did not complete, so that pages are tried next. */
+  /** Set while a streamed list is incomplete. If the stream ends in that state, the next attempt uses a paged list. */
   let listsNext = false;
   const onComplete = (): void => {
     sink.endList();
@@ -174,7 +177,10 @@ function createMirror<T extends KubeObject>(options: ReflectorOptions<T>) {
     isSynced: () => isSynced,
     /** Whether the last `follow` opened a stream. */
     wasAnswered: () => wasAnswered,
-    /** Whether the server accepted a streamed list and then did not deliver it, as when its etcd cannot report progress. */
+    /**
+     * Whether to try a paged list without backing off. That is the case if the server accepted a streamed list but did
+     * not complete it, for example because its etcd cannot report progress.
+     */
     listsAtOnce: (failure: unknown) => wasAnswered && listsNext && retryAfterOf(failure) === 0,
     /** Makes the next `follow` start with a complete list. */
     forget: () => (resourceVersion = undefined),

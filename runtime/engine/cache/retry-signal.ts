@@ -2,7 +2,7 @@
 
 import { type Clock, pause } from '../../process/clock.ts';
 
-/** `answered`: another watch has connected. `there`: a missing kind has probably appeared. */
+/** `answered` means that another watch has connected. `there` means that a missing kind has probably been installed. */
 export type Announcement = 'answered' | 'there';
 
 export interface RetrySignal {

@@ -13,7 +13,7 @@ export interface Store<T extends KubeObject> {
   delete(object: T): void;
   /** Removes every object of `namespace` (default: all) whose key is not in `seen`. */
   retain(seen: ReadonlySet<string>, namespace?: string): void;
-  /** `fieldsV1` of what `manager` owns by server-side apply, for managers in `owners`. */
+  /** Returns the `fieldsV1` that `manager` owns by server-side apply. Only the managers in `owners` are tracked. */
   owned(object: KubeObject, manager: string, subresource: string | undefined): unknown;
 }
 
@@ -87,7 +87,7 @@ export function keyOf({ metadata: { namespace, name = '' } }: KubeObject): Objec
   return { namespace, name };
 }
 
-/** An API server without `PartialObjectMetadata` sends whole objects. */
+/** Drops everything but the metadata, because an API server without `PartialObjectMetadata` sends whole objects. */
 function metadataOf<T extends KubeObject>({ apiVersion, kind, metadata }: T): T {
   return { apiVersion, kind, metadata } as T;
 }

@@ -14,7 +14,7 @@ export interface Validity {
 
 export interface LeafRequest extends Validity {
   readonly authority: ServingCertificate;
-  /** The first is also the common name. */
+  /** The first name is also the certificate's common name. */
   readonly dnsNames: readonly string[];
   readonly ipAddresses?: readonly string[];
 }
@@ -40,7 +40,7 @@ export async function makeAuthority(commonName: string, validity: Validity): Pro
   return pair(certificate, keys.privateKey);
 }
 
-/** A serving certificate. It never outlives its authority. */
+/** Creates a serving certificate, which expires no later than its CA. */
 export async function makeLeaf(request: LeafRequest): Promise<ServingCertificate> {
   const issuer = new x509.X509Certificate(request.authority.certificate);
   const keys = await generateKeys();
@@ -100,7 +100,7 @@ function importKey(pem: string): Promise<CryptoKey> {
 
 const pemBlock = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
 
-/** The certificates in PEM text, in their order; blocks that cannot be read are left out. */
+/** Parses the certificates in a PEM text, in order. Blocks that cannot be parsed are skipped. */
 export function certificatesIn(pem: string): readonly X509Certificate[] {
   return [...pem.matchAll(pemBlock)].flatMap(([block]) => {
     try {

@@ -30,7 +30,9 @@ function newestFirst(one: X509Certificate, other: X509Certificate): number {
   return byDate === 0 ? one.fingerprint256.localeCompare(other.fingerprint256) : byDate;
 }
 
-/** The fingerprint of the authority in `bundle` that signed the first certificate of `chain`, valid or not. */
+/**
+ * Returns the fingerprint of the CA in `bundle` that signed the first certificate of `chain`. Expiry is not checked.
+ */
 export function issuerIn(bundle: string, chain: string): string | undefined {
   const [leaf] = certificatesIn(chain);
   if (leaf === undefined) return undefined;

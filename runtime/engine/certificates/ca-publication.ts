@@ -36,7 +36,10 @@ export interface PublicationOptions {
 export interface Publication {
   /** Reads the configurations and, if `patch` is set, updates those that lack the bundle. */
   refresh(bundle: string): Promise<void>;
-  /** How long every configuration has trusted a certificate of this PEM chain or its issuer. Undefined if one does not. */
+  /**
+   * Returns how long all configurations have trusted a certificate of this PEM chain or its issuer, or undefined if
+   * some do not trust it.
+   */
   trustedForMs(chain: string): number | undefined;
   /** The problems that the last refresh found; undefined before the first. */
   readonly problems: readonly string[] | undefined;

@@ -13,7 +13,7 @@ import type { CertificateKeeper, KeeperOptions } from './self-managed.ts';
 import { serving } from './serving.ts';
 
 export interface CertificateFilesOptions extends KeeperOptions {
-  /** Holds `tls.crt` and `tls.key`. Their issuer fills in each `caBundle`. */
+  /** The directory with `tls.crt` and `tls.key`. Whoever issues them must also set each `caBundle`. */
   readonly directory: string;
   /** Polling interval, default 60,000. A file change or a call of `refresh` takes effect immediately. */
   readonly pollMs?: number;

@@ -5,13 +5,13 @@ import { bundleOf } from './ca-bundle.ts';
 import type { CertificateSet } from './secret.ts';
 
 export interface RenewalPolicy {
-  /** Common name of the authorities. */
+  /** The common name of the CAs. */
   readonly commonName: string;
   readonly dnsNames: readonly string[];
   readonly ipAddresses: readonly string[];
-  /** In milliseconds. A certificate is replaced when two thirds of its time have passed. */
+  /** The lifetime of a CA. CAs and leaves are replaced after two thirds of their lifetime. */
   readonly authorityMs: number;
-  /** At most a third of `authorityMs`, so that the CA's expiry never shortens a leaf. */
+  /** The lifetime of a leaf. It is at most a third of `authorityMs`, so that the CA's expiry never shortens a leaf. */
   readonly leafMs: number;
 }
 
@@ -19,7 +19,7 @@ const dayMs = 86_400_000;
 
 export const defaultLifetimes = { authorityMs: 365 * dayMs, leafMs: 90 * dayMs } as const;
 
-/** Clocks of API servers may be behind ours. */
+/** Certificates are backdated because an API server's clock may be behind ours. */
 const backdateMs = 5 * 60_000;
 
 function isDue(notAfter: Date, lifetimeMs: number, now: Date): boolean {
@@ -46,7 +46,7 @@ export async function withAuthority(
   return { ...certificates, authority, bundle: bundleOf([authority.certificate, certificates.bundle], rules) };
 }
 
-/** The reason to replace the leaf, or undefined. */
+/** Returns the reason why the leaf must be replaced, or undefined if it can stay. */
 export function leafDue(certificates: CertificateSet, policy: RenewalPolicy, now: Date): string | undefined {
   const [leaf] = certificatesIn(certificates.leaf?.certificate ?? '');
   const [authority] = certificatesIn(certificates.authority?.certificate ?? '');

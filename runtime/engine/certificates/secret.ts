@@ -12,10 +12,10 @@ export type SecretObject = KubeObject & Fields<models.V1Secret, 'type' | 'data'>
 
 /** A part that is missing or damaged is undefined. */
 export interface CertificateSet {
-  /** The newest authority, which signs. */
+  /** The newest CA, which signs new leaves. */
   readonly authority: ServingCertificate | undefined;
   readonly leaf: ServingCertificate | undefined;
-  /** The authorities to be trusted, PEM, the newest first. */
+  /** The CAs to trust, as PEM, newest first. */
   readonly bundle: string;
 }
 

@@ -15,7 +15,7 @@ import type { CertificateSet, SecretObject } from './secret.ts';
 import { certificateStore, type Stored } from './secret-store.ts';
 import { serving } from './serving.ts';
 
-/** What self-managed and mounted certificates both need. */
+/** The options that self-managed and mounted certificates share. */
 export interface KeeperOptions extends Omit<PublicationOptions, 'patch' | 'clock'> {
   readonly health: Health;
   readonly clock?: Clock;

@@ -12,7 +12,10 @@ export interface ServingOptions {
   readonly publication: Publication;
   /** How long a CA must be trusted before its leaf is served, so that every API server has noticed it. */
   readonly settleMs: number;
-  /** The same while the CA of the current certificate has been trusted longer, for clients that learn of it later. Default `settleMs`. */
+  /**
+   * Applies instead of `settleMs` when the next certificate has a newer CA than the current one. It gives other
+   * clients, which learn of a new CA later than the API server, time to catch up. Default `settleMs`.
+   */
   readonly newAuthorityMs?: number | undefined;
   readonly clock: Clock;
   readonly health: Health;
@@ -63,10 +66,13 @@ export function serving(options: ServingOptions): Serving {
     },
   });
 
-  /** Waiting is pointless if the bundle was replaced without overlap: the current certificate is already untrusted. */
+  /**
+   * Whether `next` can be served now. If the bundle was replaced without overlap, the current certificate is already
+   * untrusted and there is no reason to wait.
+   */
   const isSafe = (next: ServingCertificate): boolean => {
     if (current === undefined || !isCurrentValid()) return true;
-    // In this order, so that one CA of both is not younger for `next`.
+    // Measure `current` first. If both have the same CA, `nextMs` is then never the smaller value.
     const [currentMs, nextMs] = [current, next].map(({ certificate }) => publication.trustedForMs(certificate));
     if (nextMs === undefined) return false;
     return currentMs === undefined || nextMs >= (nextMs < currentMs ? newAuthorityMs : settleMs);

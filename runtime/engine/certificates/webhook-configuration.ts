@@ -5,7 +5,7 @@ import { keyText } from '../../encoding/object-key.ts';
 import type { Fields, models } from '../../encoding/wire.ts';
 import type { Kind, KubeObject } from '../types.ts';
 
-/** A MutatingWebhookConfiguration or ValidatingWebhookConfiguration, as far as it is read here. */
+/** The fields that this folder reads from a MutatingWebhookConfiguration or ValidatingWebhookConfiguration. */
 export interface WebhookConfigurationObject extends KubeObject {
   readonly webhooks?: readonly Fields<models.V1ValidatingWebhook, 'name' | 'clientConfig'>[];
 }
@@ -49,7 +49,7 @@ function wrongEndpoint({ service, url }: ClientConfig, endpoint: WebhookEndpoint
   return actual === wanted ? undefined : `calls ${actual} instead of ${wanted}`;
 }
 
-/** The bundles of its webhooks, PEM. */
+/** Returns the CA bundle of each webhook, as PEM. */
 export function bundlesIn(configuration: WebhookConfigurationObject): readonly string[] {
   return (configuration.webhooks ?? []).map(({ clientConfig }) => decode(clientConfig.caBundle));
 }

@@ -1,4 +1,4 @@
-/** Asks the API server what the caller may do. */
+/** Asks the API server which permissions the current user has. */
 
 import type { models, Wire } from '../../encoding/wire.ts';
 import type { Kind, KubeObject } from '../types.ts';
@@ -7,10 +7,10 @@ import type { CallOptions, Client } from './client.ts';
 export interface Access {
   readonly verb: string;
   readonly group: string;
-  /** With its subresource, as in a role: `pods/proxy`. */
+  /** The resource with its subresource, written as in a role, such as `pods/proxy`. */
   readonly resource: string;
   readonly name?: string | undefined;
-  /** Undefined: in all. */
+  /** Undefined means all namespaces. */
   readonly namespace?: string | undefined;
 }
 
@@ -34,10 +34,13 @@ export async function isAllowed(client: Client, access: Access, options: CallOpt
   return (await review(client, 'SelfSubjectAccessReview', { resourceAttributes }, options)).status?.allowed === true;
 }
 
-/** No namespace can have this name, so only rules of the whole cluster hold there. */
+/** No namespace can have this name, so a review for it returns only the cluster-wide rules. */
 const nowhere = 'no.namespace';
 
-/** The caller's rules in a namespace, or in all. An authorizer other than RBAC may allow more. */
+/**
+ * Returns the current user's rules in a namespace, or the cluster-wide rules if it is undefined. An authorizer other
+ * than RBAC may allow more.
+ */
 export async function rulesIn(
   client: Client,
   namespace: string | undefined,

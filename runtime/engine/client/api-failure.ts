@@ -7,7 +7,7 @@ export interface FailedAnswer {
   readonly status: number;
   readonly text: string;
   readonly retryAfter: string | readonly string[] | undefined;
-  /** `GET /api/v1/…`. */
+  /** The method and path, such as `GET /api/v1/pods`. */
   readonly request: string;
 }
 
@@ -24,7 +24,7 @@ export function apiErrorOf({ status, text, retryAfter, request }: FailedAnswer):
   });
 }
 
-/** The object of a watch's ERROR event. */
+/** Converts the object of a watch's ERROR event. */
 export function watchFailure(object: unknown, request: string): ApiError {
   const code = member(object, 'code');
   return new ApiError({
@@ -53,7 +53,7 @@ function fieldsOf({ reason, message, details }: JsonRecord) {
   };
 }
 
-/** `Retry-After` in seconds, as milliseconds; the API server never sends a date. */
+/** Converts `Retry-After` from seconds to milliseconds. The API server never sends the date form. */
 function retryAfterMs(header: string | readonly string[] | undefined): number | undefined {
   const seconds = typeof header === 'string' ? Number(header) : Number.NaN;
   return Number.isFinite(seconds) && seconds >= 0 ? seconds * 1000 : undefined;

@@ -18,10 +18,10 @@ export interface ListOptions extends CallOptions {
 }
 
 export interface Page<T> {
-  /** Each carries apiVersion and kind, which the API server leaves out of lists. */
+  /** Each item has `apiVersion` and `kind`, although the API server omits them in lists. */
   readonly items: readonly T[];
   readonly resourceVersion: string;
-  /** Present when there is more. */
+  /** The continue token. Undefined on the last page. */
   readonly continueFrom: string | undefined;
 }
 
@@ -49,7 +49,7 @@ export interface CreateOptions extends WriteOptions {
 
 export interface WatchOptions extends ListOptions {
   readonly resourceVersion?: string | undefined;
-  /** Stream the present objects first. */
+  /** Streams the existing objects before any changes. */
   readonly initialEvents?: boolean;
   /** The API server ends the stream after this long. */
   readonly timeoutSeconds: number;
@@ -58,22 +58,22 @@ export interface WatchOptions extends ListOptions {
 export interface Client {
   /** Throws a 404 as `ApiError`; `liveReader` turns it into undefined. */
   get<T extends KubeObject>(kind: Kind<T>, key: ObjectKey, options?: CallOptions): Promise<T>;
-  /** One page, or all. */
+  /** Returns one page if `limit` is set, and all objects otherwise. */
   list<T extends KubeObject>(kind: Kind<T>, options?: ListOptions): Promise<Page<T>>;
   create<T extends KubeObject>(kind: Kind<T>, object: T, options?: CreateOptions): Promise<T>;
-  /** PUT: fails with 409 when `metadata.resourceVersion` is not the live one. */
+  /** Sends a PUT, which fails with 409 if `metadata.resourceVersion` is out of date. */
   replace<T extends KubeObject>(kind: Kind<T>, object: T, options?: CreateOptions): Promise<T>;
   /** Server-side apply. */
   apply(fragment: Fragment, options: ApplyOptions): Promise<KubeObject>;
-  /** JSON merge patch; guarded when `target.uid` is given. */
+  /** Sends a JSON merge patch. If `target.uid` is given, the patch fails on an object with another uid. */
   mergePatch(target: ObjectRef, body: Readonly<Record<string, unknown>>, options?: PatchOptions): Promise<KubeObject>;
-  /** JSON Patch, operations as given. */
+  /** Sends a JSON Patch. It does not check `target.uid`. */
   jsonPatch(target: ObjectRef, operations: readonly unknown[], options?: WriteOptions): Promise<KubeObject>;
   /** Deletes with background propagation. `target.uid`, if given, is a precondition. */
   remove(target: ObjectRef, options?: CallOptions): Promise<void>;
-  /** A token of a ServiceAccount for one audience, valid for ten minutes. */
+  /** Creates a ServiceAccount token for one audience, valid for ten minutes. */
   createToken(account: ObjectKey, audience: string, options?: CallOptions): Promise<string>;
-  /** The raw lines of a watch, in chunks. */
+  /** Opens a watch and returns its unparsed response body. */
   watch(kind: Kind, options: WatchOptions): Promise<AsyncIterable<Buffer>>;
   /** See `Transport.dropConnections`. */
   dropConnections(): void;

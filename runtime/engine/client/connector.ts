@@ -21,18 +21,21 @@ export interface ConnectorOptions {
   readonly tls: () => Promise<TlsMaterial>;
   readonly proxy: URL | undefined;
   readonly allowH2: boolean;
-  /** For each of: connecting, the proxy's answer, and TLS through its tunnel. */
+  /** The timeout for each step: connecting, the proxy's response, and the TLS handshake through its tunnel. */
   readonly connectMs: number;
   /** Whether the socket ends at the proxy; see `isForwarded`. */
   readonly endsAtProxy?: boolean;
 }
 
-/** Node's authorities and those of the operating system, where a company installs its own. */
+/** Returns Node's CAs and those of the operating system, which is where a company installs its own. */
 export function trustedAuthorities(): string {
   return [...getCACertificates('default'), ...getCACertificates('system')].join('\n');
 }
 
-/** Whether requests go to the proxy with their whole URL. HTTP proxies expect this for plain HTTP, and refuse a tunnel. */
+/**
+ * Whether requests are sent to the proxy with their full URL instead of through a tunnel. HTTP proxies require this for
+ * plain HTTP.
+ */
 export function isForwarded(target: URL, proxy: URL | undefined): proxy is URL {
   return proxy !== undefined && target.protocol === 'http:' && !isSocks(proxy);
 }
@@ -63,13 +66,16 @@ async function open(target: buildConnector.Options, options: ConnectorOptions): 
   });
 }
 
-/** An address may not be sent as the server's name, so it is only compared with the certificate. */
+/** TLS does not allow an IP address as the server name (SNI), so an address is only compared with the certificate. */
 function identityCheck(servername: string | undefined) {
   if (servername === undefined || isIP(servername) === 0) return { servername };
   return { checkServerIdentity: (_: string, peer: PeerCertificate) => checkServerIdentity(servername, peer) };
 }
 
-/** kubectl checks an HTTPS proxy against the cluster's authority, so that is trusted beside the usual ones. */
+/**
+ * Connects through a proxy. kubectl verifies an HTTPS proxy against the cluster's CA, so that CA is trusted in addition
+ * to the usual ones.
+ */
 async function throughProxy(proxy: URL, target: URL, tls: TlsMaterial, options: ConnectorOptions): Promise<Socket> {
   const { connectMs: timeout, endsAtProxy = false } = options;
   const isTls = proxy.protocol === 'https:';

@@ -1,4 +1,4 @@
-/** Turns the user of a kubeconfig into credentials, and into the headers that impersonate somebody else. */
+/** Turns the user entry of a kubeconfig into credentials and impersonation headers. */
 
 import type { Clock } from '../../process/clock.ts';
 import type { Context, Environment } from './kubeconfig-files.ts';
@@ -12,14 +12,17 @@ export interface Credentials {
   readonly authorization?: string | undefined;
   readonly cert?: string | Buffer | undefined;
   readonly key?: string | Buffer | undefined;
-  /** When to ask again, in milliseconds since 1970. */
+  /** The time at which the credentials must be loaded again, in milliseconds since 1970. */
   readonly untilMs: number;
 }
 
 /** Files are read again after this long, because tokens and certificates in them are rotated. */
 export const rereadMs = 60_000;
 
-/** As with kubectl, plain HTTP gets no credentials, and a login plugin runs only if the user has no others. */
+/**
+ * As in kubectl, no credentials are sent over plain HTTP, and a login plugin runs only if the user has no other
+ * credentials.
+ */
 export async function credentialsOf(context: Context, env: Environment, clock: Clock): Promise<Credentials> {
   const { user, server } = context;
   if (!server.startsWith('https:')) return { untilMs: Infinity };
@@ -56,7 +59,10 @@ function tokenFileOf(user: Section): string | undefined {
   }
 }
 
-/** kubectl has dropped every provider but `oidc`. Those such as `gcp` and `azure` still work here, if they name a command. */
+/**
+ * Gets a token from an `auth-provider`. kubectl supports only `oidc`, but providers such as `gcp` and `azure` also work
+ * here if they have a valid token or a command.
+ */
 async function tokenOf(provider: Section, env: Environment, clock: Clock): Promise<ProviderToken> {
   const name = provider.text('name');
   const config = provider.section('config');

@@ -1,4 +1,4 @@
-/** Creates or applies as a dry run, and tells a refusal from a failure. */
+/** Sends a create or an apply as a dry run, and distinguishes a rejected object from a failed request. */
 
 import { member } from '../../encoding/json.ts';
 import { ApiError, isAlreadyExists } from '../errors.ts';
@@ -16,7 +16,7 @@ export function dryRunOf(client: Pick<Client, 'create' | 'apply'>, signal?: Abor
       await client.apply({ kind, body: object as Fragment['body'] }, { ...call, fieldManager: options.applyAs });
       return {};
     } catch (error) {
-      // The name is looked up after admission.
+      // The API server checks the name after admission, so the object has been admitted.
       if (isAlreadyExists(error)) return {};
       if (!(error instanceof ApiError)) throw error;
       const message = member(error.body, 'message');

@@ -25,9 +25,10 @@ export function isDeadSession(error: unknown): boolean {
 const channel = 'http2.client.stream.created';
 
 /**
- * Gives every HTTP/2 client stream of this process a listener for errors, until the returned function is called. undici reports errors of
- * a stream through its request; one that arrives after the request has ended (the connection breaks while an aborted stream still
- * closes) has no listener there, and Node then ends the process.
+ * Adds an error listener to every new HTTP/2 client stream of this process, until the returned function is called.
+ *
+ * undici reports a stream's errors through its request. An error can also arrive after the request has ended, when the
+ * connection breaks while an aborted stream is closing. Without a listener, that error would crash the process.
  */
 export function catchStreamErrors(): () => void {
   const onCreated = (message: unknown): void => {

@@ -19,21 +19,24 @@ export interface KubeconfigSource {
   readonly context?: string | undefined;
   /** Default: the context's cluster. */
   readonly cluster?: string | undefined;
-  /** For `KUBECONFIG`, the proxy variables and login plugins. */
+  /** The environment, which supplies `KUBECONFIG` and the proxy variables and is passed to login plugins. */
   readonly env: Environment;
 }
 
 export interface Context {
   readonly name: string;
   readonly namespace: string | undefined;
-  /** Without a trailing slash. */
+  /** The server's URL, without a trailing slash. */
   readonly server: string;
   readonly cluster: Section;
-  /** Without fields if the context needs no user. */
+  /** An empty section if the context needs no user. */
   readonly user: Section;
 }
 
-/** The first file that has a current context, or an entry of some name, decides. Entries are never mixed. */
+/**
+ * Merges the files as kubectl does. The first file that sets the current context, or has an entry of a given name,
+ * wins. Entries from different files are never combined.
+ */
 export function readContext(source: KubeconfigSource): Context {
   const files = readFiles(source);
   const name = source.context || files.map((file) => file.text('current-context')).find(Boolean);
@@ -49,7 +52,7 @@ export function readContext(source: KubeconfigSource): Context {
   return { name, namespace: context.text('namespace'), server, cluster, user: user ?? nobody };
 }
 
-/** Skips files that do not exist, unless none does. */
+/** Skips files that do not exist, but throws if none exists. */
 function readFiles({ path, text, env }: KubeconfigSource): readonly Section[] {
   if (text !== undefined) return [new Section('(given as text)', '', parseKubeconfig(Buffer.from(text)))];
   const listed = path ? [path] : (env['KUBECONFIG'] ?? '').split(delimiter).filter(Boolean);

@@ -9,7 +9,7 @@ import { InvalidKubeconfig } from '../errors.ts';
 /** An absent, null or empty field counts as not set. A field of the wrong type throws. */
 export class Section {
   readonly file: string;
-  /** Such as `user admin`; empty for the top level. */
+  /** The location in the file for error messages, such as `user admin`. It is empty for the top level. */
   readonly place: string;
   readonly fields: JsonRecord;
 
@@ -47,13 +47,13 @@ export class Section {
     return this.#list(key).map((item, at) => this.#section(`${key}[${at}]`, this.#below(`${key}[${at}]`), item));
   }
 
-  /** A relative path starts at the folder of the file that holds it. */
+  /** Resolves a relative path against the folder of the kubeconfig file. */
   path(key: string): string | undefined {
     const path = this.text(key);
     return path && resolve(dirname(this.file), path);
   }
 
-  /** The content of `KEY-data`, else of the file that `KEY` names. */
+  /** Returns the decoded value of `KEY-data` if it is set, and otherwise the content of the file that `KEY` names. */
   content(key: string): Buffer | undefined {
     const data = this.text(`${key}-data`);
     if (data !== undefined) {

@@ -17,13 +17,19 @@ export interface Connection {
   /** Namespace of the kubeconfig's context or of the pod. */
   readonly currentNamespace: string | undefined;
   readonly proxy?: URL | undefined;
-  /** Headers for every request, each with its values. */
+  /** The impersonation headers to send with every request. */
   readonly impersonation?: Readonly<Record<string, readonly string[]>>;
-  /** The `Authorization` header; undefined with client certificates. It waits for a login, if one is needed. */
+  /**
+   * Returns the `Authorization` header, or undefined if only a client certificate is used. It waits for a login if one
+   * is needed.
+   */
   authorization(): Promise<string | undefined>;
   /** Called for each new connection, so that rotated certificates are picked up. */
   tls(): Promise<TlsMaterial>;
-  /** Called after a 401 with the header that was sent. Forgets the credentials, unless they are newer. */
+  /**
+   * Called after a 401 with the header that was rejected. Discards the cached credentials, unless they have been
+   * replaced since.
+   */
   refresh(rejected?: string): void;
 }
 
@@ -37,7 +43,9 @@ export interface InCluster {
 
 const serviceAccountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** The pod's own service account. The token is read again when its file changes, every 60 s, and after a 401. */
+/**
+ * Connects as the pod's service account. The token is read again when its file changes, every 60 s, and after a 401.
+ */
 export function inClusterConnection({ host, port, directory = serviceAccountDirectory }: InCluster, clock: Clock) {
   const read = (name: string): string => readOrExplain(join(directory, name));
   const tokenPath = join(directory, 'token');
@@ -71,8 +79,8 @@ function readOrExplain(path: string): string {
 }
 
 /**
- * Reads kubeconfigs as kubectl does. Credentials are read again when they end or are rejected, and concurrent requests
- * share one login. It and its methods reject with `InvalidKubeconfig`.
+ * Reads kubeconfigs as kubectl does. Credentials are loaded again when they expire or are rejected, and concurrent
+ * requests share one login. This function and the connection's methods reject with `InvalidKubeconfig`.
  */
 export function kubeconfigConnection(given: Partial<KubeconfigSource>, clock: Clock): Promise<Connection> {
   return new Promise((resolve) => resolve(connectionOf({ env: process.env, ...given }, clock)));
@@ -109,8 +117,9 @@ function connectionOf(source: KubeconfigSource, clock: Clock): Connection {
 }
 
 /**
- * The context with the credentials that its files hold now. It stays as it was if they are gone or half written, are a
- * pipe, or lead to another server or user, whose credentials must not go to this server.
+ * Reads the context again to pick up new credentials. Returns the old context if the file is missing, half written or a
+ * pipe. It also does so if the context now names another server or user, because their credentials must not be sent to
+ * this server.
  */
 function readAgain(source: KubeconfigSource, old: Context): Context {
   try {

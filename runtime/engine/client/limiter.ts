@@ -4,13 +4,15 @@ import type { Clock } from '../../process/clock.ts';
 import { fullBucket, msUntilToken, type Rate, takeTokens, tokensIn } from '../../process/token-bucket.ts';
 
 export interface Limiter {
-  /** Takes one token and returns how long its holder must wait before acting, in milliseconds. First come, first served. */
+  /**
+   * Takes one token and returns how many milliseconds the caller must wait before acting. Callers are served in order.
+   */
   reserve(): number;
   /** Takes one token if there is one now. */
   tryTake(): boolean;
 }
 
-/** A bucket that starts full. */
+/** The bucket starts full. */
 export function createLimiter(rate: Rate, clock: Clock): Limiter {
   let bucket = fullBucket;
   return {
@@ -29,5 +31,5 @@ export function createLimiter(rate: Rate, clock: Clock): Limiter {
   };
 }
 
-/** No limit: for leader election, whose requests must never wait behind others. */
+/** A limiter for requests that must never wait behind others, such as those of leader election. */
 export const unlimited: Limiter = { reserve: () => 0, tryTake: () => true };

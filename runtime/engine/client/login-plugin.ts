@@ -1,4 +1,4 @@
-/** Runs the credential plugin of a kubeconfig (`exec`), which may talk to the user. */
+/** Runs the credential plugin of a kubeconfig (`exec`), which may prompt the user. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,11 +14,14 @@ export interface Login {
   readonly token: string | undefined;
   readonly cert: string | undefined;
   readonly key: string | undefined;
-  /** In milliseconds since 1970; infinite if the plugin names no end. */
+  /** The expiry in milliseconds since 1970, or infinity if the plugin reports none. */
   readonly untilMs: number;
 }
 
-/** The plugin writes to our standard error, reads our terminal if it may, and takes as long as the user does. */
+/**
+ * The plugin inherits standard error, and also the terminal if it may be interactive. There is no timeout, because it
+ * may wait for the user.
+ */
 export async function runLoginPlugin(exec: Section, context: Context, env: Environment): Promise<Login> {
   const name = exec.text('command');
   if (name === undefined) throw exec.error('command is missing: name the login plugin');
@@ -76,7 +79,7 @@ function clusterInfo({ cluster }: Context) {
   };
 }
 
-/** kubectl takes JSON or YAML. */
+/** Parses the plugin's output. Like kubectl, it accepts JSON or YAML. */
 function loginOf(output: Buffer): Login | undefined {
   let status: unknown;
   try {
@@ -88,7 +91,7 @@ function loginOf(output: Buffer): Login | undefined {
     .map((name) => member(status, name))
     .map((value) => (typeof value === 'string' && value !== '' ? value : undefined));
   if ((token ?? cert) === undefined || (cert === undefined) !== (key === undefined)) return undefined;
-  // Go's zero time, in the year 1, means no end.
+  // Go's zero time, in the year 1, means that the credentials do not expire.
   const endMs = Date.parse(end ?? '');
   return { token, cert, key, untilMs: endMs > 0 ? endMs : Infinity };
 }

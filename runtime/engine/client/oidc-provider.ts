@@ -1,4 +1,4 @@
-/** The ID token of a kubeconfig's `oidc` auth provider, refreshed and saved as kubectl does it. */
+/** Gets the ID token of a kubeconfig's `oidc` auth provider, and refreshes and saves it as kubectl does. */
 
 import { accessSync, constants, readFileSync, writeFileSync } from 'node:fs';
 import { Agent, request } from 'undici';
@@ -15,7 +15,10 @@ import { proxyFromEnvironment } from './proxy-choice.ts';
 const marginMs = 10_000;
 const answerMs = 30_000;
 
-/** A refresh token may work only once, so it is used only if the file can take its successor. */
+/**
+ * Returns a valid ID token. A refresh token may work only once, so it is used only if the kubeconfig is writable and
+ * the next one can be saved.
+ */
 export async function oidcToken(config: Section, env: Environment, clock: Clock): Promise<string> {
   const stored = config.text('id-token');
   if (stored !== undefined && !(endOf(stored) < clock.now().getTime() + marginMs)) return stored;
@@ -33,7 +36,7 @@ export async function oidcToken(config: Section, env: Environment, clock: Clock)
   }
 }
 
-/** Not a number if the token does not tell. */
+/** Returns the token's expiry in milliseconds since 1970, or NaN if it has none. */
 function endOf(token: string): number {
   try {
     return Number(member(JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString()), 'exp')) * 1000;
@@ -73,7 +76,7 @@ async function refresh(config: Section, refreshToken: string, env: Environment):
   );
 }
 
-/** Changes every entry that holds the used refresh token. Comments and the other entries stay. */
+/** Saves the new tokens in every entry that holds the used refresh token. Comments and other entries are preserved. */
 function save(file: string, used: string, tokens: Readonly<Record<string, unknown>>): void {
   const document = kubeconfigDocument(readFileSync(file));
   if (document === undefined) return;

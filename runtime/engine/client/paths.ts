@@ -1,8 +1,8 @@
-/** Builds API paths and converts object keys to and from text. */
+/** Builds the URL paths of API objects and collections, and parses `NAMESPACE/NAME` keys. */
 
 import type { Kind, ObjectKey } from '../types.ts';
 
-/** Path of a collection: of one namespace, or of the whole cluster without one. */
+/** Returns the path of a collection in one namespace, or in the whole cluster if `namespace` is undefined. */
 export function collectionPath(kind: Kind, namespace?: string): string {
   const root = kind.apiVersion.includes('/') ? `/apis/${kind.apiVersion}` : `/api/${kind.apiVersion}`;
   const scope = kind.namespaced && namespace !== undefined ? `/namespaces/${encodeURIComponent(namespace)}` : '';

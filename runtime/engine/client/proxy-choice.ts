@@ -6,13 +6,13 @@ import type { Environment } from './kubeconfig-files.ts';
 
 export const proxyExpected = 'must be a URL that begins with http://, https:// or socks5://';
 
-/** Undefined if the text is no URL of a proxy. */
+/** Returns undefined unless the text is an HTTP, HTTPS or SOCKS 5 URL. */
 export function parseProxy(text: string): URL | undefined {
   const url = URL.parse(text);
   return url !== null && /^(https?|socks5h?):$/.test(url.protocol) && url.hostname !== '' ? url : undefined;
 }
 
-/** The host of a URL as sockets take it: an IPv6 address has no brackets. */
+/** Returns the host in the form that sockets expect, without the brackets of an IPv6 address. */
 export function hostOf({ hostname }: URL): string {
   return hostname.replace(/^\[(.*)\]$/, '$1');
 }
@@ -21,7 +21,10 @@ export function portOf({ port, protocol }: URL): number {
   return Number(port || ({ 'http:': 80, 'https:': 443 }[protocol] ?? 1080));
 }
 
-/** `HTTPS_PROXY` or `HTTP_PROXY`, unless the host is this machine or `NO_PROXY` names it. Upper case wins. */
+/**
+ * Returns the proxy in `HTTPS_PROXY` or `HTTP_PROXY`, unless the target is a loopback address or matches `NO_PROXY`.
+ * The upper-case variables take precedence over the lower-case ones.
+ */
 export function proxyFromEnvironment(target: URL, env: Environment): URL | undefined {
   const read = (name: string): string => env[name] || env[name.toLowerCase()] || '';
   const name = target.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
@@ -34,7 +37,10 @@ export function proxyFromEnvironment(target: URL, env: Environment): URL | undef
   return proxy;
 }
 
-/** An entry is `*`, a network, or an address or domain with an optional port. A leading dot means subdomains only. */
+/**
+ * Whether a `NO_PROXY` entry matches the target. An entry is `*`, a network, or an address or domain with an optional
+ * port. A leading dot matches subdomains only.
+ */
 function covers(entry: string, target: URL): boolean {
   if (entry === '*') return true;
   const host = hostOf(target);

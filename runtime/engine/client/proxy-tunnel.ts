@@ -6,7 +6,10 @@ import { hostOf, portOf } from './proxy-choice.ts';
 
 const longestHead = 16_384;
 
-/** When it resolves, `socket`, which is connected to the proxy, leads to `target`. */
+/**
+ * Takes a socket that is connected to the proxy. Once the promise resolves, the socket carries data to and from
+ * `target`.
+ */
 export function openTunnel(socket: Socket, proxy: URL, target: URL): Promise<void> {
   return (isSocks(proxy) ? socks : connect)(socket, proxy, target);
 }
@@ -15,7 +18,7 @@ export function isSocks({ protocol }: URL): boolean {
   return protocol.startsWith('socks');
 }
 
-/** The header for the user and password in the proxy's URL, if it has any. */
+/** Returns the authorization header for the user and password in the proxy's URL, if it has any. */
 export function proxyHeaders({ username, password }: URL): Readonly<Record<string, string>> {
   const pair = Buffer.from(`${unescape(username)}:${unescape(password)}`);
   return pair.length === 1 ? {} : { 'proxy-authorization': `Basic ${pair.toString('base64')}` };

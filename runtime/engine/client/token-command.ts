@@ -8,11 +8,14 @@ import type { Section } from './kubeconfig-section.ts';
 
 export interface ProviderToken {
   readonly token: string;
-  /** In milliseconds since 1970; absent if the provider names no end. */
+  /** The expiry in milliseconds since 1970. It is absent if the provider reports none. */
   readonly untilMs?: number;
 }
 
-/** No shell is involved. The token is not saved. No error quotes the output, which may hold one. */
+/**
+ * Runs the command without a shell and does not save the token. Errors never quote the output, because it may contain a
+ * token.
+ */
 export async function commandToken(config: Section, env: Environment): Promise<ProviderToken> {
   const command = config.text('cmd-path') ?? '';
   const running = promisify(execFile)(command, wordsOf(config.text('cmd-args') ?? ''), { env: { ...env } });

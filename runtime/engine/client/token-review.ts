@@ -1,4 +1,4 @@
-/** Asks the API server whose a token is. */
+/** Authenticates a token with a TokenReview. */
 
 import type { Fields, models, Wire } from '../../encoding/wire.ts';
 import type { Kind, KubeObject } from '../types.ts';
@@ -6,7 +6,7 @@ import type { Client } from './client.ts';
 
 export type TokenUser = Wire<models.V1UserInfo>;
 
-/** Undefined unless the user is a ServiceAccount. */
+/** Returns the namespace of a ServiceAccount, or undefined for any other user. */
 export function accountNamespace({ username = '' }: TokenUser): string | undefined {
   return /^system:serviceaccount:([^:]+):[^:]+$/.exec(username)?.[1];
 }
@@ -20,7 +20,7 @@ const kind: Kind<TokenReview> = {
   namespaced: false,
 };
 
-/** Undefined unless the token is valid for the audience. Throws if the API server gives no verdict. */
+/** Returns the token's user, or undefined if the token is not valid for the audience. Throws if the request fails. */
 export async function reviewUser(
   client: Pick<Client, 'create'>,
   token: string,
@@ -28,6 +28,6 @@ export async function reviewUser(
 ): Promise<TokenUser | undefined> {
   const review = { apiVersion: kind.apiVersion, kind: kind.kind, metadata: {}, spec: { token, audiences: [audience] } };
   const { status = {} } = await client.create<TokenReview>(kind, review, { retries: 0, deadlineMs: 10_000 });
-  // An authenticator that knows nothing of audiences accepts a token and leaves them out.
+  // An authenticator that does not support audiences accepts the token and returns none, so check them here.
   return status.authenticated === true && status.audiences?.includes(audience) === true ? status.user : undefined;
 }

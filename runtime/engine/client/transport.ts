@@ -1,4 +1,7 @@
-/** Requests to one API server: a shared connection, authentication, deadlines, limits, the retry policy, and metrics. */
+/**
+ * Sends HTTP requests to one API server. It handles the connection pool, authentication, timeouts, rate limiting,
+ * retries and metrics, and `client.ts` builds the Kubernetes verbs on top of it.
+ */
 
 import { Agent, type Dispatcher } from 'undici';
 import { type Clock, pause } from '../../process/clock.ts';
@@ -29,7 +32,7 @@ export interface RequestSpec {
   readonly accept?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
-  /** For the whole request with its retries but without a login, in milliseconds. Default: the transport's. */
+  /** The timeout for the whole request, including retries but not the login. The default is the transport's. */
   readonly deadlineMs?: number | undefined;
   /** Reads are retried after network and server errors, writes only after 429 or 5xx with `Retry-After`. Default 3. */
   readonly retries?: number | undefined;
@@ -46,13 +49,16 @@ export interface ProxiedAnswer {
 }
 
 export interface Transport {
-  /** The answer's JSON. Throws `ApiError`, `ApiUnreachable`, or the signal's reason. */
+  /** Returns the parsed JSON response. Throws `ApiError`, `ApiUnreachable` or the signal's reason. */
   request(spec: RequestSpec): Promise<unknown>;
   /** Streams the response body until the signal aborts. The deadline applies only until the response begins. */
   stream(spec: RequestSpec): Promise<AsyncIterable<Buffer>>;
-  /** Through the API server's proxy. An answer with the header `mark` is the far end's, whatever its status; other failures throw. */
+  /**
+   * Sends a request through the API server's proxy. A response with the header `mark` comes from the proxied server and
+   * is returned whatever its status. Any other response throws.
+   */
   proxied(spec: RequestSpec, mark: string): Promise<ProxiedAnswer>;
-  /** New requests take new connections; the old ones close when their requests have ended. */
+  /** Makes new requests use new connections. The old connections close once their requests have ended. */
   dropConnections(): void;
   /** Ends every connection and every request. */
   close(): Promise<void>;
@@ -71,13 +77,13 @@ export interface TransportOptions {
   readonly connectMs?: number;
   /** Interval of HTTP/2 pings. A ping that is unanswered when the next is due closes the connection. Default 15,000. */
   readonly pingMs?: number;
-  /** Default true. */
+  /** Whether HTTP/2 may be used. Default true. */
   readonly allowH2?: boolean;
 }
 
 const longestRetryAfterMs = 30_000;
 
-/** One transport has one pool of connections. */
+/** Each transport has its own connection pool. */
 export function createTransport(options: TransportOptions): Transport {
   const { connection, clock, limiter } = options;
   const origin = new URL(connection.server);
@@ -221,7 +227,7 @@ const readWhole: Read<ProxiedAnswer> = async ({ statusCode, headers, body }) => 
   body: Buffer.from(await body.arrayBuffer()),
 });
 
-/** What precedes every path, and the headers of every request. */
+/** Returns the prefix for every request path and the headers that every request carries. */
 function addressing(origin: URL, { connection: { proxy, impersonation = {} }, userAgent }: TransportOptions) {
   const path = origin.pathname === '/' ? '' : origin.pathname;
   const impersonated = Object.entries(impersonation).map(([name, values]) => [name, [...values]] as const);

@@ -1,6 +1,9 @@
 /** Reads the warnings that the API server sends in `Warning` headers. */
 
-/** Each has the form `299 - "text"`, with quotes and backslashes escaped. HTTP/2 clients join repeated headers with commas. */
+/**
+ * Calls `report` with the text of each warning. A warning has the form `299 - "text"`, with quotes and backslashes
+ * escaped. HTTP/2 clients join repeated headers with commas.
+ */
 export function reportWarnings(
   header: string | readonly string[] | undefined,
   report: ((text: string) => void) | undefined,

@@ -1,4 +1,7 @@
-/** The writes of a source that works outside of reconciles. A refusal by the API server is a value. */
+/**
+ * Implements `Writer`, for sources that write outside of reconciles. A rejection by the API server is returned as a
+ * value instead of thrown.
+ */
 
 import { ApiError, isNotFound, isOtherUid } from '../errors.ts';
 import type { WriteAnswer, Writer } from '../types.ts';

@@ -19,7 +19,7 @@ export interface CacheSync {
   readonly isRefused: boolean;
 }
 
-/** Starts no watch until a method is called. */
+/** Creating the object starts no watch. The watches start when its methods are first called. */
 export function createCacheSync(
   controller: Pick<Controller, 'primary' | 'reads' | 'triggers' | 'optional' | 'hints'>,
   cache: Cache,

@@ -40,12 +40,13 @@ export interface ControllerOptions extends ReconcileDependencies {
 /** Requeue delay while the cache lags behind our last write. */
 const behindMs = 25;
 
-/** How long reconciles may follow each other in one turn of the event loop. */
+/** How long consecutive reconciles may run before they yield to the event loop. */
 const turnMs = 10;
 
 /**
- * A reconcile that needs no request never waits for I/O, so a new leader would work off its whole queue in one turn of the event loop,
- * while the renewal of its Lease and admissions wait. The returned function ends the turn when it has lasted long enough.
+ * Returns a function that yields to the event loop if `turnMs` have passed since it last did. A reconcile that sends no
+ * request never waits for I/O. Without yielding, a new leader would process its whole queue while Lease renewals and
+ * admission requests wait.
  */
 function createGiveWay(): () => Promise<void> {
   let sinceMs = performance.now();
@@ -157,7 +158,7 @@ function settle(key: string, outcome: Settled, { queue, meter, failures }: Settl
       queue.addAfter(key, behindMs);
       return meter.result('requeue_after');
     case 'lost':
-      // The term is over; the next holder of the lease sees every key.
+      // The lease is lost. The next leader reconciles every key, so there is no need to retry.
       return meter.result('requeue');
     default:
   }

@@ -23,7 +23,10 @@ export function followDependentWatches(
     }
     for (const watch of needed) if (!running.has(watch)) running.set(watch, cache.subscribe(watch, changed));
   };
-  /** Deferred, because listeners are called from within the cache, and by `subscribe` itself. */
+  /**
+   * Updates the watches in a microtask, because this listener is called from inside the cache and by `subscribe`
+   * itself.
+   */
   const changed = (): void =>
     queueMicrotask(() => {
       if (isStopped) return;

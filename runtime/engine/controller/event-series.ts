@@ -11,7 +11,7 @@ export interface EventInput {
   readonly controller: string;
 }
 
-/** The API server refuses longer ones. */
+/** The API server rejects notes with more bytes than this. */
 const longestNote = 1024;
 /** An ongoing series is written again after this interval. */
 const refreshMs = 30 * 60_000;
@@ -21,13 +21,13 @@ export const finishedMs = 6 * 60_000;
 /** One event and how often it has happened. */
 export interface Series {
   readonly input: EventInput;
-  /** Name of the Event object. */
+  /** The name of the Event object. */
   readonly name: string;
   count: number;
   /** Time of the last occurrence. */
   last: Date;
   lastMs: number;
-  /** Count and monotonic time of the last write; 0: never written. */
+  /** The count and the monotonic time of the last write. Both are 0 before the first write. */
   writtenCount: number;
   writtenMs: number;
 }
@@ -60,7 +60,7 @@ export function isFinished(series: Series, nowMs: number): boolean {
   return nowMs - series.lastMs >= finishedMs;
 }
 
-/** Cut at the API server's limit, on a whole character. */
+/** Truncates a note to the API server's limit without splitting a character. */
 export function fittingNote(note: string): string {
   if (Buffer.byteLength(note) <= longestNote) return note;
   let cut = note.slice(0, longestNote - 3);
@@ -68,7 +68,7 @@ export function fittingNote(note: string): string {
   return `${cut.replace(/[\uD800-\uDBFF]$/, '')}…`;
 }
 
-/** The event as it is created. Events of cluster-scoped objects live in `default`. */
+/** Builds the Event object to create. Events about cluster-scoped objects go into the namespace `default`. */
 export function eventObject(series: Series, instance: string): KubeObject & Readonly<Record<string, unknown>> {
   const { event, regarding, controller } = series.input;
   const { kind, namespace, name, uid } = regarding;
@@ -88,7 +88,7 @@ export function eventObject(series: Series, instance: string): KubeObject & Read
   };
 }
 
-/** The part that changes with each repetition. */
+/** Returns the part of the Event that changes with each repetition. */
 export function seriesField({ count, last }: Series): Readonly<Record<string, unknown>> {
   return { series: { count, lastObservedTime: leaseTime(last) } };
 }

@@ -34,18 +34,18 @@ export interface EventOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** `reportingInstance`: the pod. */
+  /** The name of this pod, which becomes the events' `reportingInstance`. */
   readonly instance: string;
 }
 
 const eventKind: Kind = { apiVersion: 'events.k8s.io/v1', kind: 'Event', plural: 'events', namespaced: true };
 const maxQueued = 1_000;
-/** Many objects that start together each cause an event, and a single writer would fall far behind. */
+/** The number of concurrent writes. When many objects start together, a single writer would fall far behind. */
 const writers = 8;
 const tries = 4;
-/** Half of it is jitter. */
+/** The delay before a retry is random, between half of this and all of it. */
 const retryMs = 10_000;
-/** For one object: a burst of 25, then one in five minutes. */
+/** The rate limit for each object: a burst of 25 events, then one every five minutes. */
 const perObject = { perSecond: 1 / 300, burst: 25 };
 
 /** Writes concurrently, but never twice at once for one series. Events beyond the limits are dropped and counted. */
@@ -169,7 +169,10 @@ async function send(series: Series, { client, instance }: EventOptions, call: Ev
   return client.mergePatch({ kind: eventKind, namespace, name }, seriesField(series), call);
 }
 
-/** Trying again will not help: not allowed, namespace ending, expired event, or invalid. */
+/**
+ * Whether a retry is pointless, for example because the write is forbidden, the namespace is terminating or the event
+ * is invalid.
+ */
 function isRefusal(error: unknown): boolean {
   return error instanceof ApiError && error.status >= 400 && error.status < 500 && error.status !== 429;
 }

@@ -9,13 +9,16 @@ export interface Written {
   readonly kind: Kind;
   readonly key: ObjectKey;
   readonly uid?: string | undefined;
-  /** The version the API server answered with; absent: the object was removed. */
+  /** The resourceVersion in the API server's response. It is absent if the write deleted the object. */
   readonly resourceVersion?: string | undefined;
 }
 
 export interface Expectations {
   wrote(key: string, write: Written): void;
-  /** True while the cache may still be older than a write made for the key: five seconds at most. */
+  /**
+   * Whether the cache may not yet reflect a write made for this key. It returns false five seconds after the write at
+   * the latest.
+   */
   isBehind(key: string): boolean;
   forget(key: string): void;
 }

@@ -58,7 +58,7 @@ export async function removeFinalizer(object: KubeObject, scope: FinalizerScope)
   }
 }
 
-/** A failed `test` is answered with 422, a race on the server with 409. */
+/** The API server responds with 422 to a failed `test` operation, and with 409 to a concurrent write. */
 function isChanged(error: unknown): boolean {
   return error instanceof ApiError && (error.status === 422 || error.status === 409);
 }

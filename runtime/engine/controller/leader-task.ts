@@ -1,4 +1,7 @@
-/** Runs a task that needs no queue on the leader, from the moment at which its watches hold all that was written before. */
+/**
+ * Runs a `LeaderTask` on the leader. The task starts once its watches have listed again, so that it sees everything
+ * that the previous leader wrote.
+ */
 
 import type { Cache } from '../cache/cache.ts';
 import type { LeaderTask, Log } from '../types.ts';

@@ -9,7 +9,7 @@ import { isConflict, isNotFound, LostLease } from '../errors.ts';
 import type { Log, ObjectKey } from '../types.ts';
 import { type LeaseObject, leaseKind, newLease, released, taken } from './lease-record.ts';
 
-/** The right to write. */
+/** Tells whether this replica is the leader and may therefore write. */
 export interface Leadership {
   readonly isHeld: boolean;
   /** Throws `LostLease` unless the last renewal is younger than the renew deadline by the monotonic clock. Called before each write. */
@@ -17,21 +17,23 @@ export interface Leadership {
 }
 
 export interface LeaderOptions {
-  /** A client of its own: renewals must not wait behind other requests. */
+  /** A client that is used for nothing else, so that renewals never wait behind other requests. */
   readonly client: Client;
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
   readonly lease: Required<ObjectKey>;
-  /** Unique to this process: pod name and a random part. */
+  /** An id that is unique to this process, made of the pod name and a random part. */
   readonly identity: string;
   /** Written on the Lease while this process holds it. */
   readonly annotations?: Readonly<Record<string, string>> | undefined;
-  /** How long other replicas wait for a holder that does not renew. Default 15,000. */
+  /** How long other replicas wait for a leader that stops renewing. Default 15,000. */
   readonly durationMs?: number;
-  /** How long the holder goes on without a renewal, in milliseconds; less than `durationMs`. Default 10,000. */
+  /**
+   * How long the leader keeps working without a successful renewal. It must be less than `durationMs`. Default 10,000.
+   */
   readonly renewDeadlineMs?: number;
-  /** Period of the attempts, plus up to a fifth of jitter. Default 2,000. */
+  /** The interval between attempts to acquire or renew. Up to 20% of jitter is added. Default 2,000. */
   readonly retryMs?: number;
   readonly random?: () => number;
   /** Called on acquiring the lease. Another leader may have written until now, even if the Lease was missing (deleted). */
@@ -46,7 +48,7 @@ export interface LeaderElection extends Leadership {
   stop(): Promise<void>;
   /** Why the lease currently cannot be created or renewed, for health checks. */
   readonly problem: string | undefined;
-  /** Who holds it, as last seen. */
+  /** The identity of the leader in the Lease that was last seen. */
   readonly holder: string | undefined;
 }
 
@@ -54,8 +56,8 @@ export interface LeaderElection extends Leadership {
 const relapseDurations = 8;
 
 /**
- * After losing the lease the process competes again, and is first while the Lease still names it. If it misses its deadline twice in a
- * short time, it stays away for long enough that another replica can take over.
+ * After losing the lease, the process competes again, and usually wins while the Lease still names it. If it misses its
+ * renew deadline twice in a short time, it pauses long enough for another replica to take over.
  */
 export function createLeaderElection(options: LeaderOptions): LeaderElection {
   const { clock, log, retryMs = 2_000, renewDeadlineMs = 10_000, durationMs = 15_000, random = Math.random } = options;
@@ -164,8 +166,8 @@ function createLeaseLock({ client, clock, log, lease, identity, durationMs = 15_
   let seen: LeaseObject | undefined;
   let seenMs = 0;
   const see = (next: LeaseObject): void => {
-    // Use our own clock: the times in the Lease come from another machine. Only the spec shows that the holder lives,
-    // since anyone may write labels and annotations.
+    // Measure expiry by our own clock, because the times in the Lease come from another machine. Only a change of the
+    // spec shows that the leader is alive, since other clients may write labels and annotations.
     if (!isEqualJson(next.spec, seen?.spec)) seenMs = clock.monotonicMs();
     seen = next;
   };
@@ -199,7 +201,7 @@ function createLeaseLock({ client, clock, log, lease, identity, durationMs = 15_
 
   return {
     holder: () => seen?.spec?.holderIdentity,
-    /** One try; true when the lease is ours now. */
+    /** Makes one attempt to acquire or renew the lease, and returns whether this process now holds it. */
     attempt: async (signal: AbortSignal): Promise<boolean> => {
       const call: Call = { signal, deadlineMs, retries: 0 };
       if (!isOurs()) await read(call);
@@ -213,7 +215,7 @@ function createLeaseLock({ client, clock, log, lease, identity, durationMs = 15_
     release: async (): Promise<void> => {
       const call: Call = { signal: new AbortController().signal, deadlineMs: 2_000, retries: 0 };
       try {
-        // Read again: a renewal that was under way may have been written without us seeing its answer.
+        // Read the Lease again, because an aborted renewal may have been written without our seeing the response.
         await read(call);
         if (seen !== undefined && isOurs()) await client.replace(leaseKind, released(seen, clock.now()), call);
       } catch (error) {

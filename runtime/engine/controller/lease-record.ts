@@ -16,7 +16,10 @@ export const leaseKind: Kind<LeaseObject> = {
   namespaced: true,
 };
 
-/** `metav1.MicroTime`: exactly six fractional digits, or the API server refuses the whole object. */
+/**
+ * Formats a time as `metav1.MicroTime`. The API server rejects the object unless there are exactly six fractional
+ * digits.
+ */
 export function leaseTime(at: Date): string {
   return at.toISOString().replace(/(\.\d{3})Z$/, '$1000Z');
 }
@@ -27,7 +30,7 @@ export interface Holder {
   readonly annotations?: Readonly<Record<string, string>> | undefined;
 }
 
-/** A lease that nobody has held yet, taken by `holder`. */
+/** Builds the first version of a Lease, held by `holder`. */
 export function newLease(key: ObjectKey, holder: Holder, now: Date): LeaseObject {
   return {
     apiVersion: leaseKind.apiVersion,

@@ -1,9 +1,15 @@
-/** Finds a controller's conditions that its apply cannot remove, because another client owns them too, as after a restore from a backup. */
+/**
+ * Removes stale conditions that server-side apply cannot remove because another field manager also owns them. This
+ * happens after a restore from a backup, for example.
+ */
 
 import { isObject, type JsonRecord, member } from '../../encoding/json.ts';
 import type { KubeObject } from '../types.ts';
 
-/** The merge patch that removes each condition of `types` that the `desired` status lacks; undefined if there is none. */
+/**
+ * Returns a merge patch that removes the conditions of `types` that are not in the `desired` status, or undefined if
+ * there are none.
+ */
 export function leftoverRemoval(
   object: KubeObject,
   desired: unknown,
@@ -13,7 +19,8 @@ export function leftoverRemoval(
   const stored = conditionsIn(member(object, 'status'));
   const conditions = stored.filter(({ type }) => wanted.includes(type) || !types.some((own) => own === type));
   if (conditions.length === stored.length) return undefined;
-  // The patch replaces the whole list, so the resourceVersion protects a condition that is written meanwhile.
+  // The patch replaces the whole list. The resourceVersion keeps it from overwriting a condition that was written
+  // concurrently.
   return { metadata: { resourceVersion: object.metadata.resourceVersion }, status: { conditions } };
 }
 

@@ -1,4 +1,7 @@
-/** One controller during one term of the lease: it waits for its watches, runs, and ends for good. */
+/**
+ * Manages one controller for one term of leadership. It waits for the controller's watches, starts it, and stops it
+ * when the term ends. The next term gets a new instance.
+ */
 
 import { sentenceOf } from '../../process/errors.ts';
 import type { Metrics } from '../../process/metrics.ts';

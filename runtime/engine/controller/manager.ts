@@ -21,7 +21,10 @@ export interface ManagerOptions {
   readonly events: EventRecorder;
   /** Creates the election with the manager's callbacks. If absent, the controllers run without a lease. */
   readonly election?: (on: ElectionCallbacks) => LeaderElection;
-  /** The lease is lost and every controller and task has been stopped. The manager is a standby again. */
+  /**
+   * Called after the lease is lost and all controllers and tasks have been told to stop. The manager is then on standby
+   * again.
+   */
   readonly onLost: (reason: string) => void;
   /** How long `stop` waits for running reconciles. Default 10,000. */
   readonly drainMs?: number;
@@ -48,9 +51,12 @@ export interface ManagerHealth {
 }
 
 export interface Manager {
-  /** Must be called before `start`. `make` is called now and after each loss of the lease, so that no term inherits memory from another. */
+  /**
+   * Must be called before `start`. `make` is called now and after each loss of the lease, so that each term starts with
+   * fresh state.
+   */
   addControllers(make: () => readonly Controller[]): void;
-  /** The same for a controller that serves every term. */
+  /** Like `addControllers`, but reuses one controller object in every term. */
   addController(controller: Controller): void;
   /** Must be called before `start`. The task is started once in each term. */
   addTask(task: LeaderTask): void;
@@ -65,7 +71,7 @@ export interface Manager {
   /** Drains the controllers, flushes events, releases the lease and stops the watches. */
   stop(): Promise<void>;
   health(): ManagerHealth;
-  /** Wakes a key of a running controller; false when it is not running. */
+  /** Enqueues a key for the named controller. Returns false if that controller is not running. */
   wake(controller: string, key: ObjectKey): boolean;
 }
 
@@ -73,7 +79,10 @@ export interface Manager {
 const startupWaitMs = 30_000;
 const releasePollMs = 100;
 
-/** The controllers and tasks from one acquisition of the lease to its loss. The next term is made, and waits, as soon as one ends. */
+/**
+ * The controllers and tasks of one period of leadership. When a term ends, the next one is created immediately and
+ * waits for the lease.
+ */
 interface Term {
   readonly ending: AbortController;
   readonly controllers: ManagedController[];
@@ -88,7 +97,7 @@ function watchesOf({ controllers, tasks }: Term): ReadonlySet<Watch> {
 
 export function createManager(options: ManagerOptions): Manager {
   const { cache, clock, log, events } = options;
-  /** Each adds its controllers or its task to a term. */
+  /** Functions that each add controllers or a task to a term. They run again for every new term. */
   const additions: ((term: Term) => void)[] = [];
   let term = emptyTerm();
   let isHeld = false;
@@ -120,7 +129,7 @@ export function createManager(options: ManagerOptions): Manager {
     term = emptyTerm();
     for (const addTo of additions) addTo(term);
     const needed = watchesOf(term);
-    // A new controller may bring its own watch with the id of its predecessor's.
+    // Drop the old watches first, because a new controller may bring a new watch with the same id.
     for (const watch of before) if (!needed.has(watch)) cache.drop(watch);
     for (const watch of needed) cache.start(watch);
   }
@@ -135,7 +144,7 @@ export function createManager(options: ManagerOptions): Manager {
     return manageController(controller, {
       ...options,
       deadlineMs: options.reconcileMs,
-      // What an earlier term began must not be written when the lease is ours again.
+      // Check the term's signal too, so that a reconcile from an earlier term cannot write after the lease is regained.
       guard: () => {
         signal.throwIfAborted();
         election?.assertHeld();

@@ -16,7 +16,7 @@ import { contains, covers, isPatched } from './subset.ts';
 export interface PlanScope {
   /** Used for every fragment and for the status. */
   readonly fieldManager: string;
-  /** The controller, for its events. */
+  /** The name of the controller, which its events report. */
   readonly controller: string;
   readonly conditionTypes?: readonly string[] | undefined;
   /** The primary object's kind and the object as it was observed. */
@@ -139,7 +139,7 @@ async function applyStatus(status: unknown, scope: PlanScope): Promise<KubeObjec
   return written;
 }
 
-/** False if there were none. */
+/** Removes stale conditions that another field manager also owns. Returns false if there were none. */
 async function removeLeftovers(stored: KubeObject, status: unknown, scope: PlanScope): Promise<boolean> {
   const body = leftoverRemoval(stored, status, scope.conditionTypes ?? []);
   if (body === undefined) return false;
@@ -149,7 +149,7 @@ async function removeLeftovers(stored: KubeObject, status: unknown, scope: PlanS
   return true;
 }
 
-/** Others may write status fields of their own beside ours. */
+/** Compares only the fields that we own, because other clients may write status fields of their own. */
 function isStatusWritten(live: Peeked | undefined, status: unknown, { fieldManager, primary }: PlanScope): boolean {
   const owned = live?.owned(fieldManager, 'status');
   if (live === undefined || owned === undefined) return false;

@@ -22,7 +22,7 @@ export interface Queue {
 }
 
 export interface QueueOptions {
-  /** The metrics' label. */
+  /** The value of the `name` label in the queue's metrics. */
   readonly name: string;
   readonly concurrency: number;
   /** Processes one key. It should not reject; if it does, `onBug` gets the error. */
@@ -42,7 +42,7 @@ export function createQueue(options: QueueOptions): Queue {
   /** Waiting keys in order, with the time each was enqueued. */
   const due = new Map<string, number>();
   const working = new Set<string>();
-  /** Added again while being worked on. */
+  /** Keys that were added again while a worker was processing them. */
   const again = new Set<string>();
   const failures = new Map<string, number>();
   const timers = createTimers(clock, (key) => add(key));

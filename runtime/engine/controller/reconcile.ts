@@ -89,7 +89,7 @@ async function release(object: KubeObject, scope: ReconcileScope): Promise<Recon
   return { type: 'done' };
 }
 
-/** An `observe` that ignores its signal must not block the worker. */
+/** Stops waiting when the signal aborts, so that an `observe` that ignores its signal cannot block the worker. */
 function observe(object: KubeObject, { controller, deps, signal }: ReconcileScope): Promise<unknown> {
   const { cache: reader, client } = deps;
   const context = { reader, live: liveReader(client, signal), dryRun: dryRunOf(client, signal), signal };

@@ -1,4 +1,7 @@
-/** Lets the reconciles of one controller share a write that several of them plan, such as that of a namespace's ConfigMap. */
+/**
+ * Deduplicates identical applies that several reconciles of one controller plan, such as the apply of a namespace's
+ * shared ConfigMap.
+ */
 
 import { isEqualJson } from '../../encoding/json.ts';
 import { keyText } from '../../encoding/object-key.ts';
@@ -6,7 +9,10 @@ import { keyOf } from '../cache/store.ts';
 import type { Fragment, KubeObject } from '../types.ts';
 import type { Expectations } from './expectations.ts';
 
-/** Calls `send`, unless the same fragment is under way, or was written and is not in the cache yet. */
+/**
+ * Calls `send`, unless an identical fragment is in flight or was written and has not reached the cache yet. In those
+ * cases it returns the result of that write.
+ */
 export type ShareApply = (fragment: Fragment, send: () => Promise<KubeObject>) => Promise<KubeObject>;
 
 interface Apply {
@@ -15,7 +21,10 @@ interface Apply {
   isUnderWay: boolean;
 }
 
-/** `expectations` must be for this alone. A failure reaches all who waited for the write, and the next one sends it again. */
+/**
+ * `expectations` must not be shared with other code. If a write fails, every caller that waited for it gets the error,
+ * and the next caller sends it again.
+ */
 export function createSharedApplies(expectations: Expectations): ShareApply {
   const latest = new Map<string, Apply>();
   return async ({ kind, body }, send) => {

@@ -1,4 +1,7 @@
-/** One client's TLS connection: lines in and out, heartbeats, and limits on how much it may say. */
+/**
+ * The server's side of one TLS stream. It reads and writes JSON lines, exchanges heartbeats and limits the client's
+ * message rate.
+ */
 
 import type { Socket } from 'node:net';
 import { type SecureContext, TLSSocket } from 'node:tls';
@@ -10,20 +13,23 @@ import type { Stream, StreamListener, StreamRefusal } from '../types.ts';
 export interface Connection extends Stream {
   /** Replaces the listener. */
   listen(listener: StreamListener): void;
-  /** Tells the client why, and closes. */
+  /** Sends the refusal to the client and closes the connection. */
   refuse(refusal: StreamRefusal): void;
-  /** Call it every second on an accepted connection. */
+  /** Resets the rate limit and handles heartbeats. Call it every second on an accepted connection. */
   tick(nowMs: number): void;
   readonly isOpen: boolean;
 }
 
-/** What a client may send in a second. Pieces are limited too, since each piece of an unfinished line costs memory. */
+/**
+ * How many messages and chunks a client may send per second. Chunks are limited because each chunk of an unfinished
+ * line uses memory.
+ */
 const allowance = { messages: 10, pieces: 40 } as const;
-/** Each line to the client may cause two answers. */
+/** Each line that the server sends allows the client this many extra messages, for its replies. */
 const answers = 2;
 const emptyLine = Buffer.from('\n');
 
-/** Begins the handshake. A client that breaks a limit, or sends anything but JSON, is cut off. */
+/** Starts the TLS handshake. The connection is closed if the client exceeds a limit or sends invalid JSON. */
 export function openConnection(raw: Socket, secureContext: SecureContext, clock: Clock): Connection {
   const socket = new TLSSocket(raw, { isServer: true, secureContext, ALPNProtocols: [lineProtocol] });
   let listener: StreamListener | undefined;

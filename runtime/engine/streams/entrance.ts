@@ -1,23 +1,30 @@
-/** Paces the connections of unknown clients, so that neither a herd nor clients that say nothing starve the process or each other. */
+/**
+ * Paces new stream connections until they are authenticated, so that neither a burst of clients nor idle clients can
+ * starve the process or each other. A connection passes four stages: waiting (no handshake yet), silent (no first
+ * message yet), unchecked, and checking.
+ */
 
 import type { Socket } from 'node:net';
 import { heartbeat } from '../../encoding/line-stream.ts';
 import type { Connection } from './connection.ts';
 
 export interface EntranceLimits {
-  /** Sockets that may wait unread however little `room` there is. A further one is closed. */
+  /** How many sockets may always wait for a handshake, even if `room` is smaller. Sockets over the limit are closed. */
   readonly waiting: number;
-  /** Connections that have not sent their first message. */
+  /** The maximum number of connections that have not sent their first message. */
   readonly silent: number;
-  /** Time for the handshake and the first message. */
+  /** The timeout for the handshake and the first message together. */
   readonly helloMs: number;
-  /** First messages that are being checked. */
+  /** The maximum number of first messages that are checked at once. */
   readonly checks: number;
 }
 
 export interface EntranceOptions {
   readonly limits?: Partial<EntranceLimits> | undefined;
-  /** How many more streams the memory holds. As many sockets may wait, since a client that is turned away comes again at once. */
+  /**
+   * Returns how many more streams fit in memory. That many sockets may wait, because a client that is turned away
+   * reconnects immediately.
+   */
   readonly room: () => number;
   readonly monotonicMs: () => number;
   readonly open: (socket: Socket) => Connection;
@@ -28,29 +35,35 @@ export interface EntranceOptions {
 export interface Entrance {
   /** Takes a paused socket. */
   enter(socket: Socket): void;
-  /** Call it every second. */
+  /** Closes connections that have timed out. Call it every second. */
   tick(): void;
   /** Ends every connection that has not been accepted. */
   close(): void;
 }
 
 const defaultLimits: EntranceLimits = { waiting: 2_048, silent: 512, helloMs: 10_000, checks: 32 };
-/** A handshake takes about a millisecond of the event loop, which also answers admissions. */
+/** A handshake blocks the event loop for about a millisecond, and the same loop serves admission requests. */
 const handshakesInOneTurn = 8;
-/** Node accepts one socket in a turn, and the kernel does not tell how long the others have waited. So this many go before handshakes. */
+/**
+ * While sockets keep arriving, handshakes are postponed for up to this many turns of the event loop. Node accepts only
+ * one socket per turn, and the time that the others spend in the kernel's backlog cannot be measured.
+ */
 const arrivalsFirst = 64;
-/** A silent connection gives way to a waiting one after this long. */
+/** After this long, a silent connection may be closed to make room for a waiting one. */
 const leastHelloMs = 3_000;
-/** Without a memory limit, file descriptors would run out. */
+/** Caps the waiting sockets when the process has no memory limit, so that file descriptors do not run out. */
 const mostWaiting = 16_384;
-/** Then a socket is closed unread: its client is about to give up, and a queue of such handshakes would never drain. */
+/**
+ * A socket that has waited this long is closed without a handshake. Its client is about to give up, and a queue of such
+ * handshakes would never drain.
+ */
 const longestWaitMs = heartbeat.client.silenceMs - 5_000;
 
 export function createEntrance({ room, monotonicMs, open, check, ...options }: EntranceOptions): Entrance {
   const limits = { ...defaultLimits, ...options.limits };
-  /** With the time at which each came, the oldest first. */
+  /** The arrival time of each waiting socket, oldest first. */
   const waiting = new Map<Socket, number>();
-  /** With the time at which each began, the oldest first. */
+  /** The time at which each silent connection began its handshake, oldest first. */
   const silent = new Map<Connection, number>();
   const unchecked = new Map<Connection, unknown>();
   const checking = new Set<Connection>();

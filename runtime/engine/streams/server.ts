@@ -1,4 +1,4 @@
-/** Serves long-lived streams of JSON lines over TLS to pods that prove who they are with a ServiceAccount token. */
+/** Serves long-lived streams of JSON lines over TLS to pods, which authenticate with a ServiceAccount token. */
 
 import { createServer } from 'node:net';
 import { createSecureContext, type SecureContext } from 'node:tls';
@@ -18,14 +18,17 @@ import { createEntrance, type EntranceLimits } from './entrance.ts';
 import { reviewToken } from './token-review.ts';
 
 export interface StreamServerOptions {
-  /** 0: any free port. */
+  /** Port 0 picks any free port. */
   readonly port: number;
   readonly certificate: Promise<Live<ServingCertificate>>;
-  /** For TokenReviews. It should have no rate limit: after a failover every pod needs one at once. */
+  /**
+   * The client for TokenReviews. It should have no rate limit, because after a failover every pod needs a review at
+   * once.
+   */
   readonly client: Pick<Client, 'create'>;
   /** Tokens must be for this audience. */
   readonly audience: string;
-  /** As many streams as the memory holds. */
+  /** The number of streams that fit in the memory limit. */
   readonly mostStreams: number;
   readonly limits?: Partial<EntranceLimits>;
   readonly clock: Clock;
@@ -34,7 +37,7 @@ export interface StreamServerOptions {
   readonly log: Log;
 }
 
-/** By cause; shown by the health check `streams`. */
+/** The current problems by cause. The health check `streams` reports them. */
 type Problems = Map<'port' | 'review' | 'memory', string>;
 
 interface Parts extends StreamServerOptions {
@@ -74,7 +77,7 @@ export function createStreamServer(options: StreamServerOptions): ServeStreams {
   return (handler) => serve({ ...options, handler, streams, problems, refuse });
 }
 
-/** A port that cannot be opened is tried again every second. */
+/** Opens the port, retrying every second if that fails. Returns the function that stops the server. */
 function serve(parts: Parts): () => void {
   const { clock, log, handler, streams, problems, port } = parts;
   let context: (() => SecureContext) | undefined;
@@ -110,7 +113,7 @@ function serve(parts: Parts): () => void {
     handler.opened();
   });
   server.on('error', (error) => {
-    // While it listens, an error concerns one connection, for example when file descriptors run out.
+    // Once the server is listening, an error affects only one connection, for example when file descriptors run out.
     if (server.listening) return log.warn('a connection cannot be accepted', { reason: error.message });
     setProblem(parts, 'port', `port ${port} cannot be opened: ${error.message}; choose another port for streams`);
     handler.unavailable();
@@ -179,7 +182,7 @@ async function identify(parts: Parts, token: string) {
     const isForbidden = error instanceof ApiError && error.status === 403;
     const forbidden = 'this account may not create tokenreviews.authentication.k8s.io; apply the roles of this release';
     setProblem(parts, 'review', `tokens cannot be reviewed: ${isForbidden ? forbidden : sentenceOf(error)}`);
-    // The client is still unknown, so it is not told the API server's words.
+    // The client is not authenticated yet, so it does not get the API server's error message.
     return { cause: 'review', sentence: 'the server cannot review tokens; its health check `streams` says why' };
   }
 }

@@ -1,10 +1,10 @@
-/** Asks the API server which pod a ServiceAccount token was made for. */
+/** Asks the API server which pod a ServiceAccount token is bound to. */
 
 import type { Client } from '../client/client.ts';
 import { accountNamespace, reviewUser } from '../client/token-review.ts';
 import type { StreamPod } from '../types.ts';
 
-/** Resolves to the pod, or to why the token names none. Throws if the API server gives no verdict. */
+/** Resolves to the pod, or to the reason why the token identifies no pod. Throws if the TokenReview request fails. */
 export async function reviewToken(
   client: Pick<Client, 'create'>,
   token: string,

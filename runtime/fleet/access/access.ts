@@ -1,4 +1,7 @@
-/** Turns a token into a viewer, with a bounded number of reviews: whoever reaches the port can send tokens. */
+/**
+ * Authenticates the token of a fleet API request and works out which namespaces its user may see. Anyone who can reach
+ * the port can send tokens, so the results are cached and reviews of unknown tokens are rate-limited.
+ */
 
 import type { FleetError } from '../../api/fleet.ts';
 import { fleet, fleetAudience } from '../../api/fleet-access.ts';
@@ -9,11 +12,11 @@ import type { Clock } from '../../engine/types.ts';
 import { createMemo } from '../memo.ts';
 import type { Scope, Viewer } from '../viewer.ts';
 
-/** Both throw if the API server gives no verdict. */
+/** The TokenReview and SubjectAccessReview calls. Both throw if the request to the API server fails. */
 export interface Reviews {
-  /** Undefined unless the token is valid for this install's audience. */
+  /** Returns undefined unless the token is valid for this install's audience. */
   readonly userOf: (token: string) => Promise<TokenUser | undefined>;
-  /** Without a namespace: in all. */
+  /** Whether the user has the permission in the namespace, or in all namespaces if it is undefined. */
   readonly may: (user: TokenUser, right: 'sees' | 'details', namespace: string | undefined) => Promise<boolean>;
 }
 
@@ -21,15 +24,18 @@ export interface AccessOptions {
   readonly reviews: Reviews;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly operatorNamespace: string;
-  /** Empty: all. */
+  /** The namespaces that the install watches. An empty list means all. */
   readonly watched: readonly string[];
 }
 
-/** `address` is the client's. */
+/** `address` is the client's IP address. */
 export type Access = (token: string | undefined, address: string) => Promise<Viewer | FleetError>;
 
 const rememberedMs = 60_000;
-/** Reviews of unknown tokens. A pod that floods the port uses up its own, and not that of the API server's proxy. */
+/**
+ * The rate limit for reviews of unknown tokens. The limit per address keeps a pod that floods the port from locking out
+ * users who come through the API server's proxy.
+ */
 const allowance = { periodMs: 10_000, anAddress: 30, all: 200 } as const;
 const reviewsAtOnce = 8;
 
@@ -41,7 +47,10 @@ const busy: FleetError = {
 export function createAccess(options: AccessOptions): Access {
   const { clock, operatorNamespace } = options;
   const remembered = createMemo<Viewer | FleetError>(clock, rememberedMs);
-  /** Tokens that have seen something. They are reviewed again whatever the allowance, so no flood closes an open page. */
+  /**
+   * Tokens that were granted access before. They are exempt from the rate limit, so that a flood cannot lock out an
+   * open page.
+   */
   const proven = createLru<true>(500);
   const spend = createAllowance(clock);
   const invalid: FleetError = {
@@ -75,7 +84,10 @@ function createAllowance(clock: AccessOptions['clock']): (address: string) => bo
   };
 }
 
-/** Without a right in all namespaces, a team's account is asked about its own, and the platform's about each watched one. */
+/**
+ * Checks for cluster-wide permission first. Failing that, an account in the operator's namespace is checked in each
+ * watched namespace, and any other account only in its own.
+ */
 async function viewerOf(user: TokenUser, options: AccessOptions): Promise<Viewer | FleetError> {
   const { reviews, operatorNamespace, watched } = options;
   const { username: account = '' } = user;

@@ -1,4 +1,4 @@
-/** Asks the API server whose a token is, and what that user may read. */
+/** Sends the TokenReviews and SubjectAccessReviews that authenticate and authorize users of the fleet API. */
 
 import { fleet } from '../../api/fleet-access.ts';
 import { kinds } from '../../api/kinds.ts';

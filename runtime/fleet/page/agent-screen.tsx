@@ -1,4 +1,7 @@
-/** One agent: whether it is trusted, what is wrong with it, its neighbours, refusals, pods and tools. */
+/**
+ * The screen for one agent. It shows the verdict on its card, its problems, its callers and targets, and its refusals,
+ * pods and tools.
+ */
 
 import type { AgentAnswer, AgentKey, AgentRow, PodRow } from '../../api/fleet.ts';
 import { AgentSuccess, Latency } from './figures.tsx';

@@ -1,4 +1,7 @@
-/** The frame around every screen: navigation, search and switches. */
+/**
+ * The root component of the fleet page. It renders the header with navigation, search and switches, and the screen that
+ * the URL selects.
+ */
 
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { NamespacesAnswer } from '../../api/fleet.ts';
@@ -22,14 +25,14 @@ const isList = (place: Place): place is ListPlace => place.screen === 'fleet' ||
 export function App() {
   const [place, setPlace] = useState(() => placeOf(location.hash));
   const [isPaused, setPaused] = useState(false);
-  // Both outlast a visit to an agent.
+  // The filter and the namespace live here so that they survive a visit to another screen.
   const [filter, setFilter] = useState('');
   const namespace = useRef('');
   if (isList(place)) namespace.current = place.namespace;
   useLayoutEffect(() => {
     addEventListener('hashchange', () => {
       setPlace(placeOf(location.hash));
-      // A select changes with each arrow key, so it keeps the focus.
+      // Leave the focus on the namespace selector, because each arrow key there changes the URL.
       if (!(document.activeElement instanceof HTMLSelectElement)) focusContent();
       scrollTo(0, 0);
     });

@@ -1,15 +1,20 @@
-/** Asks the fleet's API again and again while somebody is looking. */
+/**
+ * The hooks that load data for the fleet page. They poll the fleet API while the page is visible, and load the manual.
+ */
 
 import { useEffect, useState } from 'preact/hooks';
 
 export interface Failure {
-  /** 0: no answer at all. */
+  /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
   readonly message: string;
 }
 
 export interface Polled<T> {
-  /** The last good answer. It outlasts a failure that may pass, and stays the same object while its ETag does. */
+  /**
+   * The last successful response. It is kept through temporary failures, and remains the same object while its ETag is
+   * unchanged.
+   */
   readonly answer?: T | undefined;
   readonly etag?: string | null;
   /** When that answer was last confirmed, by the browser's clock. */
@@ -20,7 +25,10 @@ export interface Polled<T> {
 const everyMs = 5_000;
 const deadlineMs = 20_000;
 
-/** `path` is below `api/v1/`. While paused or hidden it is asked once, and again when that ends. */
+/**
+ * Polls `path`, which is relative to `api/v1/`. While the page is paused or hidden, it fetches only if it has no result
+ * yet.
+ */
 export function usePolled<T>(path: string, isPaused: boolean): Polled<T> {
   const [last, setLast] = useState<{ readonly path: string; readonly polled: Polled<T> }>();
   const isWatched = useIsVisible() && !isPaused;
@@ -45,7 +53,10 @@ export function usePolled<T>(path: string, isPaused: boolean): Polled<T> {
 
 type Pages = Readonly<Record<string, string>>;
 
-/** The Markdown of the manual's pages that the operator carries. Undefined until they are loaded, and empty if that fails. */
+/**
+ * Loads the Markdown of the manual pages that are bundled with the operator. Returns undefined while loading, and no
+ * pages if loading fails.
+ */
 export function useManual(): Pages | undefined {
   const [pages, setPages] = useState<Pages>();
   useEffect(() => {

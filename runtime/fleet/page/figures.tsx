@@ -1,4 +1,7 @@
-/** The figures of recent calls. A figure is red only while its calls put the agent in trouble. */
+/**
+ * Shows the success rate and latency of recent calls. A success rate is red only while those calls are reported as a
+ * problem of the agent.
+ */
 
 import { latencyText, successText } from '../../api/call-figures.ts';
 import type { AgentRow, CallStats } from '../../api/fleet.ts';
@@ -19,7 +22,7 @@ export function Latency({ of, at }: { readonly of: CallStats | undefined; readon
   );
 }
 
-/** Of the calls to the agent, or of its own calls to all targets. */
+/** The success rate of the calls to the agent (inbound), or of its own calls to all targets (outbound). */
 export function AgentSuccess({
   agent,
   direction,

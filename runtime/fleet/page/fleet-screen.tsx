@@ -1,4 +1,4 @@
-/** The first screen: one sentence, the agents that need somebody, and then all of them. */
+/** The start screen. It shows a one-line summary, the agents that need attention, and a table of all agents. */
 
 import type { AgentRow, AgentsAnswer } from '../../api/fleet.ts';
 import { AgentSuccess, Latency } from './figures.tsx';

@@ -1,6 +1,6 @@
-/** Takes keyboard and screen reader to a new screen, as a browser does with a new page. */
+/** Moves the keyboard and screen reader focus when the screen changes, as a browser does when it loads a new page. */
 
-/** Holds the focus until the screen has a heading. */
+/** Focuses the main element, which holds the focus until the new screen has a heading. */
 export function focusContent(): void {
   const main = document.querySelector('main');
   if (main === null) return;
@@ -9,7 +9,10 @@ export function focusContent(): void {
   main.focus({ preventScroll: true });
 }
 
-/** The heading names the tab, and takes over the focus from `focusContent`, so that it is read out. */
+/**
+ * Sets the tab's title from the heading. If the main element has the focus, moves it to the heading so that screen
+ * readers announce it.
+ */
 export function announceHeading(): void {
   const heading = document.querySelector('h1');
   if (heading === null) return;

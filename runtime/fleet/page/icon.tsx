@@ -1,4 +1,4 @@
-/** Small line drawings. Each stands beside a word that says the same, so they are hidden from screen readers. */
+/** The page's icons. They are hidden from screen readers, because each appears beside text with the same meaning. */
 
 const circle = 'M8 1.75a6.25 6.25 0 1 0 0 12.5 6.25 6.25 0 0 0 0-12.5';
 const shield = 'M8 1.75 2.75 3.75v4c0 3 2 5.25 5.25 6.5 3.25-1.25 5.25-3.5 5.25-6.5v-4z';

@@ -1,4 +1,7 @@
-/** What every screen does around its answer: it waits for it, says what is wrong with it, and says how old it is. */
+/**
+ * Wraps a screen that shows live data. It polls the API, shows the loading and error states, and says when the data was
+ * last updated.
+ */
 
 import { type ComponentChildren, createContext, Fragment } from 'preact';
 import { useContext, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
@@ -12,15 +15,15 @@ import { instant } from './words.ts';
 export const Paused = createContext(false);
 
 interface Props<T> {
-  /** Below `api/v1/`. */
+  /** The API path, relative to `api/v1/`. */
   readonly path: string;
   readonly children: (answer: T) => ComponentChildren;
-  /** In place of the operator's sentence for 404. */
+  /** Shown instead of the operator's message if the response is 404. */
   readonly missing?: ComponentChildren;
 }
 
 export function Live<T extends Stamp>(props: Props<T>) {
-  // Nothing of one answer carries over to another path.
+  // The key resets all state when the path changes.
   return <Screen key={props.path} {...props} />;
 }
 

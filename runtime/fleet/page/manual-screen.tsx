@@ -1,4 +1,7 @@
-/** A section of the manual that a remedy refers to. The operator carries those pages, and they are loaded when one is opened. */
+/**
+ * The screen for a section of the manual that a remedy links to. These pages are bundled with the operator and loaded
+ * on demand.
+ */
 
 import { useLayoutEffect } from 'preact/hooks';
 import { sectionOf } from '../../api/manual.ts';

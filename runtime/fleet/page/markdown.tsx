@@ -1,4 +1,7 @@
-/** Shows the little Markdown that remedies and the manual use. It makes elements and never parses HTML, so any other text stays text. */
+/**
+ * Renders the subset of Markdown that remedies and the manual use. It creates elements directly and never parses HTML,
+ * so untrusted text cannot inject markup.
+ */
 
 import type { ComponentChildren } from 'preact';
 import { linkTo } from './place.ts';
@@ -9,7 +12,7 @@ interface Props {
   readonly from: string;
 }
 
-/** Code comes first, because names that users chose are quoted as code and must not become links. */
+/** Code spans are matched first, because names that users chose are quoted as code and must not become links. */
 const spans = /(`[^`]+`|\*\*[^*]+\*\*|\*\w[^*`]*\*|\[[^\]]+\]\([^)\s]+\))/;
 
 export function Inline({ text, from }: Props) {
@@ -33,7 +36,7 @@ export function Inline({ text, from }: Props) {
   return <>{parts}</>;
 }
 
-/** Only a page of the manual becomes a link. */
+/** Renders a link if `to` is a page of the manual, and plain text otherwise. */
 export function ManualLink({
   to,
   from,
@@ -49,7 +52,7 @@ export function ManualLink({
 }
 
 export function Blocks({ text, from }: Props) {
-  // Every second part is inside a fence.
+  // The parts with odd indexes are fenced code blocks.
   const parts = text.split(/^ *```.*\n?/m).flatMap((part, at) =>
     at % 2 === 1
       ? [<pre class="card">{part}</pre>]

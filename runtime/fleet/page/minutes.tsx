@@ -1,4 +1,4 @@
-/** An agent's calls in each of the last 60 minutes, as bars. */
+/** A bar chart of an agent's calls in each of the last 60 minutes. */
 
 import type { Tally } from '../../api/fleet.ts';
 import { count, counted } from './words.ts';
@@ -9,7 +9,7 @@ export function Minutes({ minutes }: { readonly minutes: readonly Tally[] }) {
   const most = Math.max(0, ...minutes.map(({ calls }) => calls));
   const sum = (part: keyof Tally) => minutes.reduce((all, each) => all + each[part], 0);
   const summary = `${counted(sum('calls'), 'call')} in ${counted(minutes.length, 'minute')}, ${count(sum('refused'))} refused`;
-  /** Anything is at least visible. */
+  /** A minute with any calls gets a minimum height, so that its bar is visible. */
   const height = (calls: number) => (calls === 0 ? 0 : Math.max(3, (100 * calls) / most));
   return (
     <figure class="minutes">

@@ -1,4 +1,4 @@
-/** The tables of who calls an agent, whom it calls, and which of its tools are called. */
+/** The tables of an agent's callers, its targets and the tools that are called on it. */
 
 import { perMinuteText } from '../../api/call-figures.ts';
 import type { AgentAnswer, Neighbour, Tally } from '../../api/fleet.ts';
@@ -8,7 +8,7 @@ import { Peer } from './peer.tsx';
 import { type Column, Table } from './table.tsx';
 import { count } from './words.ts';
 
-/** Totals never fall, so they are not coloured. */
+/** These columns are never red, because a total does not go down when the problem is fixed. */
 const tallyColumns: readonly Column<Tally>[] = [
   { title: 'Calls in all', isNumber: true, cell: ({ calls }) => count(calls) },
   { title: 'Refused in all', isNumber: true, cell: ({ refused }) => count(refused) },

@@ -1,4 +1,4 @@
-/** The small pieces that several screens show. */
+/** Small components that several screens share. */
 
 import { type ComponentChildren, createContext } from 'preact';
 import { useContext } from 'preact/hooks';
@@ -7,7 +7,7 @@ import { Icon, type IconName } from './icon.tsx';
 import { linkTo } from './place.ts';
 import { moment } from './words.ts';
 
-/** The time of the answer on screen. */
+/** The time of the response that is on screen. `When` omits the date for times on the same day. */
 export const Now = createContext('');
 
 export function When({ time }: { readonly time: string }) {
@@ -27,7 +27,7 @@ export function AgentLink({ agent: { namespace, name } }: { readonly agent: Agen
   );
 }
 
-/** A state by shape and word, so that colour says nothing alone. */
+/** Shows a state as an icon with text, so that colour is never the only signal. */
 export function Mark({ icon, children }: { readonly icon: IconName; readonly children: ComponentChildren }) {
   return (
     <span class="mark">
@@ -62,7 +62,7 @@ export function Section({ title, children }: { readonly title: string; readonly 
   );
 }
 
-/** Stands for a number that there is none of. */
+/** Shows a dash in place of a missing number, with the reason as its tooltip. */
 export function None({ why }: { readonly why: string }) {
   return (
     <span class="quiet" role="img" aria-label={why} title={why}>
@@ -71,7 +71,7 @@ export function None({ why }: { readonly why: string }) {
   );
 }
 
-/** Rows with a value, as a description list. */
+/** Renders a description list, leaving out entries without a value. */
 export function Facts({ of }: { readonly of: Readonly<Record<string, ComponentChildren>> }) {
   return (
     <dl class="facts">

@@ -1,4 +1,7 @@
-/** Names a caller or a host as sidecars report it. */
+/**
+ * Shows the name of a caller or host from a sidecar's report, including the special cases of an unidentified caller and
+ * `others`.
+ */
 
 import { others } from '../../api/activity.ts';
 

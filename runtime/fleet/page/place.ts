@@ -1,4 +1,6 @@
-/** The screens of the page and their addresses. They are fragments, so the page works below any path. */
+/**
+ * Converts between the page's screens and their URLs. The URLs are fragments, so the page works under any base path.
+ */
 
 export type Place =
   | { readonly screen: 'fleet' | 'refusals'; readonly namespace: string }
@@ -6,7 +8,7 @@ export type Place =
   | { readonly screen: 'request'; readonly id: string }
   | { readonly screen: 'manual'; readonly page: string; readonly section: string };
 
-/** An address that means nothing leads to the fleet. An empty `namespace` is all of them. */
+/** An unknown fragment leads to the fleet screen. An empty `namespace` means all namespaces. */
 export function placeOf(fragment: string): Place {
   const [first, second = '', third] = fragment.split('/').slice(1).map(decoded);
   if (first === 'agents' && third) return { screen: 'agent', namespace: second, name: third };

@@ -1,4 +1,7 @@
-/** Refusals by reason and target, the newest first. Those that have stopped are folded away. */
+/**
+ * The screen for refused calls, grouped by reason and target, newest first. Groups without a refusal in the last five
+ * minutes are collapsed.
+ */
 
 import type { RefusalGroup, RefusalsAnswer } from '../../api/fleet.ts';
 import { Live } from './live.tsx';

@@ -1,9 +1,12 @@
-/** What to do, with links to the manual and the YAML or command to paste. */
+/** Shows the remedy for a problem, with links to the manual and any YAML or command to paste. */
 
 import { remedyParts } from '../../api/manual.ts';
 import { Inline } from './markdown.tsx';
 
-/** The links of remedies are relative to the reference. The page lacks its list of conditions, so links within that list stay text. */
+/**
+ * Links in remedies are relative to this page of the reference. The operator does not bundle that page, so links to its
+ * own anchors are shown as text.
+ */
 const from = 'docs/reference/conditions.md';
 
 export function Remedy({ text: remedy }: { readonly text: string | undefined }) {

@@ -1,4 +1,4 @@
-/** One request: where it was refused, why, and what to do. */
+/** The screen for one request id. It shows where the request was refused, why, and how to fix it. */
 
 import type { Hop, RequestAnswer } from '../../api/fleet.ts';
 import { Icon } from './icon.tsx';
@@ -9,7 +9,7 @@ import { Remedy } from './remedy.tsx';
 import { counted, instant } from './words.ts';
 
 export function RequestScreen({ id }: { readonly id: string }) {
-  // An id that came by a link is offered for a terminal only if a shell reads nothing into it.
+  // The id may come from an untrusted link, so put it into the command only if it has no shell metacharacters.
   const why = <code>rossoctl why {/^\w[\w.:-]*$/.test(id) ? id : 'ID'}</code>;
   const missing = (
     <div class="blank">
@@ -48,7 +48,10 @@ export function RequestScreen({ id }: { readonly id: string }) {
   );
 }
 
-/** The dashboard passes on only some characters in a path. The beginning of an id finds it as well. */
+/**
+ * Cuts the id at the first character that `rossoctl dashboard` does not forward in a path. The API also finds an id by
+ * its prefix.
+ */
 function searchable(id: string): string {
   return /^[\w.~:=+@-]{8,}/.exec(id)?.[0] ?? id;
 }

@@ -1,4 +1,4 @@
-/** A table that shows its first rows, and more on request, so that thousands cost no more than a hundred. */
+/** A table that shows its first rows and adds more on request, so that it stays fast with thousands of rows. */
 
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
@@ -12,12 +12,12 @@ export interface Column<Row> {
 
 interface Props<Row> {
   readonly label: string;
-  /** The first one names the row. */
+  /** The first column is the row header. */
   readonly columns: readonly Column<Row>[];
   readonly rows: readonly Row[];
-  /** Keeps the focus on a row that moves. */
+  /** Returns a stable key, so that a row keeps the focus when it moves. */
   readonly keyOf: (row: Row) => string;
-  /** What to say instead of a table without rows. */
+  /** The text to show if there are no rows. */
   readonly empty: string;
   readonly step?: number;
 }
@@ -26,7 +26,7 @@ export function Table<Row>({ label, columns, rows, keyOf, empty, step = 10 }: Pr
   const [shown, setShown] = useState(step);
   const body = useRef<HTMLTableSectionElement>(null);
   const firstAdded = useRef(-1);
-  // The button may be gone after its click, so the focus goes on where the reader does.
+  // The "Show more" button may disappear when it is clicked, so move the focus to the first added row.
   useLayoutEffect(() => body.current?.rows[firstAdded.current]?.focus(), [shown]);
   if (rows.length === 0) return <p class="card nothing">{empty}</p>;
   const more = Math.min(rows.length - shown, 100);

@@ -1,4 +1,4 @@
-/** The switch between light and dark. Until it is used, the page follows the system. */
+/** The switch between the light and dark themes. The page follows the system's theme until the user chooses another. */
 
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { Icon } from './icon.tsx';
@@ -13,7 +13,7 @@ export function ThemeSwitch() {
   useLayoutEffect(() => document.documentElement.setAttribute('data-theme', theme), [theme]);
   function toggle(): void {
     const other = theme === 'dark' ? 'light' : 'dark';
-    // Whoever switches back to the system's colours follows the system again.
+    // Switching back to the system's theme clears the choice, so that the page follows the system again.
     setChosen(other === systems ? null : other);
     stored((storage) => (other === systems ? storage.removeItem('theme') : storage.setItem('theme', other)));
   }
@@ -24,7 +24,7 @@ export function ThemeSwitch() {
   );
 }
 
-/** A browser may refuse storage. The choice then lasts until the page is closed. */
+/** Returns null if the browser blocks local storage. The choice then lasts until the page is closed. */
 function stored<T>(use: (storage: Storage) => T): T | null {
   try {
     return use(localStorage);

@@ -1,4 +1,4 @@
-/** One trouble of an agent: what, since when, and what to do. */
+/** Shows one problem of an agent, with its reason, its start time and its remedy. */
 
 import type { AgentKey, FleetTrouble } from '../../api/fleet.ts';
 import { Icon } from './icon.tsx';
@@ -8,9 +8,9 @@ import { Remedy } from './remedy.tsx';
 
 interface Props {
   readonly of: FleetTrouble;
-  /** Where the screen does not say whose it is. */
+  /** The agent to link to, for screens that list several agents. */
   readonly agent?: AgentKey;
-  /** How many others the agent has. */
+  /** The number of other problems that the agent has. */
   readonly more?: number;
 }
 

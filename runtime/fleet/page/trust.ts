@@ -1,4 +1,4 @@
-/** How the verdict on a card is shown. */
+/** The icon and label for each verdict on a card. */
 
 import type { TrustState } from '../../api/fleet.ts';
 import type { IconName } from './icon.tsx';

@@ -1,4 +1,4 @@
-/** Numbers and times as people read them. */
+/** Formats numbers and times for the fleet page. */
 
 const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const clock = new Intl.DateTimeFormat('en-GB', { timeStyle: 'short' });
@@ -12,13 +12,15 @@ const exact = new Intl.DateTimeFormat('en-GB', {
 
 export const count = (value: number): string => whole.format(value);
 
-/** `1 pod`, `2 pods`. */
+/** Returns "1 pod" or "2,000 pods". */
 export const counted = (value: number, noun: string): string => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
 
-/** What is not nothing is never shown as 0. */
+/** Shows a rate between 0 and 1 as `<1`, so that it is never rounded to 0. */
 export const rate = (value: number): string => (value > 0 && value < 1 ? '<1' : count(value));
 
-/** In the browser's time zone, with the day unless it is that of `now`. Both are RFC 3339. */
+/**
+ * Formats `time` in the browser's time zone, with the date unless it is on the same day as `now`. Both are RFC 3339.
+ */
 export function moment(time: string, now: string): string {
   const [then, today] = [new Date(time), new Date(now)];
   if (Number.isNaN(then.getTime())) return time;
@@ -27,7 +29,7 @@ export function moment(time: string, now: string): string {
     : `${day.format(then)}, ${clock.format(then)}`;
 }
 
-/** `10:00:00.120`. */
+/** Formats a time of day with milliseconds, such as `10:00:00.120`. */
 export function instant(time: string | number): string {
   const then = new Date(time);
   return Number.isNaN(then.getTime()) ? String(time) : exact.format(then);

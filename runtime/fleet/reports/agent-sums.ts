@@ -1,4 +1,7 @@
-/** What the pods of one agent have reported: counts, calls by minute, and the newest refusals. */
+/**
+ * Accumulates the reports of one agent's pods: call counts, calls per minute for the last hour, and the newest
+ * refusals.
+ */
 
 import { type AuditLine, others } from '../../api/activity.ts';
 import type { AgentKey, Tally } from '../../api/fleet.ts';
@@ -13,19 +16,19 @@ export interface KeptRefusal {
 const minuteMs = 60_000;
 const keptMinutes = 60;
 const rateMinutes = 5;
-/** What a Map or Set takes for an entry, and a string for its header. */
+/** The estimated overhead of one Map or Set entry plus the header of its string. */
 const entryBytes = 72;
 
-/** Times are monotonic. A class, so that thousands of agents share its methods. */
+/** All `nowMs` arguments are monotonic times. This is a class so that thousands of instances share their methods. */
 export class AgentSums {
   readonly key: AgentKey;
   readonly #heardMs: number;
   readonly #counts = new Map<string, number>();
-  /** When each count of refusals last grew, by the wall clock. */
+  /** The wall time at which each count of refusals last increased. */
   readonly #refusedAtMs = new Map<string, number>();
-  /** As JSON, the oldest first. */
+  /** The refusals as JSON text, oldest first. */
   readonly #refusals = new Set<string>();
-  /** Calls and refused calls of each minute, as a ring. */
+  /** A ring buffer with two numbers for each minute: all calls and refused calls. */
   readonly #minutes = new Float32Array(2 * keptMinutes);
   #newestMinute = 0;
   #calls = 0;
@@ -38,7 +41,7 @@ export class AgentSums {
     this.#heardMs = nowMs;
   }
 
-  /** The memory that `shed` can free. */
+  /** The estimated memory that `shed` can free. */
   get bytes(): number {
     return this.#countBytes + this.#refusalBytes;
   }
@@ -47,7 +50,10 @@ export class AgentSums {
     return { calls: this.#calls, refused: this.#refused };
   }
 
-  /** Without `nowMs` the calls are of an unknown time, and count in no minute. */
+  /**
+   * Adds `by` to a count. If `nowMs` is undefined, the time of the calls is unknown and they are added only to the
+   * totals.
+   */
   count(key: string, by: number, nowMs: number | undefined): void {
     this.#add(key, by);
     const { of, decision } = countedOf(key);
@@ -65,7 +71,7 @@ export class AgentSums {
     this.#minutes.set([before.calls + by, before.refused + refused], slotOf(minute));
   }
 
-  /** Notes when a count grew, if it is one of refusals. */
+  /** Records the time at which a count of refusals increased. Other counts are ignored. */
   grewAt(key: string, wallMs: number): void {
     if (countedOf(key).decision === 'refuse') this.#refusedAtMs.set(key, wallMs);
   }
@@ -76,7 +82,10 @@ export class AgentSums {
     this.#refusals.add(text);
   }
 
-  /** Halves the larger part: forgets the older refusals, or adds the smaller counts to `others`. Totals stay. */
+  /**
+   * Frees memory by halving the refusals or the counts, whichever use more. It drops the older refusals, or merges the
+   * smaller counts into `others`. The totals do not change.
+   */
   shed(): void {
     if (this.#refusalBytes >= this.#countBytes) {
       for (const text of firstHalf([...this.#refusals])) {
@@ -94,7 +103,7 @@ export class AgentSums {
     }
   }
 
-  /** `refusedAtMs` is when a count of refusals last grew, if that is known. */
+  /** `refusedAtMs` is the time at which a count of refusals last increased, if known. */
   counts(): readonly (Counted & { readonly count: number; readonly refusedAtMs?: number })[] {
     return [...this.#counts].map(([key, count]) => {
       const refusedAtMs = this.#refusedAtMs.get(key);
@@ -102,21 +111,24 @@ export class AgentSums {
     });
   }
 
-  /** The oldest first; with `id`, only those that may have it. */
+  /**
+   * Returns the refusals, oldest first. With `id`, it skips those that cannot contain that id, and the caller must
+   * check the rest.
+   */
   refusals(id?: string): readonly KeptRefusal[] {
     return [...this.#refusals]
       .filter((each) => id === undefined || mayHaveId(each, id))
       .map((each) => JSON.parse(each) as KeptRefusal);
   }
 
-  /** The last is the present minute. */
+  /** Returns one tally per minute, ending with the current minute. */
   minutes(nowMs: number, most = keptMinutes): readonly Tally[] {
     const present = this.#minuteOf(nowMs);
     const length = Math.min(most, present + 1);
     return Array.from({ length }, (_, at) => this.#tallyOf(present - length + 1 + at));
   }
 
-  /** Undefined in the first minute. */
+  /** Returns the average rate over about the last five minutes, or undefined during the first minute. */
   perMinute(nowMs: number): Tally | undefined {
     const passed = (nowMs - this.#heardMs) / minuteMs;
     if (passed < 1) return undefined;
@@ -146,7 +158,7 @@ function slotOf(minute: number): number {
   return 2 * (minute % keptMinutes);
 }
 
-/** An agent has six such keys at most. */
+/** Whether this is an `others` key, into which small counts are merged. An agent has at most six of them. */
 function isRest(key: string): boolean {
   return key.endsWith(`\t${others}\t${others}`);
 }

@@ -1,4 +1,7 @@
-/** The metric of who calls whom, with a bounded number of series that namespaces share fairly. */
+/**
+ * Maintains the metric `rossoctl_agent_calls_total`, which shows who calls whom. The number of series is limited, and
+ * namespaces share the limit fairly.
+ */
 
 import { others } from '../../api/activity.ts';
 import type { Metrics } from '../../engine/types.ts';
@@ -6,7 +9,7 @@ import { countedOf } from './report.ts';
 import type { Reporter } from './sums.ts';
 
 export interface CallSeries {
-  /** `key` is that of a count. */
+  /** Adds `by` calls. `key` comes from `countKey`. */
   readonly add: (from: Reporter, key: string, by: number) => void;
   /** Removes the series that this AgentRuntime's pods have reported. */
   readonly forget: (agent: Reporter['agent']) => void;
@@ -18,7 +21,9 @@ export function createCallSeries(metrics: Metrics, mostSeries = 5_000): CallSeri
     help: 'Calls as sidecars report them to the holder of the Lease. The reporting agent, as NAMESPACE/WORKLOAD, is the target of inbound calls and the caller of outbound ones. Beyond 5,000 series both are others.',
     labels: ['direction', 'caller', 'target', 'decision'],
   });
-  /** By namespace: the AgentRuntime and the labels of each series, joined by tabs. */
+  /**
+   * The series of each namespace. A series is stored as the AgentRuntime's name and the label values, joined by tabs.
+   */
   const spaces = new Map<string, Set<string>>();
   let total = 0;
 
@@ -30,7 +35,10 @@ export function createCallSeries(metrics: Metrics, mostSeries = 5_000): CallSeri
     total -= 1;
   }
 
-  /** When all are taken, a namespace with less than an equal share gets one from the namespace that has most. */
+  /**
+   * Returns whether the series may exist. At the limit, a namespace with less than an equal share evicts the oldest
+   * series of the namespace that has the most.
+   */
   function admit(namespace: string, series: string): boolean {
     const own = spaces.get(namespace) ?? new Set<string>();
     if (own.has(series)) return true;

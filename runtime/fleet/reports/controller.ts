@@ -1,4 +1,7 @@
-/** Joins the reports of pods to the cache: sums last as long as their AgentRuntime. Wiring only. */
+/**
+ * Connects the sidecars' activity reports to the sums and the call metric, and removes the data of a pod or
+ * AgentRuntime when it is deleted.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import { readable } from '../../api/readable.ts';
@@ -15,13 +18,13 @@ export interface ReportsOptions {
   readonly ledger: Pick<LedgerReader, 'openedMs'>;
   readonly clock: Clock;
   readonly metrics: Metrics;
-  /** Refusals name users, so they are kept only where a page can show them. */
+  /** Whether to store refusals. They contain user names, so they are stored only if the fleet page is enabled. */
   readonly keepsRefusals: boolean;
 }
 
 export interface Reports {
   readonly sums: SumsReader & Pick<Sums, 'clear'>;
-  /** Takes any message of a pod's stream, and passes over all but reports of activity. */
+  /** Handles a message from a pod's stream. Messages other than activity reports are ignored. */
   readonly hear: (pod: StreamPod, runtime: AgentRuntime, message: unknown) => void;
 }
 
@@ -43,7 +46,7 @@ export function createReports({ cache, ledger, clock, metrics, keepsRefusals }: 
     sums,
     hear: ({ namespace, name, uid }, { metadata, spec }, message) => {
       const pod = { namespace, name, uid };
-      // A stream outlives its pod and its AgentRuntime by a moment.
+      // A stream can stay open briefly after its pod or AgentRuntime is deleted.
       if (member(message, 'topic') !== 'activity' || !exists(enrolledPods, pod) || !exists(agentRuntimes, metadata))
         return;
       const from = { pod, agent: { namespace, name: metadata.name ?? '' }, workload: spec.targetRef.name };

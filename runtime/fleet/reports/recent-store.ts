@@ -1,17 +1,23 @@
-/** Keeps the recent calls that each pod has last reported, in bounded memory. */
+/** Stores the recent calls from each pod's latest report, within a memory limit. */
 
 import type { RecentCalls } from '../../api/recent-calls.ts';
 
 export interface RecentStore {
   readonly put: (podUid: string, rows: readonly RecentCalls[] | undefined) => void;
-  /** Undefined if the pod does not report recent calls. */
+  /** Returns undefined if the pod does not report recent calls. */
   readonly of: (podUid: string) => readonly RecentCalls[] | undefined;
 }
 
-/** A sidecar sends its inbound row first and then the targets that fail, so these suffice to judge it. */
+/**
+ * Every pod may store this many rows. A sidecar sends its inbound row first and failing targets next, so they are
+ * enough to judge its health.
+ */
 const guaranteedRows = 3;
 
-/** Beyond `maxSharedRows`, a pod keeps only its guaranteed rows. So no pod can take those of another. */
+/**
+ * Rows beyond the guaranteed ones come from a shared pool of `maxSharedRows`. When the pool is empty, a pod keeps only
+ * its guaranteed rows and never evicts those of another pod.
+ */
 export function createRecentStore(maxSharedRows = 8_000): RecentStore {
   const pods = new Map<string, readonly RecentCalls[]>();
   let sharedRows = 0;

@@ -1,4 +1,7 @@
-/** Reads the recent calls in a pod's report. Whatever runs in the pod can have written them, so every part is checked and cut. */
+/**
+ * Parses the recent calls in a pod's report. Any code in the pod could have written the report, so every value is
+ * validated and truncated.
+ */
 
 import {
   type CallFailure,
@@ -11,7 +14,7 @@ import {
 import { isObject, type JsonRecord } from '../../encoding/json.ts';
 import { directionOf, isCount, longestDescription, reasonOf, textOf, timeOf } from './values.ts';
 
-/** Undefined if the sidecar is of a release that does not report them. Malformed rows and members are passed over. */
+/** Returns undefined if the sidecar's release does not report recent calls. Malformed rows and members are skipped. */
 export function readRecent(list: unknown): readonly RecentCalls[] | undefined {
   if (!Array.isArray(list)) return undefined;
   return list.slice(0, recentLimits.rows).flatMap((row: unknown) => (isObject(row) ? (rowOf(row) ?? []) : []));
@@ -51,7 +54,7 @@ function failureOf(said: JsonRecord): CallFailure | undefined {
   return { kind, code, reason, method, isPersonal: said['isPersonal'] === true, description };
 }
 
-/** In one form, so that times can be compared as texts. */
+/** Normalizes a timestamp, so that timestamps can be compared as strings. */
 function momentOf(value: unknown): string | undefined {
   const atMs = timeOf(value);
   return atMs === undefined ? undefined : new Date(atMs).toISOString();

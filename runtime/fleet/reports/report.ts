@@ -1,4 +1,7 @@
-/** Reads a pod's report of its activity. Whatever runs in the pod can have written it, so every part is checked, cleaned and cut. */
+/**
+ * Parses a sidecar's activity report. Any code in the pod could have written the report, so every value is validated,
+ * sanitized and truncated.
+ */
 
 import { type AuditDecision, type AuditLine, activityLimits } from '../../api/activity.ts';
 import type { RecentCalls } from '../../api/recent-calls.ts';
@@ -6,32 +9,32 @@ import { isObject, type JsonRecord, member } from '../../encoding/json.ts';
 import { readRecent } from './recent.ts';
 import { directionOf, isCount, longestDescription, longestText, reasonOf, textOf, timeOf } from './values.ts';
 
-/** What one count is of. A tool has no reason. */
+/** Identifies one counter. For a tool, `reason` is empty. */
 export interface Counted {
   readonly of: AuditLine['direction'] | 'tool';
   readonly decision: AuditDecision;
   readonly reason: string;
-  /** The peer, or the tool. */
+  /** The name of the peer or the tool. */
   readonly name: string;
 }
 
 export interface Report {
   readonly startedMs: number;
-  /** By `countKey`. */
+  /** The cumulative counts, keyed by `countKey`. */
   readonly counts: ReadonlyMap<string, number>;
-  /** The oldest first. */
+  /** The reported refusals, oldest first. */
   readonly refusals: readonly AuditLine[];
   readonly degraded: readonly string[];
   readonly clockSkewMs: number | undefined;
   readonly recent: readonly RecentCalls[] | undefined;
 }
 
-/** The texts of a line that it may lack. */
+/** The optional string fields of an audit line. */
 const optionalTexts = 'rule description user caller client method host path mcpMethod mcpName mcpVersion traceId'.split(
   ' ',
 );
 
-/** One string takes far less memory than an object. No part holds a tab. */
+/** Joins the parts with tabs, because one string uses far less memory than an object. No part can contain a tab. */
 export function countKey({ of, decision, reason, name }: Counted): string {
   return [of, decision, reason, name].join('\t');
 }
@@ -41,7 +44,10 @@ export function countedOf(key: string): Counted {
   return { of: of as Counted['of'], decision: decision as AuditDecision, reason, name };
 }
 
-/** Undefined without a valid `startedAt`. Malformed rows, and those beyond twice the sidecar's limits, are passed over. */
+/**
+ * Returns undefined if the report has no valid `startedAt`. Malformed rows are skipped, and so are counts beyond twice
+ * the sidecar's own limits.
+ */
 export function readReport(body: unknown): Report | undefined {
   const startedMs = timeOf(member(body, 'startedAt'));
   if (startedMs === undefined) return undefined;

@@ -1,4 +1,7 @@
-/** Adds up the reports of pods by AgentRuntime, in bounded memory that namespaces share fairly. */
+/**
+ * Adds up the sidecars' activity reports for each AgentRuntime. The memory for this is limited, and namespaces share it
+ * fairly.
+ */
 
 import { crc32 } from 'node:zlib';
 import type { AgentKey } from '../../api/fleet.ts';
@@ -8,11 +11,11 @@ import { AgentSums } from './agent-sums.ts';
 import { createRecentStore, type RecentStore } from './recent-store.ts';
 import { type Report, readReport } from './report.ts';
 
-/** Who reports, by the API server's word and the cache. Nothing in a report changes it. */
+/** The sender of a report. It comes from the TokenReview and the cache, so the report's content cannot forge it. */
 export interface Reporter {
   readonly pod: StreamPod;
   readonly agent: AgentKey;
-  /** The agent's workload. */
+  /** The name of the agent's workload. */
   readonly workload: string;
 }
 
@@ -22,39 +25,50 @@ export interface HeardPod extends Pick<Report, 'startedMs' | 'degraded' | 'clock
 
 export interface SumsReader {
   of(agent: AgentKey): AgentSums | undefined;
-  /** Of every namespace that `isWanted`. */
+  /** Returns the sums of all agents in the namespaces that `isWanted` accepts. */
   agents(isWanted: (namespace: string) => boolean): readonly AgentSums[];
-  /** Undefined: it has not reported to this holder. */
+  /** Returns undefined if the pod has not reported to this leader. */
   pod(uid: string): HeardPod | undefined;
   pods(): readonly HeardPod[];
-  /** From the pod's last report. Undefined if it has none, or does not report them. */
+  /** Returns the recent calls in the pod's last report, or undefined if it has reported none. */
   readonly recentOf: RecentStore['of'];
 }
 
 export interface Sums extends SumsReader {
-  /** `nowMs` is monotonic and `wallMs` is not; `openedMs` is the wall time since which this holder listens. */
+  /**
+   * Adds a pod's report. `nowMs` is monotonic time and `wallMs` is wall time. `openedMs` is the wall time at which this
+   * leader began to accept streams.
+   */
   hear(
     from: Reporter,
     body: unknown,
     at: { readonly nowMs: number; readonly openedMs: number; readonly wallMs?: number },
   ): void;
-  /** Its calls stay in its agent's sums. */
+  /** Forgets a pod. Its calls remain in its agent's sums. */
   forgetPod(uid: string): void;
   forgetAgent(agent: AgentKey): void;
-  /** Forgets everything. Another holder counts from here on, and its calls must not be counted again later. */
+  /**
+   * Forgets everything when the lease is lost. The next leader counts the calls from then on, and this replica must not
+   * count them again if it leads later.
+   */
   clear(): void;
 }
 
 export interface SumsOptions {
-  /** `by` calls under this count's key were made since the last report; 0 if the count only becomes known. */
+  /**
+   * Called when a count has increased by `by` since the last report. `by` is 0 if the calls may predate this leader.
+   */
   readonly onCounted: (from: Reporter, key: string, by: number) => void;
   readonly keepsRefusals: boolean;
-  /** For counts and refusals: of all agents, and of one. */
+  /** The memory limits for counts and refusals, for all agents together and for each agent. */
   readonly mostBytes?: { readonly all: number; readonly agent: number };
 }
 
 interface PodState extends HeardPod {
-  /** Of its last report: the checksum of each count's key, then the count; likewise for each refusal, with 1. */
+  /**
+   * A compact form of the pod's last report, as a flat list of pairs. Each count is the CRC-32 of its key followed by
+   * its value, and each refusal is its CRC-32 followed by 1.
+   */
   readonly last: readonly number[];
   /** Limits the pod's reports. A report that arrives while the bucket is empty is ignored. */
   readonly bucket: Bucket;
@@ -65,7 +79,10 @@ interface Space {
   bytes: number;
 }
 
-/** Twice as much as a sidecar sends. Counts are cumulative, so the next report makes up for an ignored one. */
+/**
+ * Allows twice the rate at which a sidecar reports. Counts are cumulative, so the next report makes up for an ignored
+ * one.
+ */
 const reportRate: Rate = { perSecond: 1 / 2.5, burst: 10 };
 
 export function createSums(options: SumsOptions): Sums {
@@ -87,7 +104,10 @@ export function createSums(options: SumsOptions): Sums {
     bytes += sums.bytes - before;
   }
 
-  /** Who has most gives way, so a namespace loses nothing while it has less than an equal share. */
+  /**
+   * Shrinks the largest agent of the largest namespace until the total fits. A namespace that uses less than an equal
+   * share therefore loses nothing.
+   */
   function makeRoom(nowMs: number): void {
     while (bytes > mostBytes.all) {
       const { key } = largest(largest(spaces).agents);
@@ -101,7 +121,8 @@ export function createSums(options: SumsOptions): Sums {
       const report = tokensIn(before?.bucket ?? fullBucket, reportRate, nowMs) < 1 ? undefined : readReport(body);
       if (report === undefined) return;
       const { startedMs, degraded, clockSkewMs } = report;
-      // What a sidecar counted before this holder listened belongs to no minute, and an earlier holder has exported it.
+      // The first report of a sidecar that predates this leader includes calls of unknown age, which an earlier leader
+      // has exported. They count only in the totals.
       const atMs = before === undefined && startedMs < openedMs ? undefined : nowMs;
       const known = before?.startedMs === startedMs ? before.last : [];
       let last: readonly number[] = [];
@@ -109,7 +130,7 @@ export function createSums(options: SumsOptions): Sums {
       makeRoom(nowMs);
       const bucket = takeTokens(before?.bucket ?? fullBucket, reportRate, nowMs);
       pods.set(from.pod.uid, { pod: from.pod, startedMs, degraded, clockSkewMs, last, bucket });
-      // Only the fleet's routes read them.
+      // Only the fleet page reads recent calls, and `keepsRefusals` is set exactly when it is enabled.
       if (options.keepsRefusals) recent.put(from.pod.uid, report.recent);
     },
     forgetPod: (uid) => {
@@ -146,7 +167,10 @@ interface News {
   readonly wallMs: number | undefined;
 }
 
-/** Adds what the pod's last report did not have. Returns this one as `PodState.last`. */
+/**
+ * Adds the counts and refusals that are new since the pod's last report. Returns this report in the form of
+ * `PodState.last`.
+ */
 function addNews(
   sums: AgentSums,
   { from, report, known, atMs, wallMs }: News,

@@ -1,11 +1,11 @@
-/** Checks the single values in a pod's report. */
+/** Validates the individual values in a pod's report. The functions return undefined or false for an invalid value. */
 
 import type { AuditLine } from '../../api/activity.ts';
 import type { JsonRecord } from '../../encoding/json.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 
 export const longestText = 256;
-/** Longer than other texts, since it ends with the remedy. */
+/** A description may be longer than other texts, because truncating it would cut off the remedy at its end. */
 export const longestDescription = 512;
 const highestCount = 1e12;
 

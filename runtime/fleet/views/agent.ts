@@ -1,4 +1,7 @@
-/** All about one agent: its trust, its neighbours, its refusals, its pods and its tools. */
+/**
+ * Builds the API's view of one agent: the verdict on its card, its callers and targets, its refusals, its pods and its
+ * tools.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
@@ -32,7 +35,9 @@ const podMessages: Readonly<Record<SidecarState, string>> = {
   'in-force': 'It has confirmed the current settings.',
 };
 
-/** Undefined if there is no such AgentRuntime. The caller has checked that the viewer sees its namespace. */
+/**
+ * Returns undefined if the AgentRuntime does not exist. The caller must check that the viewer may see its namespace.
+ */
 export function agentView(key: AgentKey, looking: Looking): Omit<AgentAnswer, keyof Stamp> | undefined {
   const { sources, viewer, directory } = looking;
   const view = readNamespace(sources, key.namespace);
@@ -90,7 +95,10 @@ function tallies(sums: AgentSums | undefined, of: Counted['of']): readonly Named
     .sort((a, b) => b.calls - a.calls);
 }
 
-/** An agent that calls with and without mutual TLS has two names, and one row. */
+/**
+ * Returns one row per caller. An agent that calls both with and without mutual TLS is reported under two names, which
+ * are merged.
+ */
 function callersOf(named: readonly Named[], { agentNamed }: Directory): readonly Neighbour[] {
   const groups = Map.groupBy(named, ({ name }) => JSON.stringify(agentNamed(name) ?? name));
   return [...groups.values()]
@@ -99,7 +107,7 @@ function callersOf(named: readonly Named[], { agentNamed }: Directory): readonly
     .sort((a, b) => b.calls - a.calls);
 }
 
-/** One row for a target, whatever its spelling. Failing targets come first. */
+/** Returns one row per target, merging different host names of the same Service. Failing targets come first. */
 function calleesOf(
   named: readonly Named[],
   targets: readonly TargetStats[],
@@ -107,7 +115,7 @@ function calleesOf(
   directory: Directory,
 ): readonly Neighbour[] {
   const groups = Map.groupBy(named, ({ name }) => directory.targetOf(name, namespace));
-  // The totals may have had no room left for a target that is called now.
+  // A target with recent calls may be missing from the totals, if the memory limit merged it into `others`.
   for (const { target, succeeded, failed, refused } of targets) {
     if (!groups.has(target)) groups.set(target, [{ name: target, calls: succeeded + failed + refused, refused }]);
   }
@@ -120,7 +128,7 @@ function calleesOf(
     .sort((a, b) => isFailing(b) - isFailing(a) || b.calls - a.calls);
 }
 
-/** The first name stands for all. */
+/** Adds up the rows. The first name becomes the peer, and the others become its aliases. */
 function merged(named: readonly Named[]): Neighbour {
   const [peer = '', ...aliases] = named.map(({ name }) => name);
   const sum = (of: keyof Tally): number => named.reduce((total, each) => total + each[of], 0);

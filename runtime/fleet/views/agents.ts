@@ -1,4 +1,7 @@
-/** The rows of the fleet: each agent's state as `rossoctl status` judges it, with its trust and its counts. */
+/**
+ * Builds the API's list of agents. Each row has the agent's state as `rossoctl status` reports it, the verdict on its
+ * card and its call counts.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { AgentRow, AgentsAnswer, FleetTrouble, Stamp } from '../../api/fleet.ts';
@@ -11,7 +14,10 @@ import { isSilent, recentView } from './calls.ts';
 import type { Looking } from './neighbours.ts';
 import { cardOf, trustOf } from './trust.ts';
 
-/** By `TYPE REASON`, and by `REASON` alone for a condition that only refers to another. */
+/**
+ * The remedies, keyed by `TYPE REASON`. They are also keyed by `REASON` alone, for conditions whose own text only
+ * refers to another condition.
+ */
 const remedies = new Map(
   Object.entries<ConditionMeaning>(agentRuntimeMeanings).flatMap(([type, { reasons }]) =>
     Object.entries(reasons)
@@ -21,7 +27,7 @@ const remedies = new Map(
 );
 const longestMessage = 1_000;
 
-/** Makes the rows of the view's AgentRuntimes one by one. */
+/** Returns a function that builds the row of one AgentRuntime in `view`. */
 export function rowMaker(view: ClusterView, looking: Looking): (runtime: AgentRuntime) => AgentRow {
   const { sources } = looking;
   const { sums, clock } = sources;
@@ -59,7 +65,7 @@ function withRemedy(trouble: Trouble): FleetTrouble {
   return { ...trouble, message: truncated(message, longestMessage), remedy };
 }
 
-/** `rows` are sorted by namespace and name. */
+/** `rows` must be sorted by namespace and name. */
 export function agentsView(rows: readonly AgentRow[], gaps: readonly string[]): Omit<AgentsAnswer, keyof Stamp> {
   const byState = Map.groupBy(rows, ({ state }) => state);
   const waiting = byState.get('waiting')?.length ?? 0;

@@ -1,4 +1,4 @@
-/** An agent's recent calls, added up over its running pods: their figures, and the troubles that follow from them. */
+/** Adds up the recent calls of an agent's running pods, and derives the call statistics and the problems to report. */
 
 import { others } from '../../api/activity.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
@@ -17,15 +17,15 @@ import type { Sources } from './sources.ts';
 export interface RecentView {
   readonly troubles: readonly Trouble[];
   readonly inbound: CallStats | undefined;
-  /** Of all targets together. */
+  /** The statistics of all targets together. */
   readonly outbound: CallStats | undefined;
-  /** With a row for each target, which takes look-ups. */
+  /** Returns the statistics with a row for each target. It is computed on demand, because it must look up Services. */
   readonly byTarget: () => AgentCalls;
 }
 
 const maxTargets = 32;
 
-/** A pod that is gone, ending or not connected counts for nothing, so its mistakes go with it. */
+/** Ignores pods that are deleted, terminating or disconnected, so that their failures are no longer reported. */
 export function recentView(runtime: AgentRuntime, pods: readonly Pod[], looking: Looking): RecentView {
   const { sources, directory, viewer } = looking;
   const namespace = runtime.metadata.namespace ?? '';
@@ -77,7 +77,10 @@ function reportedBy(pod: Pod, sources: Sources): readonly Reported[] | undefined
   return sums.recentOf(uid)?.map((row) => ({ row, countedMs }));
 }
 
-/** A sidecar without calls sends nothing, so one that has reported once is silent only without its stream. */
+/**
+ * Whether a running sidecar is disconnected or has never reported. The age of its last report does not matter, because
+ * a sidecar without calls sends no further reports.
+ */
 export function isSilent(pod: Pod, { sums, ledger }: Sources): boolean {
   const { uid = '' } = pod.metadata;
   return hasRunningProxy(pod) && (ledger.of(uid)?.isConnected !== true || sums.pod(uid) === undefined);

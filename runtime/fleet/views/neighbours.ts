@@ -1,4 +1,4 @@
-/** Finds the agent behind the name of a caller or of a host, among those that the viewer sees. */
+/** Resolves the name of a caller or a host to an agent. Only agents that the viewer may see are considered. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { AgentKey } from '../../api/fleet.ts';
@@ -14,17 +14,23 @@ import { hasTarget, readNamespace } from '../read.ts';
 import { covers, type Scope, type Viewer } from '../viewer.ts';
 import type { Sources } from './sources.ts';
 
-/** Made for one answer. It reads nothing before it is asked, and nothing twice. */
+/** The look-ups for one response. Data is read on first use and then cached. */
 export interface Directory extends RemedyView {
-  /** By SPIFFE ID or OAuth client. Undefined unless exactly one agent has the name. */
+  /** Finds an agent by SPIFFE ID or OAuth client id. Returns undefined unless exactly one agent matches. */
   readonly agentNamed: (caller: string) => AgentKey | undefined;
-  /** Since when the longest-serving pod of the agents behind a host has been ready. Undefined if none is ready. */
+  /**
+   * Returns the earliest time at which a currently ready pod behind the host became ready, or undefined if none is
+   * ready.
+   */
   readonly readySince: (host: string, namespace: string) => string | undefined;
-  /** The same text for every spelling under which a pod of `namespace` reaches one Service. Any other host stays as it is. */
+  /**
+   * Returns one canonical name for all host names by which a pod in `namespace` reaches the same Service. Other hosts
+   * are returned unchanged.
+   */
   readonly targetOf: (host: string, namespace: string) => string;
 }
 
-/** What the parts of one answer are made from. */
+/** The inputs that all views of one response share. */
 export interface Looking {
   readonly sources: Sources;
   readonly viewer: Viewer;

@@ -1,4 +1,4 @@
-/** Refusals in groups by reason and target, and those of one request. */
+/** Builds the API's views of refused calls: grouped by reason and target, or listed for one request id. */
 
 import type { AuditLine } from '../../api/activity.ts';
 import type { AgentKey, Hop, RefusalGroup, RequestAnswer, Stamp } from '../../api/fleet.ts';
@@ -14,15 +14,15 @@ const mostCallers = 5;
 const mostHops = 100;
 const mostByOthers = 50;
 
-/** The refusals of one reason and one peer. */
+/** The number of refusals with one reason and one peer. */
 interface Refused extends Pick<AuditLine, 'direction' | 'reason'> {
-  /** The caller or the host. */
+  /** The caller of an inbound call, or the host of an outbound one. */
   readonly name: string;
   readonly count: number;
   readonly refusedAtMs?: number;
 }
 
-/** The newest first. With `isWanted`, only the refusals of some peers are counted. */
+/** Returns the agent's groups of refusals, newest first. `isWanted` selects the peers to include. */
 export function refusalGroups(
   sums: AgentSums,
   looking: Looking,
@@ -55,7 +55,7 @@ function refusalGroup(
   const isInbound = direction === 'inbound';
   const target = isInbound ? own : name;
   const heardAtMs = Math.max(...rows.map(({ refusedAtMs = 0 }) => refusedAtMs));
-  // Refusals from before this operator listened have no time but that of their line.
+  // For refusals that predate this leader, the only known time is the one in their audit line.
   const lastAt = heardAtMs > 0 ? new Date(heardAtMs).toISOString() : line?.time;
   const call = { agent, direction, reason, target, caller: isInbound ? name || undefined : own, method: line?.method };
   return {
@@ -73,7 +73,7 @@ function refusalGroup(
   };
 }
 
-/** What the sidecars of other agents refused: their calls to this agent, and this agent's calls to them. */
+/** Returns the refusals by other agents' sidecars that involve this agent, as either the target or the caller. */
 export function refusalsByOthers(key: AgentKey, looking: Looking): readonly RefusalGroup[] {
   const { sources, viewer, directory } = looking;
   const isIt = (agent: AgentKey | undefined): boolean => agent?.namespace === key.namespace && agent.name === key.name;
@@ -103,7 +103,7 @@ function newestOf({ time, requestId, description }: AuditLine, hasDetails: boole
   return hasDetails ? { time, requestId, description } : { time };
 }
 
-/** Undefined if no kept refusal has a request id or trace id that begins with `id`. */
+/** Returns the stored refusals whose request id or trace id begins with `id`, or undefined if there are none. */
 export function requestView(
   agents: readonly AgentSums[],
   id: string,
@@ -117,7 +117,7 @@ export function requestView(
     .map((hop): Hop => ({ ...hop, remedy: remedyFor({ ...hop.line, agent: hop.agent }, directory) }));
   if (hops.length === 0) return undefined;
   const [traceId = '', ...more] = new Set(hops.flatMap(({ line }) => line.traceId ?? []));
-  // The id is a pod's word, and goes into a link.
+  // The trace id comes from a pod and is untrusted, so validate it before putting it into a link.
   const isOneTrace = more.length === 0 && /^[0-9a-f]{32}$/.test(traceId);
   return { hops, traceUrl: isOneTrace ? traceUrl?.replaceAll('{traceId}', traceId) : undefined };
 }

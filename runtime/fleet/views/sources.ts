@@ -1,4 +1,4 @@
-/** What the views are made from. */
+/** The data sources from which the leader builds the views of the fleet API. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { SidecarRow } from '../../api/sidecars-page.ts';
@@ -11,13 +11,13 @@ import type { SumsReader } from '../reports/sums.ts';
 export interface Sources extends Reading {
   readonly sums: SumsReader;
   readonly ledger: Pick<LedgerReader, 'of'>;
-  /** As `rossoctl proxy-status` shows them. */
+  /** Returns the state of each sidecar, as `rossoctl proxy-status` shows it. */
   readonly sidecarsOf: (runtime: AgentRuntime) => readonly SidecarRow[];
   readonly configOf: RemedyView['configOf'];
   readonly clock: Pick<Clock, 'now' | 'monotonicMs'>;
-  /** The namespaces of the install; empty: all. */
+  /** The namespaces that the install watches. An empty list means all. */
   readonly watched: readonly string[];
   readonly verifiesCards: boolean;
-  /** With `{traceId}` in it. */
+  /** The URL template for links to traces, with the placeholder `{traceId}`. */
   readonly traceUrl: string | undefined;
 }

@@ -1,4 +1,4 @@
-/** Whether an agent's card can be trusted, in one sentence. */
+/** Summarizes the verdict on an agent's card as a state and one sentence for the fleet page. */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
