@@ -204,7 +204,7 @@ export function spireSuite(started: () => { readonly node: SidecarNode; readonly
       assert.ok(before.length > 0);
 
       await spire.endAgent();
-      const why = /\/sa\/caller is not kept up and ends at .*: the SPIRE agent does not answer at /;
+      const why = /\/sa\/caller is not being renewed and expires at .*: the SPIRE agent does not answer at /;
       await untilSucceeds(async () => assert.match((await unhealthy()) ?? '', why));
       await assertCalled();
       assert.deepEqual(await serials(), before);

@@ -36,7 +36,7 @@ function capture(settings: CaptureSettings, log: Log): void {
   if (isNode(evidence)) {
     throw new CodedError(
       'CAPTURE_FAILED',
-      "this is a node's own network, not a pod's: run the pod without hostNetwork",
+      "the pod uses the node's network namespace, so its traffic cannot be captured: run the pod without hostNetwork",
     );
   }
   const { order, because } = backendChoice(evidence);
@@ -111,7 +111,7 @@ function captureFamily(backend: Backend, family: Family, rules: readonly Rule[])
   const holds: Holds = (table, rule) => restore(backend, family, checkText(table, rule)) === undefined;
   const [wrong] = deviations(rules, savedTables(after.text), holds);
   if (wrong === undefined) return rules.length;
-  const sentence = `${family} rules read back are not those written: ${wrong}; something else writes rules in this pod, or the kernel ignored ours`;
+  const sentence = `${family} rules differ from those that were written: ${wrong}. Another program changes the rules of this pod, or the kernel ignored ours`;
   return { kind: 'other', sentence };
 }
 

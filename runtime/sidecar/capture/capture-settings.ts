@@ -58,7 +58,7 @@ function numberIn(env: Environment, name: string, highest: number, problems: str
   const value = /^\d{1,10}$/.test(text) ? Number(text) : 0;
   if (value >= 1 && value <= highest) return value;
   problems.push(
-    text === '' ? `${name} is not set` : `${name}: ${JSON.stringify(text)} is no number from 1 to ${highest}`,
+    text === '' ? `${name} is not set` : `${name}: ${JSON.stringify(text)} is not a number from 1 to ${highest}`,
   );
   return 0;
 }
@@ -75,7 +75,7 @@ function backendIn(env: Environment, problems: string[]): Backend | undefined {
   const text = env['IPTABLES_BACKEND'] ?? '';
   const named = backends.find((backend) => backend === text);
   if (named === undefined && text !== '') {
-    problems.push(`IPTABLES_BACKEND: ${JSON.stringify(text)} is none of ${backends.join(', ')}`);
+    problems.push(`IPTABLES_BACKEND: ${JSON.stringify(text)} must be one of ${backends.join(', ')}`);
   }
   return named;
 }
@@ -90,7 +90,9 @@ function portConflicts({ outboundPort, inboundPort, healthPort, inboundExclude }
   const twice = roles.filter(([, port], index) => roles.findIndex(([, other]) => other === port) < index);
   const opened = Object.entries(own).filter(([, port]) => inboundExclude.includes(port));
   return [
-    ...twice.map(([name, port]) => `${name}: port ${port} has another role already`),
-    ...opened.map(([name, port]) => `INBOUND_PORTS_EXCLUDE: ${port} is the sidecar's own (${name}); leave it out`),
+    ...twice.map(([name, port]) => `${name}: port ${port} is already used for another purpose`),
+    ...opened.map(
+      ([name, port]) => `INBOUND_PORTS_EXCLUDE: ${port} is a port of the sidecar (${name}); remove it from the list`,
+    ),
   ];
 }

@@ -43,12 +43,12 @@ const rows: readonly Row[] = [
   {
     kind: 'no-answer',
     pattern: /^ETIMEDOUT\b/,
-    remedy: 'it did not end in time: look at the load of the node; the container is started again',
+    remedy: 'the command timed out: check the load of the node; the container will be restarted',
   },
   {
     kind: 'lock-held',
     pattern: /holding the xtables lock/i,
-    remedy: 'another program holds the lock of iptables; the container is started again',
+    remedy: 'another program holds the iptables lock; the container will be restarted',
   },
   {
     kind: 'lock-file',
@@ -92,7 +92,7 @@ export interface Failure {
 export function failureOf({ command, output, errorCode }: FailedCommand): Failure {
   const details = output.trim().replaceAll(/\s*\n\s*/g, ' | ');
   const found = rows.find(({ pattern }) => pattern.test(errorCode ?? details));
-  const remedy = found?.remedy ?? 'see what it said';
+  const remedy = found?.remedy ?? 'see its output';
   return { kind: found?.kind ?? 'other', sentence: `${command} failed: ${remedy} (${errorCode ?? details})` };
 }
 

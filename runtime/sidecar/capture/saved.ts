@@ -47,7 +47,7 @@ export function deviations(rules: readonly Rule[], saved: Saved, holds: Holds = 
     const first = rulesOf(saved, table, from)[0];
     return [
       ...(at < 0 ? [] : [`table ${table}: ${wanted[at]} is missing; found ${found[at] ?? 'no rule'} in its place`]),
-      ...(found.length > wanted.length ? [`table ${table}: chain ${name} holds a rule too many`] : []),
+      ...(found.length > wanted.length ? [`table ${table}: chain ${name} has more rules than expected`] : []),
       ...(isSame(jump(chain), first)
         ? []
         : [`table ${table}: ${from} begins with ${first ?? 'no rule'}, not with ours`]),

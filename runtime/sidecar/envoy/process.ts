@@ -114,7 +114,7 @@ export function startEnvoy(options: EnvoyOptions): Envoy {
   let isEncouragingReconnect = false;
   async function step(path: string): Promise<void> {
     await admin.post(path).catch((error: unknown) => {
-      log.warn('Envoy did not take a step of its drain', { path, error: sentenceOf(error) });
+      log.warn('a request to drain Envoy failed', { path, error: sentenceOf(error) });
     });
   }
 
@@ -168,7 +168,8 @@ export async function readinessProblem(admin: AdminClient): Promise<string | und
     if (status !== 200) return `Envoy is ${body.trim().toLowerCase().replaceAll('_', ' ')}`;
     const stats = await admin.stats('^listener_manager\\.total_listeners_(warming|active)$');
     const warming = stats.get('listener_manager.total_listeners_warming') ?? 0;
-    if (warming > 0) return `listeners of Envoy that wait for what they need, such as a certificate: ${warming}`;
+    if (warming > 0)
+      return `listeners of Envoy that are still waiting for a resource, such as a certificate: ${warming}`;
     if ((stats.get('listener_manager.total_listeners_active') ?? 0) === 0) return 'Envoy has no listener';
     return undefined;
   } catch (error) {

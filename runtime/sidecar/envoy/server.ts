@@ -105,7 +105,7 @@ const known = new Set(Object.values(types).map(shortName));
 function discoveryMeter(metrics: Metrics) {
   const responses = metrics.counter<'type' | 'result'>({
     name: 'rossoctl_sidecar_discovery_responses_total',
-    help: "Configuration sent to Envoy, and Envoy's word on it, by type (Cluster, Listener, Secret).",
+    help: 'Configuration updates that were sent to Envoy, and that Envoy accepted or refused, by type (Cluster, Listener, Secret).',
     labels: ['type', 'result'],
   });
   for (const type of known) responses.inc({ type, result: 'refused' }, 0);

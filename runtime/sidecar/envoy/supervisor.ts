@@ -176,7 +176,9 @@ async function settled(
   for (;;) {
     const [refusal] = discovery.refusals;
     if (refusal !== undefined) return { outcome: 'refused', fault: { sentence: refusal } };
-    const sentence = discovery.isSettled ? await readinessProblem(admin) : 'Envoy has not answered its configuration';
+    const sentence = discovery.isSettled
+      ? await readinessProblem(admin)
+      : 'Envoy has not acknowledged its configuration';
     if (sentence === undefined && discovery.isSettled) return undefined;
     if (sentence !== undefined && (signal.aborted || clock.monotonicMs() >= untilMs)) {
       return { outcome: 'waiting', fault: { sentence } };

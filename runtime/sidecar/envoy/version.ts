@@ -15,7 +15,7 @@ const remedy = `use this release's sidecar image, or build yours with ENVOY_IMAG
 export function versionProblem(printed: string): string | undefined {
   const [, version, major, minor] = /version: [^/\s]*\/((\d+)\.(\d+)\.[^/\s]+)\//.exec(printed) ?? [];
   const needed = `the sidecar needs Envoy ${minVersion.major}.${minVersion.minor} or later`;
-  if (version === undefined) return `does not tell its version, and ${needed}: ${remedy}`;
+  if (version === undefined) return `does not report its version, and ${needed}: ${remedy}`;
   const isOlder = (Number(major) - minVersion.major || Number(minor) - minVersion.minor) < 0;
   return isOlder ? `is Envoy ${version}, and ${needed}: ${remedy}` : undefined;
 }

@@ -90,7 +90,7 @@ function failure(log: Log, { direction }: RequestHead, error: unknown): CallRefu
   return failed;
 }
 
-const alreadyAborted = AbortSignal.abort(new Error('there is no room to wait'));
+const alreadyAborted = AbortSignal.abort(new Error('too many decisions are pending'));
 
 const timedOut: CallRefusal = {
   kind: 'refuse',

@@ -45,7 +45,7 @@ export function uint31(bytes: Buffer, at: number): number {
 
 /** Creates the error for a protocol violation. Throwing it closes the connection. */
 export function protocolError(what: string): Error {
-  return new Error(`the peer breaks HTTP/2: ${what}`);
+  return new Error(`HTTP/2 protocol error: ${what}`);
 }
 
 /**

@@ -12,7 +12,7 @@ export function processorMeter(metrics: Metrics, direction: Direction) {
   });
   const took = metrics.histogram<'direction'>({
     name: 'rossoctl_sidecar_decision_seconds',
-    help: 'Seconds a decision took.',
+    help: 'Time taken to decide about a request, in seconds.',
     labels: ['direction'],
   });
   const active = metrics.gauge<'direction'>({

@@ -73,7 +73,7 @@ export class Fields {
       value += (byte & 127) * scale;
       if (byte < 128) return value;
     }
-    throw new Error('a number in a message has no end');
+    throw new Error('a message has an unterminated varint');
   }
 }
 

@@ -82,11 +82,11 @@ const mayBypass = (method: string, path: string): boolean =>
 
 /** Patterns in a path that servers interpret differently. The first match is reported. */
 const ambiguities: readonly (readonly [RegExp, string])[] = [
-  [/\\|%5c/i, 'the path holds a backslash'],
-  [/%2f/i, 'the path holds an escaped slash (%2F)'],
-  [/%(?![0-9a-f]{2})/i, 'the path holds a "%" that begins no escape'],
+  [/\\|%5c/i, 'the path contains a backslash'],
+  [/%2f/i, 'the path contains an escaped slash (%2F)'],
+  [/%(?![0-9a-f]{2})/i, 'the path contains a "%" that is not followed by two hex digits'],
   // oxlint-disable-next-line no-control-regex -- they are what is looked for
-  [/[\x00-\x20\x7f#]|%[01][0-9a-f]|%7f/i, 'the path holds a space, a "#" or a control character'],
+  [/[\x00-\x20\x7f#]|%[01][0-9a-f]|%7f/i, 'the path contains a space, a "#" or a control character'],
 ];
 
 function ambiguity(path: string): string | undefined {

@@ -145,7 +145,7 @@ function tokenCheck(options: InboundOptions): (token: string, signal: AbortSigna
   const { jwksCache, verified, clock } = options;
   const verifications = options.metrics.counter<'result'>({
     name: 'rossoctl_sidecar_token_verifications_total',
-    help: 'Tokens of inbound calls: remembered from before, verified, or refused.',
+    help: 'Tokens of inbound calls, by result: remembered (found in the cache), verified, or refused.',
     labels: ['result'],
   });
 

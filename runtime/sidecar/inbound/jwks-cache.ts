@@ -170,6 +170,7 @@ export function createJwksCache(options: JwksCacheOptions): JwksCache {
   const outage = (): string | undefined => {
     if (known().kind === 'held') return undefined;
     const state = inUse() === undefined ? 'were never fetched' : `are older than ${maxAgeMs / 60_000} min`;
+    // Operators of all versions match this wording (`features/agent-runtime/sidecar-health/messages.ts`).
     return `no token can be checked: the issuer's keys ${state}: ${lastFailure()}`;
   };
 
@@ -196,6 +197,7 @@ export function createJwksCache(options: JwksCacheOptions): JwksCache {
     degraded: () => {
       if (failure === undefined || outage() !== undefined) return undefined;
       const minutes = Math.round((ageSeconds() ?? 0) / 60);
+      // `api/sidecar-health.ts` matches "are N min old".
       return `the issuer's keys are ${minutes} min old and serve for ${maxAgeMs / 60_000} min: ${url} ${failure}`;
     },
     stop: () => {

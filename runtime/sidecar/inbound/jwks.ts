@@ -22,11 +22,11 @@ const minRsaBytes = 256;
 /** A `problem` is worded to follow the key set's URL in a message. */
 export function readKeySet(body: Uint8Array): { readonly keys: KeySet } | { readonly problem: string } {
   const parsed = parseStrictJson(body, limits);
-  if ('violation' in parsed) return { problem: `is no JSON: ${parsed.violation.message}` };
+  if ('violation' in parsed) return { problem: `is not valid JSON: ${parsed.violation.message}` };
   const list = isObject(parsed.value) ? parsed.value['keys'] : undefined;
-  if (!Array.isArray(list)) return { problem: 'is no key set: it has no list "keys"' };
+  if (!Array.isArray(list)) return { problem: 'is not a key set: it has no list "keys"' };
   const usable = list.slice(0, maxKeys).filter(isUsable);
-  if (usable.length === 0) return { problem: `has no key that can check a signature among its ${list.length}` };
+  if (usable.length === 0) return { problem: `has no key that can check a signature (it lists ${list.length})` };
   try {
     // jose validates each key when it imports it. `key_ops` is overwritten because jose would reject a public key that
     // also lists `sign`.
@@ -34,7 +34,7 @@ export function readKeySet(body: Uint8Array): { readonly keys: KeySet } | { read
     const text = JSON.stringify({ keys: usable });
     return { keys: { keyFor, fingerprint: sha256Hex(text), count: usable.length, text } };
   } catch {
-    return { problem: 'is no key set: a key in it has members that no key has' };
+    return { problem: 'is not a key set: one of its keys is malformed' };
   }
 }
 

@@ -49,12 +49,12 @@ const rows: Readonly<Record<InboundRefusal, Row>> = {
   scheme: {
     status: 401,
     error: 'missing_token',
-    description: 'this agent takes access tokens only: send one as "Authorization: Bearer <token>"',
+    description: 'this agent accepts only access tokens: send one as "Authorization: Bearer <token>"',
   },
   'malformed-header': {
     status: 400,
     error: 'invalid_request',
-    description: 'send one header "Authorization" with the word Bearer, a blank and the token',
+    description: 'send one header "Authorization" with the word Bearer, a space and the token',
   },
   'too-large': invalidToken('the token is larger than 16384 characters'),
   malformed: invalidToken('the token is not a signed JWT: send the access token that the issuer gave, unchanged'),
@@ -76,13 +76,13 @@ const rows: Readonly<Record<InboundRefusal, Row>> = {
   'mtls-required': {
     status: 403,
     error: 'mtls_required',
-    description: 'this agent takes calls over mutual TLS only',
+    description: 'this agent accepts calls over mutual TLS only',
   },
   'no-audience': {
     status: 503,
     error: 'not_configured',
     description:
-      'no audience is set for this agent, so that no token can be for it: set identity.allowedAudiences of its AgentRuntime, or register it as a client',
+      'no audience is set for this agent, so it cannot accept any token: set identity.allowedAudiences of its AgentRuntime, or register it as a client',
   },
   'identity-pending': {
     status: 503,

@@ -69,7 +69,7 @@ export function createTokenCache(options: TokenCacheOptions): TokenFor {
   const fetches = new Map<string, Promise<TokenOutcome>>();
   const lookups = options.metrics.counter<'result'>({
     name: 'rossoctl_sidecar_token_cache_total',
-    help: 'Tokens the agent needed for its calls: had already, fetched, or fetched for another call at the same moment.',
+    help: 'Lookups of tokens for outbound calls, by result: hit (cached), miss (fetched), or joined (shared the fetch of another call).',
     labels: ['result'],
   });
 

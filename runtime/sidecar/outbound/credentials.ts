@@ -36,7 +36,7 @@ const maxLength = 4_096;
  */
 export function credentialsHint(namespace: string, secret: string | undefined): string {
   if (secret === undefined) return 'the log of container client-registration says what it waits for';
-  return `Secret ${secret} in namespace ${namespace} must hold ${credentialFiles.id} and ${credentialFiles.secret}; where the operator registers clients, see condition ClientRegistered of the AgentRuntime, else create it`;
+  return `Secret ${secret} in namespace ${namespace} must hold ${credentialFiles.id} and ${credentialFiles.secret}; if the operator registers clients, see condition ClientRegistered of the AgentRuntime; otherwise create the Secret`;
 }
 
 /**
@@ -68,7 +68,7 @@ function rotation(secret: string | undefined, nextSecret: string): { readonly ne
 function problemOf(value: string): string | undefined {
   if (value.length > maxLength) return `is longer than ${maxLength} characters`;
   // oxlint-disable-next-line no-control-regex -- they are what is looked for
-  return /[\x00-\x1f\x7f]/.test(value) ? 'holds control characters' : undefined;
+  return /[\x00-\x1f\x7f]/.test(value) ? 'contains control characters' : undefined;
 }
 
 /**

@@ -128,7 +128,7 @@ function byMtls({ mtls }: OutboundOptions, decision: Decision): Decision {
   const why = mtls.unavailable();
   if (why === undefined) return { ...decision, isMtls: true };
   return outboundRefusal('mtls-unavailable', {
-    description: `this host is called by mutual TLS alone, and this pod cannot: ${why}`,
+    description: `this host requires mutual TLS, which this pod cannot use: ${why}`,
   });
 }
 

@@ -159,7 +159,7 @@ function failureFields({ subject, audience, scopes, refresh }: TokenSpec, outcom
 }
 
 const refusals = {
-  401: "the identity provider does not take the caller's token",
+  401: "the identity provider does not accept the caller's token",
   403: "the identity provider does not exchange the caller's token for this target",
 } as const;
 
@@ -171,12 +171,12 @@ function answeredOf(answer: IdpAnswer | NoAnswer, { subject }: TokenSpec, auth: 
 function tokenMeter(metrics: Metrics): (result: TokenOutcome['kind'], seconds: number) => void {
   const total = metrics.counter<'result'>({
     name: 'rossoctl_sidecar_token_fetches_total',
-    help: 'Conversations with the token endpoint, by result.',
+    help: 'Token fetches from the token endpoint, by result.',
     labels: ['result'],
   });
   const duration = metrics.histogram({
     name: 'rossoctl_sidecar_token_fetch_seconds',
-    help: 'Seconds a conversation with the token endpoint took, retry included.',
+    help: 'Time taken to fetch a token from the token endpoint, including retries, in seconds.',
   });
   for (const result of ['unavailable', 'misconfigured']) total.inc({ result }, 0);
   return (result, seconds) => {

@@ -72,22 +72,22 @@ const rows = {
   itself: {
     status: 403,
     error: 'route_denied',
-    description: 'the host is this pod itself, and no token is made for calls of an agent to itself',
+    description: 'the host is this pod itself, and an agent gets no token for calling itself',
   },
   loop: {
     status: 403,
     error: 'route_denied',
-    description: 'the host is the proxy of this pod itself: call what is behind it by its own port',
+    description: 'the host is the proxy of this pod itself: call the application on its own port',
   },
   'not-a-tunnel': {
     status: 400,
     error: 'invalid_request',
-    description: 'a URL of scheme https is not fetched by this proxy: open a tunnel with CONNECT HOST:PORT',
+    description: 'this proxy does not fetch https URLs: open a tunnel with CONNECT HOST:PORT',
   },
   'mtls-unavailable': {
     status: 503,
     error: 'mtls_unavailable',
-    description: 'this host is called by mutual TLS alone, and this pod cannot: it has no SPIFFE identity',
+    description: 'this host requires mutual TLS, which this pod cannot use: it has no SPIFFE identity',
   },
   unresolved: {
     status: 503,

@@ -32,7 +32,7 @@ export function askApplication({
     if (!/^(?:tcp|https)=/.test(query)) return undefined;
     const probe = known.get(query);
     return probe === undefined
-      ? Promise.resolve(report('no container of this pod is probed so'))
+      ? Promise.resolve(report('no container of this pod has such a probe'))
       : runProbe(probe, address, request).then((reason) => report(reason));
   };
 }

@@ -55,7 +55,7 @@ export function derParts(bytes: Uint8Array): readonly Buffer[] | string {
       Buffer.from(buffer, byteOffset, length),
     );
   } catch {
-    return 'these are no certificates in DER, one after the other';
+    return 'the data is not a sequence of DER certificates';
   }
 }
 
@@ -100,7 +100,7 @@ function keySet(bytes: Uint8Array): Parsed<JsonObject> | string {
   const parsed = parseStrictJson(bytes, jwksLimits);
   if ('violation' in parsed) return parsed.violation.message;
   const isSet = isObject(parsed.value) && Array.isArray(parsed.value['keys']);
-  return isSet ? { value: parsed.value as JsonObject, warnings: [] } : 'it is no JWK set';
+  return isSet ? { value: parsed.value as JsonObject, warnings: [] } : 'it is not a JWK set';
 }
 
 /** The SPIRE agent names a trust domain either by its ID, `spiffe://example.org`, or by its bare name. */
@@ -113,7 +113,7 @@ function byTrustDomain<T>(
   const warnings: string[] = [];
   for (const [key, bytes] of entries.slice(0, max.trustDomains)) {
     const name = key.replace(/^spiffe:\/\//, '');
-    const found = isTrustDomain(name) ? read(bytes) : 'this is no name of a trust domain';
+    const found = isTrustDomain(name) ? read(bytes) : 'the name is not a valid trust domain';
     const of = `the bundle of ${plainText(name, 255)}`;
     if (typeof found === 'string') warnings.push(`${of} is left out: ${found}`);
     else {

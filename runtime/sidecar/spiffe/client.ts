@@ -154,7 +154,7 @@ const timedOut = (ms: number): CallEnding => ({
   kind: 'unreachable',
   sentence: `the SPIRE agent did not answer within ${ms / 1000} s`,
 });
-const cancelled: CallEnding = { kind: 'ended', sentence: 'the SPIRE agent is no longer asked' };
+const cancelled: CallEnding = { kind: 'ended', sentence: 'the SPIRE agent call was cancelled' };
 
 const same = (bytes: Buffer): Buffer => bytes;
 const pathOf = (method: string): string => `/SpiffeWorkloadAPI/${method}`;

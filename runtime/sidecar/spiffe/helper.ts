@@ -67,7 +67,7 @@ export async function runSpiffeHelper(
 
 function fileLine(state: IdentityState, { directory }: SpiffeHelperSettings): string | undefined {
   const line = readyLine(state);
-  return state.kind === 'expired' ? `${line}; its files are taken out of ${directory}` : line;
+  return state.kind === 'expired' ? `${line}; its files are removed from ${directory}` : line;
 }
 
 const backOff = { baseMs: 1_000, capMs: 30_000, jitter: 0 };
@@ -130,7 +130,7 @@ function createWriter({ directory, audiences }: SpiffeHelperSettings, { log, clo
     if (leftMs > 0 && !isWithdrawn) return leftMs;
     await clearSvidFiles(directory);
     written = undefined;
-    log.error(`SVID files removed: ${isWithdrawn ? 'the identity was withdrawn' : 'they had ended'}`, { directory });
+    log.error(`SVID files removed: ${isWithdrawn ? 'the identity was withdrawn' : 'they had expired'}`, { directory });
     return maxSleepMs;
   }
 

@@ -126,6 +126,7 @@ async function jwt({ api, clock, pod }: IdentitySourceOptions, store: IdentitySt
 function sentenceOf({ kind, sentence }: CallEnding, { namespace, serviceAccount }: PodNames): string {
   if (kind !== 'no-entry') return sentence;
   const pod = `this pod (namespace ${namespace}, service account ${serviceAccount})`;
+  // The operator matches the start of this message, as it does the wording of `readyLine`.
   return `the SPIRE agent knows no entry for ${pod}; it needs a ClusterSPIFFEID or a registration entry that selects it`;
 }
 
@@ -160,7 +161,7 @@ function createIdentityStore({ trustDomain, pod, clock, log, metrics }: Identity
     cancelExpiry();
     cancelExpiry = clock.after(svid.notAfter + 1 - clock.now().getTime(), () => {
       if (state().kind === 'held') return scheduleExpiry(svid);
-      log.error('SPIFFE identity ended', { spiffeId: svid.spiffeId, reason: record.failure });
+      log.error('SPIFFE identity expired', { spiffeId: svid.spiffeId, reason: record.failure });
       return setRecord(record);
     });
   }
@@ -193,6 +194,7 @@ function createIdentityStore({ trustDomain, pod, clock, log, metrics }: Identity
       const read = readX509Svid(bytes, trustDomain);
       if (isSvidRefusal(read)) {
         meters.refused(read.reason);
+        // The operator matches this wording, as it does that of `readyLine`.
         const failure = `what the SPIRE agent gives cannot be used: ${read.detail}`;
         fail(failure, 'X.509-SVID refused');
         return withdrawing.includes(read.reason) ? withdraw(failure) : undefined;

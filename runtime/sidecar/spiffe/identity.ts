@@ -56,11 +56,14 @@ export function stateAt(
     return withdrawal === undefined ? none : { ...none, since: withdrawal.at, withdrawal };
   }
   if (now.getTime() <= svid.notAfter) return { kind: 'held', since: receivedAt, svid, failure };
-  const reason = failure ?? 'the SPIRE agent has given no newer one';
+  const reason = failure ?? 'the SPIRE agent has not sent a newer one';
   return { kind: 'expired', since: new Date(svid.notAfter), svid, reason };
 }
 
-/** Returns why a pod that needs its identity is not ready, or undefined if the identity is valid. */
+/**
+ * Returns why a pod that needs its identity is not ready, or undefined if the identity is valid. Operators of all
+ * versions match this wording (`features/agent-runtime/sidecar-health/messages.ts`), so do not change it.
+ */
 export function readyLine(state: IdentityState): string | undefined {
   if (state.kind === 'held') return undefined;
   const when = `at ${timeText(state.since)}: ${state.reason}`;
@@ -78,7 +81,7 @@ export function degradedLine(state: IdentityState): string | undefined {
   if (state.kind !== 'held') return readyLine(state);
   const { svid, failure } = state;
   if (failure !== undefined) {
-    return `the SPIFFE identity ${svid.spiffeId} is not kept up and ends at ${timeText(new Date(svid.notAfter))}: ${failure}`;
+    return `the SPIFFE identity ${svid.spiffeId} is not being renewed and expires at ${timeText(new Date(svid.notAfter))}: ${failure}`;
   }
   const [warning, ...more] = svid.warnings;
   return warning === undefined ? undefined : `${warning}${more.length > 0 ? ` (and ${more.length} more)` : ''}`;

@@ -55,7 +55,7 @@ export function createJwtCache(options: JwtCacheOptions): (audiences: readonly s
     }
     // If the cached token is old, waits for the new one, unless the last fetch failed.
     if (held === undefined || (clock.now().getTime() >= oldAt(held) && entry.failure === undefined)) await entry.flight;
-    return heldAt(entry, clock) ?? { unavailable: entry.failure?.unavailable ?? 'the JWT-SVID has ended' };
+    return heldAt(entry, clock) ?? { unavailable: entry.failure?.unavailable ?? 'the JWT-SVID has expired' };
   };
 }
 

@@ -32,7 +32,7 @@ const limits = { bytes: 64 * 1024, depth: 16 };
 /** Returns the first token in the response, or an error message that never quotes the token. Never throws. */
 export function readJwtSvid(bytes: Uint8Array, asked: JwtAsked): JwtSvid | string {
   const message = decodeResponse('JWTSVIDResponse', bytes)?.svids[0];
-  if (message === undefined) return 'the answer holds no JWT-SVID';
+  if (message === undefined) return 'the response contains no JWT-SVID';
   const { svid: token, spiffeId } = message;
   const claims = claimsOf(token);
   if (claims === undefined) return 'the JWT-SVID cannot be read';
@@ -40,9 +40,9 @@ export function readJwtSvid(bytes: Uint8Array, asked: JwtAsked): JwtSvid | strin
   // RFC 7519 section 4.1.3: one string or a list.
   const audiences = [claims['aud']].flat();
   if (!asked.audiences.every((audience) => audiences.includes(audience)))
-    return 'the JWT-SVID is not for all audiences asked for';
+    return 'the JWT-SVID lacks one of the requested audiences';
   const expires = Number(claims['exp']) * 1000;
-  if (typeof claims['exp'] !== 'number' || !(expires > asked.now)) return 'the JWT-SVID has no end, or is past it';
+  if (typeof claims['exp'] !== 'number' || !(expires > asked.now)) return 'the JWT-SVID has expired or has no expiry';
   return { token, spiffeId, expires, ...(typeof claims['iat'] === 'number' ? { issued: claims['iat'] * 1000 } : {}) };
 }
 

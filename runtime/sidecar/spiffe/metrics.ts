@@ -12,19 +12,19 @@ export function identityMeters(metrics: Metrics, clock: Clock) {
   let end: number | undefined;
   metrics.gauge({
     name: 'rossoctl_sidecar_svid_expiry_seconds',
-    help: 'Seconds until the X.509-SVID of this pod ends; negative afterwards, 0 while there has been none.',
+    help: 'Seconds until the X.509-SVID of this pod expires. It is negative after the expiry, and 0 until the first SVID arrives.',
     collect: (it) => {
       if (end !== undefined) it.set({}, (end - clock.now().getTime()) / 1000);
     },
   });
   const updates = metrics.counter({
     name: 'rossoctl_sidecar_svid_updates_total',
-    help: 'Answers of the SPIRE agent with X.509-SVIDs: taken, or refused for a reason.',
+    help: 'X.509-SVID updates from the SPIRE agent, by outcome: taken, or the reason why the update was rejected.',
     labels: ['outcome'],
   });
   const connected = metrics.gauge({
     name: 'rossoctl_sidecar_workload_api_connected',
-    help: '1 while the SPIRE agent answers, also that it knows no entry for this pod; 0 while it cannot be reached.',
+    help: '1 while the SPIRE agent responds, even if it has no entry for this pod. 0 while it cannot be reached.',
   });
   for (const outcome of ['taken', ...svidReasons]) updates.inc({ outcome }, 0);
   return {

@@ -16,7 +16,9 @@ export function workloadApiSocket(text: string): { readonly path: string } | { r
   if (path === undefined) return { problem: `SPIFFE_ENDPOINT_SOCKET ${problemOf(text)}` };
   const bytes = Buffer.byteLength(path);
   if (bytes <= maxBytes) return { path };
-  return { problem: `SPIFFE_ENDPOINT_SOCKET names a path of ${bytes} bytes; that of a socket has at most ${maxBytes}` };
+  return {
+    problem: `SPIFFE_ENDPOINT_SOCKET names a path of ${bytes} bytes; a socket path may have at most ${maxBytes}`,
+  };
 }
 
 /** The names that SPIRE's Helm chart gives the socket. Our default, `agent.sock`, is not among them. */
@@ -36,7 +38,7 @@ function problemOf(text: string): string {
   if (text === '') return 'is empty; it names the Unix socket of the SPIRE agent, such as unix:///run/spire/agent.sock';
   if (text.startsWith('/')) return `is the bare path ${shown}; write unix://${plainText(text, 200)}`;
   if (text.startsWith('tcp:')) {
-    return `is the TCP address ${shown}; an agent knows who asks only over a Unix socket: write unix:///PATH`;
+    return `is the TCP address ${shown}; the SPIRE agent can identify a pod only over a Unix socket: write unix:///PATH`;
   }
   return `is ${shown}; it must be unix:///PATH, an absolute path without a host, a query and a fragment`;
 }

@@ -59,9 +59,9 @@ type SvidMessage = Answer['svids'][number];
 /** Reads the first (default) SVID, which must belong to `trustDomain` if that is set. The caller checks expiry. Never throws. */
 export function readX509Svid(bytes: Uint8Array, trustDomain: string | undefined): X509Svid | SvidRefusal {
   const answer = decodeResponse('X509SVIDResponse', bytes);
-  if (answer === undefined) return refused('malformed-message', 'it is no X509SVIDResponse');
+  if (answer === undefined) return refused('malformed-message', 'it is not an X509SVIDResponse');
   const [message] = answer.svids;
-  if (message === undefined) return refused('no-svid', 'it holds no SVID');
+  if (message === undefined) return refused('no-svid', 'it contains no SVID');
   const id = idOf(message, trustDomain);
   if ('reason' in id) return id;
   const chain = chainOf(message, id);
@@ -116,7 +116,7 @@ function chainOf({ x509Svid }: SvidMessage, { spiffeId }: Named): Chain | SvidRe
 function certificatesOf(bytes: Uint8Array): readonly Certificate[] | string {
   const parts = derParts(bytes);
   if (typeof parts === 'string') return parts;
-  if (parts.length > maxCertificates) return `there are ${parts.length}; at most ${maxCertificates} are looked at`;
+  if (parts.length > maxCertificates) return `there are ${parts.length}; at most ${maxCertificates} are allowed`;
   const read = parts.map(certificateOf);
   return read.find((each) => typeof each === 'string') ?? read.filter((each) => typeof each !== 'string');
 }
@@ -127,7 +127,7 @@ function keyOf({ x509SvidKey }: SvidMessage, { chain }: Chain): Pick<X509Svid, '
   const certified = chain[0]?.publicKey;
   // Reports a mismatch once here instead of in every handshake.
   if (certified === undefined || !createPublicKey(key).equals(certified)) {
-    return refused('key-mismatch', 'its key is not the one that its certificate is for');
+    return refused('key-mismatch', 'its key does not match its certificate');
   }
   return { keyPem: key.export({ format: 'pem', type: 'pkcs8' }) };
 }

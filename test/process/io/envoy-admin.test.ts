@@ -59,7 +59,7 @@ test('renders two pages at a time: further requests get a 503, and succeed later
   });
   for (const answer of early) {
     assert.deepEqual([answer.status, answer.headers.get('retry-after')], [503, '1']);
-    assert.equal(await answer.text(), 'other pages are being made: ask again\n');
+    assert.equal(await answer.text(), 'too many admin requests are in progress: try again\n');
   }
   give();
   const statuses = (await Promise.all(answers)).map(({ status }) => status).sort((a, b) => a - b);

@@ -45,7 +45,7 @@ test('a port that no container is probed at is not connected to', async (t) => {
   const server = net.createServer(() => (connections += 1));
   const port = await listening(t, server);
   const probe = await kubelet(t);
-  assert.deepEqual(await probe(`tcp=${port}`), [503, 'application: no container of this pod is probed so\n']);
+  assert.deepEqual(await probe(`tcp=${port}`), [503, 'application: no container of this pod has such a probe\n']);
   assert.equal(connections, 0);
 });
 

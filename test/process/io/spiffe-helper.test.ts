@@ -127,7 +127,7 @@ test('an expired SVID is removed, and health reports it', async (t) => {
   await until(() => readdirSync(directory).length === 0);
   assert.match(
     line() ?? '',
-    /^the SPIFFE identity spiffe:\/\/example\.org\/ns\/team1\/sa\/weather-sa ended at .*: the SPIRE agent has given no newer one; its files are taken out of /,
+    /^the SPIFFE identity spiffe:\/\/example\.org\/ns\/team1\/sa\/weather-sa ended at .*: the SPIRE agent has not sent a newer one; its files are removed from /,
   );
 });
 

@@ -44,7 +44,11 @@ export async function serveAdmin(port: number, client: Pick<AdminClient, 'get'>,
   for (const page of pages) {
     app.get(page, async (request, reply) => {
       if (active >= maxConcurrent) {
-        return reply.code(503).header('retry-after', '1').type(text).send('other pages are being made: ask again\n');
+        return reply
+          .code(503)
+          .header('retry-after', '1')
+          .type(text)
+          .send('too many admin requests are in progress: try again\n');
       }
       active += 1;
       try {

@@ -79,7 +79,9 @@ expectCondition('SpiffeReady', [
   {
     what: 'an identity that is not being renewed still counts',
     given: {
-      pods: [reporting('a', failed('spiffe-identity', 'the SPIFFE identity spiffe://x is not kept up and ends at'))],
+      pods: [
+        reporting('a', failed('spiffe-identity', 'the SPIFFE identity spiffe://x is not being renewed and expires at')),
+      ],
     },
     says: 'True SpiffeAvailable: Running pods have their SPIFFE identity.',
   },

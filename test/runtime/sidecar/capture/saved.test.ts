@@ -46,7 +46,7 @@ const changes: readonly (readonly [says: string, from: string, to: string, messa
     'a rule too many',
     '-A ROSSOCTL_INBOUND -p tcp -j REDIRECT --to-ports 15124\n',
     '$&-A ROSSOCTL_INBOUND -j RETURN\n',
-    /too many/,
+    /more rules than expected/,
   ],
   [
     'a jump that is not first',

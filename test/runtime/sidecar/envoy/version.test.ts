@@ -14,5 +14,5 @@ test('an older Envoy is refused, and so is one that tells no version', () => {
   for (const version of ['1.39.9', '1.36.3', '1.5.0', '0.41.0']) {
     assert.match(versionProblem(printed(version)) ?? '', new RegExp(`^is Envoy ${version}, .* 1.40 or later: use`));
   }
-  assert.match(versionProblem('usage: envoy') ?? '', /^does not tell its version/);
+  assert.match(versionProblem('usage: envoy') ?? '', /^does not report its version/);
 });

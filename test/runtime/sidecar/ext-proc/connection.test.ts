@@ -231,7 +231,7 @@ test('whatever frames come, each call is asked at most once, and the only failur
     try {
       read(...streams(3).map(headers), ...all);
     } catch (error) {
-      assert.match(String(error), /the peer breaks HTTP\/2/);
+      assert.match(String(error), /HTTP\/2 protocol error/);
     }
     assert.ok(asked <= 3);
   });

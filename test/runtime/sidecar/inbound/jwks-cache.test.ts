@@ -100,7 +100,7 @@ test('in an outage the keys serve for an hour; then nothing can be checked until
 });
 
 const nonsense: readonly (readonly [what: string, reply: Reply, why: RegExp])[] = [
-  ['a page', answer('<html>busy</html>'), /no JSON/],
+  ['a page', answer('<html>busy</html>'), /not valid JSON/],
   ['an empty set', answer('{"keys":[]}'), /no key that can check/],
   ['an error', answer('{}', 500), /status 500/],
   ['a redirect', answer('', 302), /status 302/],

@@ -176,10 +176,10 @@ test('no text is valid that was not signed, and none throws', async () => {
 });
 
 const problems: readonly (readonly [what: string, body: string, expected: RegExp])[] = [
-  ['a page', '<html>', /is no JSON/],
+  ['a page', '<html>', /is not valid JSON/],
   ['another document', '{"issuer":"x"}', /no list "keys"/],
   ['an empty set', '{"keys":[]}', /no key that can check/],
-  ['keys for encryption', JSON.stringify({ keys: [{ ...key.jwk, use: 'enc' }] }), /among its 1/],
+  ['keys for encryption', JSON.stringify({ keys: [{ ...key.jwk, use: 'enc' }] }), /\(it lists 1\)/],
   ['shared secrets', '{"keys":[{"kty":"oct","k":"c2VjcmV0"}]}', /no key/],
   ['short RSA keys', '{"keys":[{"kty":"RSA","n":"AQAB","e":"AQAB"}]}', /no key/],
   ['what is no key', '{"keys":[1,"x",null]}', /no key/],

@@ -167,7 +167,7 @@ test("the provider's status and description are logged, but not returned to the 
     audience: 'tool-x',
     scopes: ['tool-aud'],
     outcome: 'refused',
-    why: "the identity provider does not take the caller's token",
+    why: "the identity provider does not accept the caller's token",
     answered: `400 invalid_request: ${sentence}`,
   });
 });

@@ -52,8 +52,8 @@ test('what the two files mean', () => {
   for (const [wrong, expected] of [
     [of(), /\/dir\/client-id\.txt is not there yet/],
     [of('\n', 'b'), /client-id\.txt is empty/],
-    [of('a\nb', 'c'), /client-id\.txt holds control characters/],
-    [of('a', 'b\u0000c'), /client-secret\.txt holds control characters/],
+    [of('a\nb', 'c'), /client-id\.txt contains control characters/],
+    [of('a', 'b\u0000c'), /client-secret\.txt contains control characters/],
     [of('a', 'x'.repeat(5_000)), /client-secret\.txt is longer/],
   ] as const) {
     assert.match(wrong.kind === 'missing' ? wrong.why : 'held', expected);
@@ -74,9 +74,9 @@ test('the source of the files is named only while they are missing', () => {
   };
   assert.equal(
     why({ id: undefined, secret: undefined }),
-    'the OAuth client of this pod is not known: /dir/client-id.txt is not there yet: Secret credentials-of-weather in namespace team1 must hold client-id.txt and client-secret.txt; where the operator registers clients, see condition ClientRegistered of the AgentRuntime, else create it',
+    'the OAuth client of this pod is not known: /dir/client-id.txt is not there yet: Secret credentials-of-weather in namespace team1 must hold client-id.txt and client-secret.txt; if the operator registers clients, see condition ClientRegistered of the AgentRuntime; otherwise create the Secret',
   );
-  assert.equal(why({ id: 'a\nb', secret: 'c' }), '/dir/client-id.txt holds control characters');
+  assert.equal(why({ id: 'a\nb', secret: 'c' }), '/dir/client-id.txt contains control characters');
   assert.equal(credentialsHint('team1', undefined), 'the log of container client-registration says what it waits for');
 });
 

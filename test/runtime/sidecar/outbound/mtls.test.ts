@@ -38,7 +38,7 @@ async function way(mode: OutboundMtls['mode'], host: string, why?: string): Prom
 }
 
 const noIdentity =
-  '503 mtls-unavailable: this host is called by mutual TLS alone, and this pod cannot: no SPIFFE identity yet';
+  '503 mtls-unavailable: this host requires mutual TLS, which this pod cannot use: no SPIFFE identity yet';
 
 /** How a call without a token leaves in `permissive` and in `strict` mode. */
 const ways: readonly (readonly [host: string, permissive: string, strict: string])[] = [

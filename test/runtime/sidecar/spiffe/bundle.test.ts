@@ -33,7 +33,7 @@ test('JWK sets are read by trust domain; invalid ones are skipped and named', ()
   assert.deepEqual([...(read?.value ?? [])], [['a.example', { keys: [{ kid: 'k' }] }]]);
   assert.match(
     read?.warnings.join('\n') ?? '',
-    /^the bundle of b\.example is left out: it is no JWK set\nthe bundle of c\.example is left out: .*twice/,
+    /^the bundle of b\.example is left out: it is not a JWK set\nthe bundle of c\.example is left out: .*twice/,
   );
 });
 

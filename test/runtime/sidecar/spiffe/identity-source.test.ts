@@ -206,7 +206,7 @@ test('an unusable SVID is refused and counted by its reason, and the current one
   );
   last().take(ending('2026-06-01T01:00:00Z'));
   last().take(Buffer.from([0xff]));
-  assert.match(failureOf(identity.state) ?? '', /cannot be used: it is no X509SVIDResponse/);
+  assert.match(failureOf(identity.state) ?? '', /cannot be used: it is not an X509SVIDResponse/);
   assert.equal(await metric('rossoctl_sidecar_svid_updates_total{outcome="trust-domain-mismatch"}'), 1);
   assert.equal(await metric('rossoctl_sidecar_svid_updates_total{outcome="malformed-message"}'), 1);
   last().take(ending('2026-06-01T01:00:00Z'));

@@ -15,7 +15,7 @@ const cut = 'the SPIRE agent does not answer at /run/agent.sock: nothing listens
 
 const none = (reason: string) => `no SPIFFE identity yet: ${reason}`;
 const ended = (reason: string) => `the SPIFFE identity ${id} ended at ${end}: ${reason}`;
-const notRenewed = `the SPIFFE identity ${id} is not kept up and ends at ${end}: ${cut}`;
+const notRenewed = `the SPIFFE identity ${id} is not being renewed and expires at ${end}: ${cut}`;
 const afterEnd = new Date(Date.parse(end) + 1);
 const since = { none: startedAt, held: receivedAt, expired: new Date(end) };
 
@@ -32,7 +32,7 @@ const rows: readonly (readonly [
   ['valid, without an agent', { ...held, failure: cut }, receivedAt, 'held', notRenewed],
   ['in its last second', held, new Date(end), 'held'],
   ['expired, without an agent', { ...held, failure: cut }, afterEnd, 'expired', ended(cut)],
-  ['expired, with a silent agent', held, afterEnd, 'expired', ended('the SPIRE agent has given no newer one')],
+  ['expired, with a silent agent', held, afterEnd, 'expired', ended('the SPIRE agent has not sent a newer one')],
 ];
 for (const [what, known, now, kind, degraded] of rows) {
   test(`${what}: ${kind}`, () => {

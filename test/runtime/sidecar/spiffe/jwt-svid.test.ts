@@ -24,8 +24,8 @@ test('a token for the requested audience is read, with its expiry', () => {
 const good = { sub: id, aud: ['keycloak'], exp };
 const one = (svid: string) => bytesOf('JWTSVIDResponse', { svids: [{ spiffeId: id, svid }] });
 const refused: readonly (readonly [what: string, bytes: Uint8Array, says: RegExp])[] = [
-  ['no message', Buffer.from([0xff]), /holds no JWT-SVID/],
-  ['no token', bytesOf('JWTSVIDResponse', {}), /holds no JWT-SVID/],
+  ['no message', Buffer.from([0xff]), /contains no JWT-SVID/],
+  ['no token', bytesOf('JWTSVIDResponse', {}), /contains no JWT-SVID/],
   ['an empty token', one(''), /cannot be read/],
   ['two parts', one(tokenOf(good).split('.').slice(0, 2).join('.')), /cannot be read/],
   ['four parts', one(`${tokenOf(good)}.more`), /cannot be read/],
@@ -33,11 +33,11 @@ const refused: readonly (readonly [what: string, bytes: Uint8Array, says: RegExp
   ['the token of another identity', jwtResponse(good, `${id}2`), /not for spiffe:/],
   ['another subject', jwtResponse({ ...good, sub: `${id}2` }), /not for spiffe:/],
   ['no subject', jwtResponse({ aud: ['keycloak'], exp }), /not for spiffe:/],
-  ['another audience', jwtResponse({ ...good, aud: ['other'] }), /all audiences/],
-  ['no audience', jwtResponse({ sub: id, exp }), /all audiences/],
-  ['no end', jwtResponse({ sub: id, aud: 'keycloak' }), /no end/],
-  ['an end in words', jwtResponse({ ...good, exp: String(exp) }), /no end/],
-  ['an end that is over', jwtResponse({ ...good, exp: now / 1000 }), /past it/],
+  ['another audience', jwtResponse({ ...good, aud: ['other'] }), /requested audiences/],
+  ['no audience', jwtResponse({ sub: id, exp }), /requested audiences/],
+  ['no end', jwtResponse({ sub: id, aud: 'keycloak' }), /no expiry/],
+  ['an end in words', jwtResponse({ ...good, exp: String(exp) }), /no expiry/],
+  ['an end that is over', jwtResponse({ ...good, exp: now / 1000 }), /has expired/],
 ];
 for (const [what, bytes, says] of refused) {
   test(`${what} is refused with a message that quotes nothing of the token`, () => {

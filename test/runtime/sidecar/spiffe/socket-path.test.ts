@@ -20,7 +20,7 @@ const refused: readonly (readonly [what: string, text: string, says: RegExp])[] 
   [
     'a path the kernel does not take',
     `unix:///${'a'.repeat(107)}`,
-    /a path of 108 bytes; that of a socket has at most 107/,
+    /a path of 108 bytes; a socket path may have at most 107/,
   ],
 ];
 for (const [what, text, says] of refused) {

@@ -85,8 +85,8 @@ test('federated bundles are kept by trust domain; what cannot be read is left ou
   assert.deepEqual([...svid.federated.keys()], ['bare.example', 'partner.example']);
   assert.equal(svid.federated.get('partner.example')?.pem, foreignRoot.pem + root.pem);
   assert.deepEqual(svid.warnings, [
-    'the bundle of Not A Domain is left out: this is no name of a trust domain',
-    'the bundle of broken.example is left out: these are no certificates in DER, one after the other',
+    'the bundle of Not A Domain is left out: the name is not a valid trust domain',
+    'the bundle of broken.example is left out: the data is not a sequence of DER certificates',
   ]);
   assert.equal(svid.bundle.pem, root.pem);
 });
@@ -105,7 +105,7 @@ const noName = leafOf({ extensions: [basicConstraints(false), keyUsage(usage.dig
 const stranger = leafOf({ extensions: svidExtensions('spiffe://example.org/stranger') });
 
 const refused: readonly (readonly [what: string, bytes: Uint8Array, reason: SvidReason, says: RegExp])[] = [
-  ['bytes that are no message', Buffer.from('\xff\xff', 'latin1'), 'malformed-message', /no X509SVIDResponse/],
+  ['bytes that are no message', Buffer.from('\xff\xff', 'latin1'), 'malformed-message', /not an X509SVIDResponse/],
   ['no SVID at all', svidResponse([]), 'no-svid', /no SVID/],
   ['no SPIFFE ID', changed({ spiffeId: '' }), 'invalid-spiffe-id', /"" is no SPIFFE ID/],
   [
@@ -119,7 +119,7 @@ const refused: readonly (readonly [what: string, bytes: Uint8Array, reason: Svid
     'half a certificate',
     changed({ x509Svid: leaf.der.subarray(0, 100) }),
     'malformed-certificate',
-    /no certificates in DER/,
+    /not a sequence of DER certificates/,
   ],
   [
     'an element that is no certificate',
@@ -144,9 +144,19 @@ const refused: readonly (readonly [what: string, bytes: Uint8Array, reason: Svid
   ],
   ['no key', changed({ x509SvidKey: Buffer.alloc(0) }), 'malformed-key', /PKCS#8/],
   ['a key that is none', changed({ x509SvidKey: leaf.der }), 'malformed-key', /PKCS#8/],
-  ['the key of another certificate', changed({ x509SvidKey: pkcs8(stranger) }), 'key-mismatch', /not the one/],
+  [
+    'the key of another certificate',
+    changed({ x509SvidKey: pkcs8(stranger) }),
+    'key-mismatch',
+    /does not match its certificate/,
+  ],
   ['no roots', changed({ bundle: Buffer.alloc(0) }), 'no-bundle', /it is empty/],
-  ['roots that cannot be read', changed({ bundle: Buffer.from('x') }), 'no-bundle', /no certificates in DER/],
+  [
+    'roots that cannot be read',
+    changed({ bundle: Buffer.from('x') }),
+    'no-bundle',
+    /not a sequence of DER certificates/,
+  ],
   ['roots without end', changed({ bundle: Buffer.alloc(2 ** 20 + 1) }), 'no-bundle', /more than 1048576 bytes/],
 ];
 for (const [what, bytes, reason, says] of refused) {
