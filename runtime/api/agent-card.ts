@@ -78,7 +78,7 @@ export const AgentSummary = Type.Object(
     protocolVersion: optionalText(64, 'A2A protocol version that the card declares.'),
     path: optionalText(256, 'Path at which the card was served.'),
   },
-  { description: 'The agent in brief.' },
+  { description: 'A summary of the agent, taken from its card.' },
 );
 
 export const AgentCardStatus = Type.Object(
@@ -93,14 +93,15 @@ export const AgentCardStatus = Type.Object(
         // is.
         'x-kubernetes-map-type': 'atomic',
         description:
-          'The card: as served, or, when signatures are verified, exactly what the signature covers. Absent when it is larger than 256 KiB.',
+          'The card as the agent served it. If signatures are verified, it contains only the members that the signature covers. It is absent if the card is larger than 256 KiB.',
       }),
     ),
     cardHash: optionalText(64, 'SHA-256 of the canonical JSON (RFC 8785) of the card without its signatures.'),
     lastSyncTime: Type.Optional(
       Type.String({
         format: 'date-time',
-        description: 'When the card was last fetched, to the hour while nothing changes.',
+        description:
+          'When the card was last fetched. While the card does not change, this field is updated only once an hour.',
       }),
     ),
     observedGeneration: Type.Optional(
@@ -124,7 +125,7 @@ export const AgentCardStatus = Type.Object(
       Type.Array(Type.String({ maxLength: 1024 }), {
         maxItems: 64,
         description:
-          'Members that were served but are not covered by the signature, as JSON pointers; they are not in card.',
+          'JSON pointers to the members that were served but are not covered by the signature. They are left out of the field card.',
       }),
     ),
     trustBundleHash: optionalText(64, 'SHA-256 of the trust bundle used for verification.'),
@@ -132,7 +133,7 @@ export const AgentCardStatus = Type.Object(
       Type.Object(
         {
           bound: Type.Boolean({ description: 'Whether the signer’s identity is allowed to sign this card.' }),
-          reason: Type.String({ maxLength: 128, description: 'Why, in one word.' }),
+          reason: Type.String({ maxLength: 128, description: 'Machine-readable reason, in one word.' }),
           message: Type.String({ maxLength: 4096, description: 'Explanation and next step.' }),
         },
         { description: 'Result of checking the signer’s identity against the identity binding.' },

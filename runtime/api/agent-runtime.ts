@@ -35,7 +35,10 @@ export const HttpUrl = Type.String({
   description: 'An http or https URL without user name, query and fragment, for example https://keycloak.example:8443.',
 });
 export const identityProviders = ['keycloak', 'oidc'] as const;
-const Provider = oneOf(identityProviders, { description: 'Kind of the identity provider. oidc: url is its issuer.' });
+const Provider = oneOf(identityProviders, {
+  description:
+    'The kind of identity provider: keycloak, or oidc for any other OpenID Connect provider. With oidc, url is the issuer.',
+});
 export const Endpoint = Type.String({
   minLength: 1,
   maxLength: 2048,
@@ -64,7 +67,7 @@ export const LoginScopes = Type.Array(
   {
     maxItems: 8,
     description:
-      'OAuth scopes that a 401 tells MCP clients to ask for. If empty, it names the scope that the operator has made for the workload, if there is one.',
+      'The OAuth scopes that a 401 response tells MCP clients to request. If the list is empty, the response names the scope that the operator created for the workload, if there is one.',
   },
 );
 
@@ -96,7 +99,7 @@ export const Callers = Type.Array(
   {
     maxItems: 64,
     description:
-      'Workloads that may get tokens for this one: globs NAMESPACE/WORKLOAD, where . is its own namespace. Empty: none.',
+      'The workloads that may get tokens for this workload, as glob patterns NAMESPACE/WORKLOAD. A dot as the namespace means this workload’s own namespace. An empty list allows no workload.',
   },
 );
 
@@ -105,7 +108,7 @@ export const TaskMinutes = Type.Integer({
   minimum: 0,
   maximum: maxTaskMinutes,
   description:
-    'For how many minutes after a call the workload may go on calling others for that user, even if the user’s token expires. With 0, the default, it may do so until the token expires.',
+    'How many minutes after a call the workload may keep calling others on behalf of that user, even if the user’s token expires. With 0, the default, it may do so only until the token expires.',
 });
 
 export const Sampling = Type.Object(
@@ -116,7 +119,11 @@ export const Sampling = Type.Object(
       }),
     ),
     rate: Type.Optional(
-      Type.Number({ minimum: 0, maximum: 1, description: 'Share of traces kept, 0 to 1; used by probabilistic.' }),
+      Type.Number({
+        minimum: 0,
+        maximum: 1,
+        description: 'The share of traces to keep, from 0 to 1. It applies only to the type probabilistic.',
+      }),
     ),
   },
   { description: 'Which traces are kept.' },
@@ -150,7 +157,7 @@ const Identity = Type.Object(
     allowedAudiences: Type.Optional(
       Type.Array(Type.String({ minLength: 1, maxLength: 1024 }), {
         maxItems: 64,
-        description: 'Token audiences accepted on inbound calls; any one suffices.',
+        description: 'The token audiences that are accepted on inbound calls. A token needs any one of them.',
       }),
     ),
     callers: Type.Optional(Callers),
@@ -158,7 +165,7 @@ const Identity = Type.Object(
     toolLogin: Type.Optional(
       Type.Boolean({
         description:
-          'Whether people may log in to this tool, for example from an editor. Every user of the realm can then call it, whatever callers says.',
+          'Whether people may log in to this tool, for example from an editor. Every user of the realm can then call it, regardless of the field callers.',
       }),
     ),
     loginScopes: Type.Optional(LoginScopes),
@@ -194,13 +201,15 @@ const amounts = (description: string) =>
 const SidecarResources = Type.Object(
   {
     requests: amounts(
-      'What the scheduler reserves for the container. An inherited limit below a request is raised to it.',
+      'The resources that the scheduler reserves for the container. If an inherited limit is lower, it is raised to match.',
     ),
-    limits: amounts('The most that the container may use. An inherited request above a limit is lowered to it.'),
+    limits: amounts(
+      'The maximum resources that the container may use. If an inherited request is higher, it is lowered to match.',
+    ),
   },
   {
     description:
-      'Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Unlike other fields, a change restarts the workload’s pods.',
+      'Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Changing them restarts the workload’s pods.',
   },
 );
 
@@ -215,7 +224,7 @@ export const AgentRuntimeSpec = Type.Object(
     authBridgeMode: Type.Optional(
       oneOf(authBridgeModes, {
         description:
-          'How traffic is captured: envoy-sidecar by iptables, proxy-sidecar as an explicit proxy without NET_ADMIN.',
+          'How traffic reaches the sidecar. envoy-sidecar redirects it with iptables. proxy-sidecar acts as an explicit proxy and does not need NET_ADMIN.',
       }),
     ),
     mtlsMode: Type.Optional(oneOf(mtlsModes, { description: 'Mutual TLS between agents; strict requires SPIFFE.' })),
@@ -251,7 +260,8 @@ export const AgentRuntimeStatus = Type.Object(
   {
     phase: Type.Optional(
       oneOf(phases, {
-        description: 'Pending: waiting for the target or its rollout. Active: configured. Error: a person must act.',
+        description:
+          'Pending means that the operator is waiting for the target or its rollout. Active means that the workload is configured. Error means that you must fix something.',
       }),
     ),
     message: Type.Optional(Type.String({ maxLength: 32768, description: 'The current state and the next step.' })),
@@ -263,7 +273,7 @@ export const AgentRuntimeStatus = Type.Object(
       Type.Integer({
         format: 'int32',
         minimum: 0,
-        description: 'Running pods of the target that carry the injected containers.',
+        description: 'The number of running pods of the target that have the injected containers.',
       }),
     ),
     linkedSkills: Type.Optional(
@@ -286,7 +296,7 @@ export const AgentRuntimeStatus = Type.Object(
         maxProperties: 64,
         maxLength: 256,
         description:
-          'The settings of a new pod at that time, without the release’s defaults. Pods are restarted when both this and layersHash change. Neither is updated after a change of the layers that running pods took live.',
+          'The settings that a new pod would have had when layersHash was recorded, without the release’s defaults. Pods are restarted when both fields change. Neither is updated for a change that running pods applied without a restart.',
       }),
     ),
     target: Type.Optional(
@@ -315,7 +325,7 @@ export const AgentRuntimeStatus = Type.Object(
             Type.String({
               maxLength: 255,
               description:
-                'OAuth scope that the registrar’s userClients and loginClients ask for to get a token for the workload.',
+                'The OAuth scope that the clients in the registrar’s userClients and loginClients request to get a token for this workload.',
             }),
           ),
           clientFor: Type.Optional(

@@ -38,7 +38,7 @@ const closing = /[\s"'`”’>)\]},;.…]/;
 export function pastedId(pasted: string): PastedId {
   const value = labelled.map((label) => label.exec(pasted)?.[1]).find((found) => found !== undefined);
   const text = withoutPunctuation(value ?? pasted).replace(/^(?:request|trace) +/i, '');
-  if (/[^!-~]/.test(text)) return { problem: 'An id has no blanks and only ASCII characters.' };
+  if (/[^!-~]/.test(text)) return { problem: 'An id contains only ASCII characters and no spaces.' };
   if (text.length < fleet.shortestId) return { problem: `Give at least ${fleet.shortestId} characters of the id.` };
   const traceId = traceForms.map((form) => form.exec(text)?.[1]).find((found) => found !== undefined);
   return { id: traceId?.toLowerCase() ?? text.slice(0, maxIdLength) };

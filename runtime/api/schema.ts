@@ -31,7 +31,7 @@ export const Conditions = Type.Array(
       pattern: '^[A-Za-z][A-Za-z0-9]*$',
       description: 'Type of the condition.',
     }),
-    status: oneOf(['True', 'False', 'Unknown'], { description: 'Whether it holds.' }),
+    status: oneOf(['True', 'False', 'Unknown'], { description: 'Whether the condition is true.' }),
     reason: Type.String({
       minLength: 1,
       maxLength: 1024,

@@ -34,7 +34,7 @@ export function openConfigurationFile(
   };
   return openLiveFile({ ...shared, parse: checked }).catch((error: unknown) => {
     if (!(error instanceof CodedError) || error.code !== 'LIVE_FILE_INVALID') throw error;
-    log.error('configuration file refused, there is no good value to keep', { path, error });
+    log.error('configuration file refused, and there is no earlier valid version to fall back on', { path, error });
     return openLiveFile({ ...shared, parse: (text) => ({ text, path }) });
   });
 }

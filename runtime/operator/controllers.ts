@@ -77,7 +77,9 @@ export function createControllers(shared: Shared): readonly Controller[] {
   const { settings, log } = shared;
   const { enforceNetworkPolicies, requireSignature } = settings;
   if (enforceNetworkPolicies && !requireSignature) {
-    log.warn('no signature is verified, so that every agent is closed off: set --require-a2a-signature as well');
+    log.warn(
+      'network policies are enforced but signatures are not verified, so every agent is closed off: set --require-a2a-signature as well',
+    );
   }
   const verdicts =
     shared.verdicts ??

@@ -76,6 +76,6 @@ export function upgradeObstacle(options: Omit<Options, 'files'>, reader: Reader)
   const [problem] = 'value' in read ? read.value : [];
   return (
     problem &&
-    `${problem.message}; correct this and the upgrade goes on: only the older replicas have the last good values`
+    `${problem.message}; only the older replicas have the last good values, so the upgrade waits until you correct this`
   );
 }

@@ -215,7 +215,7 @@ function unsynced(cache: Cache, watches: readonly Watch[]): string | undefined {
 
 function quarantineProblem(cache: Cache, list: Watch): string | undefined {
   if (!cache.isRefused(list)) return undefined;
-  return `ConfigMap ${keyText(list)} cannot be read, so no further agent is closed or opened. Apply the roles of this release. ${cache.state(list).reason}`;
+  return `ConfigMap ${keyText(list)} cannot be read, so no agent can be quarantined or released. Apply the roles of this release. ${cache.state(list).reason}`;
 }
 
 /**

@@ -83,7 +83,7 @@ export function trustDomain(value: string): string {
 
 export function instanceText(value: string): string {
   if (!new RegExp(instancePattern).test(value))
-    throw new Error('at most 32 lower-case letters, digits and dashes are expected, beginning and ending with no dash');
+    throw new Error('at most 32 lower-case letters, digits and dashes are expected, without a dash at either end');
   return value;
 }
 

@@ -51,14 +51,14 @@ export const options = {
     flag: 'pod-name',
     env: 'POD_NAME',
     default: '',
-    help: 'identity on the Lease and in events; default: the host name',
+    help: 'name of this replica on the Lease and in events; by default the host name',
   }),
   manifests: option({
     flag: 'manifests-release',
     env: 'ROSSOCTL_MANIFESTS_RELEASE',
     placeholder: 'RELEASE',
     default: '',
-    help: 'release of the manifests that started this process; a mismatch with its own is logged and exported as a metric',
+    help: "release of the manifests that started this process; if the operator's own release differs, that is logged and exported as a metric",
     parse: releaseText,
   }),
   namespaces: option<readonly string[]>({
@@ -66,7 +66,7 @@ export const options = {
     env: 'NAMESPACES2WATCH',
     placeholder: 'A,B,…',
     default: [],
-    help: 'watch only these namespaces; empty: all',
+    help: 'watch only these namespaces; by default all namespaces are watched',
     parse: nameList,
   }),
   instance: option({
@@ -80,14 +80,14 @@ export const options = {
     flag: 'kubeconfig',
     env: 'KUBECONFIG',
     default: '',
-    help: 'kubeconfig (the variable may list several); default: the in-cluster account',
+    help: "kubeconfig file (the variable may list several); by default the pod's ServiceAccount is used",
   }),
   apiServerHost: option({
     flag: 'api-server-host',
     env: 'KUBERNETES_SERVICE_HOST',
     placeholder: 'HOST',
     default: 'kubernetes.default.svc',
-    help: 'API server as a pod sees it',
+    help: 'host of the API server inside the cluster',
     parse: text,
   }),
   apiServerPort: option({
@@ -95,13 +95,13 @@ export const options = {
     env: 'KUBERNETES_SERVICE_PORT',
     placeholder: 'PORT',
     default: '443',
-    help: 'its port',
+    help: 'port of the API server inside the cluster',
     parse: text,
   }),
   context: nameOption({
     flag: 'context',
     default: '',
-    help: 'context of the kubeconfig; default: its current one',
+    help: 'context of the kubeconfig to use; by default its current context',
   }),
   requireNamespaceLabel: booleanOption({
     flag: 'require-namespace-label',
@@ -116,7 +116,7 @@ export const options = {
   leaderElect: booleanOption({
     flag: 'leader-elect',
     default: true,
-    help: 'run controllers only while holding the Lease',
+    help: 'use leader election, so that only one replica runs the controllers',
   }),
 
   // Timing of leader election
@@ -128,7 +128,7 @@ export const options = {
   renewDeadlineSeconds: leaseOption(
     'renewDeadlineSeconds',
     'lease-renew-deadline-seconds',
-    'how long the leader goes on without a renewal before it stops its controllers',
+    'how long the leader keeps trying to renew the Lease before it stops its controllers',
   ),
   retryPeriodSeconds: leaseOption(
     'retryPeriodSeconds',
@@ -140,7 +140,7 @@ export const options = {
   deploymentName: nameOption({
     flag: 'deployment-name',
     default: install.deployment,
-    help: 'Deployment of this operator: if it is being deleted and no webhook is registered, workloads are released on SIGTERM',
+    help: "name of the operator's Deployment; on SIGTERM the operator releases all workloads if this Deployment is being deleted and no webhook is registered",
   }),
   webhookPort: portOption({
     flag: 'webhook-port',
@@ -152,7 +152,7 @@ export const options = {
     env: 'ROSSOCTL_STREAM_PORT',
     placeholder: 'PORT',
     default: streamPort,
-    help: 'TLS port on which the holder of the Lease tells sidecars their settings; off: none, and changes restart pods',
+    help: 'TLS port on which the leader sends sidecars their settings; with off there is no such port, and changes restart pods instead',
     parse: (value) => (value === 'off' ? value : port(value)),
   }),
   webhookService: nameOption({
@@ -188,14 +188,14 @@ export const options = {
     flag: 'certificates',
     default: 'self-managed' as const,
     placeholder: 'MODE',
-    help: 'self-managed: the operator issues and rotates them; files: read from --certificate-dir (cert-manager)',
+    help: 'source of the serving certificate: with self-managed the operator issues and rotates it; with files it is read from --certificate-dir, as for cert-manager',
     parse: oneOf('self-managed', 'files'),
   } as Option<'self-managed' | 'files'>),
   certificateDir: option({
     flag: 'certificate-dir',
     default: '/etc/rossoctl/certificate',
     placeholder: 'DIR',
-    help: 'directory with tls.crt, tls.key',
+    help: 'directory that contains tls.crt and tls.key',
     parse: text,
   }),
   certificateSecret: nameOption({
@@ -206,18 +206,18 @@ export const options = {
   configPath: fileOption({
     flag: 'config-path',
     default: files.config,
-    help: 'mounted platform configuration',
+    help: 'path of the mounted file with the platform configuration',
   }),
   gatesPath: fileOption({
     flag: 'feature-gates-path',
     default: files.gates,
-    help: 'mounted feature gates',
+    help: 'path of the mounted file with the feature gates',
   }),
   logLevel: option({
     flag: 'log-level',
     default: 'info' as const,
     placeholder: 'LEVEL',
-    help: 'debug, info, warn or error',
+    help: 'lowest level that is logged: debug, info, warn or error',
     parse: oneOf('debug', 'info', 'warn', 'error'),
   } as Option<'debug' | 'info' | 'warn' | 'error'>),
 
@@ -230,7 +230,7 @@ export const options = {
   signatureAudit: booleanOption({
     flag: 'signature-audit-mode',
     default: false,
-    help: 'report verdicts on signatures without acting on them: no label, no NetworkPolicy',
+    help: 'report whether signatures are valid, but do not enforce the result with labels or NetworkPolicies',
   }),
   signatureProfiles: option({
     flag: 'signature-profiles',
@@ -251,7 +251,7 @@ export const options = {
     flag: 'identity-binding-scope',
     default: agentCardDefaults.scope,
     placeholder: 'SCOPE',
-    help: 'how much of the identity must agree where a card does not say: trustDomain, or workload for its own ServiceAccount',
+    help: "default for AgentCards that set no scope: with trustDomain any identity in the trust domain may sign; with workload only the workload's own ServiceAccount may",
     parse: oneOf(...bindingScopes),
   } as Option<BindingScope>),
   trustBundleConfigMap: nameOption({
@@ -262,47 +262,47 @@ export const options = {
   trustBundleNamespace: nameOption({
     flag: 'spire-trust-bundle-configmap-namespace',
     default: 'spire',
-    help: 'its namespace',
+    help: 'namespace of the ConfigMap with the trust bundle',
   }),
   trustBundleKey: option({
     flag: 'spire-trust-bundle-configmap-key',
     default: '',
     placeholder: 'KEY',
-    help: 'its key; default: bundle.crt, then bundle.spiffe, then the only one',
+    help: 'key of the trust bundle in its ConfigMap; by default bundle.crt, then bundle.spiffe, then the only key',
     parse: text,
   }),
   enforceNetworkPolicies: booleanOption({
     flag: 'enforce-network-policies',
     default: false,
-    help: 'open or close the network of each agent by the verdict on its card',
+    help: 'create a NetworkPolicy for each agent, which restricts its traffic unless its card is verified',
   }),
   verdictSyncPeriods: numberOption({
     flag: 'verdict-sync-periods',
     default: 3,
-    help: 'sync periods without contact after which a verdict on a card is withdrawn',
+    help: 'number of sync periods without a successful fetch after which a card no longer counts as verified',
   }),
   cardFetches: numberOption({
     flag: 'card-fetches-at-once',
     default: 64,
-    help: 'agent cards fetched at once',
+    help: 'maximum number of agent cards that are fetched concurrently',
   }),
   cardTimeoutSeconds: numberOption({
     flag: 'card-fetch-timeout-seconds',
     default: 10,
-    help: 'after how long a fetch of an agent card is given up',
+    help: 'timeout for fetching an agent card',
   }),
 
   // Registration of OAuth clients
   serviceAccount: nameOption({
     flag: 'service-account',
     default: install.serviceAccount,
-    help: 'ServiceAccount of this operator, with whose token it logs in to Keycloak',
+    help: "the operator's ServiceAccount, whose token it uses to log in to Keycloak",
   }),
   idpRequestsAtOnce: option({
     flag: 'idp-requests-at-once',
     default: 8,
     placeholder: 'N',
-    help: 'concurrent requests to the identity provider, for each realm',
+    help: 'maximum number of concurrent requests to the identity provider for each realm',
     parse: count,
   }),
   idpResyncMinutes: numberOption({
@@ -313,12 +313,12 @@ export const options = {
   clientRemovalMinutes: numberOption({
     flag: 'client-removal-minutes',
     default: 10,
-    help: 'how long an OAuth client outlives its AgentRuntime at least',
+    help: 'minimum time for which an OAuth client is kept after its AgentRuntime is deleted',
   }),
   clientOwner: nameOption({
     flag: 'client-owner',
     default: '',
-    help: 'name of this install on its OAuth clients; default: the uid of namespace kube-system, a slash, and --instance',
+    help: 'owner name that marks the OAuth clients of this install; by default the uid of the namespace kube-system, a slash, and --instance',
   }),
   bundledKeycloak: booleanOption({
     flag: 'bundled-keycloak',
@@ -360,7 +360,7 @@ export const options = {
     env: 'ROSSOCTL_TRACE_URL',
     placeholder: 'URL',
     default: '',
-    help: 'where the fleet page links a trace; {traceId} stands for its id',
+    help: 'URL to which the fleet page links a trace; {traceId} is replaced with the id of the trace',
     parse: traceUrl,
   }),
   podIp: option({
@@ -368,7 +368,7 @@ export const options = {
     env: 'POD_IP',
     placeholder: 'IP',
     default: '',
-    help: 'address at which other replicas reach this one, to pass requests of the fleet page on to the holder of the Lease',
+    help: 'IP address of this replica, which other replicas use to forward requests for the fleet page while it is the leader',
     parse: ipAddress,
   }),
 
@@ -376,12 +376,12 @@ export const options = {
   qps: numberOption({
     flag: 'kube-api-qps',
     default: 400,
-    help: 'requests per second to the API server',
+    help: 'maximum rate of requests to the API server, per second',
   }),
   burst: numberOption({
     flag: 'kube-api-burst',
     default: 800,
-    help: 'burst of requests allowed above that rate',
+    help: 'number of requests that may exceed --kube-api-qps in a burst',
   }),
 } as const;
 

@@ -31,7 +31,7 @@ export const operatorPermissions: readonly Permission[] = Object.freeze([
     resources: ['leases'],
     verbs: ['create'],
     scope: 'own',
-    why: 'The first replica creates the Lease by which replicas agree on one writer.',
+    why: 'The first replica creates the Lease for leader election.',
   },
   {
     apiGroup: 'coordination.k8s.io',
@@ -39,7 +39,7 @@ export const operatorPermissions: readonly Permission[] = Object.freeze([
     verbs: ['get', 'update'],
     resourceNames: [install.lease],
     scope: 'own',
-    why: 'The writer renews the Lease; the others read it to take over.',
+    why: 'The leader renews the Lease, and the other replicas read it so that they can take over.',
   },
   {
     apiGroup: 'events.k8s.io',
@@ -62,7 +62,7 @@ export const operatorPermissions: readonly Permission[] = Object.freeze([
     verbs: ['list', 'watch', 'create', 'patch'],
     resourceNames: [configMaps.lastGood.name],
     scope: 'own',
-    why: 'The last good platform configuration is stored here, so that an invalid edit refuses no pod after a restart.',
+    why: 'The last good platform configuration is stored here, so that pods are still admitted if the operator restarts while the configuration is invalid.',
   },
   {
     apiGroup: '',
@@ -78,7 +78,7 @@ export const operatorPermissions: readonly Permission[] = Object.freeze([
     verbs: ['list', 'watch', 'update'],
     resourceNames: [configMaps.clientRemoval.name],
     scope: 'own',
-    why: 'Here rossoctl uninstall --oauth-clients asks for the removal of OAuth clients, and the operator answers.',
+    why: 'rossoctl uninstall --oauth-clients requests the removal of OAuth clients in this ConfigMap, and the operator writes the result there.',
   },
   {
     apiGroup: '',
@@ -98,7 +98,7 @@ export const operatorPermissions: readonly Permission[] = Object.freeze([
   {
     ...registrations,
     verbs: ['list', 'watch'],
-    why: 'The caBundle is passed on to sidecars. A wiped one is noticed, and so is a registration that an older install left under another name, which can refuse pods.',
+    why: 'The operator passes the caBundle on to sidecars and notices when it is cleared. It also reports webhook configurations left by an older install, which can block pods.',
   },
 ]);
 
@@ -121,12 +121,12 @@ export const madeCertificatePermissions = (instance: string | undefined): readon
     verbs: ['get', 'list', 'watch', 'update'],
     resourceNames: [install.certificateSecret],
     scope: 'own',
-    why: 'The serving certificate and its authority live in one Secret, read by every replica and rotated before they expire.',
+    why: 'One Secret holds the serving certificate and its CA. Every replica reads it, and both are rotated before they expire.',
   },
   {
     ...ownRegistrations(instance),
     verbs: ['get', 'patch'],
-    why: 'The authority of the serving certificate is published as caBundle, and restored when it is wiped.',
+    why: 'The CA of the serving certificate is published as caBundle, and restored if it is cleared.',
   },
 ];
 
@@ -135,6 +135,6 @@ export const mountedCertificatePermissions = (instance: string | undefined): rea
   {
     ...ownRegistrations(instance),
     verbs: ['get'],
-    why: 'A new certificate is served only when its authority is published as caBundle.',
+    why: 'A new certificate is served only once its CA is published as caBundle.',
   },
 ];

@@ -32,7 +32,7 @@ export function watchServerVersion(transport: Pick<Transport, 'request'>, clock:
         const version = await transport.request({ method: 'GET', path: '/version', signal: stopping.signal });
         minor = minorOf(String(member(version, 'gitVersion'))) ?? Number.parseInt(String(member(version, 'minor')), 10);
       } catch (error) {
-        log.warn('the API server does not tell its version', { error });
+        log.warn('the version of the API server cannot be read', { error });
       }
       if (Number.isNaN(minor)) await pause(clock, retryMs, stopping.signal);
     }

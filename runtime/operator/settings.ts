@@ -82,7 +82,7 @@ function settingsFrom(argv: readonly string[], env: Readonly<Record<string, stri
   const settings = Object.fromEntries(entries) as Settings;
   if (settings.instance !== '' && settings.namespaces.length === 0) {
     throw new UsageError(
-      `--instance: ${JSON.stringify(settings.instance)}: an install beside others watches the namespaces that it is given: set --namespaces A,B,… (NAMESPACES2WATCH)`,
+      `--instance: ${JSON.stringify(settings.instance)}: a named install must list the namespaces that it watches: set --namespaces A,B,… (NAMESPACES2WATCH)`,
     );
   }
   const violation = leaseTimesViolation(settings, (field) => `--${options[field].flag}`);

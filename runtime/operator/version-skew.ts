@@ -19,7 +19,7 @@ export function versionSkewOf(manifests: string, operator: string = release): Ve
   if (age === 'same') return { manifests: age };
   const remedy =
     age === 'older' ? `apply the manifests of ${operator}, CRDs first` : `set the image to that of ${manifests}`;
-  const sentence = `this operator is of release ${operator}, its manifests are of the ${age} ${manifests}: ${remedy} (docs/upgrade.md)`;
+  const sentence = `this operator is release ${operator}, but its manifests are from the ${age} release ${manifests}: ${remedy} (docs/upgrade.md)`;
   return { manifests: age, sentence };
 }
 

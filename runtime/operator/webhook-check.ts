@@ -99,7 +99,7 @@ function expose(current: () => State, { health, metrics }: WebhookCheckOptions):
   health.degraded('webhook-reachable', () => current().problem);
   metrics.gauge<'webhook'>({
     name: 'rossoctl_webhook_reachable',
-    help: '1 if the API server can call the operator, 0 if it cannot. Only the leader has it, and checks once a minute.',
+    help: '1 if the API server can call the operator, 0 if it cannot. Only the leader exports this metric, and it checks once a minute.',
     labels: ['webhook'],
     collect: (gauge) => {
       const [{ isReachable }, series] = [current(), { webhook: webhooks.agentCard.name }];

@@ -107,7 +107,7 @@ test('the search box takes an id as people paste it, and says when a text can be
   }
   await box.fill('what went wrong');
   await box.press('Enter');
-  assert.match(await page.evaluate<string>('document.querySelector("form input").validationMessage'), /no blanks/);
+  assert.match(await page.evaluate<string>('document.querySelector("form input").validationMessage'), /no spaces/);
 });
 
 test('without agents it shows the manifest of a first one', async (t) => {

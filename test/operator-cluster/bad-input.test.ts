@@ -35,7 +35,7 @@ describe('starts that are refused', () => {
       ['--from-the-future'],
       { ROSSOCTL_MANIFESTS_RELEASE: '99.0.0' },
       2,
-      /unknown argument "--from-the-future".*of the newer 99\.0\.0: set the image to that of 99\.0\.0/,
+      /unknown argument "--from-the-future".*from the newer release 99\.0\.0: set the image to that of 99\.0\.0/,
     ],
     ['no kubeconfig there', ['--kubeconfig=/nonexistent/kubeconfig'], {}, 1, /\/nonexistent\/kubeconfig/],
     ['no kubeconfig and no cluster', [], {}, 1, /serviceaccount/],

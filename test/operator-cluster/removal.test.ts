@@ -189,7 +189,7 @@ test('a stop while another install has taken over what it watches releases nothi
 test('with its Deployment being deleted and its webhooks gone, everything is released and can be removed', async () => {
   const before = (await resources()).length;
   const lines = await live('last', beginDeletion);
-  assert.ok(lines.some(({ msg }) => msg === 'every workload was let go'));
+  assert.ok(lines.some(({ msg }) => msg === 'every workload was released'));
   await assertReleased();
   assert.deepEqual(await networkPoliciesIn(client), []);
   const kept = await resources();

@@ -130,7 +130,7 @@ test('an uninstall says which install it would take, and asks where it cannot te
   assert.equal(ambiguous.code, 2);
   assert.match(
     ambiguous.err,
-    /nothing is seen of an install in namespace rossoctl-system; there is one in blue-system \(instance blue\), and one in green-system \(instance green\)\. Say which/,
+    /no install was found in namespace rossoctl-system; there is one in blue-system \(instance blue\), and one in green-system \(instance green\)\. Choose one/,
   );
   const wrong = await uninstall('--instance', 'green', '--namespace', 'blue-system');
   assert.match(wrong.err, /--instance green: .*blue-system \(instance blue\)/);

@@ -21,7 +21,10 @@ const bed = await useOperatorBed('upgrade', { without: ['CustomResourceDefinitio
 const { client } = bed;
 
 const [runtimes = '', cards = ''] = crdNames;
-const fits = { message: 'the installation fits again', misfit: 'the installation does not fit' } as const;
+const fits = {
+  message: 'the installation matches this operator again',
+  misfit: 'the installation does not match this operator',
+} as const;
 
 interface Properties {
   readonly properties: Record<string, Properties & { enum?: string[] }>;
@@ -128,7 +131,7 @@ describe('an upgrade', () => {
     await eventually(async () => assert.equal(await fault(kind, left.name), 1));
     assert.match(
       await degraded(),
-      /^MutatingWebhookConfiguration former-injector is left of another install: its webhook inject\.rossoctl\.io calls Service rossoctl-system\/rossoctl-webhook and refuses/,
+      /^MutatingWebhookConfiguration former-injector is left over from another install: its webhook inject\.rossoctl\.io calls Service rossoctl-system\/rossoctl-webhook and refuses/,
     );
     const { ok } = (await operator.readiness()) ?? {};
     assert.equal(ok, true);
@@ -146,10 +149,10 @@ describe('an upgrade', () => {
   test('with the roles of an older release it works, and says that it cannot tell', async () => {
     const grantAgain = await revoke(bed, kinds.customResourceDefinition, runtimes);
     const held = await bed.startReady('held-back', { flags, env: { ROSSOCTL_MANIFESTS_RELEASE: '0.0.1' } });
-    const unreadable = /cannot be told.*definition-of-agentruntimes.*403.*apply the roles of this release/;
+    const unreadable = /cannot be checked.*definition-of-agentruntimes.*403.*apply the roles of this release/;
     await eventually(async () => assert.match(await held.problem('installation'), unreadable));
     const skew = held.lines.find(({ msg }) => msg === 'manifests and operator are of different releases');
-    assert.match(String(skew?.['skew']), /its manifests are of the older 0\.0\.1: apply the manifests of/);
+    assert.match(String(skew?.['skew']), /its manifests are from the older release 0\.0\.1: apply the manifests of/);
     const info = `rossoctl_build_info{version="${release}",manifests="0.0.1",manifests_age="older"}`;
     assert.equal(await held.metric(info), 1);
     await grantAgain();

@@ -32,6 +32,6 @@ export const carrierWritePermissions: readonly Permission[] = [
     verbs: ['create', 'patch'],
     resourceNames: [carriedResults.name],
     scope: 'own',
-    why: 'Which of those resources were applied, and which were refused.',
+    why: 'The operator records in this ConfigMap which of the carried resources were applied and which were refused.',
   },
 ];

@@ -30,8 +30,8 @@ export async function webhookCertificate(
   const [leaf] = chain;
   const remedy =
     settings.certificates === 'files'
-      ? 'Whoever issues the mounted certificate, such as cert-manager, renews it and fills in caBundle: see its Certificate.'
-      : 'The operator renews it and fills in caBundle: see its log, and let nothing else write that field.';
+      ? 'The issuer of the mounted certificate, such as cert-manager, must renew it and fill in caBundle. Check the status of its Certificate.'
+      : 'The operator should renew the certificate and fill in caBundle itself. Check its log, and make sure that nothing else writes that field.';
   if (leaf === undefined) return failed(`The operator has no certificate. ${remedy}`);
   const trusts = (bundle: string) =>
     certificatesIn(bundle).some((authority) =>
@@ -46,8 +46,8 @@ export async function webhookCertificate(
   const [beginMs, endMs] = [leaf.validFromDate.getTime(), leaf.validToDate.getTime()];
   const leftMs = endMs - now.getTime();
   const end = leaf.validToDate.toISOString().replace('.000', '');
-  if (leftMs <= 0) return failed(`The operator's certificate ended at ${end}. ${remedy}`);
+  if (leftMs <= 0) return failed(`The operator's certificate expired at ${end}. ${remedy}`);
   if (leftMs < overdueShare * (endMs - beginMs))
-    return warning(`The operator's certificate ends at ${end}, and should have been renewed. ${remedy}`);
-  return ok(`The API server trusts it, and it is valid until ${end}.`);
+    return warning(`The operator's certificate expires at ${end}, and should have been renewed. ${remedy}`);
+  return ok(`The API server trusts the operator's certificate, which is valid until ${end}.`);
 }

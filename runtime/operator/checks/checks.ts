@@ -67,7 +67,7 @@ export async function runChecks(options: ChecksOptions, skews: readonly PodSkew[
   };
   const made = Object.entries(running).map(async ([id, look]): Promise<OperatorCheck> => {
     const { result, message } = await look.catch((error: unknown) =>
-      unknown(`The operator could not look: ${sentenceOf(error)}`),
+      unknown(`The operator could not run this check: ${sentenceOf(error)}`),
     );
     return { id: id as OperatorCheckId, result, message: plainText(message, 1_500) };
   });

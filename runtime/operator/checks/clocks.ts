@@ -26,8 +26,8 @@ export function issuerClock(
   config: PlatformConfig,
 ): CheckOutcome {
   // Keycloak sends no Date header, unless a proxy in front of it adds one.
-  if (issuer === undefined) return ok("The issuer's clock is not compared: no answer of it had a Date header.");
-  if (apiServer === undefined) return unknown('The API server has not told its time.');
+  if (issuer === undefined) return ok("The issuer's clock is not compared: its response had no Date header.");
+  if (apiServer === undefined) return unknown("The API server's time could not be read.");
   const skewMs = Math.max(0, issuer.minMs - apiServer.maxMs) + Math.min(0, issuer.maxMs - apiServer.minMs);
   if (Math.abs(skewMs) <= toleratedSkewMs(config)) return ok("The issuer's clock agrees with the API server's.");
   return failed(

@@ -34,7 +34,8 @@ export async function collector({ config: { trace }, unresolved, timeoutMs }: Se
   }
   if (name !== undefined) return unknown('Not checked: see dns-names.');
   const said = `${endpoint} accepts no traces by ${protocol} from the operator (${why}).`;
-  if (isRelative(url.hostname)) return unknown(`${said} For agents that name is another host.`);
+  if (isRelative(url.hostname))
+    return unknown(`${said} Agents resolve that name to a different host, so it may work for them.`);
   return failed(
     `${said} Check the collector, trace.endpoint and trace.protocol: grpc is usually on port 4317, http on 4318.`,
   );

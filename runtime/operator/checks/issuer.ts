@@ -86,16 +86,18 @@ function compared(stated: string, config: PlatformConfig): CheckOutcome {
   // tokens at the expected issuer's address, so those tokens are still accepted.
   if (config.tokenExchange.tokenUrl.startsWith(`${wanted}/`))
     return warning(`${said} Give the provider a fixed host name.`);
-  return failed(`${said} Set identity.issuer: ${named}, or give the provider the other as its fixed host name.`);
+  return failed(
+    `${said} Set identity.issuer: ${named}, or configure the provider with the host name that agents expect.`,
+  );
 }
 
 function keysOf(answer: Answer, url: string, setting: string): CheckOutcome {
   if ('host' in answer) return unknown(`Not checked: see ${answer.isDefault ? 'issuer' : 'dns-names'}.`);
-  const wrong = (why: string) => failed(`${url} ${why}. New pods of agents can check no token. Check ${setting}.`);
+  const wrong = (why: string) => failed(`${url} ${why}. New pods of agents cannot verify tokens. Check ${setting}.`);
   if (answer.kind === 'no-answer') return wrong(answer.why);
   if (answer.status !== 200) return wrong(`answers ${answer.status}`);
   const read = readKeySet(answer.body);
-  return 'problem' in read ? wrong(read.problem) : ok(`${url} has keys that can check tokens.`);
+  return 'problem' in read ? wrong(read.problem) : ok(`${url} has keys that can verify tokens.`);
 }
 
 function textIn(answer: Answer, name: 'issuer' | 'error'): string | undefined {

@@ -82,6 +82,8 @@ export function dnsNames(unresolved: readonly Unresolved[]): CheckOutcome {
   if (chosen.length === 0) return ok('Each host name that the configuration sets has an address.');
   const said = chosen.map(({ host, setting, why }) => `The name ${host} of ${setting} ${why}.`).join(' ');
   return chosen.every(({ host }) => isRelative(host))
-    ? unknown(`${said} Agents look it up in their own namespace; to mean one Service, write NAME.NAMESPACE.svc.`)
+    ? unknown(
+        `${said} Agents look it up in their own namespace. To name one specific Service, write NAME.NAMESPACE.svc.`,
+      )
     : failed(`${said} Correct the setting, or look at the cluster's DNS.`);
 }

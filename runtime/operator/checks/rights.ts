@@ -53,8 +53,9 @@ export async function rights(options: RightsOptions): Promise<CheckOutcome> {
       `The operator may not ${named}${missing.length > maxNamed ? ', and more' : ''}. Apply the manifests of its release: ${roles} or its binding is missing or changed.`,
     );
   }
-  if (doubtful.length > asked.length) return unknown("The cluster's authorizer does not list the operator's rights.");
-  return ok('The operator has every right that it needs.');
+  if (doubtful.length > asked.length)
+    return unknown("The cluster's authorizer does not list the operator's permissions.");
+  return ok('The operator has every permission that it needs.');
 }
 
 function permissionsOf({ settings, config, account }: RightsOptions): readonly Permission[] {

@@ -6,6 +6,7 @@ import type { WebhookConfiguration, WebhookEntry } from '../../api/kubernetes.ts
 import { instanceOfRegistration, operatorPodLabels, webhookConfigurationsOf, webhooks } from '../../api/names.ts';
 import { release } from '../../api/release.ts';
 import { keyText } from '../../encoding/object-key.ts';
+import { shortClauses } from '../../encoding/sentence.ts';
 import { coversNamespace } from './webhook-namespaces.ts';
 
 export interface InstallObstacle {
@@ -21,7 +22,7 @@ export interface InstallObstacle {
 }
 
 const remedy = `apply the CustomResourceDefinitions of release ${release} (folder 10-crds of its manifests); no restart is needed`;
-const named = 3;
+const maxNamed = 3;
 
 /**
  * Compares the cluster's CRD (`live`, undefined if it is missing) with the one that this operator was built with. A CRD
@@ -35,8 +36,7 @@ export function crdObstacle(known: CrdManifest, live: ComparedCrd | undefined): 
   if (live === undefined) return { ...obstacle, sentence: `${it} does not exist: ${remedy}` };
   const missing = certainNarrowings(known, live);
   if (missing.length === 0) return undefined;
-  const more = missing.length > named ? `; and ${missing.length - named} more` : '';
-  const what = `${missing.slice(0, named).join('; ')}${more}`;
+  const what = shortClauses(missing, maxNamed);
   const sentence = `${it} is older than this operator (${what}), so the API server drops or refuses what it lacks: ${remedy}`;
   return { ...obstacle, sentence, older: { missing, definition: live } };
 }
@@ -72,10 +72,10 @@ export function leftoverObstacle(
   if (hook === undefined) return undefined;
   const consequence =
     hook.failurePolicy === 'Ignore'
-      ? 'is asked beside this install’s'
-      : 'refuses what it matches when that does not answer';
+      ? 'is called in addition to this install’s webhooks'
+      : 'refuses every matching request when that call fails';
   const remedy = `delete it (kubectl delete ${kind.toLowerCase()} ${name})${inUse(hook, instanceOfRegistration(name), own)}`;
-  const sentence = `${kind} ${name} is left of another install: its webhook ${hook.name} calls ${calledBy(hook)} and ${consequence}; ${remedy}`;
+  const sentence = `${kind} ${name} is left over from another install: its webhook ${hook.name} calls ${calledBy(hook)} and ${consequence}; ${remedy}`;
   return { kind, name, sentence };
 }
 
@@ -102,9 +102,9 @@ function concerns(entry: WebhookEntry, { namespaces }: OwnInstall): boolean {
 function inUse(entry: WebhookEntry, instance: string | undefined, own: OwnInstall): string {
   if (callsUs(entry, own)) return '';
   const both = own.namespaces.filter((namespace) => coversNamespace(entry, namespace));
-  if (both.length > 0) return `, or where that install is in use let only one of the two watch ${both.join(', ')}`;
+  if (both.length > 0) return `, or, if that install is still in use, let only one of the two watch ${both.join(', ')}`;
   if (instance === undefined || instance === '') return '';
-  return `, or where the install ${instance} is in use make this one namespaced, with namespaces that no other watches`;
+  return `, or, if the install ${instance} is still in use, restrict this one to namespaces that no other install watches`;
 }
 
 function calledBy({ clientConfig: { service, url } }: WebhookEntry): string {

@@ -114,12 +114,12 @@ function reportChanges(
   for (const [key, { kind, name, sentence, older }] of now) {
     gauge.set({ kind, name }, 1);
     if (before.get(key)?.sentence !== sentence)
-      log.error('the installation does not fit', { fault: sentence, missing: older?.missing });
+      log.error('the installation does not match this operator', { fault: sentence, missing: older?.missing });
   }
   for (const [key, { kind, name }] of before) {
     if (now.has(key)) continue;
     gauge.remove({ kind, name });
-    log.info('the installation fits again', { object: `${kind} ${name}` });
+    log.info('the installation matches this operator again', { object: `${kind} ${name}` });
   }
 }
 
@@ -127,7 +127,7 @@ function reportChanges(
 function unreadable(cache: Cache, watch: Watch): readonly string[] {
   const { id, phase, reason = '' } = cache.state(watch);
   if (phase !== 'unavailable') return [];
-  return [`it cannot be told whether the install fits, watch ${id}: ${reason}: apply the roles of this release`];
+  return [`the installation cannot be checked, watch ${id}: ${reason}: apply the roles of this release`];
 }
 
 function obstacleGauge(metrics: Metrics): Gauge<'kind' | 'name'> {

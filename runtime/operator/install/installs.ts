@@ -161,13 +161,15 @@ export function chooseInstall(installs: readonly Install[], asked: InstallQuery)
   const others = installs.filter((each) => each !== seen);
   if (seen === undefined && others.length > 0 && asked.namespaces === undefined) {
     throw new ChoiceError(
-      `nothing is seen of an install in namespace ${namespace}; there is ${others.map(textOf).join(', and ')}. Say which with --namespace, or where it is gone already which namespaces it watched: --namespaces A,B,…`,
+      `no install was found in namespace ${namespace}; there is ${others.map(textOf).join(', and ')}. Choose one with --namespace. If the install is already gone, list the namespaces that it watched with --namespaces A,B,…`,
     );
   }
   const mine = seen ?? unseen(namespace, asked.instance);
   const instance = asked.instance ?? mine.instance;
   if (!mine.instances.includes(instance)) {
-    throw new ChoiceError(`--instance ${instance}: what is there is ${textOf(mine)}`);
+    throw new ChoiceError(
+      `--instance ${instance}: this does not match the install that was found, which is ${textOf(mine)}`,
+    );
   }
   refuseForeign(asked.namespaces ?? [], others);
   const namespaces = asked.namespaces ?? ownNamespaces({ ...mine, instance, others });
@@ -192,7 +194,7 @@ function refuseForeign(namespaces: readonly string[], others: readonly Install[]
     const both = namespaces.filter((name) => isWatchedBy(name, other));
     if (both.length === 0) continue;
     throw new ChoiceError(
-      `--namespaces ${both.join()}: watched by ${textOf(other)}: leave out what is not this install's`,
+      `--namespaces ${both.join()}: watched by ${textOf(other)}: list only the namespaces of this install`,
     );
   }
 }
@@ -205,8 +207,8 @@ function namespaceOfInstance(installs: readonly Install[], instance: string | un
   const found = installs.filter((each) => each.instances.includes(instance));
   const [first] = found;
   if (first !== undefined && found.length === 1) return first.namespace;
-  const seen = first === undefined ? 'nothing is seen of it' : `there is ${found.map(textOf).join(', and ')}`;
-  throw new ChoiceError(`--instance ${instance}: ${seen}; say where its operator is or was: --namespace NAME`);
+  const seen = first === undefined ? 'no such install was found' : `there is ${found.map(textOf).join(', and ')}`;
+  throw new ChoiceError(`--instance ${instance}: ${seen}; give the namespace of its operator with --namespace NAME`);
 }
 
 /**
@@ -222,7 +224,7 @@ function ownNamespaces({
   if (others.length === 0 && instance === '') return undefined;
   if (namespaces.length > 0) return namespaces.filter((name) => !others.some((other) => isWatchedBy(name, other)));
   throw new ChoiceError(
-    `which namespaces are those of the install in ${namespace} cannot be told: name them with --namespaces A,B,…`,
+    `the namespaces of the install in ${namespace} cannot be determined: name them with --namespaces A,B,…`,
   );
 }
 

@@ -14,7 +14,8 @@ export function reportOpenShift(cache: Cache, namespace: string, log: Log): void
     if (now?.metadata.name !== namespace || !hasRange(now) || hasRange(old)) return;
     log.info('the cluster is OpenShift', {
       sidecars: 'run as a user of their namespace’s range',
-      proxyInit: 'needs its namespace in the platform’s proxyInitScc.namespaces; mode proxy-sidecar has none',
+      proxyInit:
+        'is admitted only in the namespaces in the platform’s proxyInitScc.namespaces; mode proxy-sidecar does not need it',
     });
   });
 }

@@ -34,10 +34,10 @@ export async function releaseIfUninstalling({ manager, client, settings, log }: 
     log.warn('the install is gone, but workloads stay enrolled: install it again, or run npx rossoctl uninstall');
   }
   if (deletion !== 'foreground') return;
-  log.info('the install is being removed: every workload is let go');
+  log.info('the install is being removed: releasing every workload');
   const left = await manager.releaseAll(withinMs);
-  if (left === 0) log.info('every workload was let go');
-  else log.error('not every workload was let go in time: run npx rossoctl uninstall', { left });
+  if (left === 0) log.info('every workload was released');
+  else log.error('not every workload was released in time: run npx rossoctl uninstall', { left });
 }
 
 /**
@@ -59,7 +59,7 @@ async function deletionOf(live: LiveReader, settings: Removal['settings'], log: 
     if (registered.flat().some((each) => isAbout(each, own))) return 'none';
     return deployment === undefined ? 'background' : 'foreground';
   } catch (error) {
-    log.warn('whether the install is being removed cannot be seen', { reason: sentenceOf(error) });
+    log.warn('cannot determine whether the install is being removed', { reason: sentenceOf(error) });
     return 'none';
   }
 }

@@ -59,7 +59,7 @@ test('zeros alone do not stand for every trace that begins with one', () => {
 
 test('a text that can be no id is told so', () => {
   for (const text of ['the weather agent', 'größenwahn-123']) {
-    assert.deepEqual(pastedId(text), { problem: 'An id has no blanks and only ASCII characters.' });
+    assert.deepEqual(pastedId(text), { problem: 'An id contains only ASCII characters and no spaces.' });
   }
   for (const text of ['', '"2f0a1c"', 'x-request-id: 2f0a']) {
     assert.deepEqual(pastedId(text), { problem: 'Give at least 8 characters of the id.' });

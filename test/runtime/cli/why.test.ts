@@ -189,7 +189,7 @@ for (const [url, code, said] of [
 
 test('wrong usage is told before the cluster is asked', async () => {
   assertUsageError(await cli(['why']), 'give the name or URL of an agent, a request id or a trace id');
-  assertUsageError(await cli(['why', 'the weather agent']), /is not a name, URL or id\. An id has no blanks/);
+  assertUsageError(await cli(['why', 'the weather agent']), /is not a name, URL or id\. An id contains only ASCII/);
   assertUsageError(await cli(['why', 'AB12']), /Give at least 8 characters of the id/);
   assertUsageError(await cli(['why', 'http://']), /is not a URL/);
   assertUsageError(await cli(['why', requestId, '--since', 'yesterday']), /--since: "yesterday" is not a duration/);

@@ -70,14 +70,19 @@ const skewed: readonly (readonly [what: string, manifests: string, argv: readonl
     'a flag that only newer ones know',
     '99.0.0',
     ['--from-the-future=1'],
-    /unknown argument "--from-the-future=1".*this operator is of release .*, its manifests are of the newer 99\.0\.0: set the image to that of 99\.0\.0/,
+    /unknown argument "--from-the-future=1".*this operator is release .*, but its manifests are from the newer release 99\.0\.0: set the image to that of 99\.0\.0/,
   ],
-  ['a value that only newer ones know', '99.0.0', ['--log-level=trace'], /--log-level: "trace": .*newer 99\.0\.0/],
+  [
+    'a value that only newer ones know',
+    '99.0.0',
+    ['--log-level=trace'],
+    /--log-level: "trace": .*newer release 99\.0\.0/,
+  ],
   [
     'a flag that only older ones knew',
     '0.0.1',
     ['--gone'],
-    /unknown argument "--gone".*older 0\.0\.1: apply the manifests of/,
+    /unknown argument "--gone".*older release 0\.0\.1: apply the manifests of/,
   ],
 ];
 for (const [what, manifests, argv, words] of skewed) {

@@ -12,12 +12,12 @@ const cases: readonly (readonly [manifests: string, age: string, sentence: RegEx
   [
     '0.1.9',
     'older',
-    /operator is of release 0\.2\.0, its manifests are of the older 0\.1\.9: apply the manifests of 0\.2\.0, CRDs first/,
+    /operator is release 0\.2\.0, but its manifests are from the older release 0\.1\.9: apply the manifests of 0\.2\.0, CRDs first/,
   ],
   [
     '0.3.0',
     'newer',
-    /operator is of release 0\.2\.0, its manifests are of the newer 0\.3\.0: set the image to that of 0\.3\.0/,
+    /operator is release 0\.2\.0, but its manifests are from the newer release 0\.3\.0: set the image to that of 0\.3\.0/,
   ],
   ['', 'unknown', undefined],
 ];

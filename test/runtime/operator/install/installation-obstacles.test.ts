@@ -83,8 +83,11 @@ describe('a webhook registration', () => {
   for (const [sign, object] of signs) {
     test(`${sign} is a leftover of another install`, () => {
       const { sentence = '' } = leftoverObstacle(kind, object, us) ?? {};
-      assert.match(sentence, /MutatingWebhookConfiguration old is left of another install: its webhook \S+ calls /);
-      assert.match(sentence, /refuses what it matches when that does not answer/);
+      assert.match(
+        sentence,
+        /MutatingWebhookConfiguration old is left over from another install: its webhook \S+ calls /,
+      );
+      assert.match(sentence, /refuses every matching request when that call fails/);
       assert.match(sentence, /kubectl delete mutatingwebhookconfiguration old/);
       assert.equal(leftoverObstacle(kind, { ...object, metadata: { name: 'rossoctl-injector' } }, us), undefined);
     });
@@ -92,7 +95,7 @@ describe('a webhook registration', () => {
 
   test('that ignores failures is reported without the warning about refused pods', () => {
     const { sentence = '' } = leftoverObstacle(kind, registration({ ...hook(own), failurePolicy: 'Ignore' }), us) ?? {};
-    assert.match(sentence, /is asked beside this install/);
+    assert.match(sentence, /is called in addition to this install/);
   });
 
   test('of somebody else is no obstacle', () => {
@@ -136,10 +139,16 @@ describe('a webhook registration', () => {
     test('that matches one of our namespaces is reported with that namespace, and a remedy in case it is in use', () => {
       for (const object of [asked('In', ['team2', 'team3']), asked('NotIn', ['team1'])]) {
         const { sentence = '' } = leftoverObstacle(kind, object, blue) ?? {};
-        assert.match(sentence, /delete it .*, or where that install is in use let only one of the two watch team2$/);
+        assert.match(
+          sentence,
+          /delete it .*, or, if that install is still in use, let only one of the two watch team2$/,
+        );
       }
       const plain = { ...asked('In', ['team1']), metadata: { name: 'rossoctl-injector' } };
-      assert.match(leftoverObstacle(kind, plain, blue)?.sentence ?? '', /rossoctl-injector is left of another install/);
+      assert.match(
+        leftoverObstacle(kind, plain, blue)?.sentence ?? '',
+        /rossoctl-injector is left over from another install/,
+      );
     });
 
     test('that calls our Service is a leftover, whatever it matches', () => {
@@ -150,14 +159,14 @@ describe('a webhook registration', () => {
     test('never counts as another install for an operator in cluster mode', () => {
       assert.match(
         leftoverObstacle(kind, asked('In', ['team3']), us)?.sentence ?? '',
-        /is left of another install.*old\)$/,
+        /is left over from another install.*old\)$/,
       );
       // An application name label from another tool is ignored.
       const labels = { 'app.kubernetes.io/instance': 'some-application' };
       const red = { ...asked('In', ['team3']), metadata: { name: 'rossoctl-injector-red', labels } };
       assert.match(
         leftoverObstacle(kind, red, us)?.sentence ?? '',
-        /delete it .*, or where the install red is in use make this one namespaced/,
+        /delete it .*, or, if the install red is still in use, restrict this one to namespaces/,
       );
     });
   });

@@ -192,12 +192,12 @@ const refused: readonly (readonly [what: string, act: () => unknown, says: RegEx
   [
     'none in the default namespace, but others',
     () => choose(two),
-    /nothing is seen of an install in namespace rossoctl-system; there is one in blue-system \(instance blue\), and one in green-system .*--namespaces A,B/,
+    /no install was found in namespace rossoctl-system; there is one in blue-system \(instance blue\), and one in green-system .*--namespaces A,B/,
   ],
   [
     'an unknown instance',
     () => choose(two, { instance: 'red' }),
-    /--instance red: nothing is seen of it; .*--namespace NAME/,
+    /--instance red: no such install was found; .*--namespace NAME/,
   ],
   [
     'an instance of two namespaces',
@@ -212,12 +212,12 @@ const refused: readonly (readonly [what: string, act: () => unknown, says: RegEx
   [
     'an instance of which nothing is left',
     () => choose([], { instance: 'blue', namespace: 'blue-system' }),
-    /which namespaces are those of the install in blue-system cannot be told: name them with --namespaces/,
+    /the namespaces of the install in blue-system cannot be determined: name them with --namespaces/,
   ],
   [
     'namespaces that another install watches',
     () => choose(two, { namespace: 'red-system', namespaces: ['team9', 'team2'] }),
-    /--namespaces team2: watched by one in green-system \(instance green\): leave out/,
+    /--namespaces team2: watched by one in green-system \(instance green\): list only/,
   ],
   [
     'namespaces beside a cluster-mode install',
@@ -227,7 +227,7 @@ const refused: readonly (readonly [what: string, act: () => unknown, says: RegEx
   [
     'a cluster-mode install beside others',
     () => choose([...two, registration('rossoctl-system')]),
-    /which namespaces are those of the install in rossoctl-system cannot be told/,
+    /the namespaces of the install in rossoctl-system cannot be determined/,
   ],
 ];
 describe('refused:', () => {
