@@ -57,7 +57,7 @@ promises:
       - "idle connections lock no client out: the oldest are closed, per address and overall"
       - "scrapes within the cache time share one collection"
     runtime/sidecar/inbound/decide.test.ts:
-      - "a flood of tokens with made-up keys fetches once; of other issuers, never"
+      - "a flood of tokens with unknown keys causes one fetch, and tokens of other issuers cause none"
     sidecar-envoy/crowd.test.ts:
       - "10,000 callers are answered and stay; Envoy keeps to its memory, takes no more, and goes on when they have left"
       - "an HTTP/2 caller has a hundred requests at once, and refusals that it does not take are not kept"
@@ -82,15 +82,15 @@ promises:
     sidecar-keycloak/tokens.suite.ts:
       - "a token is good to its end and no longer than the skew beyond"
     runtime/sidecar/inbound/decide.test.ts:
-      - "a skew beyond five minutes is five minutes"
+      - "the allowed clock skew is capped at five minutes"
     runtime/sidecar/spiffe/identity-source.test.ts:
       - "a clock jump past the expiry is detected at once"
   Integrity:
     runtime/sidecar/inbound/token.test.ts:
-      - "alg none and shared secrets, also with the public key as the secret"
+      - "alg none and shared secrets are refused, even with the public key as the secret"
       - "a key embedded in the token is ignored"
       - "an ID token of Cognito"
-      - "no text is valid that was not signed, and none throws"
+      - "arbitrary text is never valid and never throws"
     sidecar-keycloak/tokens.suite.ts:
       - "an ID token of a client that the agent itself is, is no access token"
   Key rotation:
@@ -107,9 +107,9 @@ promises:
     sidecar-cluster/pod.suite.ts:
       - "nothing of a token is in the sidecar's log"
     runtime/sidecar/inbound/decide.test.ts:
-      - "no answer holds a part of the token"
+      - "no refusal contains any part of the token"
     runtime/sidecar/outbound/fetch.test.ts:
-      - "the log says what failed and why, and no token and no secret; metrics count"
+      - "failures are counted, and logged with their cause but without tokens or secrets"
     sidecar-envoy/mutual-tls.test.ts:
       - "no admin page shows a private key"
   Proven names:
@@ -258,7 +258,7 @@ promises:
       - "the operator fetches the keys of the platform's realm and of its registrars, whatever a namespace sets"
       - "a pod is handed only the keys of its own address and authorities"
     runtime/sidecar/inbound/jwks-cache.test.ts:
-      - "offered keys serve only while there are no fetched ones, and end an hour after they were fetched"
+      - "offered keys are used only if there are no fetched ones, and expire an hour after their fetch"
     sidecar-envoy/readiness.test.ts:
       - "keys of the operator serve only if they are of this address and authority, and not too old"
   Single-purpose token:
@@ -357,7 +357,7 @@ promises:
     runtime/features/injection/guarantees.test.ts:
       - 'sidecars pass "restricted"; proxy-init adds two capabilities and is not privileged'
     runtime/sidecar/inbound/token.test.ts:
-      - "no text is valid that was not signed, and none throws"
+      - "arbitrary text is never valid and never throws"
     runtime/sidecar/spiffe/svid.test.ts:
       - "random bytes never throw"
     process/io/oauth-fetch.test.ts:
@@ -369,7 +369,7 @@ promises:
       - "a processor that says nothing: Envoy refuses when its own time is over"
       - "an Envoy that is killed: its exit is reported with the reason, and readiness fails"
     runtime/sidecar/ext-proc/decide.test.ts:
-      - "after eight seconds it is a 503, and the signal is aborted"
+      - "a decision times out with 503 after eight seconds, and its signal is aborted"
   No start without protection:
     sidecar-capture/running.test.ts:
       - "without NET_ADMIN the run fails and says what to do"
@@ -480,7 +480,7 @@ limits:
     runtime/sidecar/outbound/decide.test.ts:
       - "a token outside of Authorization is not seen"
       - "no route, the caller's token to a Service"
-      - "the pod itself gets no token"
+      - "no token is sent to the pod itself, whatever name is used"
   Encryption:
     sidecar-keycloak/registration.suite.ts:
       - "by HTTPS the role registers"

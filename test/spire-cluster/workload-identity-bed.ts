@@ -1,4 +1,7 @@
-/** What tests of the sidecar's identity beside a real SPIRE share: the keeper and the helper as they run, and changes of entries. */
+/**
+ * Shared by the tests of the sidecar's identity against a real SPIRE. It runs the identity source and the helper, and
+ * changes registration entries.
+ */
 
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';

@@ -1,3 +1,5 @@
+/** Tests how proxy-init finds out whether the pod uses IPv6. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ipv6In } from '../../../../runtime/sidecar/capture/apply.ts';

@@ -1,3 +1,5 @@
+/** Tests the choice between the nft and legacy backends of iptables. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { backendChoice, type Evidence, isNode } from '../../../../runtime/sidecar/capture/backend.ts';
@@ -31,7 +33,7 @@ for (const [says, evidence, order, because] of rows) {
   });
 }
 
-test('a node is known by the kubelet’s chains', () => {
+test('a node’s network namespace is recognised by the kubelet’s chains', () => {
   const node = ':KUBE-IPTABLES-HINT - [0:0]\n';
   assert.equal(isNode({ ...nothing, saved: { nft: '', legacy: node } }), true);
   assert.equal(isNode({ ...nothing, saved: { nft: node, legacy: undefined } }), true);

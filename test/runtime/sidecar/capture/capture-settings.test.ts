@@ -1,9 +1,11 @@
+/** Tests the parsing and validation of proxy-init's environment variables. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { captureSettings } from '../../../../runtime/sidecar/capture/capture-settings.ts';
 import { environment } from './environment.ts';
 
-test('the webhook’s variables', () => {
+test('the variables that the webhook sets are parsed', () => {
   assert.deepEqual(
     captureSettings({ ...environment, INBOUND_PORTS_EXCLUDE: '9001, 9000,9001,', IPTABLES_BACKEND: 'nft' }),
     {

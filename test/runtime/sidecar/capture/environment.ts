@@ -1,3 +1,5 @@
+/** The command and environment of proxy-init, shared by the capture tests. */
+
 import path from 'node:path';
 
 /** The command of the init container. */
@@ -7,7 +9,7 @@ export const proxyInit = [
   'proxy-init',
 ];
 
-/** What the webhook writes, with one excluded port in each direction. */
+/** The environment that the webhook gives proxy-init, with one excluded port in each direction. */
 export const environment = {
   PROXY_PORT: '15123',
   INBOUND_PROXY_PORT: '15124',

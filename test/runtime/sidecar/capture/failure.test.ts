@@ -1,3 +1,5 @@
+/** Tests that each iptables error is recognised and explained. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type FailureKind, failureOf, mostInformative } from '../../../../runtime/sidecar/capture/failure.ts';

@@ -1,3 +1,5 @@
+/** Tests the input that proxy-init generates for `iptables-restore`. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { captureSettings } from '../../../../runtime/sidecar/capture/capture-settings.ts';
@@ -9,7 +11,7 @@ import { environment } from './environment.ts';
 const rules = captureRules(captureSettings(environment), 'ipv4');
 const empty = savedTables('');
 
-test('into an empty pod: chains, rules and jumps, a COMMIT for each table', () => {
+test('a pod without rules gets chains, rules and jumps, with a COMMIT for each table', () => {
   const lines = restoreText(rules, empty).split('\n');
   assert.deepEqual(
     lines.filter((each) => /^[*:C]|^-[ID]/.test(each)),
@@ -41,7 +43,7 @@ test('into an empty pod: chains, rules and jumps, a COMMIT for each table', () =
   assert.deepEqual(lines.filter((each) => each.startsWith('-A ')).sort(), rules.map(line).sort());
 });
 
-test('jumps that are there already, however many and whatever they match, are replaced', () => {
+test('all existing jumps to our chains are replaced, whatever they match', () => {
   const saved = savedTables(
     '*nat\n-A OUTPUT -j OTHERS\n-A OUTPUT -p tcp -j ROSSOCTL_OUTBOUND\n-A OUTPUT -j ROSSOCTL_OUTBOUND\nCOMMIT\n',
   );
@@ -53,7 +55,7 @@ test('jumps that are there already, however many and whatever they match, are re
   );
 });
 
-test('removal takes only ours, and nothing where there is nothing', () => {
+test('removal deletes only our rules, and does nothing if there are none', () => {
   const saved = savedTables(
     '*nat\n:OTHERS - [0:0]\n:ROSSOCTL_OUTBOUND - [0:0]\n-A OUTPUT -p tcp -j ROSSOCTL_OUTBOUND\n-A OUTPUT -j OTHERS\nCOMMIT\n*filter\n:INPUT ACCEPT [0:0]\nCOMMIT\n',
   );

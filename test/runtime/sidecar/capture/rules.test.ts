@@ -1,3 +1,5 @@
+/** Tests the generated iptables rules as text. `test/sidecar-capture/` tests them in a real kernel. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { captureSettings } from '../../../../runtime/sidecar/capture/capture-settings.ts';
@@ -62,7 +64,7 @@ test('arrival: direct connections to the proxy’s ports and unsolicited non-TCP
   ]);
 });
 
-test('both families have the same rules but for addresses and the name of the ICMP answer', () => {
+test('IPv4 and IPv6 have the same rules, except for addresses and the ICMP error', () => {
   const [ipv4, ipv6] = families.map((family) =>
     captureRules(settings, family).map((rule) => line(rule).replaceAll(/(-s|-d|--mask) \S+/g, '$1 ADDRESS')),
   );
@@ -72,7 +74,7 @@ test('both families have the same rules but for addresses and the name of the IC
   );
 });
 
-test('a health port that is excluded as well is named once', () => {
+test('a health port that is also excluded is listed only once', () => {
   const excluded = captureSettings({ ...environment, INBOUND_PORTS_EXCLUDE: '15125' });
   const named = captureRules(excluded, 'ipv4').filter(
     ({ chain, match }) => chain.name === 'ROSSOCTL_INBOUND' && match.includes('15125'),

@@ -1,3 +1,5 @@
+/** Tests that proxy-init detects installed rules which differ from those it wrote. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { captureSettings } from '../../../../runtime/sidecar/capture/capture-settings.ts';

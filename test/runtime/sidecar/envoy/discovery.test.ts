@@ -1,3 +1,5 @@
+/** Tests the state machine of Envoy's discovery stream: requests, ACKs, NACKs and updates. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

@@ -1,4 +1,4 @@
-/** Intents and identities that tests share: one of each shape that matters to Envoy. */
+/** Shared test inputs for Envoy's configuration: an `Intent` for each kind of pod, and a TLS identity. */
 
 import type { Intent } from '../../../../runtime/sidecar/envoy/intent.ts';
 import type { TlsIdentity } from '../../../../runtime/sidecar/envoy/secrets.ts';

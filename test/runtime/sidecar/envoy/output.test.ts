@@ -1,3 +1,5 @@
+/** Tests the parsing of Envoy's log lines. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { logLine } from '../../../../runtime/sidecar/envoy/output.ts';

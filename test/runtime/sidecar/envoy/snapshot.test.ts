@@ -1,3 +1,5 @@
+/** Tests which clusters, secrets and listeners each kind of pod gets. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromBinary, toJson } from '@bufbuild/protobuf';
@@ -10,7 +12,7 @@ import { identity, intents, plain } from './intents.ts';
 const of = (all: XdsSnapshot, type: string) => all.get(typeUrl(type)) ?? [];
 const names = (all: XdsSnapshot, type: string) => of(all, type).map(({ name }) => name);
 
-test('a pod has a cluster and a listener for each direction, without capture one more for tunnels, with an identity a cluster for mutual TLS', () => {
+test('each direction has a cluster and a listener, and the explicit proxy and mutual TLS add their own', () => {
   for (const intent of Object.values(intents)) {
     const all = snapshot(intent, identity);
     const { explicit } = intent;
@@ -38,7 +40,7 @@ test('inbound TLS is accepted from the first SVID on, also after it expires, and
     const [later] = listenersOf(intent, true);
     assert.equal(JSON.stringify(inbound).includes('DownstreamTlsContext'), false);
     assert.equal(JSON.stringify(later).includes('DownstreamTlsContext'), isOn);
-    // Only then does Envoy keep the connections that it has.
+    // Envoy keeps its open connections only if the rest of the listener is unchanged.
     assert.deepEqual({ ...inbound, filterChains: [] }, { ...later, filterChains: [] });
     assert.deepEqual(
       snapshot(intent, undefined, true).get(typeUrl(types.listener)),

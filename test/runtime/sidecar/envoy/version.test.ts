@@ -1,3 +1,5 @@
+/** Tests which versions of Envoy the sidecar accepts. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { versionProblem } from '../../../../runtime/sidecar/envoy/version.ts';
@@ -10,7 +12,7 @@ test('Envoy 1.40 and later are accepted', () => {
   }
 });
 
-test('an older Envoy is refused, and so is one that tells no version', () => {
+test('an Envoy that is too old or reports no version is refused', () => {
   for (const version of ['1.39.9', '1.36.3', '1.5.0', '0.41.0']) {
     assert.match(versionProblem(printed(version)) ?? '', new RegExp(`^is Envoy ${version}, .* 1.40 or later: use`));
   }

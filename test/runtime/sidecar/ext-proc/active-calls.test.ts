@@ -1,3 +1,5 @@
+/** Tests how forwarded calls are tracked until Envoy reports their end. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { reportCallEnd } from '../../../../runtime/sidecar/envoy/call-ends.ts';
@@ -13,7 +15,7 @@ function bed() {
   return { told, activeCalls, add, end };
 }
 
-test('a call ends once, by its own key or with Envoy', () => {
+test('a call ends once, when Envoy reports its key or exits', () => {
   const { told, activeCalls, add, end } = bed();
   const [first, second] = [add('a'), add('b')];
   for (const key of [second, second, 'unknown']) end(key);
@@ -22,7 +24,7 @@ test('a call ends once, by its own key or with Envoy', () => {
   assert.deepEqual(told, ['b ended', 'a cut']);
 });
 
-test('beyond the limit of calls or of bytes the oldest calls are given up', () => {
+test('the oldest calls are dropped when the limit on calls or bytes is exceeded', () => {
   const { told, add, end } = bed();
   for (const name of ['a', 'b', 'c']) add(name);
   end(add('large', 100));

@@ -1,3 +1,5 @@
+/** Tests the limits on concurrent decisions. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createCapacity } from '../../../../runtime/sidecar/ext-proc/capacity.ts';

@@ -1,4 +1,6 @@
-/** The hand-written HTTP/2: against Node's client, which checks frames and windows, and against frames that no client sends. */
+/**
+ * Tests our HTTP/2 server against Node's client, which validates frames and flow control, and against malformed frames.
+ */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -14,7 +16,7 @@ import { bigEndian, frameOf, preface, prefixed } from './fixtures.ts';
 
 const echo: Respond = (message, end) => end(message.toString('latin1'));
 
-/** Node's client, whose bytes arrive in reads of these sizes in turn. */
+/** Connects Node's client. The server receives its bytes in chunks of these sizes, in turn. */
 function clientOf(respond: Respond, options: http2.ClientSessionOptions = {}, reads: readonly number[] = [65_536]) {
   let turn = 0;
   const wire = new Duplex({
@@ -67,7 +69,7 @@ test("Node's client gets each call's own answer, whatever the sizes of messages,
   await fc.assert(property, { numRuns: 40 });
 });
 
-test("the client's window is given back, so a connection carries more than it", async () => {
+test('the receive window is refilled, so a connection can carry more than one window', async () => {
   using session = clientOf((message, end) => end(String(message.length)));
   for (let count = 0; count < 6; count += 1) {
     const { body } = await called(session, prefixed(filled(callLimits.messageBytes)));
@@ -104,7 +106,7 @@ const initialWindow = (bytes: number): Buffer =>
   frameOf(4, 0, 0, Buffer.concat([bigEndian(4, 2), bigEndian(bytes, 4)]));
 const streams = (count: number, first = 1): number[] => Array.from({ length: count }, (_, at) => first + 2 * at);
 
-/** A connection past its preface. `sent` has what it sent since the last look. */
+/** Creates a connection that has received the preface. `sent` returns the frames sent since it was last called. */
 function opened(respond: Respond) {
   let output = '';
   const connection = createConnection(respond, (frames) => (output += frames));
@@ -129,7 +131,7 @@ function opened(respond: Respond) {
   };
 }
 
-test('an answer takes no more than the smaller window, also when the initial one changes', () => {
+test('a response respects both flow control windows, even when the initial window changes', () => {
   const { read, dataBytes } = opened((_message, end) => end('x'.repeat(100_000)));
   const steps: readonly (readonly [Buffer, bytes: number])[] = [
     [initialWindow(10), 0],
@@ -213,7 +215,7 @@ test('another protocol ends the connection', () => {
   assert.throws(() => createConnection(echo, () => undefined).read(Buffer.from('GET')), /no preface/);
 });
 
-test('whatever frames come, each call is asked at most once, and the only failure is a protocol error', () => {
+test('with random frames, each call is handled at most once, and only protocol errors are thrown', () => {
   const payloads = fc.oneof(
     fc.uint8Array({ maxLength: 12 }),
     fc.uint8Array({ maxLength: 4 }).map(prefixed),

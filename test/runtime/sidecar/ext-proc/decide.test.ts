@@ -1,3 +1,5 @@
+/** Tests what the processor decides when the rules are slow, throw, or are cancelled. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Decide, Decision } from '../../../../runtime/sidecar/decision.ts';
@@ -24,7 +26,7 @@ test('the rule of the direction decides; a synchronous decision is returned at o
   assert.equal(clock.timers, 0);
 });
 
-test('a decision that is waited for leaves no timer', async () => {
+test('an asynchronous decision leaves no timer running', async () => {
   const { decided, clock } = bed(async () => pass);
   assert.equal(await decided, pass);
   assert.equal(clock.timers, 0);
@@ -43,7 +45,7 @@ test("a request's end aborts no other request's signal", () => {
   );
 });
 
-test('after eight seconds it is a 503, and the signal is aborted', async () => {
+test('a decision times out with 503 after eight seconds, and its signal is aborted', async () => {
   let ruleSignal: AbortSignal | undefined;
   const { decided, clock, lines } = bed((_head, signal) => {
     ruleSignal = signal;

@@ -1,4 +1,7 @@
-/** The processor's messages by the generated codec, and HTTP/2 frames written without the processor's code. */
+/**
+ * Builds the processor's messages and HTTP/2 frames without the processor's own code, so that tests can check that
+ * code.
+ */
 
 import { create, toBinary } from '@bufbuild/protobuf';
 import { messageOf } from '../../../../runtime/sidecar/grpc/messages.ts';
@@ -10,14 +13,14 @@ export function requestBytes(init: object): Buffer {
   return Buffer.from(toBinary(requestType, create(requestType, { ...init })));
 }
 
-/** A number in that many bytes, the highest first. */
+/** Encodes a big-endian number in the given number of bytes. */
 export function bigEndian(value: number, bytes: number): Buffer {
   const out = Buffer.alloc(bytes);
   out.writeUIntBE(value, 0, bytes);
   return out;
 }
 
-/** With gRPC's prefix. */
+/** Adds gRPC's length prefix to a message. */
 export function prefixed(message: Uint8Array): Buffer {
   return Buffer.concat([bigEndian(message.length, 5), message]);
 }

@@ -1,3 +1,5 @@
+/** Tests the decoding of Envoy's request messages against the generated Protocol Buffers codec. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -63,7 +65,7 @@ test('absent attributes are undefined', () => {
   );
 });
 
-test('messages about anything else have no headers', () => {
+test('a message that is not about request headers gives undefined', () => {
   for (const name of ['requestBody', 'responseHeaders', 'responseBody', 'requestTrailers', 'responseTrailers']) {
     assert.equal(
       parseProcessingRequest('inbound', requestBytes({ request: { case: name, value: {} } })),
@@ -118,7 +120,7 @@ test('whatever the generated codec writes is read back, and other fields are ski
   fc.assert(property);
 });
 
-test('a message that is cut inside a field, or has a group or an endless number, is an error', () => {
+test('a truncated field, a group or an unterminated varint is an error', () => {
   const whole = requestBytes({
     request: { case: 'requestHeaders', value: { headers: { headers: [header('a', 'b')] } } },
   });
@@ -129,7 +131,7 @@ test('a message that is cut inside a field, or has a group or an endless number,
   }
 });
 
-test('endpoints', () => {
+test('IPv4 and IPv6 endpoints are parsed', () => {
   assert.deepEqual(endpointOf('10.0.0.1:80'), { address: '10.0.0.1', port: 80 });
   assert.deepEqual(endpointOf('[::1]:443'), { address: '::1', port: 443 });
   for (const bad of ['', '10.0.0.1', '::1:443', '/run/a.sock', ':80', undefined])

@@ -1,3 +1,5 @@
+/** Tests the encoding of decisions against the generated Protocol Buffers codec. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { create, fromBinary, type JsonValue, toBinary, toJson } from '@bufbuild/protobuf';
@@ -104,7 +106,7 @@ for (const { what, decision, headers = [], expected } of cases) {
 }
 
 const names = fc.stringMatching(/^[a-z][a-z-]{0,20}$/);
-/** Around the lengths at which a varint grows. */
+/** These lengths are close to those at which a varint needs one more byte. */
 const lengths = fc.oneof(fc.nat(140), fc.integer({ min: 16_350, max: 16_400 }));
 const values = fc
   .tuple(fc.uint8Array({ minLength: 1 }), lengths)

@@ -1,3 +1,5 @@
+/** Tests the processor's response near Envoy's header limits, and when a recorder throws. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Decide, Decided } from '../../../../runtime/sidecar/decision.ts';

@@ -1,4 +1,4 @@
-/** The processor as Envoy would talk to it, over its socket. */
+/** Tests the processor over its Unix socket, as Envoy uses it. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -87,7 +87,7 @@ test('at the limit, a request that needs no waiting is still answered, and the r
 
 const passing: Decide = () => ({ kind: 'pass', reason: 'test' });
 
-test('the socket says the direction, and only its owner may use it', async (t) => {
+test('the socket determines the direction, and only its owner may use it', async (t) => {
   const rule = t.mock.fn(passing);
   const { ask, sockets } = await served(t, { rules: { inbound: rule, outbound: rule } });
   for (const direction of ['outbound', 'inbound'] as const) {
@@ -97,7 +97,7 @@ test('the socket says the direction, and only its owner may use it', async (t) =
   }
 });
 
-test('a connection that ends aborts its rules, and gives their capacity back', async (t) => {
+test('closing a connection aborts its pending decisions and releases their capacity', async (t) => {
   const rule = t.mock.fn<Decide>(() => new Promise(() => undefined));
   const { ask, sessions, sockets, metrics } = await served(t, {
     rules: { inbound: rule, outbound: rule },
@@ -129,7 +129,7 @@ for (const [what, message, status] of [
   });
 }
 
-test('a peer that breaks the protocol is closed and logged, and others are served on', async (t) => {
+test('a protocol error is logged and closes only that connection', async (t) => {
   const { ask, sockets, lines } = await served(t, { rules: { inbound: passing, outbound: passing } });
   const peer = net.connect(sockets.inbound).resume();
   peer.write('GET / HTTP/1.1\r\n');
@@ -138,7 +138,7 @@ test('a peer that breaks the protocol is closed and logged, and others are serve
   assert.equal((await answerOf(ask('inbound'))).case, 'requestHeaders');
 });
 
-test('a peer that reads nothing is not read from, and loses no answer', async (t) => {
+test('reading pauses while the peer does not read, and no response is lost', async (t) => {
   const { ask, sockets } = await served(t, { rules: { inbound: passing, outbound: passing } });
   const ping = frameOf(6, 0, 0, Buffer.alloc(8));
   const pings = Buffer.alloc(ping.length * 300_000, ping);

@@ -1,3 +1,5 @@
+/** Tests the generated Protocol Buffers descriptors, and building messages from JSON. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fromBinary, toJson } from '@bufbuild/protobuf';
@@ -34,13 +36,13 @@ test('a listener goes from JSON to bytes and back, packed messages and durations
   assert.equal(packed(name, listener).typeUrl, `type.googleapis.com/${name}`);
 });
 
-test('a field that does not exist, and a name that is not there, are refused by name', () => {
+test('an unknown field or name throws an error that names it', () => {
   assert.throws(() => messageFrom('envoy.config.listener.v3.Listener', { addres: {} }), /unknown|"addres"/);
   assert.throws(() => messageOf('envoy.Nothing'), /no message envoy\.Nothing/);
   assert.throws(() => serviceOf('Nothing'), /no service Nothing/);
 });
 
-test('the services are there, with the direction of their streams', () => {
+test('the services are defined with the right kinds of streaming', () => {
   const kinds = (service: string) =>
     Object.fromEntries(serviceOf(service).methods.map(({ name, methodKind }) => [name, methodKind]));
   assert.equal(kinds('envoy.service.ext_proc.v3.ExternalProcessor')['Process'], 'bidi_streaming');

@@ -1,4 +1,4 @@
-/** The inbound rules with an issuer that has one key. */
+/** Sets up the inbound rules for tests, with an issuer that has one key. */
 
 import { defaultBypassPaths } from '../../../../runtime/config/schema/bypass-paths.ts';
 import { createBypass } from '../../../../runtime/sidecar/inbound/bypass.ts';

@@ -1,4 +1,4 @@
-/** Which paths need no token, and that they give no access to protected paths. */
+/** Tests which paths need no token, and that no spelling of them reaches a protected path. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -91,7 +91,7 @@ test('open paths allow only read methods, and a probe path only on its own port'
   assert.equal(judge({ path: '/alive?full=1', method: 'GET', port: undefined }).kind, 'protected');
 });
 
-test('a gRPC probe is a POST, of that path alone and only where the pod has it', () => {
+test('a POST is open only for the gRPC health path, and only if the pod has that probe', () => {
   assert.equal(kindOf('/grpc.health.v1.Health/Check', 9000, 'POST'), 'bypass');
   assert.equal(kindOf('/grpc.health.v1.Health/Check', 8000, 'POST'), 'protected');
   assert.equal(kindOf('/grpc.health.v1.Health/Watch', 9000, 'POST'), 'protected');

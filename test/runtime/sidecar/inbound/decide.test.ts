@@ -1,4 +1,4 @@
-/** The inbound rules, from the caller's side. */
+/** Tests the inbound rules as a caller sees them. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -35,7 +35,7 @@ test('a bad token: 401 with the error in the challenge', async () => {
   });
 });
 
-test('a path that is open only once it is normalized goes on in that form', async () => {
+test('a path that is open only after normalisation is forwarded in normalised form', async () => {
   const { decide } = await bed();
   for (const path of ['//healthz?a=/../b', '/admin/../healthz?a=/../b', '/admin/%2e%2E/./healthz?a=/../b']) {
     const expected = { kind: 'pass', reason: 'bypass', set: { ':path': '/healthz?a=/../b' } };
@@ -43,7 +43,7 @@ test('a path that is open only once it is normalized goes on in that form', asyn
   }
 });
 
-test('each kind of request has its answer', async () => {
+test('each kind of request gets the expected decision', async () => {
   const { ask } = await bed();
   const rows: readonly (readonly [spec: HeadSpec, expected: string])[] = [
     [{ headers: bearer(good) }, 'token'],
@@ -64,7 +64,7 @@ test('each kind of request has its answer', async () => {
     [{ headers: bearer('x'.repeat(20_000)) }, '401 invalid_token too-large'],
     [{ headers: bearer('abc') }, '401 invalid_token malformed'],
     [{ headers: bearer(await signed(key, { claims: { aud: 'agent-b' } })) }, '401 invalid_token audience'],
-    // A header says nothing about the direction.
+    // A header cannot change the direction of a request.
     [
       { headers: { 'x-authbridge-direction': 'outbound', 'x-rossoctl-direction': 'outbound' } },
       '401 missing_token no-token',
@@ -108,14 +108,14 @@ test('a token is verified once, then cached until it expires or the keys or our 
   assert.equal(await ask({ headers: bearer(good) }), '401 invalid_token expired');
 });
 
-test('after a rotation the first token of the new key is good at once', async () => {
+test('after a key rotation, the first token signed with the new key is accepted', async () => {
   const { ask, client } = await bed();
   client.say(answer(jwksOf(second)));
   assert.equal(await ask({ headers: bearer(await signed(second)) }), 'token');
   assert.equal(await ask({ headers: bearer(good) }), '401 invalid_token key-unknown');
 });
 
-test('a flood of tokens with made-up keys fetches once; of other issuers, never', async () => {
+test('a flood of tokens with unknown keys causes one fetch, and tokens of other issuers cause none', async () => {
   const { ask, client } = await bed();
   const flood = await Promise.all(
     Array.from({ length: 100 }, (_, i) => signed(key, { header: { kid: `made-up-${i}` } })),
@@ -175,14 +175,14 @@ test('where mutual TLS is required, plain HTTP reaches only open paths', async (
   assert.equal(await ask({ isTls: true }), '401 missing_token no-token');
 });
 
-test('a skew beyond five minutes is five minutes', async () => {
+test('the allowed clock skew is capped at five minutes', async () => {
   const { ask } = await bed({ skewSeconds: 86_400 });
   const over = (seconds: number) => signed(key, { claims: { exp: now.getTime() / 1000 - seconds } });
   assert.equal(await ask({ headers: bearer(await over(299)) }), 'token');
   assert.equal(await ask({ headers: bearer(await over(300)) }), '401 invalid_token expired');
 });
 
-test('no answer holds a part of the token', async () => {
+test('no refusal contains any part of the token', async () => {
   const { decide } = await bed();
   for (const token of [
     await signed(second),

@@ -36,7 +36,7 @@ export async function testKey(kid: string, alg: TestAlgorithm = 'ES256'): Promis
 export const jwksOf = (...keys: readonly TestKey[]): Buffer =>
   Buffer.from(JSON.stringify({ keys: keys.map(({ jwk }) => jwk) }));
 
-/** Claims of a token that is good for `agent-a`. */
+/** The claims of a valid token for `agent-a`. */
 export const goodClaims = {
   iss: issuer,
   aud: ['agent-a', 'account'],
@@ -47,7 +47,7 @@ export const goodClaims = {
 };
 
 export interface TokenSpec {
-  /** Changes to the good claims; undefined takes one away. */
+  /** Overrides of the valid claims. An undefined value removes the claim. */
   readonly claims?: Readonly<Record<string, unknown>>;
   /** Changes to the header. */
   readonly header?: Readonly<Record<string, unknown>>;
@@ -65,7 +65,7 @@ export interface HeadSpec extends Partial<Omit<RequestHead, 'values'>> {
   readonly headers?: Readonly<Record<string, string | readonly string[]>>;
 }
 
-/** An inbound GET of `/` on port 8000, changed as asked. */
+/** Builds an inbound GET of `/` on port 8000, with overrides. */
 export function head({ headers = {}, ...rest }: HeadSpec = {}): RequestHead {
   return {
     direction: 'inbound',

@@ -1,4 +1,4 @@
-/** Which tokens show that the configured issuer is wrong. None of them passes. */
+/** Tests which refused tokens make the sidecar report that the configured issuer is wrong. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,4 +1,4 @@
-/** The issuer's JWKS through rotation, invalid responses and outages. */
+/** Tests the cache of the issuer's keys through key rotation, invalid responses and outages. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -46,7 +46,7 @@ test('keys are fetched again every five minutes', async () => {
   assert.equal(client.asked.length, 2);
 });
 
-test('a busy issuer is not asked before its Retry-After, which counts for five minutes at most', async () => {
+test('the Retry-After of a busy issuer is honoured, for at most five minutes', async () => {
   for (const [retryAfterSeconds, waitMs] of [
     [60, 60_000],
     [86_400, 300_000],
@@ -77,7 +77,7 @@ test('an unknown key causes one fetch per cool-down, however many requests have 
   assert.equal(client.asked.length, 3);
 });
 
-test('in an outage the keys serve for an hour; then nothing can be checked until it ends', async () => {
+test('in an outage the keys are used for an hour, and then no token can be checked until it ends', async () => {
   const { jwksCache, client, clock } = await started(good);
   client.say(refusesConnections);
   await clock.advance(3_599_000);
@@ -117,7 +117,7 @@ for (const [what, reply, why] of nonsense) {
   });
 }
 
-test('a pod that starts before its issuer asks at least every six seconds, for a minute and more', async () => {
+test('a pod that starts before its issuer retries at least every six seconds for over a minute', async () => {
   const { client, clock } = await started(refusesConnections);
   for (let round = 0; round < 12; round++) {
     const before = client.asked.length;
@@ -139,7 +139,7 @@ test('a failed first fetch is retried within seconds, with back-off, and shows i
   assert.equal(jwksCache.ageSeconds(), undefined);
 });
 
-test('offered keys serve only while there are no fetched ones, and end an hour after they were fetched', async () => {
+test('offered keys are used only if there are no fetched ones, and expire an hour after their fetch', async () => {
   const { jwksCache, client, clock } = await started(refusesConnections);
   const inUse = async () => {
     const keys = await jwksCache.keys(noSignal);

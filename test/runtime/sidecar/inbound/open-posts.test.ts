@@ -1,4 +1,4 @@
-/** Which requests an open POST path lets in without a token. */
+/** Tests which requests to an open POST path pass without a token. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -36,7 +36,7 @@ test('no path is open for POST by default', async () => {
   assert.equal(await (await bed()).ask({ method: 'POST', path }), closed);
 });
 
-test('strict mutual TLS holds at an open POST path', async () => {
+test('strict mutual TLS also applies to an open POST path', async () => {
   const strict = await bed({ openPostPaths: [path], isMtlsRequired: true });
   assert.equal(await strict.ask({ method: 'POST', path }), '403 mtls_required mtls-required');
   assert.equal(await strict.ask({ method: 'POST', path, isTls: true }), 'open-post');

@@ -1,4 +1,4 @@
-/** What passes without a token besides the open paths: preflights and the card. */
+/** Tests two kinds of request that can pass without a token: CORS preflights and reads of the agent card. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

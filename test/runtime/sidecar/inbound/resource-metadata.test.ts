@@ -1,4 +1,4 @@
-/** The document of RFC 9728, and its address in a 401. */
+/** Tests the OAuth protected resource metadata (RFC 9728), and the link to it in a 401 response. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -81,14 +81,14 @@ test('every 401 and the document name the login scopes, and a 400 does not', asy
   });
 });
 
-test('a bad token is told the address too', async () => {
+test('the 401 for an invalid token also links to the metadata', async () => {
   assert.match(
     (await challengeOf({ headers: bearer('a.b.c') })) ?? '',
     /resource_metadata="[^"]+", error="invalid_token"/,
   );
 });
 
-test('no host or path of a caller adds anything to the challenge', async () => {
+test('a caller cannot inject text into the challenge through its host or path', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'a.:/@"\\, =%2?[]é\r'.split('')) });
   await fc.assert(
     fc.asyncProperty(fc.oneof(text, fc.constant('weather')), text, async (authority, path) => {
@@ -105,7 +105,7 @@ test('other methods and neighbouring paths are not answered', async () => {
   assert.equal(await answerTo({ path: `${wellKnown}s` }), undefined);
 });
 
-test('web pages may read it where they may call the agent', async () => {
+test('web pages may read the metadata if they may call the agent', async () => {
   const answer = await answerTo({ path: wellKnown }, await bed({ servesMetadata: true, allowsPreflights: true }));
   assert.equal(answer?.headers['access-control-allow-origin'], '*');
 });

@@ -1,4 +1,4 @@
-/** Valid tokens, and every way in which a token can be invalid. */
+/** Tests token verification with valid tokens and with each kind of invalid token. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -94,7 +94,7 @@ for (const alg of ['RS256', 'PS384', 'ES256', 'ES512', 'EdDSA'] satisfies readon
   });
 }
 
-test('a token signed by another key of the same name', async () => {
+test('a token signed by another key with the same key id is refused', async () => {
   assert.equal(await violationOf(await signed(other)), 'signature');
 });
 
@@ -116,13 +116,13 @@ for (const [what, token, keys, expected] of [
   test(`${what}: ${expected}`, async () => assert.equal(await violationOf(await token, keysOf(...keys)), expected));
 }
 
-test('a token whose claims were changed after it was signed', async () => {
+test('a token whose claims were changed after signing is refused', async () => {
   const [header = '', , signature = ''] = (await signed(key)).split('.');
   const claims = Buffer.from(JSON.stringify({ ...goodClaims, sub: 'admin' })).toString('base64url');
   assert.equal(await violationOf(`${header}.${claims}.${signature}`), 'signature');
 });
 
-test('alg none and shared secrets, also with the public key as the secret', async () => {
+test('alg none and shared secrets are refused, even with the public key as the secret', async () => {
   const unsigned = (alg: string) =>
     [{ alg, typ: 'JWT' }, goodClaims].map((it) => Buffer.from(JSON.stringify(it)).toString('base64url')).join('.');
   for (const alg of ['none', 'None', 'nOnE']) assert.equal(await violationOf(`${unsigned(alg)}.`), 'algorithm');
@@ -138,7 +138,7 @@ test('a key embedded in the token is ignored', async () => {
   assert.equal(await violationOf(token), 'signature');
 });
 
-test('an unknown critical extension', async () => {
+test('a token with an unknown critical extension is refused', async () => {
   const token = await new SignJWT(goodClaims)
     .setProtectedHeader({ alg: 'ES256', kid: 'k1', crit: ['x'], x: 1 })
     .sign(key.privateKey, { crit: { x: true } });
@@ -161,7 +161,7 @@ test('the result is valid until the token expires, skew included', async () => {
   assert.equal(verdict.kind === 'valid' && verdict.untilMs, (goodClaims.exp + 30) * 1000);
 });
 
-test('no text is valid that was not signed, and none throws', async () => {
+test('arbitrary text is never valid and never throws', async () => {
   const good = await signed(key);
   const position = fc.nat({ max: good.length - 1 });
   const letter = fc.constantFrom('A', 'b', '0', '9', '-', '_', '.', '=');

@@ -1,4 +1,4 @@
-/** Host resolution: cached, and with bounded concurrency. */
+/** Tests that host lookups are cached, and that their concurrency is limited. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -28,7 +28,7 @@ test('a host’s addresses are cached, and resolved again before a request is re
   assert.equal(lookups, 3);
 });
 
-test('a look-up that hangs ends with the request', async () => {
+test('a request that is cancelled stops waiting for its lookup', async () => {
   const checkAddress = createAddressCheck({ clock: fakeClock(now), resolve: () => new Promise(() => undefined) });
   const controller = new AbortController();
   const place = checkAddress('svc', '10.0.0.1', controller.signal);

@@ -1,4 +1,4 @@
-/** The token cache: its keys, lifetimes and number of fetches. */
+/** Tests the token cache: its keys, how long it reuses a token, and how many fetches it makes. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -118,7 +118,7 @@ test('a token is not used after the caller’s has expired', async () => {
   assert.equal(await get(specFor('a')), 'unavailable');
 });
 
-test('after an outage, a call gets a new token and not the old one that bridged it', async () => {
+test('after an outage, a call gets a new token instead of the one used during the outage', async () => {
   const { get, clock, answers } = bed();
   await get(lasting);
   answers(() => ({ kind: 'unavailable', description: '', retryAfterSeconds: 1 }));

@@ -1,4 +1,4 @@
-/** The outbound rules, from the agent's side. */
+/** Tests the outbound rules as the agent sees them. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -169,7 +169,7 @@ test('an ambiguous address notation is not an address, and gets no token', async
   assert.deepEqual(good.kind === 'pass' && good.destination, { address: '10.0.0.9', port: 80 });
 });
 
-test('the pod itself gets no token, by whatever name', async () => {
+test('no token is sent to the pod itself, whatever name is used', async () => {
   const checkAddress = placesIn({ localhost: ['127.0.0.1'], me: ['10.1.0.77'], zero: ['0.0.0.0'], six: ['::1'] });
   const { ask } = bed({ checkAddress, own: ['10.1.0.77'] });
   for (const authority of ['localhost:8080', 'me', 'zero', 'six']) {

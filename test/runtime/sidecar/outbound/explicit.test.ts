@@ -1,4 +1,4 @@
-/** The explicit proxy: where each request is sent, and which are refused. */
+/** Tests where the explicit proxy sends each request, and which requests it refuses. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -82,7 +82,7 @@ test('a request inside a tunnel is decided like a captured call', async () => {
   assert.deepEqual(heads, [destination]);
 });
 
-test('of several addresses that of the pod’s own family comes first', async () => {
+test('addresses of the pod’s own IP family come first', async () => {
   const both = async () => ['10.0.0.1', 'fd00::1'];
   assert.deepEqual(await ownFamilyFirst(both, ['10.9.9.9'])('x'), ['10.0.0.1', 'fd00::1']);
   assert.deepEqual(await ownFamilyFirst(both, ['fd00::9'])('x'), ['fd00::1', '10.0.0.1']);

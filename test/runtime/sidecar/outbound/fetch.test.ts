@@ -1,4 +1,4 @@
-/** Requests to an unreliable token endpoint. */
+/** Tests retries, the circuit breaker and logging when the token endpoint is unreliable. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -30,7 +30,7 @@ function bed(reply: Reply, options: Partial<TokenFetcherOptions> = {}) {
     tokenUrl: 'https://idp.example/token',
     ...options,
   });
-  /** The outcome, advancing the clock as far as needed. */
+  /** Waits for the outcome, and advances the fake clock as far as needed. */
   const outcome = async (audience = 'tool-x') => {
     const fetching = fetchToken(specFor(audience));
     await clock.advance(300);
@@ -41,7 +41,7 @@ function bed(reply: Reply, options: Partial<TokenFetcherOptions> = {}) {
 
 const gone = answer('<html>', 503);
 
-test('one retry where it may help, within a moment', async () => {
+test('a transient failure is retried once, after a short pause', async () => {
   for (const first of [refusesConnections, answer('', 502), gone, answer('', 504)]) {
     const { outcome, client } = bed(first);
     let calls = 0;
@@ -103,7 +103,7 @@ test('the outcome has a retry time, which honours the server’s Retry-After', a
   assert.equal(client.asked.length, 1);
 });
 
-test('a busy server is left alone for as long as it says, up to five minutes', async () => {
+test('a busy server is not called before its Retry-After, for at most five minutes', async () => {
   for (const [retryAfterSeconds, waitMs] of [
     [120, 120_000],
     [86_400, 300_000],
@@ -147,7 +147,7 @@ test('credentials that cannot be obtained count as missing, not as a failure', a
   assert.equal((await outcome()).kind, 'unavailable');
 });
 
-test('a route has a token URL of its own', async () => {
+test('a route can have its own token URL', async () => {
   const { client, fetchToken } = bed(granted);
   await fetchToken({ ...specFor('x'), tokenUrl: 'https://other.example/token' });
   assert.equal(client.asked[0]?.url, 'https://other.example/token');
@@ -172,7 +172,7 @@ test("the provider's status and description are logged, but not returned to the 
   });
 });
 
-test('the log says what failed and why, and no token and no secret; metrics count', async () => {
+test('failures are counted, and logged with their cause but without tokens or secrets', async () => {
   const { outcome, lines, metrics, client } = bed(
     json({ error: 'invalid_scope', error_description: callersToken }, 400),
   );
@@ -202,7 +202,7 @@ test('the circuit: after a pause, one call probes the server', () => {
   assert.equal(circuit.refusal('a', 1_200), undefined);
 });
 
-test('an own token with further audiences is sent if the exchange is not implemented, but not in an outage', async () => {
+test('a token that cannot be narrowed is sent if exchange is not implemented, but not in an outage', async () => {
   const wide = json({ access_token: tokenWith({ aud: ['tool-x', 'tool-y'] }), token_type: 'Bearer', expires_in: 300 });
   for (const [status, expected] of [
     [501, 'token'],

@@ -1,4 +1,4 @@
-/** The agent's OAuth client credentials as mounted files that appear late, are updated and disappear. */
+/** Tests reading the agent's OAuth client credentials from mounted files that appear late, change and disappear. */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ import {
 import { openCredentials } from '../../../../runtime/sidecar/outbound/files.ts';
 import { telemetry, tempDir, until } from '../../process/fixtures.ts';
 
-/** As the kubelet does: a new folder of files, then the link `..data` is swapped by a rename. */
+/** Updates the files as the kubelet does: it writes a new folder, and then replaces the link `..data` with a rename. */
 function project(dir: string, version: string, files: Readonly<Record<string, string>>): void {
   const folder = join(dir, `..${version}`);
   mkdirSync(folder);
@@ -43,7 +43,7 @@ test('the files appear late, change together, and disappear', async (t) => {
   await until(() => live.current.kind === 'missing');
 });
 
-test('what the two files mean', () => {
+test('the contents of the id and secret files are validated', () => {
   const of = (id?: string, secret?: string) => credentialsOf({ id, secret }, '/dir');
   assert.deepEqual(of('a', 'b'), held('a', 'b'));
   assert.deepEqual(of('a\r\n', undefined), held('a', undefined));
@@ -60,7 +60,7 @@ test('what the two files mean', () => {
   }
 });
 
-test('a next secret is held only if it is usable and another one', () => {
+test('a next secret is used only if it is valid and differs from the current one', () => {
   const withNext = (nextSecret: string) => credentialsOf({ id: 'a', secret: 's', nextSecret }, '/dir');
   assert.deepEqual(withNext('n\n'), { ...held('a', 's'), nextSecret: 'n' });
   for (const text of ['', 's', 'a\u0000b']) assert.deepEqual(withNext(text), held('a', 's'));
@@ -80,7 +80,7 @@ test('the source of the files is named only while they are missing', () => {
   assert.equal(credentialsHint('team1', undefined), 'the log of container client-registration says what it waits for');
 });
 
-test('client authentication, by each method', async () => {
+test('the client authenticates with each supported method', async () => {
   let credentials: Credentials = { kind: 'missing', why: 'not yet' };
   const asked: string[] = [];
   const base = {

@@ -1,4 +1,4 @@
-/** Hosts are resolved from the pod's hosts and resolv.conf files as read at startup. */
+/** Tests that hosts are resolved with the pod's hosts and resolv.conf files as they were at startup. */
 
 import assert from 'node:assert/strict';
 import { Resolver } from 'node:dns/promises';
@@ -12,7 +12,7 @@ function refuse(this: Resolver): Promise<never> {
   return Promise.reject(new Error(`ECONNREFUSED ${this.getServers().join()}`));
 }
 
-/** The pod's files. No query leaves the process: `query` answers them. */
+/** Sets up the pod's resolver files. DNS queries go to `query` and never leave the process. */
 function files(t: test.TestContext, hosts: string, query: (name: string) => Promise<never> = refuse) {
   t.mock.method(Resolver.prototype, 'resolve4', query);
   t.mock.method(Resolver.prototype, 'resolve6', query);
@@ -31,7 +31,7 @@ test('later writes to the files change nothing', async (t) => {
   await assert.rejects(find('other'));
 });
 
-test('files that are not there are empty, and a server that does not answer is reported', async (t) => {
+test('missing files count as empty, and a DNS server that does not respond is reported', async (t) => {
   const paths = files(t, '');
   const find = await openFinder({ paths: { ...paths, hosts: path.join(path.dirname(paths.hosts), 'none') } });
   await assert.rejects(find('tool'), /ECONNREFUSED 127\.0\.0\.99$/);

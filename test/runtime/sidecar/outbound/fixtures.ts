@@ -1,4 +1,7 @@
-/** Callers' tokens as the agent passes them on (nobody checks their signature on the way out), and requests it makes. */
+/**
+ * Builds callers' tokens and outbound requests for tests. The outbound rules do not check signatures, so the tokens
+ * need none.
+ */
 
 import type { TokenSpec } from '../../../../runtime/oauth/token-request.ts';
 import type { TokenOutcome } from '../../../../runtime/oauth/token-response.ts';
@@ -12,7 +15,7 @@ export { issuer, now, nowSeconds };
 
 const part = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 
-/** A token with these claims, signed by nobody. */
+/** Builds a token with these claims and no valid signature. */
 export function tokenWith(claims: Readonly<Record<string, unknown>> = {}): string {
   return [
     part({ alg: 'RS256' }),
@@ -23,7 +26,7 @@ export function tokenWith(claims: Readonly<Record<string, unknown>> = {}): strin
 
 export const callersToken = tokenWith();
 
-/** An outbound GET to `tool-x:8080`, changed as asked. */
+/** Builds an outbound GET to `tool-x:8080`, with overrides. */
 export function call(spec: HeadSpec = {}): RequestHead {
   return head({
     direction: 'outbound',
@@ -33,7 +36,7 @@ export function call(spec: HeadSpec = {}): RequestHead {
   });
 }
 
-/** What Envoy acts on. The facts are tested through the audit line. */
+/** Keeps the part of a decision that Envoy acts on. The facts are tested through the audit line. */
 export function withoutFacts(decision: Decision): Decision {
   const copy = { ...decision };
   delete copy.facts;
@@ -59,7 +62,7 @@ export function routesOf(...rows: readonly object[]): readonly Route[] {
   return read.value;
 }
 
-/** Resolves these hosts alone, and records each lookup in `lookups`. */
+/** Resolves only these hosts, and records each lookup in `lookups`. */
 export function placesIn(hosts: Readonly<Record<string, readonly string[]>>, lookups: string[] = []) {
   const resolve = async (host: string) => {
     lookups.push(host);

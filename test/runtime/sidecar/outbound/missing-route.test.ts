@@ -1,4 +1,4 @@
-/** What an agent is told when it calls a Service that has no route. */
+/** Tests the error that an agent gets when it calls a Service that has no route. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

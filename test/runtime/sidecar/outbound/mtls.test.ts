@@ -1,4 +1,4 @@
-/** Which outbound calls use mutual TLS, by host and mode, and that those never fall back to plain HTTP. */
+/** Tests which outbound calls use mutual TLS, by host and mode, and that they never fall back to plain HTTP. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

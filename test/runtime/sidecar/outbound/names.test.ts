@@ -1,4 +1,4 @@
-/** The pod's hosts and resolv.conf files: how they are parsed, and the order of DNS queries. */
+/** Tests the parsing of the pod's hosts and resolv.conf files, and the order of DNS queries. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -17,7 +17,7 @@ nameserver nonsense
 options ndots:5 timeout:1
 `;
 
-test('names, servers, domains and the number of dots', () => {
+test('hosts, name servers, search domains and ndots are parsed', () => {
   const read = nameSettings(hosts, resolv);
   assert.deepEqual(Object.fromEntries(read.hosts), {
     localhost: ['127.0.0.1', '::1'],

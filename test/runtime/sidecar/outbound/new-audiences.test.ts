@@ -1,3 +1,5 @@
+/** Tests that token fetches for a newly added audience are retried until it is granted. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TokenSpec } from '../../../../runtime/oauth/token-request.ts';

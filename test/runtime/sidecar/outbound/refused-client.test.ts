@@ -1,4 +1,4 @@
-/** For how long a refusal of the agent's own credentials is reported. */
+/** Tests how long the health report shows that the identity provider rejected the agent's own credentials. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -7,7 +7,7 @@ import type { TokenOutcome } from '../../../../runtime/oauth/token-response.ts';
 import { watchClient } from '../../../../runtime/sidecar/outbound/refused-client.ts';
 import { fakeClock } from '../../../support/fake-clock.ts';
 
-test('it lasts until a token is issued or the secret is replaced; a refused caller does not count', async () => {
+test('the problem lasts until a token is issued or the secret is replaced; a refused caller does not count', async () => {
   const refusal = { kind: 'misconfigured', code: 'invalid_client', description: 'why', about: 'credentials' } as const;
   let next: TokenOutcome = refusal;
   let secret = 'wrong';
@@ -28,7 +28,7 @@ test('it lasts until a token is issued or the secret is replaced; a refused call
   assert.equal(problem(), undefined);
 });
 
-test('it ends without a further call once the credentials are taken, and the trials hold no token of a caller', async () => {
+test('background retries clear the problem once the credentials are accepted, and send no token of a caller', async () => {
   const clock = fakeClock();
   const refusal = { kind: 'misconfigured', code: 'invalid_client', description: 'why', about: 'credentials' } as const;
   let next: TokenOutcome = refusal;

@@ -1,4 +1,4 @@
-/** Which refusals of a route's token are reported, and for how long. */
+/** Tests which refused token requests the health report shows, and for how long. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

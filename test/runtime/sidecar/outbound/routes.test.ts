@@ -1,4 +1,4 @@
-/** Hosts and the table of routes: what matches, what is read, what is refused and where. */
+/** Tests the parsing and validation of outbound routes, and how hosts are matched. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -37,7 +37,7 @@ for (const [authority, host, port] of authorities) {
     assert.deepEqual(authorityOf(authority), host === undefined ? undefined : { host, port }));
 }
 
-test('one address has one spelling', () => {
+test('different spellings of an address are normalised to one', () => {
   for (const [address, expected] of [
     ['::FFFF:10.0.0.1', '10.0.0.1'],
     ['::ffff:a00:1', '10.0.0.1'],

@@ -1,4 +1,4 @@
-/** How the outbound rules read `Authorization`. */
+/** Tests how the outbound rules find the caller's token in the `Authorization` header. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,4 +1,7 @@
-/** Long tasks: which token is exchanged for the caller's, for how long, and what is asked of the identity provider. */
+/**
+ * Tests token renewal for long tasks: which token is exchanged, for how long, and which requests the identity provider
+ * gets.
+ */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -123,7 +126,7 @@ test('a task survives an outage that is longer than its token', async () => {
   assert.match(await passOn(token), /^access-/);
 });
 
-test('a refused renewal ends the task, and the reason tells a logout from a token that was never taken', async () => {
+test('a refused renewal ends the task, with different reasons for a logout and a token that was never renewed', async () => {
   const { clock, provider, receive, passOn } = bed();
   const neverTaken = tokenWith({ sid: 'other' });
   await receive(token);
@@ -144,7 +147,7 @@ test('a lower limit applies to running tasks, and 0 drops them', async () => {
   assert.deepEqual([await passOn(token), clock.timers], ['expired', 0]);
 });
 
-test('a user with many tokens pushes out only tasks of their own', async () => {
+test('a user with many tokens evicts only their own tasks', async () => {
   const { clock, receive, passOn } = bed(3);
   await receive(token);
   const flood = Array.from({ length: 20 }, (_, jti) => tokenWith({ sub: 'busy', sid: 'busy', jti }));

@@ -1,4 +1,4 @@
-/** What is sent to the token endpoint, and what each of its answers means. */
+/** Tests the requests to the token endpoint, and how each kind of response is interpreted. */
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -14,7 +14,7 @@ const ownSpec = { ...spec, subject: undefined };
 const fields = (request: { readonly body: string }) => Object.fromEntries(new URLSearchParams(request.body));
 const basic: ClientAuth = { method: 'client_secret_basic', id: 'agent-a', secret: 's' };
 
-test('an exchange as RFC 8693 has it', () => {
+test('a token exchange request follows RFC 8693', () => {
   const request = tokenRequest(spec, basic);
   assert.equal(request.headers['content-type'], 'application/x-www-form-urlencoded');
   assert.deepEqual(fields(request), {
@@ -43,7 +43,7 @@ test('Basic authentication escapes a colon in the credentials', () => {
   assert.ok(!body.includes('client_id') && !body.includes('client_secret'));
 });
 
-test('a JWT-SVID in place of a secret, with no client id beside it', () => {
+test('a JWT-SVID is sent instead of a secret, without a client id', () => {
   const request = tokenRequest(ownSpec, { method: 'jwt-spiffe', assertion: 'a.b.c' });
   assert.equal(fields(request)['client_assertion_type'], 'urn:ietf:params:oauth:client-assertion-type:jwt-spiffe');
   assert.equal(fields(request)['client_assertion'], 'a.b.c');
@@ -64,7 +64,7 @@ const short = (outcome: TokenOutcome): string =>
       ? `${outcome.kind} ${outcome.code}`
       : outcome.kind;
 
-test('a token, and for how long', () => {
+test('a successful response gives the token and its lifetime', () => {
   assert.deepEqual(outcomeOf(json(good)), { kind: 'token', token: 'new-token', lifeSeconds: 300 });
   assert.deepEqual(outcomeOf(json({ ...good, token_type: 'bearer' })).kind, 'token');
   const life = (body: object) => (outcomeOf(json(body)) as { readonly lifeSeconds?: number }).lifeSeconds;
@@ -163,7 +163,7 @@ test('a field says whether the audience or the credentials were refused', () => 
   assert.deepEqual([about(error(400, 'invalid_scope')), about(answer('', 404))], [undefined, undefined]);
 });
 
-test('what is misconfigured is named', () => {
+test('the description names the setting that is wrong', () => {
   const description = (reply: IdpAnswer, of = spec) =>
     (outcomeOf(reply, of) as { readonly description: string }).description;
   assert.match(description(error(400, 'invalid_target')), /"tool-x".*audience and scopes of the route/);
@@ -212,7 +212,7 @@ test("no outcome contains the issuer's error text", () => {
   assert.ok(!JSON.stringify(outcomes).includes('hunter2'));
 });
 
-test('no answer throws', () => {
+test('no response makes the parser throw', () => {
   const body = fc.oneof(fc.json(), fc.string()).map((text) => Buffer.from(text));
   fc.assert(
     fc.property(body, fc.constantFrom(200, 204, 302, 400, 401, 403, 404, 429, 500), (bytes, status) => {

@@ -1,4 +1,4 @@
-/** The listening ports as this machine's kernel tells them. */
+/** Tests reading the listening ports from this machine's kernel. */
 
 import assert from 'node:assert/strict';
 import { createServer } from 'node:net';

@@ -1,4 +1,4 @@
-/** Encoded Workload API responses from test certificates: valid by default, corrupted on request. */
+/** Builds encoded Workload API responses from test certificates. They are valid unless a test overrides a field. */
 
 import type { JsonValue } from '@bufbuild/protobuf';
 import { bytesOf } from '../../../../runtime/sidecar/grpc/messages.ts';
@@ -10,7 +10,7 @@ export const root = issue({ subject: 'O=SPIRE, CN=root', extensions: caExtension
 export const intermediate = issue({ subject: 'O=SPIRE, CN=int', issuer: root, extensions: caExtensions() });
 export const foreignRoot = issue({ subject: 'O=Other, CN=root', extensions: caExtensions() });
 
-/** A leaf below the intermediate. */
+/** A leaf certificate issued by the intermediate CA. */
 export function leafOf(spec: Partial<Wish> = {}): Issued {
   return issue({ subject: 'O=SPIRE', issuer: intermediate, extensions: svidExtensions(id), ...spec });
 }

@@ -1,3 +1,5 @@
+/** Tests the parsing of X.509 and JWT trust bundles. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';

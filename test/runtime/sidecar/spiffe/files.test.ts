@@ -1,3 +1,5 @@
+/** Tests that the SVID files are replaced atomically and have the right permissions. */
+
 import assert from 'node:assert/strict';
 import {
   chmodSync,
@@ -107,7 +109,7 @@ test('the written SVID expires with the earliest certificate of its chain', asyn
   assert.equal(await endOfSvidFiles(directory), 0);
 });
 
-test('a folder that is not there is an error that names it', async (t) => {
+test('a missing folder causes an error that names it', async (t) => {
   const directory = join(tempDir(t), 'absent');
   await assert.rejects(writeSvidFiles(directory, all), /absent/);
 });

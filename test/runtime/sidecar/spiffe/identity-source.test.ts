@@ -1,3 +1,5 @@
+/** Tests how the pod's SPIFFE identity is received, renewed, withdrawn and expired. */
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { bytesOf } from '../../../../runtime/sidecar/grpc/messages.ts';
@@ -14,7 +16,7 @@ const away: CallEnding = {
   sentence: 'the SPIRE agent does not answer at /a.sock: nothing listens on it',
 };
 
-/** A keeper whose SPIRE agent is scripted by the test. */
+/** Creates an identity source whose SPIRE agent is scripted by the test. */
 function bed(t: TestContext) {
   const clock = fakeClock(new Date('2026-06-01T00:00:00Z'));
   const { log, lines, metrics } = telemetry();
@@ -239,7 +241,7 @@ test('a failing listener does not affect the others, and an unsubscribed one is 
   assert.ok(lines.some((line) => line.includes('a listener to the SPIFFE identity failed')));
 });
 
-test('no line of the log holds a key', (t) => {
+test('the private key is never logged', (t) => {
   const { last, lines } = bed(t);
   last().take(ending('2026-06-01T01:00:00Z'));
   last().take(svidResponse([svidFields(leafOf(), { bundle: Buffer.alloc(0) })]));

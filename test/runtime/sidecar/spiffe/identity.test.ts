@@ -1,3 +1,5 @@
+/** Tests the states of the pod's SPIFFE identity and their health messages. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { degradedLine, type IdentityRecord, readyLine, stateAt } from '../../../../runtime/sidecar/spiffe/identity.ts';

@@ -1,3 +1,5 @@
+/** Tests when JWT-SVIDs are cached and renewed. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createJwtCache, type JwtAnswer } from '../../../../runtime/sidecar/spiffe/jwt-cache.ts';
@@ -7,7 +9,10 @@ import { id } from './answers.ts';
 
 const lifeMs = 300_000;
 
-/** A cache over an agent that numbers its tokens; `answer` may be replaced, `asked` records the requests. */
+/**
+ * Creates a cache with a fake SPIRE agent that numbers its tokens. A test can replace `answer`, and `asked` records the
+ * requests.
+ */
 function bed() {
   const clock = fakeClock();
   const asked: string[] = [];

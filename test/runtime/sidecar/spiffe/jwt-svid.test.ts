@@ -1,3 +1,5 @@
+/** Tests the parsing and validation of JWT-SVID responses. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';

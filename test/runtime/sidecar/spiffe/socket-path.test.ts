@@ -1,3 +1,5 @@
+/** Tests the parsing of `SPIFFE_ENDPOINT_SOCKET`. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { workloadApiSocket } from '../../../../runtime/sidecar/spiffe/socket-path.ts';
@@ -24,7 +26,7 @@ const refused: readonly (readonly [what: string, text: string, says: RegExp])[] 
   ],
 ];
 for (const [what, text, says] of refused) {
-  test(`${what} is refused with what to write`, () => {
+  test(`${what} is refused with a message that says how to correct it`, () => {
     const read = workloadApiSocket(text);
     assert.ok('problem' in read);
     assert.match(read.problem, says);

@@ -1,3 +1,5 @@
+/** Tests the parsing and validation of X.509-SVID responses, including malformed ones. */
+
 import assert from 'node:assert/strict';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
@@ -26,7 +28,7 @@ const read = (bytes: Uint8Array) => {
   return isSvidRefusal(svid) ? assert.fail(svid.detail) : svid;
 };
 
-test('a whole answer is read: identity, chain, key, roots', () => {
+test('a valid response gives the SPIFFE ID, chain, key and roots', () => {
   const svid = read(svidResponse());
   assert.equal(svid.spiffeId, id);
   assert.equal(svid.trustDomain, 'example.org');
@@ -41,7 +43,7 @@ test('a whole answer is read: identity, chain, key, roots', () => {
   assert.ok(new X509Certificate(svid.chainPem).checkPrivateKey(createPrivateKey(svid.keyPem)));
 });
 
-test('it expires with the earliest certificate of its chain', () => {
+test('an SVID expires with the earliest certificate of its chain', () => {
   const short = leafOf({ notAfter: '2030-01-01T00:00:00Z' });
   assert.equal(read(svidResponse([svidFields(short)])).notAfter, Date.parse('2030-01-01T00:00:00Z'));
   const brief = issue({
@@ -55,7 +57,7 @@ test('it expires with the earliest certificate of its chain', () => {
   assert.equal(read(svidResponse([fields])).notAfter, Date.parse('2029-01-01T00:00:00Z'));
 });
 
-test('of several SVIDs the first counts', () => {
+test('the first of several SVIDs is used', () => {
   const other = leafOf({ extensions: svidExtensions('spiffe://example.org/other') });
   const second = svidFields(other, { spiffeId: 'spiffe://example.org/other' });
   assert.equal(read(svidResponse([svidFields(), second])).spiffeId, id);
@@ -91,7 +93,7 @@ test('federated bundles are kept by trust domain; what cannot be read is left ou
   assert.equal(svid.bundle.pem, root.pem);
 });
 
-test('a root that cannot be read is left out while another is there', () => {
+test('an invalid root is left out if there is a valid one', () => {
   const svid = read(changed({ bundle: Buffer.concat([root.der, Buffer.from([0x30, 0])]) }));
   assert.equal(svid.bundle.pem, root.pem);
   assert.match(svid.warnings.join(), /^the bundle of example\.org: certificate 2 is left out/);
