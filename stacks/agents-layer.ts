@@ -1,4 +1,6 @@
-/** Finds the agents of an environment, whether they have it to themselves or stand beside the platform. */
+/**
+ * Finds the agents in an environment's settings. They are either the whole environment or deployed with its platform.
+ */
 
 import type { AgentsLayer, Settings } from './settings.ts';
 

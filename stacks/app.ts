@@ -54,7 +54,7 @@ function addPlatform(app: App, settings: PlatformLayer): void {
   }
   const platform = new Chart(app, 'platform', { disableResourceNameHashes: true });
   const watch = mode === 'cluster' ? { kind: mode } : { kind: mode, namespaces: namespaces.map(({ name }) => name) };
-  // The settings have `image` or `images`, which their type cannot say.
+  // The cast is needed because the type of the settings cannot express that either `image` or `images` is set.
   new AgentPlatform(platform, 'rossoctl', { ...props, watch } as AgentPlatformProps);
 }
 
@@ -63,11 +63,11 @@ function addAgents(app: App, layer: AgentsLayer, platform: PlatformFacts | undef
   const violations = platform === undefined ? [] : agentsViolations(settings, platform);
   if (violations.length > 0) throw refusedAgents(placeOf(layer), violations);
   const { namespace } = settings;
-  // Built images have been filled in by now, and the constructs refuse an agent that still has none.
+  // The references of built images have been filled in by now. The constructs reject an agent that still has no image.
   const { agents = {}, tools = {} } = settings as Partial<Record<'agents' | 'tools', Record<string, AgentProps>>>;
   const chartOf = (id: string) => new Chart(app, id, { namespace, disableResourceNameHashes: true });
   const [agentsChart, toolsChart] = [chartOf('agents'), chartOf('tools')];
-  // An operator of an earlier release would leave gated pods waiting for ever.
+  // An older operator does not remove the scheduling gate, so gated pods would never start.
   const gate = platform === undefined || platform.removesGate === true ? {} : { schedulingGate: false };
   for (const [name, props] of Object.entries(agents)) new Agent(agentsChart, name, { ...gate, ...props, name });
   for (const [name, props] of Object.entries(tools)) new Tool(toolsChart, name, { ...gate, ...props, name });

@@ -1,4 +1,7 @@
-/** Works out which images an environment builds, and puts their references in place of the settings `images` and `build`. */
+/**
+ * Works out which images an environment needs to build. It then replaces the settings `images` and `build` with the
+ * references of the built images.
+ */
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -15,7 +18,7 @@ import type { AgentsSettings, PlatformSettings } from './settings-schema.ts';
 import { objectsOf } from './tree.ts';
 
 export interface Builder {
-  /** The platform that a team's stack names. */
+  /** The platform that the agents run on, if it is in another stack. */
   readonly platform: PlatformFacts | undefined;
   /** Called only if the environment builds something. */
   readonly project: () => Project;
@@ -23,8 +26,8 @@ export interface Builder {
 }
 
 /**
- * Returns settings that name every image. The whole app is checked before `build` is called, so that nothing is pushed
- * for settings that would be refused. Settings that build nothing are returned as they are.
+ * Returns the settings with a reference for every image. The whole app is validated before `build` is called, so that
+ * nothing is pushed for invalid settings. Settings without `images` are returned unchanged.
  */
 export async function withBuiltImages(settings: Settings, { platform, project, build }: Builder): Promise<Settings> {
   const destination = destinationOf(settings);
@@ -43,7 +46,9 @@ export async function withBuiltImages(settings: Settings, { platform, project, b
   return withReferences(settings, await build(wanted));
 }
 
-/** Whether the platform's images are built, because the settings say where to send them and do not name them all. */
+/**
+ * The platform's images are built if the settings have a destination and lack the reference of at least one of them.
+ */
 function buildsPlatform({ images, image, config }: PlatformSettings): boolean {
   const { envoyProxy, proxyInit, sidecar } = config?.images ?? {};
   return images !== undefined && [image, envoyProxy, proxyInit, sidecar].includes(undefined);
@@ -66,7 +71,7 @@ function checkApp(settings: Settings, platform: PlatformFacts | undefined): void
   objectsOf(app);
 }
 
-/** References that pass every check of the settings. They are never deployed. */
+/** Returns placeholder references, so that the app can be validated before the build. They are never deployed. */
 function standIns({ platform, programs }: WantedImages): PublishedImages {
   const image = `not-built-yet@sha256:${'0'.repeat(64)}`;
   return {
@@ -75,7 +80,7 @@ function standIns({ platform, programs }: WantedImages): PublishedImages {
   };
 }
 
-/** An image that the settings name themselves wins over the one that was built. */
+/** Fills in the references of the built images. An image that is set explicitly takes precedence. */
 function withReferences(settings: Settings, references: PublishedImages): Settings {
   if (!('platform' in settings)) return { ...settings, agents: agentsWith(settings.agents, references) };
   const { operator, sidecar } = references;

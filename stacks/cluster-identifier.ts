@@ -1,4 +1,7 @@
-/** Guards the cluster identifier: with a new one Pulumi replaces every object, which on the same cluster deletes it. */
+/**
+ * Protects a stack from an accidental change of its cluster identifier. When the identifier changes, Pulumi creates
+ * every object again and then deletes the old one. If the cluster is still the same, that deletes everything.
+ */
 
 import { getOrganization, getProject, getStack, runtime } from '@pulumi/pulumi';
 import { areDifferentClusters, type ClusterChoice } from './context.ts';
@@ -17,7 +20,9 @@ interface Recorded {
   readonly outputs: ClusterChoice & { readonly clusterIdentifier?: string };
 }
 
-/** Reports a new identifier for a stack that has objects, unless it comes with another cluster. */
+/**
+ * Returns an error message if the identifier of a stack with objects has changed and the cluster may still be the same.
+ */
 export async function identifierProblem(cluster: ClusterSettings): Promise<string | undefined> {
   if (cluster.identifier === undefined) return undefined;
   const resources = await recordedResources();

@@ -1,4 +1,6 @@
-/** Reads a stack's kubeconfig: whether it and the context exist, and to which cluster they lead. */
+/**
+ * Reads a stack's kubeconfig to check that the file and the context exist, and to compare the clusters of two contexts.
+ */
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -19,8 +21,9 @@ const section = 'config.rossoctl:cluster';
 const shellKubeconfig = () => process.env['KUBECONFIG'] || '~/.kube/config';
 
 /**
- * Reports an unreadable kubeconfig or a missing context, with which a preview would succeed and only `up` fail. If the
- * stack names no kubeconfig, those in `shell` are used. They may be unreadable, because a preview needs no cluster.
+ * Returns an error message if the kubeconfig is unreadable or lacks the context. Without this check, a preview would
+ * succeed and only `up` would fail. If the stack names no kubeconfig, the files listed in `shell` are used. It is not
+ * an error if those are unreadable, because a preview needs no cluster.
  */
 export function clusterProblem({ context, kubeconfig }: ClusterChoice, shell = shellKubeconfig()): string | undefined {
   if (kubeconfig === undefined) {
@@ -49,7 +52,10 @@ export function currentContext(): string | undefined {
   );
 }
 
-/** False in doubt. One cluster can have several addresses, so a shared certificate authority counts as the same cluster. */
+/**
+ * Returns true only if the clusters are known to differ. A cluster can have several addresses, so two entries with the
+ * same certificate authority count as the same cluster.
+ */
 export function areDifferentClusters(one: ClusterChoice, other: ClusterChoice): boolean {
   const [a, b] = [clusterOf(one), clusterOf(other)];
   const share = (key: string) => Boolean(a[key]) && a[key] === b[key];
@@ -57,7 +63,9 @@ export function areDifferentClusters(one: ClusterChoice, other: ClusterChoice): 
   return areKnown && !['server', 'certificate-authority', 'certificate-authority-data'].some(share);
 }
 
-/** The kubeconfig's entry for the cluster; empty if there is none. Of several files, the first with a name counts. */
+/**
+ * Returns the kubeconfig's entry for the cluster, or an empty object. If several files define a name, the first wins.
+ */
 function clusterOf({ context, kubeconfig = shellKubeconfig() }: ClusterChoice): PlainObject {
   const files = readAll(kubeconfig);
   const named = (list: string, wanted: unknown) => entriesOf(files, list).find(({ name }) => name === wanted);
@@ -73,7 +81,10 @@ function entriesOf(files: readonly PlainObject[], list: string): readonly PlainO
 /** The absolute path of a kubeconfig that the settings name. */
 export const resolved = (file: string): string => path.resolve(file.replace(/^~(?=\/|$)/, homedir()));
 
-/** The files of a list like KUBECONFIG, without missing and empty ones. None if one of them cannot be read. */
+/**
+ * Reads a list of files in the format of KUBECONFIG, and skips missing and empty ones. Returns none if any is
+ * unreadable.
+ */
 function readAll(list: string): readonly PlainObject[] {
   const files = list.split(path.delimiter).filter(Boolean).map(resolved);
   const found = files.filter((file) => existsSync(file) && statSync(file).size > 0).map(read);

@@ -41,7 +41,7 @@ export function readSettings(
     );
   }
   const text = readText(path.resolve(dir, where), where);
-  // With --image, a file that a failed write has emptied would be a platform without namespaces.
+  // Otherwise, with --image, a file left empty by a failed write would be accepted as a platform without namespaces.
   if (text.trim() === '')
     throw new SettingsError(`${where} is empty; restore it, or write config: {} for all defaults`);
   return parseSettings(text, where, { ...overrides, environment });
@@ -57,7 +57,7 @@ function hint(environment: string, known: readonly string[], file: string): stri
 export function readPlatformFacts(of: Settings, project: Project = checkoutProject()): PlatformFacts | undefined {
   if ('platform' in of) return undefined;
   const { platform: environment } = of.agents;
-  // No fact depends on the image, which may be given only when the platform is installed.
+  // A placeholder is enough, because no fact depends on the image. The real one may be given only at install time.
   const settings = readSettings(environment, { image: anyImage }, project);
   if ('platform' in settings) return platformFacts(environment, settings.platform);
   throw new SettingsError(`platform: ${environment} is itself a layer of agents: name the one of their platform`);

@@ -1,4 +1,4 @@
-/** Whether images are pinned by digest. */
+/** Checks that images are pinned by digest, for environments that set `requireImageDigest`. */
 
 import { shown } from '../runtime/config/problem.ts';
 import { compiledDefaults, type PartialConfig } from '../runtime/config/schema/platform.ts';
@@ -6,7 +6,7 @@ import type { Violation } from '../runtime/config/violation.ts';
 
 const byDigest = /^[^\s@]+@sha256:[0-9a-f]{64}$/;
 
-/** Reports an image that is not pinned. `who` names the source of the requirement. */
+/** Returns an error message if the image is not pinned. `requiredBy` names the source of the requirement. */
 export function pinningProblem(image: string | undefined, who: string): string | undefined {
   if (image === undefined || byDigest.test(image)) return undefined;
   const repository = image.replace(/(:[^/:@]*)?(@.*)?$/, '');

@@ -27,7 +27,7 @@ export interface KubernetesAppArgs extends Treatment {
    */
   readonly keycloak?: boolean | undefined;
   /**
-   * Has no effect any more, because the cluster tells which workloads the platform injects.
+   * Ignored. The program reads from the cluster which workloads the platform injects.
    * @default none
    */
   readonly injects?: PlatformFacts['injects'] | undefined;

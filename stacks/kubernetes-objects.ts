@@ -1,4 +1,7 @@
-/** Registers Kubernetes objects as the children of a Pulumi component, in their order, and waits for the agents among them. */
+/**
+ * Registers Kubernetes objects as the children of a Pulumi component, in dependency order. It also makes the update
+ * wait until the agents among them serve requests.
+ */
 
 import {
   ComponentResource,
@@ -30,7 +33,7 @@ import { valueOf } from './settled.ts';
 import type { Manifest } from './tree.ts';
 import { type OwnWaits, ownWaitsIn, waitConditions } from './wait-for.ts';
 
-/** How a component treats the cluster. */
+/** Options for how a component applies its objects and waits for them. */
 export interface Treatment {
   /**
    * Release of the Kubernetes provider.
@@ -75,9 +78,11 @@ export interface ObjectsOptions extends Treatment {
   readonly customTimeouts?: CustomTimeouts | undefined;
   /** Whether the platform has its own Keycloak. */
   readonly hasKeycloak: boolean;
-  /** Values that no message may show. */
+  /** Secret values, which are redacted from messages. */
   readonly secrets?: readonly string[];
-  /** Changes the registration of an object. `made` holds the resources of the objects that come before it. */
+  /**
+   * Customizes the registration of an object. `made` has the resources of the objects that were registered before it.
+   */
   readonly adjust?: (placed: Placed, plain: Registration, made: ReadonlyMap<Placed, ObjectResource>) => Registration;
 }
 
@@ -107,7 +112,7 @@ export abstract class ServingComponent extends ComponentResource {
 
 const oldNode = `With Node ${process.versions.node}, the update waits only until the agents' pods run, and cannot say why an agent is broken. Use Node 22.19 or newer.`;
 
-/** An object that depends on an agent's workload, or on Keycloak, is registered when that serves. */
+/** Registers the objects. One that depends on an agent's workload or on Keycloak is held back until that is ready. */
 export function registerObjects(parent: Resource, all: readonly Placed[], options: ObjectsOptions): Registered {
   const { providerVersion, customTimeouts, timeout, adjust = (_, plain) => plain } = options;
   const awaited = awaitedIn(all, options, parent);
@@ -138,7 +143,8 @@ export function registerObjects(parent: Resource, all: readonly Placed[], option
     made.set(placed, new KubernetesObject(manifest, adjust(placed, plain, made)));
   }
   if (gates.size > 0) {
-    // A pod may need the app's other objects, such as a database. The update cannot end before they are ready anyway.
+    // Start waiting only after the other objects are ready, because a pod may need one of them, such as a database.
+    // This costs no time, since the update cannot finish without them.
     const others = Promise.all([...made].flatMap(([placed, { urn }]) => (heldBack.has(placed) ? [] : [valueOf(urn)])));
     const how = { owner: parent, timeouts, hasKeycloak: options.hasKeycloak, secrets: options.secrets ?? [] };
     for (const [manifest, wait] of waitsFor(awaited, made, how)) gates.get(manifest)?.resolve(others.then(wait));
@@ -146,7 +152,7 @@ export function registerObjects(parent: Resource, all: readonly Placed[], option
   return { resources: [...made.values()], served: Promise.all([...gates.values()].map(({ promise }) => promise)) };
 }
 
-/** For each gated object, the function that waits until it serves. */
+/** Pairs each agent's workload and each Keycloak Deployment with a function that waits until it is ready. */
 function waitsFor(
   { agents, keycloaks }: OwnWaits,
   made: ReadonlyMap<Placed, ObjectResource>,
@@ -162,13 +168,16 @@ function waitsFor(
   return [...ofAgents, ...keycloaks.map((each) => [each, () => keycloakServing(resourceOf(each), patient)] as const)];
 }
 
-/** A Job that an earlier release created has no scheduling gate. To add it, Pulumi would replace the Job and so run it again. */
+/**
+ * Returns the fields whose changes Pulumi must ignore. A Job created by an older release has no scheduling gate. To add
+ * one, Pulumi would replace the Job, which would run it again.
+ */
 function ignoredIn(manifest: Manifest): string[] {
   const isGatedJob = manifest.kind === 'Job' && isGated(rowOf(manifest)?.template(manifest)?.spec);
   return isGatedJob ? ['spec.template.spec.schedulingGates'] : [];
 }
 
-/** What the program waits for itself. */
+/** Returns the objects that this program waits for in place of the provider. There are none if Node is too old. */
 function awaitedIn(all: readonly Placed[], { await: waits = true }: Treatment, parent: Resource): OwnWaits {
   const found = ownWaitsIn(waits ? all.map(({ manifest }) => manifest) : []);
   if (canReadCluster()) return found;

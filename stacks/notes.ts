@@ -1,4 +1,4 @@
-/** Collects what to tell the author of valid settings, about the platform and about the agents of one environment. */
+/** Collects the warnings and notes about an environment's settings, which `pulumi up` and `synth` print. */
 
 import type { App } from 'cdk8s';
 import { takeWarnings, warningText } from '../constructs/warnings.ts';
@@ -10,11 +10,14 @@ import { namespaceNote, warningsOf } from './warnings.ts';
 export interface Notes {
   /** Settings that will not do what their author expects. */
   readonly warnings: readonly string[];
-  /** What has to be true of the cluster. */
+  /** Prerequisites that the cluster must meet. */
   readonly notes: readonly string[];
 }
 
-/** Call it before the app is synthesized, which would print the constructs' warnings itself. `referenced` is the platform that a team's stack names. */
+/**
+ * Call this before the app is synthesized, or synthesis prints the constructs' warnings itself. `referenced` is the
+ * platform that the agents run on, if it is in another stack.
+ */
 export function notesOf(app: App, settings: Settings, referenced: PlatformFacts | undefined): Notes {
   const isPlatform = 'platform' in settings;
   const platform = isPlatform ? platformFacts(settings.environment, settings.platform) : referenced;

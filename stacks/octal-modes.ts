@@ -1,9 +1,12 @@
-/** Makes file modes such as `defaultMode: 0440` octal, as they are for kubectl and Pulumi. In YAML 1.2 that is decimal 440. */
+/**
+ * Makes our YAML parser read file modes such as `defaultMode: 0440` as octal, as kubectl and Pulumi do. The parser
+ * follows YAML 1.2, in which that value is decimal 440.
+ */
 
 import { isScalar, parseDocument, visit } from 'yaml';
 import { withLineFeeds } from '../runtime/encoding/saved-text.ts';
 
-/** The same lines, with each such mode written as `0o440`. */
+/** Rewrites each such mode in the form `0o440`. Line numbers do not change. */
 export function withOctalModes(text: string): string {
   if (!/ode["']?:\s+0\d/.test(text)) return text;
   const starts: number[] = [];

@@ -1,4 +1,7 @@
-/** Prepares manifests that have both the platform and agents for a single `kubectl apply`, or for tools that need no such help. */
+/**
+ * Lets a single `kubectl apply` install both the platform and agents. kubectl rejects a custom resource whose CRD is in
+ * the same apply, so the custom resources are carried in a ConfigMap and the operator applies them later.
+ */
 
 import { carrierComponent } from '../constructs/platform/carried-resources.ts';
 import { hasSchedulingGate } from '../constructs/scheduling-gate.ts';
@@ -10,9 +13,8 @@ import { isOperator, type Manifest } from './tree.ts';
 const mostBytes = 1_000_000;
 
 /**
- * Moves the AgentRuntimes and AgentCards into the platform's ConfigMap `rossoctl-resources`, from which the operator applies them.
- * kubectl then succeeds on an empty cluster, where it would refuse kinds whose definitions are in the same apply. Manifests with only
- * a platform or only agents are returned as they are. Throws if the resources do not fit.
+ * Moves the AgentRuntimes and AgentCards into the platform's ConfigMap `rossoctl-resources`. Manifests with only a
+ * platform or only agents are returned unchanged. Throws if the resources do not fit into the ConfigMap.
  */
 export function forOneApply(manifests: readonly Manifest[]): readonly Manifest[] {
   const gated = new Set(manifests.filter(hasSchedulingGate).map(workloadOf));
@@ -36,12 +38,15 @@ export function forOneApply(manifests: readonly Manifest[]): readonly Manifest[]
   return filled.filter((manifest) => !moved.has(manifest));
 }
 
-/** Whether the object is that ConfigMap or one of its roles. Pulumi, Argo CD and Flux apply the resources themselves and get none of these. */
+/**
+ * Whether the object is the ConfigMap `rossoctl-resources` or part of its RBAC. These objects are left out for Pulumi,
+ * Argo CD and Flux, which can apply the custom resources in the right order themselves.
+ */
 export function isForCarrying(manifest: Manifest): boolean {
   return isOperator(manifest) && manifest.metadata.labels?.['app.kubernetes.io/component'] === carrierComponent;
 }
 
-/** The namespaces in which the operator of this ConfigMap may apply resources. */
+/** Returns a test for whether the operator that reads this ConfigMap may apply resources in a namespace. */
 function servedBy({ metadata }: Manifest, manifests: readonly Manifest[]): (namespace: string) => boolean {
   const isBound = (manifest: Manifest) => {
     const { subjects = [] } = manifest as { readonly subjects?: readonly { readonly namespace?: string }[] };

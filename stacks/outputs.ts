@@ -1,4 +1,4 @@
-/** What a stack exports, for people and for other stacks. */
+/** Builds the outputs of a stack, which users see after `pulumi up` and which other stacks can read. */
 
 import type { App } from 'cdk8s';
 import { Agent, Tool } from '../constructs/index.ts';
@@ -8,7 +8,10 @@ import type { PlatformFacts } from './platform-facts.ts';
 export interface WorkloadOutputs {
   /** Its URL inside the cluster. */
   readonly url: string;
-  /** The audience that a token for it needs. Absent if the platform's stack is of a release that does not export how clients are named. */
+  /**
+   * The audience that a caller's token needs. Absent if the platform's stack is too old to export the form of client
+   * IDs.
+   */
   readonly clientId?: string;
 }
 
@@ -21,7 +24,7 @@ export interface StackOutputs {
   readonly tools?: Readonly<Record<string, WorkloadOutputs>>;
 }
 
-/** `platform` is the stack's own if `isOwn`, and otherwise the one that its agents run on. */
+/** `isOwn` says whether this stack deploys `platform` itself, or only runs agents on it. */
 export function outputsOf(app: App, platform: PlatformFacts, isOwn: boolean): StackOutputs {
   const { issuer, tokenUrl, clientAuth } = platform;
   const constructs = app.node.findAll();

@@ -1,8 +1,8 @@
-/** Keeps a value for one run of a Pulumi program. With the Automation API, one process runs many. */
+/** Keeps state separately for each run of a Pulumi program, because the Automation API runs many in one process. */
 
 import { runtime } from '@pulumi/pulumi';
 
-/** Returns a function that gives the running program's value, and makes it on the first call. */
+/** Returns a getter for the value of the current run. The first call in each run creates the value with `make`. */
 export function perRun<T>(make: () => T): () => T {
   const values = new WeakMap<object, T>();
   return () => {

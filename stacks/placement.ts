@@ -1,4 +1,7 @@
-/** Computes the order in which Pulumi creates an app's objects, and deletes them in reverse. */
+/**
+ * Computes the dependencies among an app's objects. Pulumi creates the objects in that order and deletes them in
+ * reverse.
+ */
 
 import { ApiObject, type App } from 'cdk8s';
 import type { IConstruct } from 'constructs';
@@ -22,11 +25,14 @@ interface Crd {
 }
 
 /**
- * Validates the app and orders its objects. Each follows its construct dependencies, its Namespace and its CRD. The
- * platform is ordered by group, webhooks last. The bundled Keycloak starts together with the operator, and no other
- * part of the platform waits for it. Custom resources follow the whole platform, Keycloak included, so they are deleted while
- * the operator can still release them. A workload follows the resources that target it, because it may need its
- * sidecars to become ready (decision 0020). Throws on validation errors and on a cycle.
+ * Validates the app and sorts its objects so that each comes after its dependencies. Throws if the app is invalid or
+ * has a dependency cycle. The rules are:
+ *
+ * - Every object follows its construct dependencies, its Namespace and its CRD.
+ * - The platform's objects follow the order of the groups in `tree.ts`, which puts webhooks after the operator.
+ * - The bundled Keycloak starts together with the operator. No other part of the platform waits for it.
+ * - Our custom resources follow the platform and Keycloak, so the operator still runs when they are deleted.
+ * - A workload follows the resources that target it, as it may need its sidecars to become ready (decision 0020).
  */
 export function placementOf(app: App): readonly Placed[] {
   const manifests = new Map([...objectsOf(app)].filter(([, manifest]) => !isForCarrying(manifest)));

@@ -15,7 +15,7 @@ import { pinningProblem } from './image-pinning.ts';
 import { workloadsIn } from './settings-rules.ts';
 import type { AgentsSettings, PlatformSettings } from './settings-schema.ts';
 
-/** The settings that decide the form of a client ID. */
+/** The settings that determine the form of a client ID. */
 export interface ClientIdFacts {
   /** How agents log in to the identity provider. */
   readonly clientAuth?: PlatformIdentity['clientAuth'];
@@ -23,7 +23,9 @@ export interface ClientIdFacts {
   readonly trustDomain?: string;
 }
 
-/** The output `platform` of a platform's stack. A stack that an earlier release deployed lacks some of the optional facts. */
+/**
+ * The output `platform` of a platform's stack. A stack deployed by an older release lacks some of the optional facts.
+ */
 export interface PlatformFacts extends ClientIdFacts {
   readonly environment: string;
   /** Namespace of the operator. */
@@ -38,12 +40,12 @@ export interface PlatformFacts extends ClientIdFacts {
   readonly injects: {
     readonly agent: boolean;
     readonly tool: boolean;
-    /** Absent: in every namespace. */
+    /** The namespaces in which pods are injected. If absent, they are injected in all namespaces. */
     readonly namespaces?: readonly string[];
   };
   /** The namespaces that the platform's settings list. */
   readonly namespaces?: readonly string[];
-  /** The proxy of pods. Absent if the feature gates turn it off. */
+  /** The settings of the sidecar's proxy. Absent if the feature gates turn the proxy off. */
   readonly proxy?: {
     readonly inboundPort: number;
     readonly mode: string;
@@ -52,7 +54,10 @@ export interface PlatformFacts extends ClientIdFacts {
   };
   /** Present if the settings are those for OpenShift. */
   readonly openShift?: {
-    /** The only namespaces that admit an agent which sets no mode. Absent if the settings do not tell. */
+    /**
+     * The namespaces in which OpenShift admits an agent that uses the default proxy mode. Absent if the settings imply
+     * no limit.
+     */
     readonly defaultModeIn?: readonly string[];
   };
   /** The `iss` claim of the tokens that agents accept. */
@@ -114,7 +119,7 @@ export function externalPlatformProps(facts: PlatformFacts): ExternalPlatformPro
     ...clientIdConfig(Object.hasOwn(clientIdsIn, name) ? clientIdsIn[name] : {}),
     ...(otherModeIn.includes(name) && { authBridge: { mode: otherMode } }),
   });
-  // The first release exported no `proxy` at all, so only newer facts say by its absence that the proxy is off.
+  // A missing `proxy` means that the proxy is off, except in the facts of an old release. Those also lack `clientAuth`.
   const envoyProxy = proxy !== undefined || facts.clientAuth === undefined;
   const mode = proxy?.mode as typeof otherMode;
   return {
@@ -149,7 +154,7 @@ function openShiftFacts(settings: PlatformSettings): Pick<PlatformFacts, 'openSh
   if (proxyInitScc === undefined) return config.networkPolicy?.dns?.profile === 'openshift' ? { openShift: {} } : {};
   if (config.authBridge?.mode === 'proxy-sidecar' || featureGates?.envoyProxy === false) return { openShift: {} };
   const needNoScc = namespaces.filter(({ defaults }) => defaults?.authBridge?.mode === 'proxy-sidecar');
-  // A file may leave out even a required key.
+  // The type requires `namespaces`, but a settings file may still omit it.
   const { namespaces: bound = [] } = proxyInitScc as Partial<typeof proxyInitScc>;
   return { openShift: { defaultModeIn: [...bound, ...needNoScc.map(({ name }) => name)] } };
 }

@@ -1,4 +1,7 @@
-/** Looks at the cluster before a stack changes anything, for the faults that would leave a first install half done. */
+/**
+ * Checks the cluster before a stack changes anything, to find problems that would leave a first install half done. It
+ * checks the Kubernetes version, the user's permissions and the storage for Keycloak.
+ */
 
 import { keycloakOf } from '../constructs/keycloak/settings.ts';
 import { kinds } from '../runtime/api/kinds.ts';
@@ -16,9 +19,9 @@ import type { PlatformLayer } from './settings.ts';
 import type { ClusterSettings, PlatformSettings } from './settings-schema.ts';
 
 export interface Preflight {
-  /** What would make the install fail, each with its remedy. */
+  /** The problems that would make the install fail, each with its remedy. */
   readonly problems: readonly string[];
-  /** Why the cluster could not be asked. */
+  /** Why the cluster could not be checked. */
   readonly unreachable?: string;
 }
 
@@ -32,7 +35,7 @@ export async function preflight(settings: PlatformLayer): Promise<Preflight> {
   }
 }
 
-/** The stack's choice of a cluster, in the form in which the command line takes it. */
+/** Converts the stack's cluster settings to flags, because the connection code is shared with the command line. */
 function flagsOf({ context, kubeconfig }: ClusterSettings = {}): Arguments {
   const values = new Map<string, readonly string[]>();
   if (context !== undefined) values.set('context', [context]);
@@ -45,7 +48,8 @@ async function problemsOf(api: Api, platform: PlatformSettings): Promise<readonl
   const reader = liveReader(api.client);
   const answer = (await api.transport.request({ method: 'GET', path: '/version' })) as { readonly gitVersion?: string };
   const cluster = { ...api, reader, version: answer.gitVersion ?? '', operatorNamespace: namespace };
-  // Whoever only updates an install may lack the right to create its objects.
+  // Permissions are checked only for a first install. A user who updates an install need not be allowed to create its
+  // objects.
   const isInstalled =
     (await reader.get(kinds.deployment, { namespace, name }).catch(ifForbidden(undefined))) !== undefined;
   const checks = [kubernetesVersion(cluster), ...(isInstalled ? [] : [installPermissions(cluster)])];

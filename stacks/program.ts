@@ -1,4 +1,7 @@
-/** What `pulumi up` runs: it builds the images of the stack's environment, and deploys its platform, its agents or both. */
+/**
+ * The program that `pulumi up` runs. It builds the images of the stack's environment, and deploys its platform, its
+ * agents or both.
+ */
 
 import { Provider } from '@pulumi/kubernetes';
 import { getStack, log, RunError, runtime } from '@pulumi/pulumi';
@@ -23,7 +26,7 @@ import { type AgentsLayer, refusedAgents, type Settings, SettingsError, settings
 import type { ClusterSettings } from './settings-schema.ts';
 
 async function run(): Promise<StackOutputs> {
-  // This is also why the builder and the checks of the cluster are imported only when they are used.
+  // The image builder and the preflight checks need a recent Node, so they are imported only after this check.
   if (!canReadCluster()) {
     throw new RunError(`rossoctl needs Node 22.19 or newer, and Pulumi has found ${process.version} first on the PATH`);
   }
@@ -43,14 +46,17 @@ async function run(): Promise<StackOutputs> {
   return outputsOf(app, platform, isOwn);
 }
 
-/** A preview builds the images too, so that it shows their digests, but it sends nothing. */
+/** A preview also builds the images, so that it can show their digests, but it does not push them. */
 async function build(wanted: WantedImages): Promise<PublishedImages> {
   const { publishImages } = await import('../images/publish.ts');
   const report = (line: string): void => void log.info(line);
   return publishImages({ ...wanted, push: !runtime.isDryRun(), report });
 }
 
-/** Only a platform that builds its images or brings Keycloak is checked. Other stacks leave every fault to the provider. */
+/**
+ * Runs the preflight checks for a platform that builds images or installs Keycloak. In other stacks the provider
+ * reports errors.
+ */
 async function checkCluster(settings: Settings): Promise<void> {
   if (!('platform' in settings) || (settings.platform.images ?? keycloakOf(settings.platform)) === undefined) return;
   const { preflight } = await import('./preflight.ts');
@@ -121,7 +127,7 @@ function secretKeys(): readonly string[] {
   return JSON.parse(process.env['PULUMI_CONFIG_SECRET_KEYS'] ?? '[]') as readonly string[];
 }
 
-/** Sections arrive as JSON. */
+/** Pulumi passes each of our sections as a JSON string. */
 function valueOf(key: string, text: string): unknown {
   if (!settingsKeys.includes(key)) return text;
   try {

@@ -17,7 +17,7 @@ export interface Project {
   readonly configDir: string;
   /** Pulumi looks for settings files with the same extension as the project's file. */
   readonly extension: 'yaml' | 'yml';
-  /** The keys of ours that the project's own file sets for every stack. */
+  /** The `rossoctl:` keys that `Pulumi.yaml` itself sets for every stack. */
   readonly sharedKeys: readonly string[];
 }
 

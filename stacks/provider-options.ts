@@ -1,11 +1,15 @@
-/** The options that `KubernetesApp` needs of the Kubernetes provider, and the warning about a provider that lacks one. */
+/**
+ * Defines the options that `KubernetesApp` needs on the Kubernetes provider, and warns if `upsertExistingObjects` is
+ * off.
+ */
 
 import { Config, log, Output, type ProviderResource, type Resource } from '@pulumi/pulumi';
 
 /** Options for a provider of your own: `new Provider('cluster', { ...providerOptions, context })`. */
 export const providerOptions = {
   enableServerSideApply: true,
-  // Otherwise, from 4.29 on, an object that exists is an error and a new one ignores the stack's field manager.
+  // Without this, provider 4.29 and later fails on existing objects, and ignores the stack's field manager for new
+  // ones.
   upsertExistingObjects: true,
   // Otherwise Pulumi replaces a changed ConfigMap, and the operator briefly sees none.
   enableConfigMapMutable: true,
@@ -30,7 +34,7 @@ export function warnWithoutUpsert(app: Resource, providerVersion: string | undef
     if (isOn(set ?? process.env['PULUMI_K8S_UPSERT_EXISTING_OBJECTS'])) return;
     void warn('run pulumi config set kubernetes:upsertExistingObjects true');
   } else if (Output.isInstance(provider.upsertExistingObjects)) {
-    // Each option that an SDK knows is an output of its provider.
+    // The SDK exposes each provider option that it knows as an output.
     provider.upsertExistingObjects.apply((value) =>
       isOn(value) ? undefined : warn('give it providerOptions of rossoctl/stacks/kubernetes-app'),
     );

@@ -1,4 +1,4 @@
-/** The platform that a team's stack refers to. */
+/** Reads the facts about a platform from the outputs of its stack, for a team's stack that refers to it. */
 
 import { getOrganization, getProject, runtime } from '@pulumi/pulumi';
 import { member } from '../runtime/encoding/json.ts';

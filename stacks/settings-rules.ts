@@ -65,7 +65,10 @@ function namespacesViolations(settings: PlatformSettings): readonly Violation[] 
   });
 }
 
-/** The operator's own namespace may be listed, but only if the entry has no effect. */
+/**
+ * Checks that agents may run in the namespace. The operator's own namespace may be listed only if the entry has no
+ * effect.
+ */
 function placeViolations(entry: NamespaceSettings, path: string, settings: PlatformSettings): readonly Violation[] {
   const { namespace: own = install.namespace, mode = 'cluster' } = settings;
   if (entry.name !== own || mode === 'namespaced' || entry.defaults !== undefined) {

@@ -24,7 +24,7 @@ interface Environment {
   readonly cluster?: ClusterSettings;
 }
 
-/** The layer `platform`: what a platform team installs. */
+/** The settings of an environment that installs the platform. */
 export interface PlatformLayer extends Environment {
   /** The validated settings with overrides applied. */
   readonly platform: PlatformSettings;
@@ -32,7 +32,7 @@ export interface PlatformLayer extends Environment {
   readonly team?: AgentsSettings;
 }
 
-/** The layer `agents`: what one team runs on an existing platform. */
+/** The settings of an environment in which one team runs agents on an existing platform. */
 export interface AgentsLayer extends Environment {
   readonly agents: AgentsSettings;
 }
@@ -45,7 +45,7 @@ export interface Overrides {
   readonly image?: string | undefined;
 }
 
-/** Settings that cannot be used; `message` names file, line, path and remedy. */
+/** The settings are invalid. The message has the file, the line, the path and the remedy. */
 export class SettingsError extends Error {
   readonly code = 'Settings';
 }
@@ -77,9 +77,9 @@ export function parseSettings(text: string, where: string, overrides: Wanted): S
 type Wanted = Overrides & { readonly environment: string };
 
 /**
- * Reads `rossoctl:platform`, `rossoctl:agents` and `rossoctl:cluster`, from `root.config`. Throws `SettingsError` on
- * an unknown key, on a `secure:` value (it would end up in a manifest as plain text), on a
- * missing operator image and, with `requireImageDigest`, on an unpinned operator or sidecar image.
+ * Reads `rossoctl:platform`, `rossoctl:agents` and `rossoctl:cluster` from `root.config`. Throws `SettingsError` for an
+ * unknown key, an invalid value or a missing operator image. It also rejects a `secure:` value, which would end up in a
+ * manifest as plain text, and an unpinned image if `requireImageDigest` is set.
  */
 export function settingsOf(
   root: unknown,

@@ -1,4 +1,4 @@
-/** Reads a Pulumi input as a promise. */
+/** Resolves a Pulumi input to a plain value with a promise, for code that cannot run inside `apply`. */
 
 import { isSecret, type Output, output } from '@pulumi/pulumi';
 
@@ -8,13 +8,16 @@ export interface Settled {
   readonly value: unknown;
 }
 
-/** Members that every release of the SDK has, because its copies use them on each other's Outputs. Its types leave them out. */
+/**
+ * Members that the SDK's types omit. Every release has them, because different copies of the SDK use them on each
+ * other's Outputs.
+ */
 interface OutputInternals {
   readonly isKnown: Promise<boolean>;
   promise(): Promise<unknown>;
 }
 
-/** Unlike `apply`, this also answers for a value that is unknown. */
+/** Unlike `apply`, this also resolves if the value is unknown. */
 export async function settled(input: unknown): Promise<Settled> {
   const wrapped = output(input);
   const internals = wrapped as unknown as OutputInternals;
@@ -22,7 +25,10 @@ export async function settled(input: unknown): Promise<Settled> {
   return { isKnown, isSecret: secret, value: isKnown ? value : undefined };
 }
 
-/** Undefined for an unknown value. An update has those too: the outputs of a resource that has failed, or that `--target` skips. */
+/**
+ * Returns undefined if the value is unknown. Outside a preview, that happens when its resource failed or `--target`
+ * skipped it.
+ */
 export async function valueOf<T>(input: Output<T> | undefined): Promise<T | undefined> {
   return (await settled(input)).value as T | undefined;
 }

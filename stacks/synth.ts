@@ -32,7 +32,7 @@ With --gitops, DIR holds the tree in manifests/ and each tool's own files in a f
                     namespace of the tool's own objects (default argocd for Argo CD, flux-system for Flux)
 `;
 
-/** Exit code: 0 done, 1 refused, 2 usage. */
+/** Returns the exit code. The caller turns an error into code 2 for wrong usage, and code 1 otherwise. */
 async function main(argv: readonly string[]): Promise<number> {
   const { values, tokens } = parseArgs({
     args: [...argv],

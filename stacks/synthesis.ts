@@ -26,7 +26,10 @@ export interface SynthFlags extends GitOpsFlags {
 export interface SynthRequest {
   readonly project: Project;
   readonly flags: SynthFlags;
-  /** The folder without `--out`. A reserved folder refuses every other environment from then on. */
+  /**
+   * The folder to use without `--out`. A reserved folder belongs to this environment, and no other may be written into
+   * it.
+   */
   readonly defaultFolder: { readonly path: string; readonly isReserved: boolean };
 }
 
@@ -36,12 +39,16 @@ interface Streams {
   err(line: string): void;
 }
 
-/** Writes or prints the manifests. Throws `UsageError` for flags that do not fit, and `Error` for refused settings or a refused folder. */
+/**
+ * Writes or prints the manifests. Throws `UsageError` for invalid flags, and `Error` for invalid settings or an
+ * unusable folder.
+ */
 export async function synthesize({ project, flags, defaultFolder }: SynthRequest, streams: Streams): Promise<void> {
   refuseContradictions(flags);
   const wanted = gitOpsOf(flags.env, flags);
   const all = await manifestsOfEnvironment(project, flags, streams);
-  // Identities name the objects that another tool has applied, and those tools apply AgentRuntimes themselves.
+  // The output of --identities must list the objects that another tool has applied. Such tools apply AgentRuntimes
+  // directly.
   const isForKubectl = wanted === undefined && !flags.identities;
   const manifests = isForKubectl ? forOneApply(all) : all.filter((manifest) => !isForCarrying(manifest));
   if (flags.stdout) {
@@ -64,7 +71,7 @@ function refuseContradictions(flags: SynthFlags): void {
   if (flags.identities && !flags.stdout) throw new UsageError('--identities is only printed: add --stdout');
 }
 
-/** Prints the warnings too, unless the settings are refused. */
+/** Builds the manifests. If the settings are valid, it also prints their warnings and notes. */
 async function manifestsOfEnvironment(
   project: Project,
   { env, image }: SynthFlags,
@@ -88,7 +95,7 @@ async function manifestsOfEnvironment(
   return manifests;
 }
 
-/** The builder is loaded only for an environment that has built images. */
+/** Looks up the images in the lock file. The builder is loaded only for an environment that builds images. */
 async function recorded(wanted: WantedImages): Promise<PublishedImages> {
   const { recordedImages } = await import('../images/publish.ts');
   return recordedImages(wanted);

@@ -19,8 +19,8 @@ export interface Manifest {
 }
 
 /**
- * The group of each kind. Policies and then webhooks follow the operator, because they block requests without it. Other
- * kinds are the user's and come last.
+ * The group of each kind. Policies and webhooks come after the operator, because they block requests while it is not
+ * running. Kinds that are not listed belong to the user and come last.
  */
 const groups: Readonly<Record<string, string>> = {
   Namespace: '00-namespaces',
@@ -65,8 +65,8 @@ export function isOperator({ metadata }: Manifest): boolean {
 }
 
 /**
- * Objects of these kinds are the user's unless they are the operator's own. An agent's Deployment is applied with its
- * AgentRuntime, because it may need its sidecars to become ready.
+ * Objects of these kinds go into the user's group unless they belong to the operator. An agent's Deployment must be
+ * applied together with its AgentRuntime, because it may need its sidecars to become ready.
  */
 const usersKinds = ['Deployment', 'FlowSchema', 'ResourceQuota', 'PodMonitor', 'PrometheusRule'];
 
@@ -74,8 +74,9 @@ const usersKinds = ['Deployment', 'FlowSchema', 'ResourceQuota', 'PodMonitor', '
 export const keycloakSelector = `${nameLabel}=${bundledKeycloak.name}`;
 
 /**
- * Whether the object is applied beside the operator because it belongs to the bundled Keycloak, which starts slowly. Its Service and
- * its claim are in that group too: a tool that waits for each group would otherwise wait for a pod that lacks them.
+ * Whether the object is part of the bundled Keycloak and moves up into the operator's group, because Keycloak starts
+ * slowly. Its Service and volume claim move too. Otherwise a tool that waits for each group would wait for a pod that
+ * cannot start.
  */
 export function isBesideOperator({ kind, metadata }: Manifest): boolean {
   return metadata.labels?.[nameLabel] === bundledKeycloak.name && groupOf(kind) >= operatorGroup;
@@ -184,7 +185,7 @@ function kustomization(resources: readonly string[]): string {
   return yamlText({
     apiVersion: 'kustomize.config.k8s.io/v1beta1',
     kind: 'Kustomization',
-    // As listed: webhooks last.
+    // Keep the listed order, so that webhooks are applied after the operator.
     sortOptions: { order: 'fifo' },
     resources,
   });

@@ -6,7 +6,10 @@ import { selects } from '../runtime/workload/selector.ts';
 import { targetOf, workloadOf } from './targets.ts';
 import { isBesideOperator, type Manifest } from './tree.ts';
 
-/** The provider turns off its own wait for an object that has a condition. Unlike `skipAwait`, this one leaves it waiting for a deletion. */
+/**
+ * This condition is true as soon as the object exists, and replaces the provider's own readiness check. Unlike with
+ * `skipAwait`, the provider still waits for a deletion to finish.
+ */
 const exists = 'jsonpath={.metadata.uid}';
 const isTrusted = 'jsonpath={.webhooks[*].clientConfig.caBundle}';
 const isSeenByOperator = 'jsonpath={.status.phase}';
@@ -18,7 +21,7 @@ export interface Enrolling {
   readonly workload: Manifest | undefined;
 }
 
-/** What the program waits for itself, because it can tell early that waiting is pointless. */
+/** The objects that the program waits for in place of the provider, so that it can fail early and say why. */
 export interface OwnWaits {
   /** The agents and tools. */
   readonly agents: readonly Enrolling[];
@@ -43,10 +46,12 @@ function enrollingIn(manifests: readonly Manifest[]): readonly Enrolling[] {
 /**
  * Returns a function that gives an object's `pulumi.com/waitFor` annotation, if it needs one.
  *
- * The CLI does not end while the provider waits for something. So no condition may depend on the pods that the
- * program waits for: their workloads and Services only have to exist. An AgentRuntime waits until the operator has seen it, so that
- * the first pod of the workload that follows is injected. A webhook configuration waits for its `caBundle`.
- * Keycloak's Service and claim may come before its pod, so they too only have to exist.
+ * The Pulumi CLI cannot exit while the provider is waiting. To let the program fail early, no condition may depend on
+ * the pods that the program waits for, so their workloads and Services only have to exist. The same holds for
+ * Keycloak's Service and volume claim, which may be created before its pod.
+ *
+ * An AgentRuntime is ready when the operator has seen it, which ensures that the first pod of its workload is injected.
+ * A webhook configuration is ready when it has its `caBundle`.
  */
 export function waitConditions({ agents, keycloaks }: OwnWaits): (manifest: Manifest) => string | undefined {
   const enrolled = new Set(agents.flatMap(({ workload }) => workload ?? []));

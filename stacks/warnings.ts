@@ -1,4 +1,7 @@
-/** Finds valid settings that will not do what their author expects. They are not refused, because each has a rare good use. */
+/**
+ * Finds valid settings that probably will not do what their author expects. They are only warnings, because each has a
+ * rare valid use.
+ */
 
 import { optsOutOfProxy } from '../constructs/agent-workload.ts';
 import { recordOf, valuesAt } from '../constructs/pods-in-object.ts';
@@ -24,7 +27,10 @@ export function warningsOf(settings: Settings, platform?: PlatformFacts): readon
   return [...pastedValues(section, path), ...below(path, [...rewrittenDates(section), ...found]).map(sentence)];
 }
 
-/** A note, and no warning, on a namespace that the platform does not list: someone else may create it. */
+/**
+ * Returns a note if the platform does not create the agents' namespace. It is not a warning, because someone else may
+ * create it.
+ */
 export function namespaceNote({ namespace }: AgentsSettings, platform: PlatformFacts | undefined): string | undefined {
   if (platform?.namespaces === undefined || [...platform.namespaces, 'default'].includes(namespace)) return undefined;
   const close = suggestion(namespace, platform.namespaces);
@@ -60,7 +66,10 @@ function unservedRealm({ config = {} }: PlatformSettings): readonly Violation[] 
   return [{ path: 'config.identity', message }];
 }
 
-/** Pull secrets of the operator's namespace do not help the pods of agents. */
+/**
+ * Warns if only the operator has pull secrets for a registry that also has the sidecar. Agents' pods cannot use those
+ * secrets.
+ */
 function sidecarPullSecrets({ image, imagePullSecrets = [], config = {} }: PlatformSettings): readonly Violation[] {
   const { envoyProxy, pullSecrets } = config.images ?? {};
   const [registry] = envoyProxy?.split('/') ?? [];
@@ -89,7 +98,7 @@ function tinyMemory({ path, props }: Workload): readonly Violation[] {
     }));
 }
 
-/** OpenShift allots the ranges of users from here on. */
+/** OpenShift assigns each namespace a range of user IDs, starting at this one. */
 const firstAllottedUser = 1_000_000_000;
 
 function refusedByOpenShift({ path, type, props }: Workload, namespace: string, platform: PlatformFacts) {
@@ -112,7 +121,7 @@ function refusedByOpenShift({ path, type, props }: Workload, namespace: string, 
   return rows.filter(([holds]) => holds).map(([, at, message]) => ({ path: at, message }));
 }
 
-/** The message never shows the value. */
+/** Warns about environment variables that look like credentials. The message never shows the value. */
 function plainCredentials({ path, props }: Workload): readonly Violation[] {
   const inTemplate = ['containers', 'initContainers']
     .flatMap((list) => valuesAt({ path, value: props }, `podTemplate.spec.${list}.*.env.*`))
@@ -135,7 +144,10 @@ const credentialFormats = [
   /^[a-z][-+a-z0-9]*:\/\/[^/:@\s]*:(?!\$)[^/@\s]+@/,
 ];
 const credentialName = /(^|_)(API_?KEY|PASSWORD|(SECRET|ACCESS)_KEY|CLIENT_SECRET|(ACCESS|API|AUTH|BOT)_TOKEN)$/i;
-/** Local model servers need some key to be set. Other values are switches, paths, or references that are resolved later. */
+/**
+ * Values that are not secret: placeholder keys for local model servers, switches, paths, and references that are
+ * resolved later.
+ */
 const harmless =
   /^(|true|false|yes|no|on|off|[01]|empty|none|ollama|lm-studio|(sk-)?(dummy|fake|unused|not?[-_ ]).*|[$/].*|\w+:\/.*)$/i;
 

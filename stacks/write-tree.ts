@@ -4,12 +4,15 @@ import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync,
 import path from 'node:path';
 import type { TreeFile } from './tree.ts';
 
-/** The marker names the tree's owner and lists its files (during a run, both old and new). A folder without it is not ours. */
+/**
+ * The marker file names the environment that owns the folder and lists the files written there. During a run it lists
+ * both the old and the new files. A folder without a marker was not written by `synth`.
+ */
 export const markerName = '.rossoctl-synth';
-/** The prefix of the owner line, which no file name has. Markers from earlier releases lack the line. */
+/** The prefix of the marker's line that names the owner. No file name starts with it. Older markers lack the line. */
 const ownerLine = '# tree of ';
 
-/** What a run did. */
+/** How many files the tree has, and how many of them a run changed or removed. */
 export interface Written {
   readonly files: number;
   readonly changed: number;
@@ -59,7 +62,7 @@ function treeBefore(dir: string): TreeBefore {
   return { names: [] };
 }
 
-/** Explains a file in the way or a missing permission to the user. */
+/** Creates the folder. Throws a readable error if a file is in the way or a permission is missing. */
 function makeFolder(dir: string): void {
   try {
     mkdirSync(dir, { recursive: true });

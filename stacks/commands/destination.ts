@@ -1,4 +1,6 @@
-/** Reads the flags that say where images go. */
+/**
+ * Parses `--registry`, `--load` and `--cluster`, which tell `rossoctl init` and `rossoctl image` where to send images.
+ */
 
 import { type ImageSettings, ImageSettingsSchema, imageSettingsViolations } from '../../images/settings.ts';
 import { type Arguments, valueOf } from '../../runtime/cli/arguments.ts';

@@ -11,7 +11,9 @@ import { isObject, type JsonRecord } from '../../runtime/encoding/json.ts';
 import { savedText } from '../../runtime/encoding/saved-text.ts';
 import { ownPackage } from '../../runtime/process/package-root.ts';
 
-/** What the stack program imports. Pulumi finds its provider plugin through the project's own dependencies. */
+/**
+ * The packages that the stack program imports. Pulumi finds its provider plugin through the project's own dependencies.
+ */
 const peers = ['@pulumi/pulumi', '@pulumi/kubernetes', 'cdk8s', 'constructs'];
 
 /** The command that adds packages, for each lock file. None of these packages needs its install script. */
@@ -22,7 +24,7 @@ const managers = [
 ] as const;
 const npmAdd = ['npm', 'install', '--ignore-scripts', '--no-audit', '--no-fund'] as const;
 
-/** The folder's package.json, if it has one. Throws if that is not valid. */
+/** Reads the folder's package.json, if there is one. Throws if the file is not a JSON object. */
 export function readManifest(dir: string): JsonRecord | undefined {
   const file = path.join(dir, 'package.json');
   if (!existsSync(file)) return undefined;
@@ -44,7 +46,7 @@ export async function installPackages(dir: string, terminal: Terminal): Promise<
   const ranges = recordAt(readManifest(own.root), ['peerDependencies']);
   const missing = [
     ...peers.filter((name) => !(name in declared)).map((name) => `${name}@${String(ranges[name])}`),
-    // The command was started from elsewhere, such as a global install. The project gets that same copy.
+    // If rossoctl was started from elsewhere, such as a global install, add that same copy to the project.
     ...(isInstalled(dir) ? [] : [own.root]),
   ];
   if (missing.length === 0) return;
@@ -67,7 +69,10 @@ function isInstalled(dir: string): boolean {
   }
 }
 
-/** Returns a line for the user. A failure is no error, because `pulumi up` asks for whatever is missing. */
+/**
+ * Selects or creates the stack dev, and returns a line for the user. It never throws, because `pulumi up` asks for a
+ * missing stack.
+ */
 export async function selectStack(dir: string, terminal: Terminal): Promise<string> {
   const words = ['stack', 'select', '--create', 'dev', '--non-interactive'];
   const { problem, isMissing } = await withProgress(terminal, 'selecting the stack', runTool('pulumi', words, dir));

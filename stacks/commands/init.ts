@@ -41,7 +41,9 @@ Without Pulumi, the first line is:
   npx rossoctl image --push && npx rossoctl synth && kubectl apply --server-side -R -f dist
 `;
 
-/** kind and k3d put their own name before the cluster's in the name of a context. minikube names it after the profile. */
+/**
+ * Recognises a local cluster by its context, which is named `kind-CLUSTER`, `k3d-CLUSTER` or, by default, `minikube`.
+ */
 export function localDestination(context: string | undefined): ImageSettings | undefined {
   if (context === 'minikube') return { load: 'minikube' };
   const [, tool, cluster] = /^(kind|k3d)-(.+)$/.exec(context ?? '') ?? [];
@@ -60,7 +62,7 @@ function detectedDestination(terminal: Terminal): ImageSettings {
   return found;
 }
 
-/** Pulumi allows letters, digits, dashes, underscores and dots, up to 100 of them. */
+/** Returns the name of the project. Pulumi allows at most 100 letters, digits, dashes, underscores and dots. */
 function nameOf(given: Arguments, dir: string): string {
   const name = valueOf(given, 'name');
   if (name === undefined)
@@ -74,7 +76,9 @@ function nameOf(given: Arguments, dir: string): string {
   throw new CliError(`--name: ${JSON.stringify(name)} must be up to 100 letters, digits, dashes, underscores and dots`);
 }
 
-/** A project that this command began is completed. Any other file under one of our names stops it before it writes. */
+/**
+ * Throws if the folder has a file with one of the project's names, unless an earlier `init` started a project there.
+ */
 function refuseFilesInTheWay(dir: string, files: readonly ProjectFile[]): void {
   const projectFile = path.join(dir, 'Pulumi.yaml');
   if (existsSync(projectFile) && readFileSync(projectFile, 'utf8').includes(projectMark)) return;
@@ -84,7 +88,7 @@ function refuseFilesInTheWay(dir: string, files: readonly ProjectFile[]): void {
   throw new Error(`this folder already has ${taken.join(', ')}, so nothing was written; run init in another folder`);
 }
 
-/** Writes a whole file or none, and returns a line that says what happened. */
+/** Writes the file atomically unless it exists, and returns a line that says what happened. */
 function write(dir: string, { path: name, text }: ProjectFile): string {
   const file = path.join(dir, name);
   if (existsSync(file)) {

@@ -34,7 +34,7 @@ export function projectFiles({ name, images, isModule }: ProjectChoices): readon
     NAME: asYaml(name),
     PROGRAM: program,
     IMAGES: asYaml(images),
-    // A production cluster cannot be loaded into from a developer's machine.
+    // Images cannot be loaded into a production cluster from a developer's machine, so production needs a registry.
     PRODUCTION_IMAGES: asYaml({ registry: images.registry ?? 'registry.example/team' }),
   };
   const folder = path.join(ownPackage().root, 'stacks/template');

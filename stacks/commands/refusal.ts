@@ -1,11 +1,14 @@
-/** How the commands of a project end when their input or the world outside does not let them finish. */
+/**
+ * The error handling that the commands `init`, `image` and `synth` share. It turns an expected failure into a message
+ * and an exit code.
+ */
 
 import type { Arguments } from '../../runtime/cli/arguments.ts';
 import { CliError, exitCodes } from '../../runtime/cli/cli-error.ts';
 import type { Terminal } from '../../runtime/cli/command.ts';
 import { plainText } from '../../runtime/encoding/plain-text.ts';
 
-/** Errors of these classes are mistakes in our code, and are reported as such. */
+/** Errors of these classes are bugs in our code. They are rethrown, so that the command line reports them as such. */
 const bugs = [TypeError, RangeError, ReferenceError];
 
 /** Runs a command that takes only flags. If it fails, this prints the reason and returns exit code 1. */

@@ -14,7 +14,7 @@ export function run(given: Arguments, terminal: Terminal): Promise<number> {
   return exitCodeOf(given, terminal, async () => {
     const project = findProject(process.cwd());
     const env = valueOf(given, 'env') ?? defaultEnvironment(project);
-    // Every environment takes the place of the last one in dist, so that applying the folder never applies two.
+    // Each environment replaces the previous one in dist, so that applying the folder never applies two environments.
     const defaultFolder = { path: path.join(project.dir, 'dist'), isReserved: false };
     try {
       await synthesize({ project, flags: { ...flagsOf(given), env }, defaultFolder }, terminal);

@@ -79,7 +79,8 @@ function jqPath(path: readonly string[]): string {
 function wavePatches(manifests: readonly Manifest[]) {
   const others = groupsOf(manifests.filter((manifest) => !isBesideOperator(manifest)));
   return [
-    // The user's group shares a kind with the operator's, so it must exclude the operator.
+    // The user's group has some of the same kinds as the platform's groups, so its patch must exclude the operator's
+    // objects.
     ...others.map((group) => patch(group, group.isOther ? notOperatorSelector : undefined)),
     ...groupsOf(manifests.filter(isBesideOperator)).map((group) => patch(group, keycloakSelector)),
   ];

@@ -5,7 +5,7 @@ import { type Manifest, type TreeFile, treeOf } from '../tree.ts';
 import type { Wanted } from './flags.ts';
 import { treeFolder } from './target.ts';
 
-/** `manifests/…` and, as asked for, `argocd/…` and `flux/…`. */
+/** Returns the files in `manifests/`, and those in `argocd/` and `flux/` for the requested tools. */
 export function gitOpsFiles(all: readonly Manifest[], { writers, gitOps }: Wanted): readonly TreeFile[] {
   const manifests = all.filter((manifest) => !isForCarrying(manifest));
   const tree = treeOf(manifests).map(({ path, text }) => ({ path: `${treeFolder}/${path}`, text }));

@@ -19,7 +19,7 @@ const writers: readonly (readonly [tool: string, writer: Writer])[] = [
 /** The values of `--gitops`. */
 export const gitOpsTools: readonly string[] = writers.map(([tool]) => tool);
 
-/** As parsed; `gitops` may be given once for each tool. */
+/** The parsed flags. `--gitops` may be given once for each tool. */
 export interface GitOpsFlags {
   readonly gitops?: readonly string[] | undefined;
   readonly repo?: string | undefined;
@@ -38,7 +38,7 @@ export interface Wanted {
 
 interface Rule {
   readonly flag: 'repo' | 'revision' | 'path' | 'secret' | 'gitops-namespace';
-  /** Only for these tools. */
+  /** The tools that the rule applies to. If absent, it applies to all. */
   readonly of?: readonly string[];
   readonly fits: (value: string) => boolean;
   readonly must: string;

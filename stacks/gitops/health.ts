@@ -44,7 +44,7 @@ export function celChecks(present: readonly string[]): readonly HealthCheck[] {
     });
 }
 
-/** Argo CD: key of its ConfigMap `argocd-cm` → script, for each of our kinds. */
+/** Returns the Lua health check for each of our kinds, by its key in Argo CD's ConfigMap `argocd-cm`. */
 export function luaChecks(): Readonly<Record<string, string>> {
   return Object.fromEntries(
     failures.map(([kind, failure]) => [`resource.customizations.health.${apiGroup}_${kind}`, lua(failure)]),

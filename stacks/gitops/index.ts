@@ -1,4 +1,7 @@
-/** The GitOps output for an app that is written in TypeScript: what `rossoctl synth --gitops` writes for a stack file. */
+/**
+ * Generates the files for Argo CD and Flux from an app written in TypeScript, as `rossoctl synth --gitops` does from a
+ * stack file.
+ */
 
 import type { Manifest, TreeFile } from '../tree.ts';
 import { gitOpsFiles } from './files.ts';
@@ -31,7 +34,10 @@ export interface GitOpsOptions {
   readonly namespace?: string;
 }
 
-/** The manifests in `manifests/` and each tool's objects in a folder with its name, for `writeTree`. Throws on an invalid option. */
+/**
+ * Returns the files to pass to `writeTree`: the manifests in `manifests/`, and a folder for each tool. Throws on an
+ * invalid option.
+ */
 export function gitOpsTreeOf(manifests: readonly Manifest[], options: GitOpsOptions): readonly TreeFile[] {
   const { tools, environment, namespace, ...flags } = options;
   if (!/^[a-z0-9]([-a-z0-9]{0,52}[a-z0-9])?$/.test(environment ?? ''))

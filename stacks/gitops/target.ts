@@ -1,6 +1,8 @@
-/** Where a GitOps tool finds a tree, and what its objects are called. */
+/**
+ * Describes where Argo CD or Flux finds the manifests in Git, and names the objects that we generate for those tools.
+ */
 
-/** A tree in a Git repository. */
+/** The location of an environment's manifests in a Git repository. */
 export interface GitOps {
   readonly environment: string;
   /** URL of the repository. */
@@ -11,11 +13,11 @@ export interface GitOps {
   readonly path: string;
   /** Secret in Flux's namespace with the repository's credentials. */
   readonly secret?: string;
-  /** Namespace of the tool's own objects. Default: the one of its usual install. */
+  /** Namespace of the tool's own objects. The default is the namespace in which the tool is usually installed. */
   readonly namespace?: string;
 }
 
-/** Folder of the tree, beside one for each tool. */
+/** The folder of the manifests. Each tool has its own folder next to it. */
 export const treeFolder = 'manifests';
 
 /** The name of the tool's objects. It includes the environment, so that one tool can serve several. */

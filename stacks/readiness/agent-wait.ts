@@ -14,7 +14,7 @@ type Reading =
   | { readonly problem: string };
 type Listener = (reading: Reading) => void;
 
-/** Node's timers hold no longer delay. */
+/** The longest delay that Node's timers support. */
 const longestMs = 2 ** 31 - 1;
 
 export async function waitUntilServing(agent: AwaitedAgent, options: WaitOptions): Promise<WaitResult> {
@@ -60,7 +60,7 @@ interface Shared {
 
 const byNamespace = new Map<string, Shared>();
 
-/** Calls `listener` with each new reading until the returned function is called. */
+/** Calls `listener` with each new snapshot of the namespace, until the returned function is called. */
 function listen(cluster: ProviderCluster, namespace: string, listener: Listener): () => void {
   const key = JSON.stringify([cluster.kubeconfig, cluster.context, cluster.cluster, namespace]);
   const shared = byNamespace.get(key) ?? { listeners: new Set(), stopping: new AbortController() };

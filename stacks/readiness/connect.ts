@@ -31,7 +31,9 @@ export async function connect(cluster: ProviderCluster): Promise<Client> {
   return createClient(transport);
 }
 
-/** Chooses as the provider does: its own setting, then the shell's kubeconfig, then the account of the pod that it runs in. */
+/**
+ * Chooses credentials in the provider's order: its own setting, the shell's kubeconfig, then the pod's service account.
+ */
 function connectionOf({ kubeconfig = '', context, cluster }: ProviderCluster): Promise<Connection> {
   const { KUBECONFIG, KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
   if (kubeconfig !== '' && kubeconfig !== KUBECONFIG) {

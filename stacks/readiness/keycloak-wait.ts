@@ -13,12 +13,15 @@ import { connect } from './connect.ts';
 import { isLasting, progressOf, unreadableResult, type WaitOptions, type WaitResult } from './waiting.ts';
 
 const label = 'Keycloak';
-/** Its state follows from four kinds of objects, and is needed for a few minutes at most, so it is polled. */
+/**
+ * Polling is simpler than watching here, because the state depends on four kinds of objects and the wait is usually
+ * short.
+ */
 const periodMs = 1_500;
-/** A pull or a database that fails at first gets this long. */
+/** How long Keycloak may be stuck, for example on an image pull or its database, before the update fails. */
 const patienceMs = 45_000;
 
-/** `namespace` is the operator's. */
+/** `namespace` is the operator's namespace, where Keycloak runs. */
 export async function waitForKeycloak(namespace: string, options: WaitOptions): Promise<WaitResult> {
   let client: Client | undefined;
   try {

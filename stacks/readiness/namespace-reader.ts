@@ -1,4 +1,7 @@
-/** Reads the agents of one namespace again and again. */
+/**
+ * Reads the agents, workloads and pods of a namespace repeatedly, while `pulumi up` waits for agents there. If the user
+ * may not read pods, it polls only the AgentRuntimes and workloads.
+ */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { keycloakPodLabels } from '../../runtime/api/bundled-keycloak.ts';
@@ -50,7 +53,7 @@ export async function openNamespace(cluster: ProviderCluster, namespace: string)
   };
 }
 
-/** Needs only the rights with which the provider waits for these objects. */
+/** Reads only AgentRuntimes and workloads, which needs no more permissions than the provider does to wait for them. */
 async function withoutPods(reader: LiveReader, namespace: string): Promise<NamespaceView> {
   const runtimes = await reader.list(kinds.agentRuntime, { namespace });
   const rows = new Set(runtimes.flatMap(({ spec }) => rowOf(spec.targetRef) ?? []));
@@ -61,7 +64,9 @@ async function withoutPods(reader: LiveReader, namespace: string): Promise<Names
   return { runtimes, workloads: found, unread, pods: [], between: [], hasPods: false, events: [] };
 }
 
-/** Only events tell why a pod is pending. */
+/**
+ * Returns a function that reads pod events while a pod is pending, because only events say why. It caches them briefly.
+ */
 function eventsReader(reader: LiveReader, namespace: string): (view: ClusterView) => Promise<readonly PodEvent[]> {
   let last = { atMs: -Infinity, events: [] as readonly PodEvent[] };
   return async ({ pods }) => {
@@ -74,10 +79,12 @@ function eventsReader(reader: LiveReader, namespace: string): (view: ClusterView
   };
 }
 
-/** After this long, the operator and the sidecars have tried a Keycloak again that was not there before. */
+/**
+ * After Keycloak has been ready for this long, the operator and the sidecars have retried their failed requests to it.
+ */
 const keycloakSettleMs = 60_000;
 
-/** Looks for the bundled Keycloak only while an agent has trouble with its identity provider. */
+/** Checks whether the bundled Keycloak is up, but only while an agent reports a problem with its identity provider. */
 async function keycloakOf(reader: LiveReader, { runtimes }: ClusterView): Promise<Partial<NamespaceView>> {
   const conditions = runtimes.flatMap(({ status }) => status?.conditions ?? []);
   if (!conditions.some(({ reason }) => providerReasons.has(reason))) return {};

@@ -1,4 +1,7 @@
-/** Follows the verdicts on one agent over time, and says when an update has succeeded or failed. */
+/**
+ * Tracks the verdicts on one agent over time. The wait succeeds when the agent has been ready for a moment, and fails
+ * when a fault has lasted longer than its grace period.
+ */
 
 import { plainText } from '../../runtime/encoding/plain-text.ts';
 import type { Sight } from './sight.ts';
@@ -8,14 +11,17 @@ export type Outcome =
   | { readonly state: 'serves'; readonly warnings: readonly string[] }
   | { readonly state: 'waiting' | 'broken'; readonly why: string };
 
-/** A status lags a moment behind a rollout, and so do the nodes' routes to the new pods. */
+/** How long an agent must stay ready. Its status and the nodes' routes to the new pods both lag behind a rollout. */
 const settleMs = 1_500;
-/** A pod that is this much older than the wait was left by an earlier update. */
+/** A pod that was created this long before the wait began is left over from an earlier update. */
 const earlierMs = 30_000;
-/** If its cause was mended outside the workload, Kubernetes notices that only at its next attempt. */
+/**
+ * The minimum grace period for leftover pods. If their fault was fixed outside the workload, Kubernetes notices only at
+ * its next retry.
+ */
 const earlierPatienceMs = 40_000;
 
-/** Returns a function to call with each new sight of the agent. */
+/** Returns a function to call with each new snapshot of the agent. */
 export function follower(agent: AwaitedAgent, began: Date): (sight: Sight | undefined, now: Date) => Outcome {
   let faultsSince = new Map<string | undefined, number>();
   let lastWaitingMs = -Infinity;
@@ -42,7 +48,7 @@ function hasOnlyEarlierPods(sight: Sight | undefined, began: Date): boolean {
   return created.length > 0 && created.every((ms) => ms < began.getTime() - earlierMs);
 }
 
-/** The line of `rossoctl status`, without the trouble's age. */
+/** Formats a trouble as `rossoctl status` does, but without its age. */
 function lineOf({ type, reason, message }: Remark): string {
   return plainText(type === undefined ? message : `${type} (${reason}): ${message}`, 2_000);
 }

@@ -1,4 +1,7 @@
-/** Tells the pods that will not start without a person from those that are only slow. */
+/**
+ * Distinguishes pods that cannot start until someone fixes them from pods that are only slow, so that `pulumi up` can
+ * fail early.
+ */
 
 import { isAboutPod } from '../../runtime/api/frozen-messages.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
@@ -6,22 +9,22 @@ import { sentence } from '../../runtime/features/agent-runtime/conditions/pods-r
 import { errorUntilMs, nameOf, type PodTrouble, troublesOf } from '../../runtime/workload/readiness/pod-trouble.ts';
 import type { PodEvent, Sight } from './sight.ts';
 
-/** Something that fails the update if it lasts. */
+/** A problem that fails the update if it lasts longer than its grace period. */
 export interface Fault {
   /** The condition type and the reason, as `rossoctl status` names them. */
   readonly type?: string | undefined;
   readonly reason?: string | undefined;
   readonly message: string;
-  /** For how long it may last, because it often passes by itself. */
+  /** The grace period. Many faults clear up by themselves. */
   readonly patienceMs: number;
 }
 
-/** The kubelet tries a pull or a container again after 10 s. */
+/** Long enough for the kubelet to retry a pull or restart a container, which it first does after 10 s. */
 export const briefMs = 20_000;
-/** The operator asks a sidecar that reports a problem every 30 s. */
+/** Long enough for the operator to poll an unhealthy sidecar again, which it does every 30 s. */
 export const longMs = 45_000;
 
-/** The faults of the pods that the workload's current template has made, most severe first. */
+/** Returns the faults of the pods of the workload's current template, most severe first. */
 export function podFaults(sight: Sight, now: Date): readonly Fault[] {
   const { pods = [], events } = sight;
   const faults = pods.flatMap((pod) => {
@@ -34,7 +37,10 @@ export function podFaults(sight: Sight, now: Date): readonly Fault[] {
   return [...faults, ...wrongPort(sight), ...stuckPods(sight)];
 }
 
-/** Only the operator knows the ports on which a pod listens. It may still report a pod that this update replaces. */
+/**
+ * Takes `WrongPort` from the operator, which alone knows a pod's listening ports. Reports about replaced pods are
+ * ignored.
+ */
 function wrongPort({ troubles, pods = [] }: Sight): readonly Fault[] {
   const unready = pods.filter((pod) => troublesOf(pod).length > 0).map(({ metadata }) => metadata.name ?? '');
   return troubles
@@ -42,7 +48,10 @@ function wrongPort({ troubles, pods = [] }: Sight): readonly Fault[] {
     .map((trouble) => ({ ...trouble, patienceMs: 10_000 }));
 }
 
-/** The operator's sentence about the same pod is preferred, as in `rossoctl status`, because it has the sidecar's report. */
+/**
+ * Prefers the operator's message about the same pod, as `rossoctl status` does, because it includes the sidecar's
+ * report.
+ */
 function faultOf({ troubles }: Sight, pod: Pod, trouble: PodTrouble, patienceMs: number): Fault {
   const { reason, why } = trouble;
   const name = pod.metadata.name ?? '';
@@ -57,7 +66,10 @@ interface Evidence {
   readonly now: Date;
 }
 
-/** Without `patienceMs` the pod is only slow, and the update waits for it until its timeout. */
+/**
+ * Returns the grace period for a pod's trouble. If there is none, the pod is only slow, and the update waits until its
+ * timeout.
+ */
 type Judgement = (evidence: Evidence) => { readonly patienceMs?: number; readonly why?: string };
 
 const judgements: Readonly<Record<PodTrouble['reason'], Judgement>> = {
@@ -80,24 +92,30 @@ const judgements: Readonly<Record<PodTrouble['reason'], Judgement>> = {
     trouble.starting !== undefined || now.getTime() < trouble.fromMs ? {} : { patienceMs: longMs },
 };
 
-/** The events by which Cluster Autoscaler and Karpenter say that they add a node for a pod. */
+/** The reasons of the events with which Cluster Autoscaler and Karpenter announce a new node for a pod. */
 const nodeIsComing: ReadonlySet<string> = new Set(['TriggeredScaleUp', 'Nominated']);
 
-/** The kubelet's message about a Secret, a ConfigMap or a key that does not exist, unless it has got further since. */
+/**
+ * Returns the kubelet's message about a missing Secret, ConfigMap or key, unless the pod has since begun to pull its
+ * images.
+ */
 function missingVolume(events: readonly PodEvent[]): string | undefined {
   if (events.some(({ reason }) => reason === 'Pulling' || reason === 'Pulled')) return undefined;
   const isMissing = /(secret|configmap) "[^"]+" not found|references non-existent/;
   return events.find(({ reason, message = '' }) => reason === 'FailedMount' && isMissing.test(message))?.message;
 }
 
-/** How often the container has ended. Many applications do so once or twice while a dependency starts. */
+/** Counts the container's exits. Many applications exit once or twice while a dependency starts. */
 function exitsOf({ status }: Pod, container: string | undefined): number {
   const all = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   const { restartCount = 0, state } = all.find(({ name }) => name === container) ?? {};
   return restartCount + (state?.running === undefined ? 1 : 0);
 }
 
-/** A StatefulSet that starts its pods in order never replaces one that is not ready, even after its template is corrected. */
+/**
+ * Finds broken pods of an old template. A StatefulSet that starts its pods in order never replaces a pod that is not
+ * ready.
+ */
 function stuckPods({ workload, replaced, pods = [] }: Sight): readonly Fault[] {
   if (workload?.kind !== 'StatefulSet' || pods.some((pod) => troublesOf(pod).length > 0)) return [];
   return replaced.flatMap((pod) =>

@@ -29,7 +29,10 @@ export interface ServingOptions {
   readonly secrets: readonly string[];
 }
 
-/** The first broken agent ends all waits of the run, or a slow agent would delay the failure. */
+/**
+ * State that all waits of a run share. The first broken agent aborts the others, so that a slow agent cannot delay the
+ * failure.
+ */
 const runState = perRun(() => {
   const failing = new AbortController();
   setMaxListeners(0, failing.signal);
@@ -39,7 +42,7 @@ const runState = perRun(() => {
 /** Whether this run changes a cluster. A preview does not, and neither does a unit test with Pulumi's mocks. */
 export function isRealUpdate(): boolean {
   if (runtime.isDryRun() || runtime.getEngine() === undefined) return false;
-  // The run's start is noted before its first object is created.
+  // Record the start time of the run before its first object is created.
   runState();
   return true;
 }
@@ -78,7 +81,7 @@ async function waitFor(
 ): Promise<void> {
   const metadata = await valueOf(resource.metadata);
   const written = writtenOf(metadata);
-  // The provider only renders YAML, or `--target` has skipped the object.
+  // The object has no UID if the provider only renders YAML, or if `--target` skipped it.
   if (written === undefined) return;
   const { namespace = 'default', name = '', creationTimestamp = '' } = metadata ?? {};
   const { failing, beganMs } = runState();
@@ -105,7 +108,10 @@ function writtenOf(metadata: ObjectMeta | undefined): Written | undefined {
   return metadata?.uid === undefined ? undefined : { uid: metadata.uid, generation: metadata.generation };
 }
 
-/** A provider has its settings as outputs. The default provider takes them from the stack's configuration. */
+/**
+ * Reads the cluster settings from the outputs of the resource's provider, or from the stack's configuration for the
+ * default provider.
+ */
 async function clusterOf(resource: Resource): Promise<ProviderCluster> {
   const provider = resource.getProvider('kubernetes:core/v1:ConfigMap') as Record<string, unknown> | undefined;
   const config = runtime.allConfig();

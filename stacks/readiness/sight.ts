@@ -1,4 +1,7 @@
-/** Picks from what was read of a namespace the objects that tell whether one agent serves. */
+/**
+ * Extracts a snapshot of one agent from the objects of its namespace: its AgentRuntime, workload, pods and troubles.
+ * `verdict.ts` decides from that snapshot whether the agent is ready.
+ */
 
 import type { AgentRuntime } from '../../runtime/api/agent-runtime.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
@@ -53,7 +56,7 @@ export function sightsOf(view: NamespaceView, now: Date): (name: string) => Sigh
   };
 }
 
-/** The troubles according to the operator alone. */
+/** Returns the troubles in the AgentRuntime's conditions, for a user who may not read pods. */
 function reported({ status }: AgentRuntime): readonly Trouble[] {
   return (status?.conditions ?? []).flatMap((condition) => {
     const { type, reason, message } = condition;
@@ -64,7 +67,10 @@ function reported({ status }: AgentRuntime): readonly Trouble[] {
 
 const revisionOf = ({ metadata }: KubeObject) => Number(metadata.annotations?.['deployment.kubernetes.io/revision']);
 
-/** A broken pod of a Deployment stays until its successor is ready, and says nothing about the corrected template. */
+/**
+ * Returns a test for pods of the current template. An old, broken pod stays until its replacement is ready, and must
+ * not fail the fix.
+ */
 function isOfCurrentTemplate(workload: KubeObject | undefined, between: readonly KubeObject[]): (pod: Pod) => boolean {
   if (workload?.kind === 'StatefulSet') {
     const revision = member(workload, 'status', 'updateRevision');

@@ -1,4 +1,7 @@
-/** Decides from the troubles that `rossoctl status` lists whether an update is done with an agent, goes on waiting, or may fail. */
+/**
+ * Decides whether an agent is ready, from one snapshot and the troubles that `rossoctl status` would list. If the agent
+ * is not ready, the verdict says what to wait for and which faults will fail the update if they last.
+ */
 
 import { conditionOf } from '../../runtime/api/conditions.ts';
 import { annotations } from '../../runtime/api/names.ts';
@@ -11,7 +14,7 @@ import { podReasons } from '../../runtime/workload/readiness/pod-trouble.ts';
 import { briefMs, type Fault, longMs, podFaults } from './pod-faults.ts';
 import type { Sight } from './sight.ts';
 
-/** An object as the provider returned it. */
+/** The version of an object that the provider applied. */
 export interface Written {
   readonly uid: string;
   readonly generation?: number | undefined;
@@ -76,7 +79,7 @@ function withoutWorkload(agent: AwaitedAgent, { runtime, troubles }: Sight): Ver
     : failing({ ...error, patienceMs: briefMs });
 }
 
-/** A watch may deliver the update's own change late. */
+/** Whether the object is older than the version that this update applied. A watch may deliver the change late. */
 function isBehind({ metadata: { uid, generation = 0 } }: KubeObject, written: Written | undefined): boolean {
   return written !== undefined && uid === written.uid && generation < (written.generation ?? 0);
 }
@@ -88,7 +91,10 @@ function isEnrolled({ runtime: { metadata, status }, workload }: Sight): boolean
   return isSeen && hasHash && conditionOf(status, 'Ready') !== undefined;
 }
 
-/** `unattended`: no pod is to be expected now, or only a person replaces them. Such a workload only has to be enrolled. */
+/**
+ * Returns the state of the rollout. `unattended` means that no pod is expected now, or that pods are replaced only by
+ * hand. Such a workload only has to be enrolled.
+ */
 function progressOf(workload: KubeObject): 'running' | 'finished' | 'unattended' | Fault {
   const spec = (...path: readonly string[]) => member(workload, 'spec', ...path);
   if (workload.kind === 'Job') return spec('suspend') === true ? 'unattended' : progressOfJob(workload);
@@ -112,8 +118,9 @@ function progressOfJob(job: KubeObject): 'running' | 'unattended' | Fault {
 }
 
 /**
- * The agent serves in spite of these, or a person has decided that it should not, and no update would change that. An edit
- * of an AgentRuntime restarts nothing, and the platform's team may pause rollouts.
+ * Whether the trouble is only a warning for an update. Either the agent works anyway, or someone has chosen this state
+ * and waiting would not change it. For example, editing an AgentRuntime restarts no pod, and the platform team may
+ * pause rollouts.
  */
 function isTolerated({ type, reason }: Trouble): boolean {
   return type === 'Quarantined' || type === 'Reachable' || reason === 'PodsOutdated' || reason === 'RolloutPending';
@@ -139,7 +146,7 @@ function operatorsReadyMs({ status }: Sight['runtime']): number {
   return ready?.status === 'True' ? Date.parse(ready.lastTransitionTime) : Infinity;
 }
 
-/** The reasons that an identity provider causes until it has started and its realm is prepared. */
+/** The reasons that agents report while the identity provider is starting or its realm is not yet prepared. */
 export const providerReasons: ReadonlySet<string | undefined> = new Set([
   'ProviderUnavailable',
   'LoginRefused',
@@ -149,7 +156,9 @@ export const providerReasons: ReadonlySet<string | undefined> = new Set([
 ]);
 const keycloakStartMs = 300_000;
 
-/** These follow from what the sidecars report, or from the card. During a rollout they may describe the pods that it replaces. */
+/**
+ * Conditions that are based on the sidecars' reports or on the card. During a rollout they may describe the old pods.
+ */
 const ofRunningPods: ReadonlySet<string | undefined> = new Set([
   'TokensReady',
   'ServiceReady',
@@ -157,7 +166,7 @@ const ofRunningPods: ReadonlySet<string | undefined> = new Set([
   'NetworkOpen',
 ]);
 
-/** `sight.troubles` holds only errors and what is awaited. */
+/** Expects `snapshot.troubles` to have only the severities `error` and `waiting`. */
 function faultsOf({ hasKeycloak }: AwaitedAgent, sight: Sight, now: Date): readonly Fault[] {
   const { troubles, pods, replaced } = sight;
   const ofPods = podFaults(sight, now);
@@ -169,7 +178,7 @@ function faultsOf({ hasKeycloak }: AwaitedAgent, sight: Sight, now: Date): reado
   const faults = [...ofPods, ...others];
   const mayBeStarting = hasKeycloak && sight.isKeycloakUp !== true;
   if (!mayBeStarting || !troubles.some(({ reason }) => providerReasons.has(reason))) return faults;
-  // Much else can fail only because Keycloak is not there yet.
+  // Most faults can be caused by a Keycloak that is still starting, so they get a longer grace period.
   const isUnrelated = ({ reason }: Fault) =>
     reason === 'ImagePullFailed' || reason === 'PodsRefused' || reason === 'WrongPort';
   return faults.map((fault) => (isUnrelated(fault) ? fault : { ...fault, patienceMs: keycloakStartMs }));
@@ -179,7 +188,10 @@ function isOfPod({ type, reason }: Trouble): boolean {
   return type === 'PodsReady' && podReasons.some((each) => each === reason);
 }
 
-/** The operator tries a refused registration again after 30 s, and looks at a sidecar as often. */
+/**
+ * The operator retries a rejected registration and polls a sidecar every 30 s, so those troubles get more time than
+ * that.
+ */
 function patienceOf(trouble: Trouble): number {
   if (isOfPod(trouble)) return longMs;
   return ofRunningPods.has(trouble.type) || trouble.type === 'ClientRegistered' ? 35_000 : briefMs;

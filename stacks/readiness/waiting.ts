@@ -1,4 +1,4 @@
-/** What the waits for an agent and for Keycloak have in common: their options, their progress and their failures. */
+/** The options, progress reports and error messages that the waits for an agent and for Keycloak share. */
 
 import type { ProviderCluster } from './connect.ts';
 
@@ -7,18 +7,18 @@ export interface WaitOptions {
   readonly timeoutMs: number;
   /** Ends the wait, which then rejects with the signal's reason. */
   readonly signal: AbortSignal;
-  /** Receives what is awaited whenever that changes, and every half minute. */
+  /** Receives a progress line whenever the reason for waiting changes, and otherwise every 30 s. */
   readonly report: (line: string) => void;
 }
 
-/** Either the warnings about something that serves, or the sentence that says why it does not. */
+/** The warnings if the wait succeeded, or the error message if it failed. */
 export type WaitResult = { readonly warnings: readonly string[] } | { readonly failure: string };
 
 const reminderMs = 30_000;
-/** For how long the cluster may be unreadable. */
+/** How long reads of the cluster may fail before the wait gives up. */
 const outageMs = 30_000;
 
-/** Reports why `label` is not ready, and remembers the last reason for a timeout. */
+/** Creates a progress reporter for the wait for `label`. It keeps the last reason for the timeout message. */
 export function progressOf(label: string, report: WaitOptions['report']) {
   const beganMs = Date.now();
   let last = { why: 'The cluster has not answered yet.', atMs: beganMs };
@@ -34,7 +34,7 @@ export function progressOf(label: string, report: WaitOptions['report']) {
   };
 }
 
-/** Whether it is pointless to read the cluster again. `readMs` is the time of the last success. */
+/** Whether a failed read should not be retried. `readMs` is the time of the last successful read. */
 export function isLasting(error: unknown, readMs: number): boolean {
   const isRefusal = error instanceof Error && 'status' in error && (error.status === 403 || error.status === 404);
   return isRefusal || Date.now() - readMs > outageMs;
