@@ -6,7 +6,7 @@ export interface Authority {
   readonly port: number | undefined;
 }
 
-const longest = 253;
+const maxHostLength = 253;
 
 /**
  * Returns undefined if the authority is invalid. RFC 9110 section 4.2.4 forbids user info, and RFC 3986 section 3.2.2
@@ -18,9 +18,9 @@ export function authorityOf(authority: string): Authority | undefined {
   const [, v6, name = '', digits = ''] = match;
   const port = digits === '' ? undefined : Number(digits);
   if (port !== undefined && (port < 1 || port > 65_535)) return undefined;
-  if (v6 !== undefined) return { host: sameAddress(v6), port };
+  if (v6 !== undefined) return { host: normalizeAddress(v6), port };
   const host = name.toLowerCase().replace(/\.$/, '');
-  return host === '' || host.length > longest ? undefined : { host, port };
+  return host === '' || host.length > maxHostLength ? undefined : { host, port };
 }
 
 const byte = '(?:0|[1-9]\\d?|1\\d\\d|2[0-4]\\d|25[0-5])';
@@ -32,7 +32,7 @@ export function isAddress(host: string): boolean {
 }
 
 /** Normalizes an address: compresses IPv6 (RFC 5952) and unwraps IPv4-mapped addresses. */
-export function sameAddress(address: string): string {
+export function normalizeAddress(address: string): string {
   const plain = address.toLowerCase().replace(/^::ffff:(?=\d+\.\d+\.\d+\.\d+$)/, '');
   if (!plain.includes(':')) return plain;
   const url = URL.parse(`http://[${plain.split('%', 1)[0]}]/`);

@@ -15,8 +15,8 @@ export interface Bounds {
 export class BodyExceeds extends Error {
   readonly code = 'BODY_EXCEEDS';
   readonly what: 'bytes' | 'pieces';
-  constructor(what: 'bytes' | 'pieces', most: number) {
-    super(what === 'bytes' ? `the body is larger than ${most} bytes` : `the body comes in more than ${most} pieces`);
+  constructor(what: 'bytes' | 'pieces', limit: number) {
+    super(what === 'bytes' ? `the body is larger than ${limit} bytes` : `the body comes in more than ${limit} pieces`);
     this.what = what;
   }
 }

@@ -1,12 +1,12 @@
 /** Limits interim responses (1xx, RFC 9110 section 15.2), which a hostile server could send forever at no cost. */
 
 /** A normal server sends one or two. */
-const most = 8;
+const maxResponses = 8;
 
 export class InterimOverflow extends Error {
   readonly code = 'INTERIM_OVERFLOW';
   constructor() {
-    super(`more than ${most} interim answers`);
+    super(`more than ${maxResponses} interim answers`);
   }
 }
 
@@ -15,6 +15,6 @@ export function interimGuard(end: (error: InterimOverflow) => void): () => void 
   let count = 0;
   return () => {
     count += 1;
-    if (count === most + 1) end(new InterimOverflow());
+    if (count === maxResponses + 1) end(new InterimOverflow());
   };
 }

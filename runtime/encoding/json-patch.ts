@@ -73,15 +73,15 @@ function compareLists(path: string, old: readonly unknown[], now: readonly unkno
 
 function compareWindows(window: Window, out: Out): void {
   const { path, start, old, now } = window;
-  const places = old.length <= now.length ? placesIn(old, now) : placesIn(now, old);
-  if (places === undefined) replaceWindow(window, out);
-  else if (old.length <= now.length) insert(window, places, out);
+  const matches = old.length <= now.length ? matchSubsequence(old, now) : matchSubsequence(now, old);
+  if (matches === undefined) replaceWindow(window, out);
+  else if (old.length <= now.length) insert(window, matches, out);
   else {
     for (let at = old.length - 1; at >= 0; at -= 1) {
-      if (!places.has(at)) out.push({ op: 'remove', path: `${path}/${start + at}` });
+      if (!matches.has(at)) out.push({ op: 'remove', path: `${path}/${start + at}` });
     }
     let at = 0;
-    for (const from of places.keys()) {
+    for (const from of matches.keys()) {
       compare(`${path}/${start + at}`, old[from], now[at], out);
       at += 1;
     }
@@ -89,9 +89,9 @@ function compareWindows(window: Window, out: Out): void {
 }
 
 /** Inserts in ascending order, so that all earlier indexes are already final. */
-function insert({ path, start, old, now }: Window, places: ReadonlyMap<number, number>, out: Out): void {
+function insert({ path, start, old, now }: Window, matches: ReadonlyMap<number, number>, out: Out): void {
   for (const [at, value] of now.entries()) {
-    const from = places.get(at);
+    const from = matches.get(at);
     if (from === undefined) out.push({ op: 'add', path: `${path}/${start + at}`, value });
     else compare(`${path}/${start + at}`, old[from], value, out);
   }
@@ -101,12 +101,15 @@ function insert({ path, start, old, now }: Window, places: ReadonlyMap<number, n
  * Matches `short` as a subsequence of `long`. Returns a map from indexes in `long` to indexes in `short`, or undefined
  * if it is not a subsequence.
  */
-function placesIn(short: readonly unknown[], long: readonly unknown[]): ReadonlyMap<number, number> | undefined {
-  const places = new Map<number, number>();
+function matchSubsequence(
+  short: readonly unknown[],
+  long: readonly unknown[],
+): ReadonlyMap<number, number> | undefined {
+  const matches = new Map<number, number>();
   for (const [at, value] of long.entries()) {
-    if (places.size < short.length && isSame(short[places.size], value)) places.set(at, places.size);
+    if (matches.size < short.length && isSame(short[matches.size], value)) matches.set(at, matches.size);
   }
-  return places.size === short.length ? places : undefined;
+  return matches.size === short.length ? matches : undefined;
 }
 
 /**

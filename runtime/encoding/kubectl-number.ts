@@ -24,12 +24,12 @@ function wholeNumber(digits: string): bigint | undefined {
   const [, sign = '', body = ''] = integer.exec(digits) ?? [];
   if (body === '') return undefined;
   const size = BigInt(/^0[0-7]+$/.test(body) ? `0o${body.slice(1)}` : body);
-  if (size > most(sign)) return undefined;
+  if (size > maxMagnitude(sign)) return undefined;
   return sign === '-' ? -size : size;
 }
 
 /** Returns the largest magnitude that fits in 64 bits. Only a number without a sign may use the unsigned range. */
-function most(sign: string): bigint {
+function maxMagnitude(sign: string): bigint {
   if (sign === '') return 2n ** 64n - 1n;
   return sign === '-' ? 2n ** 63n : 2n ** 63n - 1n;
 }

@@ -11,7 +11,7 @@ export interface Lru<V> {
   weight(): number;
 }
 
-export function createLru<V>(mostWeight: number): Lru<V> {
+export function createLru<V>(maxWeight: number): Lru<V> {
   const entries = new Map<string, { readonly value: V; readonly weight: number }>();
   let total = 0;
 
@@ -30,11 +30,11 @@ export function createLru<V>(mostWeight: number): Lru<V> {
     },
     set(key, value, weight = 1) {
       drop(key);
-      if (weight > mostWeight) return;
+      if (weight > maxWeight) return;
       entries.set(key, { value, weight });
       total += weight;
       for (const oldest of entries.keys()) {
-        if (total <= mostWeight) break;
+        if (total <= maxWeight) break;
         drop(oldest);
       }
     },

@@ -9,6 +9,14 @@ interface Named {
   readonly name?: string | undefined;
 }
 
+export function keyOf({
+  metadata: { namespace, name = '' },
+}: {
+  readonly metadata: Named;
+}): Named & { readonly name: string } {
+  return { namespace, name };
+}
+
 /**
  * Returns `NAMESPACE/NAME`, or the name alone for a cluster-scoped object. Neither part can contain a slash, so two
  * objects of one kind never share a text.

@@ -78,14 +78,14 @@ const numberPattern = '-?(?:0|[1-9][0-9]*)(?:\\.[0-9]+)?(?:[eE][+-]?[0-9]+)?';
 
 class Parser {
   readonly #text: string;
-  readonly #mostDepth: number;
+  readonly #maxDepth: number;
   readonly #number = new RegExp(numberPattern, 'y');
   #at = 0;
   #depth = 0;
 
-  constructor(text: string, mostDepth: number) {
+  constructor(text: string, maxDepth: number) {
     this.#text = text;
-    this.#mostDepth = mostDepth;
+    this.#maxDepth = maxDepth;
   }
 
   document(): Json {
@@ -112,8 +112,8 @@ class Parser {
   /** Consumes the bracket that opens an object or array. */
   #enter(): void {
     this.#depth += 1;
-    if (this.#depth > this.#mostDepth) {
-      throw new Refused('limit', `it is nested deeper than ${this.#mostDepth} levels (${this.#place()})`);
+    if (this.#depth > this.#maxDepth) {
+      throw new Refused('limit', `it is nested deeper than ${this.#maxDepth} levels (${this.#place()})`);
     }
     this.#at += 1;
   }

@@ -12,26 +12,26 @@ import { covers, type Scope, type Viewer } from './viewer.ts';
 import { agentView } from './views/agent.ts';
 import { agentsView, rowMaker } from './views/agents.ts';
 import { recentView } from './views/calls.ts';
-import { createDirectory, type Looking } from './views/neighbours.ts';
+import { createDirectory, type ViewContext } from './views/neighbours.ts';
 import { newestFirst, refusalGroups, requestView } from './views/refusals.ts';
 import type { Sources } from './views/sources.ts';
 
-export interface Answering {
+export interface AnswerOptions {
   readonly sources: Sources;
   /** Awaited between the steps of a long view, so that other work can run. */
-  readonly breathe: () => Promise<void>;
+  readonly yieldCpu: () => Promise<void>;
 }
 
-type Asked = Answering & Looking;
+type AnswerContext = AnswerOptions & ViewContext;
 
 /** A response body without its `Stamp`, or an error. */
-export type Answer = { readonly view: object } | FleetError;
+export type FleetResult = { readonly view: object } | FleetError;
 
-const mostGroups = 200;
+const maxGroups = 200;
 
 /** Handles every route except `checks`, which waits for the network and is handled in `routes.ts`. */
-export async function answerOf(route: Route, viewer: Viewer, answering: Answering): Promise<Answer> {
-  const { sources } = answering;
+export async function answerOf(route: Route, viewer: Viewer, options: AnswerOptions): Promise<FleetResult> {
+  const { sources } = options;
   const namespace = 'namespace' in route ? route.namespace : undefined;
   if (namespace !== undefined && !covers(viewer.sees, namespace)) {
     return { error: 'forbidden', message: `${viewer.account} does not see the agents of namespace ${namespace}.` };
@@ -40,17 +40,17 @@ export async function answerOf(route: Route, viewer: Viewer, answering: Answerin
     return { error: 'not-found', message: `This install does not watch namespace ${namespace}.` };
   }
   const scope = namespace === undefined ? viewer.sees : [namespace];
-  return routed(route, scope, { ...answering, viewer, directory: createDirectory(sources, viewer.sees) });
+  return routed(route, scope, { ...options, viewer, directory: createDirectory(sources, viewer.sees) });
 }
 
-async function routed(route: Route, scope: Scope, asked: Asked): Promise<Answer> {
-  const { viewer, sources } = asked;
-  if (route.kind === 'agents') return { view: await agents(scope, asked) };
-  if (route.kind === 'calls') return { view: await calls(scope, asked) };
-  if (route.kind === 'refusals') return { view: await refusals(scope, asked) };
-  if (route.kind === 'request') return request(route.id, asked);
+async function routed(route: Route, scope: Scope, context: AnswerContext): Promise<FleetResult> {
+  const { viewer, sources } = context;
+  if (route.kind === 'agents') return { view: await agents(scope, context) };
+  if (route.kind === 'calls') return { view: await calls(scope, context) };
+  if (route.kind === 'refusals') return { view: await refusals(scope, context) };
+  if (route.kind === 'request') return request(route.id, context);
   if (route.kind !== 'agent') return { view: namespaces(viewer, sources) };
-  const view = agentView({ namespace: route.namespace, name: route.name }, asked);
+  const view = agentView({ namespace: route.namespace, name: route.name }, context);
   return view ? { view } : { error: 'not-found', message: `There is no AgentRuntime ${keyText(route)}.` };
 }
 
@@ -69,18 +69,18 @@ function namespacesIn(scope: Scope, sources: Sources): readonly string[] {
   return all === 'all' ? withAgents(sources) : all.toSorted();
 }
 
-async function agents(scope: Scope, asked: Asked) {
-  const { sources, breathe } = asked;
+async function agents(scope: Scope, context: AnswerContext) {
+  const { sources, yieldCpu } = context;
   const rows: AgentRow[] = [];
   const unread: { readonly kind: string; readonly namespace: string }[] = [];
   for (const namespace of namespacesIn(scope, sources)) {
     const view = readNamespace(sources, namespace);
     unread.push(...view.unread.map((kind) => ({ kind, namespace })));
-    const rowOf = rowMaker(view, asked);
+    const rowOf = rowMaker(view, context);
     for (const runtime of view.runtimes.toSorted((a, b) =>
       (a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1,
     )) {
-      await breathe();
+      await yieldCpu();
       rows.push(rowOf(runtime));
     }
   }
@@ -91,37 +91,37 @@ async function agents(scope: Scope, asked: Asked) {
   return agentsView(rows, gaps);
 }
 
-async function calls(scope: Scope, asked: Asked): Promise<Pick<CallsAnswer, 'agents'>> {
+async function calls(scope: Scope, context: AnswerContext): Promise<Pick<CallsAnswer, 'agents'>> {
   const agents: CallsAnswer['agents'][number][] = [];
-  for (const namespace of namespacesIn(scope, asked.sources)) {
-    const view = readNamespace(asked.sources, namespace);
+  for (const namespace of namespacesIn(scope, context.sources)) {
+    const view = readNamespace(context.sources, namespace);
     const pods = podsByRuntime(view);
     for (const runtime of view.runtimes) {
-      await asked.breathe();
-      const { byTarget, troubles } = recentView(runtime, pods.get(runtime) ?? [], asked);
+      await context.yieldCpu();
+      const { byTarget, troubles } = recentView(runtime, pods.get(runtime) ?? [], context);
       agents.push({ namespace, name: runtime.metadata.name ?? '', calls: byTarget(), troubles });
     }
   }
   return { agents };
 }
 
-async function refusals(scope: Scope, asked: Asked) {
-  const { sources, breathe, viewer } = asked;
+async function refusals(scope: Scope, context: AnswerContext) {
+  const { sources, yieldCpu, viewer } = context;
   const { details } = viewer;
   const groups: RefusalGroup[] = [];
   for (const sums of sources.sums.agents((namespace) => covers(scope, namespace))) {
-    groups.push(...refusalGroups(sums, asked));
-    await breathe();
+    groups.push(...refusalGroups(sums, context));
+    await yieldCpu();
   }
   return {
-    refusals: groups.sort(newestFirst).slice(0, mostGroups),
-    more: Math.max(0, groups.length - mostGroups),
+    refusals: groups.sort(newestFirst).slice(0, maxGroups),
+    more: Math.max(0, groups.length - maxGroups),
     hasDetails: scope === 'all' ? details === 'all' : scope.every((namespace) => covers(details, namespace)),
   };
 }
 
-function request(id: string, asked: Asked): Answer {
-  const { account, sees, details } = asked.viewer;
+function request(id: string, context: AnswerContext): FleetResult {
+  const { account, sees, details } = context.viewer;
   if (details !== 'all' && details.length === 0) {
     return {
       error: 'forbidden',
@@ -129,9 +129,9 @@ function request(id: string, asked: Asked): Answer {
     };
   }
   const view = requestView(
-    asked.sources.sums.agents((namespace) => covers(sees, namespace) && covers(details, namespace)),
+    context.sources.sums.agents((namespace) => covers(sees, namespace) && covers(details, namespace)),
     id,
-    asked,
+    context,
   );
   const message =
     'No refusal with this id is known here. The operator keeps only the newest ones; rossoctl why also reads the logs of pods.';

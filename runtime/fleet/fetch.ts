@@ -15,7 +15,7 @@ import type { SiteAnswer, SiteRequest } from '../engine/admission/site.ts';
 import type { Clock, LiveReader, ObjectKey } from '../engine/types.ts';
 import { createMemo } from './memo.ts';
 
-export interface HolderOptions {
+export interface ForwardOptions {
   readonly live: LiveReader;
   readonly lease: ObjectKey;
   /** The host name in the serving certificate, which is the same for every replica. */
@@ -26,8 +26,8 @@ export interface HolderOptions {
 }
 
 /** Marks a forwarded request, so that it is never forwarded twice. */
-const passedHeader = 'x-rossoctl-passed-on';
-const passedHeaders = [fleet.tokenHeader, 'accept-encoding', 'if-none-match'];
+const forwardedHeader = 'x-rossoctl-passed-on';
+const forwardedHeaders = [fleet.tokenHeader, 'accept-encoding', 'if-none-match'];
 const hopHeaders = new Set(['connection', 'keep-alive', 'transfer-encoding', 'content-length', 'date']);
 const deadlineMs = 12_000;
 
@@ -40,27 +40,29 @@ const leaderless: FleetError = {
  * The leader's certificate is verified before the token is sent, because the address in the Lease may be stale and
  * belong to another pod.
  */
-export function createPassOn({ live, lease, host, authority, clock }: HolderOptions) {
+export function createForwarder({ live, lease, host, authority, clock }: ForwardOptions) {
   const agent = new Agent({ keepAlive: true, timeout: 30_000 });
   const addresses = createMemo<URL | null>(clock, 1_000);
-  const findHolder = async () => {
+  const findLeader = async () => {
     const { metadata, spec } = (await live.get(kinds.lease, lease)) ?? {};
     const address = metadata?.annotations?.[annotations.address];
     return spec?.holderIdentity && address ? URL.parse(`https://${address}`) : null;
   };
   return async ({ url: path, headers: given }: SiteRequest): Promise<SiteAnswer | FleetError> => {
-    const [holder, ca] = [passedHeader in given ? null : await addresses.get('', findHolder), authority()];
-    if (holder === null || ca === undefined) return leaderless;
-    const headers = Object.fromEntries(passedHeaders.flatMap((name) => (name in given ? [[name, given[name]]] : [])));
+    const [leader, ca] = [forwardedHeader in given ? null : await addresses.get('', findLeader), authority()];
+    if (leader === null || ca === undefined) return leaderless;
+    const headers = Object.fromEntries(
+      forwardedHeaders.flatMap((name) => (name in given ? [[name, given[name]]] : [])),
+    );
     const signal = AbortSignal.timeout(deadlineMs);
     try {
-      const request = get(holder, {
+      const request = get(leader, {
         path,
         agent,
         ca,
         servername: host,
         signal,
-        headers: { ...headers, [passedHeader]: '1' },
+        headers: { ...headers, [forwardedHeader]: '1' },
       });
       const [response] = (await once(
         request.on('error', () => {}),
@@ -70,7 +72,7 @@ export function createPassOn({ live, lease, host, authority, clock }: HolderOpti
       const own = Object.entries(response.headers).filter(([name]) => !hopHeaders.has(name));
       return { status: response.statusCode ?? 502, headers: Object.fromEntries(own), body };
     } catch (error) {
-      const message = `The replica that leads does not answer this one at ${holder.host}: ${String(error)}. If that lasts, let the operator's pods reach each other's webhook port.`;
+      const message = `The replica that leads does not answer this one at ${leader.host}: ${String(error)}. If that lasts, let the operator's pods reach each other's webhook port.`;
       return { error: 'unavailable', message };
     }
   };

@@ -10,8 +10,8 @@ export interface Memo<T> {
   has(key: string): boolean;
 }
 
-/** The cache has no size limit, so the caller must limit how many keys it uses within `keptMs`. */
-export function createMemo<T>(clock: Pick<Clock, 'monotonicMs'>, keptMs: number): Memo<T> {
+/** The cache has no size limit, so the caller must limit how many keys it uses within `ttlMs`. */
+export function createMemo<T>(clock: Pick<Clock, 'monotonicMs'>, ttlMs: number): Memo<T> {
   const making = new Map<string, Promise<T>>();
   /** The finished results, oldest first. */
   const kept = new Map<string, { readonly value: Promise<T>; readonly untilMs: number }>();
@@ -27,7 +27,7 @@ export function createMemo<T>(clock: Pick<Clock, 'monotonicMs'>, keptMs: number)
   function begin(key: string, make: () => Promise<T>): Promise<T> {
     const value: Promise<T> = make()
       .then((made) => {
-        kept.set(key, { value, untilMs: clock.monotonicMs() + keptMs });
+        kept.set(key, { value, untilMs: clock.monotonicMs() + ttlMs });
         return made;
       })
       .finally(() => making.delete(key));

@@ -9,11 +9,11 @@ import type { PageFiles } from '../api/fleet-page.ts';
 import type { Site, SiteAnswer, SiteRequest } from '../engine/admission/site.ts';
 import type { Clock, Log } from '../engine/types.ts';
 import type { Access } from './access/access.ts';
-import { type Answer, answerOf } from './answers.ts';
+import { answerOf, type FleetResult } from './answers.ts';
+import { createCpuThrottle } from './cpu-throttle.ts';
 import { createMemo } from './memo.ts';
 import { type Content, contentReply, errorReply, fileContent, viewContent } from './replies.ts';
 import { type Route, routeOf } from './route.ts';
-import { createTurns } from './turns.ts';
 import { covers, type Viewer } from './viewer.ts';
 import type { Sources } from './views/sources.ts';
 
@@ -24,9 +24,9 @@ export interface RoutesOptions {
    * Returns the data for the views and the time since which it was collected, or undefined if this replica is not the
    * leader.
    */
-  readonly holding: () => Promise<{ readonly sources: Sources; readonly since: Date } | undefined>;
+  readonly leaderState: () => Promise<{ readonly sources: Sources; readonly since: Date } | undefined>;
   /** Forwards the request to the leader. */
-  readonly passOn: (request: SiteRequest) => Promise<SiteAnswer | FleetError>;
+  readonly forward: (request: SiteRequest) => Promise<SiteAnswer | FleetError>;
   /**
    * Runs the checks of `rossoctl doctor`. A result that names a namespace is shown only to viewers of that namespace.
    */
@@ -35,16 +35,16 @@ export interface RoutesOptions {
   readonly log: Log;
 }
 
-const viewKeptMs = 2_000;
+const viewTtlMs = 2_000;
 /** The limits on concurrent requests, for the accounts of one namespace and in total. */
-const mostAtOnce = { aNamespace: 16, all: 128 } as const;
+const maxInFlight = { perNamespace: 16, all: 128 } as const;
 
 const busy: FleetError = { error: 'busy', message: 'Too many requests are under way. Try again in a moment.' };
 
 export function createRoutes(options: RoutesOptions): Site {
   const file = createFiles(options);
   const api = createApi(options);
-  const underWay: string[] = [];
+  const inFlight: string[] = [];
 
   async function answer(request: SiteRequest): Promise<SiteAnswer | FleetError> {
     const [path = '', ...query] = request.url.slice(fleet.path.length).split('?');
@@ -54,10 +54,10 @@ export function createRoutes(options: RoutesOptions): Site {
     if ('error' in viewer) return viewer;
     const route = routeOf(path.slice(fleet.api.length), new URLSearchParams(query.join('?')));
     if ('error' in route) return route;
-    const own = underWay.filter((home) => home === viewer.home).length;
-    if (own >= mostAtOnce.aNamespace || underWay.length >= mostAtOnce.all) return busy;
-    underWay.push(viewer.home);
-    return await api(route, viewer, request).finally(() => underWay.splice(underWay.indexOf(viewer.home), 1));
+    const own = inFlight.filter((home) => home === viewer.home).length;
+    if (own >= maxInFlight.perNamespace || inFlight.length >= maxInFlight.all) return busy;
+    inFlight.push(viewer.home);
+    return await api(route, viewer, request).finally(() => inFlight.splice(inFlight.indexOf(viewer.home), 1));
   }
 
   return {
@@ -90,20 +90,22 @@ function createFiles({ files, clock }: RoutesOptions) {
   };
 }
 
-function createApi({ holding, passOn, checks, clock }: RoutesOptions) {
-  const turns = createTurns(clock);
-  const views = createMemo<Content | FleetError>(clock, viewKeptMs);
-  const results = createMemo<Awaited<ReturnType<typeof checks>>>(clock, viewKeptMs);
+function createApi({ leaderState, forward, checks, clock }: RoutesOptions) {
+  const throttle = createCpuThrottle(clock);
+  const views = createMemo<Content | FleetError>(clock, viewTtlMs);
+  const results = createMemo<Awaited<ReturnType<typeof checks>>>(clock, viewTtlMs);
   return async (route: Route, viewer: Viewer, request: SiteRequest): Promise<SiteAnswer | FleetError> => {
-    const held = await holding();
-    if (held === undefined) return passOn(request);
-    const contentOf = (answer: Answer) => {
-      const stamp = { asOf: clock.now().toISOString(), countingSince: held.since.toISOString() };
+    const leader = await leaderState();
+    if (leader === undefined) return forward(request);
+    const contentOf = (answer: FleetResult) => {
+      const stamp = { asOf: clock.now().toISOString(), countingSince: leader.since.toISOString() };
       return 'view' in answer ? viewContent(answer.view, stamp) : answer;
     };
     const made = await views.get(JSON.stringify([viewer, route]), async () => {
       if (route.kind !== 'checks') {
-        return turns.take(async () => contentOf(await answerOf(route, viewer, { ...held, breathe: turns.breathe })));
+        return throttle.run(async () =>
+          contentOf(await answerOf(route, viewer, { ...leader, yieldCpu: throttle.yieldCpu })),
+        );
       }
       const all = await results.get('', checks);
       const seen = all.filter(({ namespace }) => namespace === undefined || covers(viewer.sees, namespace));

@@ -8,7 +8,7 @@ import { kinds } from '../api/kinds.ts';
 import { fieldManagers, labels, managedBy, webhookConfigurationsOf } from '../api/names.ts';
 import type { Cache } from '../engine/cache/cache.ts';
 import { followCertificateFiles } from '../engine/certificates/mounted-files.ts';
-import { type CertificateKeeper, keepCertificates } from '../engine/certificates/self-managed.ts';
+import { type CertificateManager, manageCertificates } from '../engine/certificates/self-managed.ts';
 import type { WebhookEndpoint } from '../engine/certificates/webhook-configuration.ts';
 import { type Client, liveReader } from '../engine/client/client.ts';
 import type { Log, Watch } from '../engine/types.ts';
@@ -69,7 +69,7 @@ function watchesOf(settings: Settings): readonly Watch[] {
  */
 const newAuthorityMs = 300_000;
 
-export function startCertificates(dependencies: CertificateDependencies): CertificateKeeper {
+export function startCertificates(dependencies: CertificateDependencies): CertificateManager {
   const { settings, client, cache, health, metrics, log } = dependencies;
   const reader = liveReader(client);
   const configurations = configurationsOf(settings);
@@ -77,7 +77,7 @@ export function startCertificates(dependencies: CertificateDependencies): Certif
   const certificates =
     settings.certificates === 'files'
       ? followCertificateFiles({ ...shared, directory: settings.certificateDir })
-      : keepCertificates({
+      : manageCertificates({
           ...shared,
           ...subjectOf(settings),
           client,

@@ -19,7 +19,7 @@ import { runtimeSidecars } from '../features/agent-runtime/propagation/page.ts';
 import { networkPolicies } from '../features/network-policy/watch.ts';
 import { createAccess } from '../fleet/access/access.ts';
 import { createReviews } from '../fleet/access/fetch.ts';
-import { createPassOn } from '../fleet/fetch.ts';
+import { createForwarder } from '../fleet/fetch.ts';
 import type { SumsReader } from '../fleet/reports/sums.ts';
 import { createRoutes, type RoutesOptions } from '../fleet/routes.ts';
 import type { Sources } from '../fleet/views/sources.ts';
@@ -53,7 +53,7 @@ export function fleetSites(options: FleetOptions): readonly Site[] {
   const started = clock.now();
   /** NetworkPolicies are watched only once somebody has opened the page, to save memory. */
   let policies: Promise<void> | undefined;
-  const holding: RoutesOptions['holding'] = async () => {
+  const leaderState: RoutesOptions['leaderState'] = async () => {
     const leads = manager
       .health()
       .controllers.some(({ name, state }) => name === 'agentruntime' && state === 'running');
@@ -64,7 +64,7 @@ export function fleetSites(options: FleetOptions): readonly Site[] {
     }));
     return { sources, since: new Date(ledger.openedMs() ?? started) };
   };
-  const passOn = createPassOn({
+  const forward = createForwarder({
     live: liveReader(client),
     lease: { namespace: operatorNamespace, name: install.lease },
     host: operatorHost(settings),
@@ -73,7 +73,7 @@ export function fleetSites(options: FleetOptions): readonly Site[] {
   });
   const access = createAccess({ reviews, clock, operatorNamespace, watched });
   const checks = () => runChecks({ ...options, reader: cache }, skewsOf(options.sums));
-  return [createRoutes({ access, files: pageFiles, holding, passOn, checks, clock, log })];
+  return [createRoutes({ access, files: pageFiles, leaderState, forward, checks, clock, log })];
 }
 
 /** Returns the address at which other replicas reach this one's webhook server, or undefined without `--pod-ip`. */

@@ -25,7 +25,7 @@ async function main(argv: readonly string[]): Promise<void> {
   const log = createLog({ name: 'rossoctl-operator', level: settings.logLevel });
   const program = handleSignals(log);
   const operator = await startOperator({ settings, connection: await connect(settings, systemClock), log });
-  program.stopsBy(() => operator.stop());
+  program.onShutdown(() => operator.stop());
 }
 
 try {

@@ -141,7 +141,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
       ? metricsServer
       : await serveStatus({ port: settings.healthPort, health, metrics });
   const certificates = startCertificates({ settings, client, cache, health, metrics, log });
-  const { sums, hear: onReport } = createReports({ ...shared, cache, keepsRefusals: settings.fleet });
+  const { sums, onMessage: onReport } = createReports({ ...shared, cache, keepsRefusals: settings.fleet });
   const issuerKeys = settings.streamPort === 'off' ? undefined : keepIssuerKeys({ ...shared, cache });
   addStreams(manager, {
     ...shared,

@@ -18,7 +18,7 @@ export function addStreams(manager: Manager, { settings, ...parts }: Parts): voi
     ...parts,
     port: settings.streamPort,
     audience: operatorHost(settings),
-    mostStreams: mostStreams(process.constrainedMemory()),
+    maxStreams: maxStreams(process.constrainedMemory()),
   });
   manager.addTask(createSidecarStreams({ ...parts, serve }));
 }
@@ -32,6 +32,6 @@ const streamBytes = 128 * 1024;
  * Returns how many streams fit in the container's memory limit without endangering the webhooks. A limit of 0 means
  * that there is no limit.
  */
-export function mostStreams(limitBytes: number): number {
+export function maxStreams(limitBytes: number): number {
   return limitBytes === 0 ? Infinity : Math.max(100, Math.floor((limitBytes - reservedBytes) / streamBytes));
 }

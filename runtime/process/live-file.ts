@@ -27,7 +27,7 @@ export interface LiveFile<T> extends Live<T> {
 }
 
 /** The size limit of a ConfigMap, in bytes. */
-const largest = 1024 * 1024;
+const maxFileBytes = 1024 * 1024;
 
 /**
  * Reads the file and starts watching it. Throws `LIVE_FILE_INVALID` if the initial content is invalid, because there is
@@ -103,9 +103,10 @@ async function read(path: string): Promise<string | undefined> {
     await using file = await open(path);
     const stat = await file.stat();
     if (!stat.isFile()) throw new CodedError('LIVE_FILE_INVALID', `${path} is not a file`);
-    const buffer = Buffer.alloc(Math.min(stat.size, largest) + 1);
+    const buffer = Buffer.alloc(Math.min(stat.size, maxFileBytes) + 1);
     const { bytesRead } = await file.read(buffer, 0, buffer.length, 0);
-    if (bytesRead > largest) throw new CodedError('LIVE_FILE_INVALID', `${path} is larger than ${largest} bytes`);
+    if (bytesRead > maxFileBytes)
+      throw new CodedError('LIVE_FILE_INVALID', `${path} is larger than ${maxFileBytes} bytes`);
     return new TextDecoder('utf-8', { fatal: true }).decode(buffer.subarray(0, bytesRead));
   } catch (error) {
     const code = errorCode(error);

@@ -10,7 +10,7 @@ export interface Output {
    * Queues a line, which must end with a newline. Drops it and returns false if at least `maxBytes` are already
    * buffered. The default is `roomFor.log`.
    */
-  readonly write: (line: string, mostBytes?: number) => boolean;
+  readonly write: (line: string, maxBytes?: number) => boolean;
 }
 
 const mebibyte = 1024 * 1024;
@@ -63,8 +63,8 @@ export function openOutput(fd = 1): Output {
   });
 
   return {
-    write: (text, mostBytes = roomFor.log) => {
-      if (waitingBytes >= mostBytes) return false;
+    write: (text, maxBytes = roomFor.log) => {
+      if (waitingBytes >= maxBytes) return false;
       const bytes = Buffer.byteLength(text);
       const last = batches.at(-1);
       if (last === undefined || last.bytes + bytes > batchBytes) batches.push({ text, bytes });

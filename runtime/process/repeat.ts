@@ -13,9 +13,9 @@ export interface RepeatedTask {
   readonly stop: () => void;
 }
 
-const soonestMs = 250;
-const soonMs = 1_000;
-const longestSoonMs = 16_000;
+const wakeDelayMs = 250;
+const firstBackOffMs = 1_000;
+const maxBackOffMs = 16_000;
 
 /**
  * Runs `task` immediately and then every `everyMs`, never twice at once. If the task fails or returns `soon`, the next
@@ -25,7 +25,7 @@ export function repeatTask(parts: RepeatOptions, everyMs: number, task: () => Pr
   const end = new AbortController();
   let waiting = new AbortController();
   let isWoken = false;
-  let backOffMs = soonMs;
+  let backOffMs = firstBackOffMs;
 
   async function run(): Promise<void> {
     while (!end.signal.aborted) {
@@ -37,9 +37,9 @@ export function repeatTask(parts: RepeatOptions, everyMs: number, task: () => Pr
       waiting = new AbortController();
       if (isWoken) waiting.abort();
       const ms = outcome === 'soon' ? Math.min(backOffMs, everyMs) : everyMs;
-      backOffMs = outcome === 'soon' ? Math.min(backOffMs * 2, longestSoonMs) : soonMs;
+      backOffMs = outcome === 'soon' ? Math.min(backOffMs * 2, maxBackOffMs) : firstBackOffMs;
       await pause(parts.clock, ms, AbortSignal.any([waiting.signal, end.signal]));
-      if (isWoken) await pause(parts.clock, Math.min(soonestMs, everyMs), end.signal);
+      if (isWoken) await pause(parts.clock, Math.min(wakeDelayMs, everyMs), end.signal);
     }
   }
 

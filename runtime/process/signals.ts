@@ -6,7 +6,7 @@ export interface Shutdown {
   /** Whether a signal has started the shutdown. */
   readonly isStopping: boolean;
   /** Registers the graceful shutdown. Before this call, a signal exits immediately. */
-  stopsBy(stop: () => Promise<void>): void;
+  onShutdown(stop: () => Promise<void>): void;
 }
 
 /**
@@ -35,7 +35,7 @@ export function handleSignals(log: Log): Shutdown {
     get isStopping() {
       return isStopping;
     },
-    stopsBy: (how) => {
+    onShutdown: (how) => {
       stop = how;
     },
   };

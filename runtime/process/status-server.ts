@@ -52,11 +52,11 @@ export async function serveStatus(options: StatusServerOptions): Promise<StatusS
     logger: false,
   });
   keepNewest(app.server, connections);
-  const scrape = remembered(() => metrics.text(), metricsAgeMs);
+  const scrape = cached(() => metrics.text(), metricsAgeMs);
   app.get('/healthz', async (request, reply) =>
     send(reply, (await healthOf?.(request.raw)) ?? health.healthz(), request.query),
   );
-  const details = options.details && remembered(options.details, metricsAgeMs);
+  const details = options.details && cached(options.details, metricsAgeMs);
   app.get('/readyz', async ({ query }, reply) =>
     send(reply, { ...readiness(options, query), ...(asks(query, 'verbose') && (await details?.())) }, query),
   );
@@ -70,7 +70,7 @@ export async function serveStatus(options: StatusServerOptions): Promise<StatusS
   return { port: portOf(app.server), close: () => app.close() };
 }
 
-function remembered<T>(make: () => Promise<T>, ageMs: number): () => Promise<T> {
+function cached<T>(make: () => Promise<T>, ageMs: number): () => Promise<T> {
   let last: { readonly value: Promise<T>; readonly untilMs: number } | undefined;
   return () => {
     const nowMs = performance.now();

@@ -83,7 +83,7 @@ async function main([role = '', ...args]: readonly string[]): Promise<void> {
   };
   const started = await run(log, output).catch((error: unknown) => fail(`${role} cannot start`, error));
   if (typeof started === 'number') process.exit(started);
-  program.stopsBy(() => started.stop());
+  program.onShutdown(() => started.stop());
   process.on('SIGUSR2', () => started.podEnds?.());
   const reason = await started.failed;
   if (!program.isStopping) fail(`${role} cannot go on`, reason);

@@ -12,9 +12,9 @@ import { entriesFor, type QuarantineEntry, type QuarantineSubject, quarantineEnt
 import { fateOf, heldQuarantines, idOf, type QuarantineRecord, recordOf } from '../api/quarantine-record.ts';
 import { known, readable } from '../api/readable.ts';
 import { isEqualJson } from '../encoding/json.ts';
+import { keyOf } from '../encoding/object-key.ts';
 import type { Change, ObjectKey, Reader, Watch } from '../engine/types.ts';
 import { workloadRows } from './kinds.ts';
-import { keyOf } from './trigger.ts';
 import { agentRuntimes } from './watches.ts';
 
 export type Quarantine =

@@ -2,6 +2,7 @@
 
 import type { ConfigMap } from '../api/kubernetes.ts';
 import type { TargetRef } from '../api/target-ref.ts';
+import { keyOf } from '../encoding/object-key.ts';
 import type { Change, KubeObject, Live, ObjectKey, Reader, Source, Trigger, Watch } from '../engine/types.ts';
 import { targetIndex } from './watches.ts';
 
@@ -11,10 +12,6 @@ export function trigger<T extends KubeObject>(
   affects: (change: Change<T>, reader: Reader) => readonly ObjectKey[],
 ): Trigger {
   return { watch, affects } as unknown as Trigger;
-}
-
-export function keyOf({ metadata }: KubeObject): ObjectKey {
-  return { namespace: metadata.namespace, name: metadata.name ?? '' };
 }
 
 export function namespaceOf({ old, now }: Change): string {

@@ -8,7 +8,7 @@ import type { ConfigMap, WebhookConfiguration } from '../../runtime/api/kubernet
 import { createAdmission } from '../../runtime/engine/admission/admission.ts';
 import { type ServingCertificate, serveWebhooks } from '../../runtime/engine/admission/server.ts';
 import type { CertificateOptions } from '../../runtime/engine/certificates/self-managed.ts';
-import { keepCertificates } from '../../runtime/engine/certificates/self-managed.ts';
+import { manageCertificates } from '../../runtime/engine/certificates/self-managed.ts';
 import { liveReader } from '../../runtime/engine/client/client.ts';
 import type { Live, Webhook } from '../../runtime/engine/types.ts';
 import { remove } from '../../runtime/operator/install/installed-objects.ts';
@@ -82,7 +82,7 @@ export function keeperOptions(overrides: Partial<CertificateOptions> = {}) {
 
 export function keeper(overrides: Partial<CertificateOptions> = {}) {
   const made = keeperOptions(overrides);
-  const kept = keepCertificates(made.options);
+  const kept = manageCertificates(made.options);
   cleanups.push(() => kept.stop());
   return { ...made, kept };
 }

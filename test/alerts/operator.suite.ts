@@ -7,7 +7,7 @@ import { after, before, describe, test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { credentialFiles, install, webhookConfigurations, webhooks } from '../../runtime/api/names.ts';
-import { keyOf } from '../../runtime/engine/cache/store.ts';
+import { keyOf } from '../../runtime/encoding/object-key.ts';
 import { makeAuthority, makeLeaf } from '../../runtime/engine/certificates/authority.ts';
 import { newLease } from '../../runtime/engine/controller/lease-record.ts';
 import { findFreePort } from '../lab/ports.ts';

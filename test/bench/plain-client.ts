@@ -3,7 +3,7 @@
 import type { AgentRuntime } from '../../runtime/api/agent-runtime.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { fieldManagers, install } from '../../runtime/api/names.ts';
-import { keyOf } from '../../runtime/engine/cache/store.ts';
+import { keyOf } from '../../runtime/encoding/object-key.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
 import { leaseKind, newLease } from '../../runtime/engine/controller/lease-record.ts';
 import type { Fragment, Kind, KubeObject } from '../../runtime/engine/types.ts';

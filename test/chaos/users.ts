@@ -2,7 +2,7 @@
 
 import type { AgentRuntime } from '../../runtime/api/agent-runtime.ts';
 import { kinds, type WorkloadKind } from '../../runtime/api/kinds.ts';
-import { keyOf } from '../../runtime/engine/cache/store.ts';
+import { keyOf } from '../../runtime/encoding/object-key.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
 import { isConflict, isNotFound } from '../../runtime/engine/errors.ts';
 import { eventually } from '../support/engine-bed.ts';

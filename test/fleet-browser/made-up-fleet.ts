@@ -58,7 +58,7 @@ export function madeUpFleet(agents: readonly MadeUpAgent[], minutes: number) {
       const [namespace, name] = partsOf(agent);
       for (const [index, { name: pod }] of sidecarsOf(agent).entries()) {
         const from = { pod: { namespace, name: pod, uid: pod }, agent: { namespace, name }, workload: name };
-        holder?.sums.hear(from, { startedAt, ...(index === 0 && agent.report?.(at.nowMs / 60_000)) }, at);
+        holder?.sums.addReport(from, { startedAt, ...(index === 0 && agent.report?.(at.nowMs / 60_000)) }, at);
       }
     }
   }
@@ -72,8 +72,8 @@ export function madeUpFleet(agents: readonly MadeUpAgent[], minutes: number) {
     createRoutes({
       access: () => Promise.resolve(viewer),
       files: () => files,
-      holding: () => Promise.resolve(holder),
-      passOn: () => Promise.resolve(noHolder),
+      leaderState: () => Promise.resolve(holder),
+      forward: () => Promise.resolve(noHolder),
       checks: () => Promise.resolve([]),
       clock,
       log: memoryLog(),

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { describe, test } from 'node:test';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { configMaps, install } from '../../runtime/api/names.ts';
-import { keyOf } from '../../runtime/engine/cache/store.ts';
+import { keyOf } from '../../runtime/encoding/object-key.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { carriedBy, untilSays } from '../support/enrolments.ts';
 import { useOperatorBed } from '../support/operator-bed.ts';

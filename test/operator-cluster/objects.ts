@@ -5,7 +5,7 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { install, labels } from '../../runtime/api/names.ts';
 import { member } from '../../runtime/encoding/json.ts';
-import { keyOf } from '../../runtime/engine/cache/store.ts';
+import { keyOf } from '../../runtime/encoding/object-key.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
 import type { Kind, KubeObject } from '../../runtime/engine/types.ts';
 import { eventually } from '../support/engine-bed.ts';

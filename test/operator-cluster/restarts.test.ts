@@ -6,7 +6,7 @@ import { kinds } from '../../runtime/api/kinds.ts';
 import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { annotations, configMaps } from '../../runtime/api/names.ts';
 import { operatorAccess } from '../../runtime/api/sidecar-stream.ts';
-import { keyOf } from '../../runtime/engine/cache/store.ts';
+import { keyOf } from '../../runtime/encoding/object-key.ts';
 import { isReady } from '../../runtime/workload/pods.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { carriedBy } from '../support/enrolments.ts';

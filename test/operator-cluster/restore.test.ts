@@ -6,7 +6,7 @@ import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { ConfigMap, Pod } from '../../runtime/api/kubernetes.ts';
 import { annotations, configMaps, install, labels } from '../../runtime/api/names.ts';
-import { keyOf } from '../../runtime/engine/cache/store.ts';
+import { keyOf } from '../../runtime/encoding/object-key.ts';
 import type { Kind, KubeObject } from '../../runtime/engine/types.ts';
 import { isInjected } from '../../runtime/workload/pods.ts';
 import { isGated } from '../../runtime/workload/scheduling-gate.ts';

@@ -11,7 +11,7 @@ import type { Pod } from '../../runtime/api/kubernetes.ts';
 import { configMaps, install } from '../../runtime/api/names.ts';
 import { operatorAccess } from '../../runtime/api/sidecar-stream.ts';
 import { member } from '../../runtime/encoding/json.ts';
-import { keyOf } from '../../runtime/engine/cache/store.ts';
+import { keyOf } from '../../runtime/encoding/object-key.ts';
 import type { HealthLine } from '../../runtime/process/health.ts';
 import { configMap, eventually } from '../support/engine-bed.ts';
 import { untilSays } from '../support/enrolments.ts';

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { install } from '../../runtime/api/names.ts';
+import { keyOf } from '../../runtime/encoding/object-key.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
 import type { Controller, KubeObject, ObjectKey, Permission } from '../../runtime/engine/types.ts';
 import { systemClock } from '../../runtime/process/clock.ts';
-import { keyOf } from '../../runtime/workload/trigger.ts';
 import { borrowControlPlane } from '../lab/control-plane.ts';
 import { followAuditLog, isWrite, textOf } from './audit-log.ts';
 import { type ControllersOptions, installCrds, startControllers } from './controllers.ts';

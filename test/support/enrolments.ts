@@ -4,7 +4,7 @@ import { strict as assert } from 'node:assert';
 import type { AgentRuntime } from '../../runtime/api/agent-runtime.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { annotations, labels } from '../../runtime/api/names.ts';
-import { keyOf } from '../../runtime/engine/cache/store.ts';
+import { keyOf } from '../../runtime/encoding/object-key.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
 import { liveReader } from '../../runtime/engine/client/client.ts';
 import type { KubeObject, ObjectRef } from '../../runtime/engine/types.ts';

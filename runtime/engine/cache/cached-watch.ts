@@ -1,11 +1,11 @@
 /** One watch of the cache: its store, its listeners, its state, and one reflector per namespace. */
 
-import { keyText } from '../../encoding/object-key.ts';
+import { keyOf, keyText } from '../../encoding/object-key.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Change, KubeObject, Log, Watch } from '../types.ts';
 import type { ReflectorDependencies } from './reflector.ts';
 import { type ReflectorState, reflect, type Sink } from './reflector.ts';
-import { createStore, keyOf, type Store } from './store.ts';
+import { createStore, type Store } from './store.ts';
 
 /** The state of a watch. With several namespaces it is the worst of their states. */
 export interface WatchState extends ReflectorState {

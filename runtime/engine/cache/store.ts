@@ -1,7 +1,7 @@
 /** Stores the objects of one watch, indexes them, and reports each change. */
 
 import { deepFreeze, member } from '../../encoding/json.ts';
-import { keyText } from '../../encoding/object-key.ts';
+import { keyOf, keyText } from '../../encoding/object-key.ts';
 import type { Change, KubeObject, ObjectKey, Watch, Where } from '../types.ts';
 
 export interface Store<T extends KubeObject> {
@@ -81,10 +81,6 @@ export function createStore<T extends KubeObject>({ watch, onChange, owners, fre
     owned: (object, manager, subresource) =>
       ownership.get(object)?.find((one) => one.manager === manager && one.subresource === subresource)?.fields,
   };
-}
-
-export function keyOf({ metadata: { namespace, name = '' } }: KubeObject): ObjectKey {
-  return { namespace, name };
 }
 
 /** Drops everything but the metadata, because an API server without `PartialObjectMetadata` sends whole objects. */

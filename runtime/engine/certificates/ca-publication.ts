@@ -57,7 +57,7 @@ export function publication(options: PublicationOptions): Publication {
   let problems: readonly string[] | undefined;
 
   async function refresh(bundle: string): Promise<void> {
-    const found = await Promise.all(configurations.map((ref) => seen(ref, bundle)));
+    const found = await Promise.all(configurations.map((ref) => readAndPatch(ref, bundle)));
     const now = configurations.flatMap((ref, at) => {
       const problem = configurationProblem(ref, found[at], endpoint);
       gauge.set({ kind: ref.kind.kind, name: ref.name }, problem === undefined ? 0 : 1);
@@ -69,7 +69,7 @@ export function publication(options: PublicationOptions): Publication {
   }
 
   /** Reads the configuration and patches our bundle in. A concurrent change is left to the next refresh. */
-  async function seen(ref: ConfigurationRef, bundle: string): Promise<WebhookConfigurationObject | undefined> {
+  async function readAndPatch(ref: ConfigurationRef, bundle: string): Promise<WebhookConfigurationObject | undefined> {
     const { patch } = options;
     const configuration = await reader.get(ref.kind, { name: ref.name });
     if (configuration === undefined || patch === undefined) return configuration;

@@ -9,10 +9,10 @@ import { watchDirectory } from '../../process/watch-directory.ts';
 import type { ServingCertificate } from '../admission/server.ts';
 import { keyPairProblem } from './authority.ts';
 import { publication } from './ca-publication.ts';
-import type { CertificateKeeper, KeeperOptions } from './self-managed.ts';
+import type { CertificateManager, CommonCertificateOptions } from './self-managed.ts';
 import { serving } from './serving.ts';
 
-export interface CertificateFilesOptions extends KeeperOptions {
+export interface CertificateFilesOptions extends CommonCertificateOptions {
   /** The directory with `tls.crt` and `tls.key`. Whoever issues them must also set each `caBundle`. */
   readonly directory: string;
   /** Polling interval, default 60,000. A file change or a call of `refresh` takes effect immediately. */
@@ -23,7 +23,7 @@ export interface CertificateFilesOptions extends KeeperOptions {
  * Watches the files and writes nothing to the cluster. The files and `caBundle` may change in either order: a new
  * certificate waits until it is trusted, as long as the previous one is valid.
  */
-export function followCertificateFiles(options: CertificateFilesOptions): CertificateKeeper {
+export function followCertificateFiles(options: CertificateFilesOptions): CertificateManager {
   const { directory, log, clock = systemClock, settleMs = 10_000, pollMs = 60_000 } = options;
   const published = publication({ ...options, clock });
   const served = serving({ ...options, clock, settleMs, publication: published });

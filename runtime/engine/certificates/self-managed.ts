@@ -16,7 +16,7 @@ import { certificateStore, type Stored } from './secret-store.ts';
 import { serving } from './serving.ts';
 
 /** The options that self-managed and mounted certificates share. */
-export interface KeeperOptions extends Omit<PublicationOptions, 'patch' | 'clock'> {
+export interface CommonCertificateOptions extends Omit<PublicationOptions, 'patch' | 'clock'> {
   readonly health: Health;
   readonly clock?: Clock;
   /** Delay between publishing a new CA and serving its first leaf. Default 10,000. */
@@ -25,7 +25,7 @@ export interface KeeperOptions extends Omit<PublicationOptions, 'patch' | 'clock
   readonly newAuthorityMs?: number;
 }
 
-export interface CertificateOptions extends KeeperOptions {
+export interface CertificateOptions extends CommonCertificateOptions {
   readonly client: Pick<Client, 'create' | 'replace' | 'jsonPatch'>;
   readonly secret: { readonly kind: Kind<SecretObject>; readonly key: ObjectKey };
   /** Labels that mark the Secret as ours. */
@@ -40,7 +40,7 @@ export interface CertificateOptions extends KeeperOptions {
   readonly pollMs?: number;
 }
 
-export interface CertificateKeeper {
+export interface CertificateManager {
   /** Resolves when there is a certificate to serve. */
   readonly certificate: Promise<Live<ServingCertificate>>;
   /** Checks immediately. Call it when the Secret or a webhook configuration may have changed. */
@@ -56,7 +56,7 @@ export interface CertificateKeeper {
  * one. Its first leaf is stored and served only after the API servers have had time to notice. The old CA stays
  * published until it expires, for replicas that still serve its leaf.
  */
-export function keepCertificates(options: CertificateOptions): CertificateKeeper {
+export function manageCertificates(options: CertificateOptions): CertificateManager {
   const parts = partsOf(options);
   let previousBundle = '';
   const task = repeatTask(parts, options.pollMs ?? 30_000, async () => {
@@ -78,13 +78,13 @@ export function keepCertificates(options: CertificateOptions): CertificateKeeper
 type Parts = ReturnType<typeof partsOf>;
 
 /** Maximum length of a common name, RFC 5280 appendix A. */
-const longestName = 64;
+const maxCommonNameLength = 64;
 
 function partsOf(options: CertificateOptions) {
   const { clock = systemClock, settleMs = 10_000, lifetimes = defaultLifetimes, log, secret } = options;
   if (lifetimes.leafMs * 3 > lifetimes.authorityMs)
     throw new RangeError('a leaf may live a third of its authority at most');
-  const commonName = keyText(secret.key).slice(0, longestName);
+  const commonName = keyText(secret.key).slice(0, maxCommonNameLength);
   const { client, fieldManager } = options;
   const published = publication({ ...options, clock, patch: { client, fieldManager, commonName } });
   const served = serving({ ...options, clock, settleMs, publication: published });

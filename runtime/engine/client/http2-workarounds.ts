@@ -6,7 +6,7 @@ import type { Dispatcher } from 'undici';
 import { isObject } from '../../encoding/json.ts';
 
 const codes: readonly unknown[] = ['ERR_HTTP2_INVALID_SESSION', 'ERR_HTTP2_GOAWAY_SESSION'];
-const deepest = 5;
+const maxCauseDepth = 5;
 
 /**
  * Whether the session had ended before the request began. undici (8.13) reconnects only if Node throws, but Node
@@ -15,7 +15,7 @@ const deepest = 5;
  */
 export function isDeadSession(error: unknown): boolean {
   let next = error;
-  for (let depth = 0; depth < deepest && next instanceof Error; depth += 1) {
+  for (let depth = 0; depth < maxCauseDepth && next instanceof Error; depth += 1) {
     if ('code' in next && codes.includes(next.code)) return true;
     next = next.cause;
   }

@@ -90,7 +90,7 @@ export function createTransport(options: TransportOptions): Transport {
   const { prefix, headers } = addressing(origin, options);
   const meter = requestMeter(options.metrics, clock);
   let agent = createAgent(options);
-  const uncatch = catchStreamErrors();
+  const stopCatching = catchStreamErrors();
   const retired = new Set<Dispatcher>();
   let droppedAt = -Infinity;
 
@@ -108,7 +108,7 @@ export function createTransport(options: TransportOptions): Transport {
   };
 
   /** Sends the request. Retries once on a new connection after a dead session. */
-  async function attempt(spec: Authorized, signal: AbortSignal, isAgain = false): Promise<Dispatcher.ResponseData> {
+  async function attempt(spec: Authorized, signal: AbortSignal, isRetry = false): Promise<Dispatcher.ResponseData> {
     const wait = limiter.reserve();
     if (wait > 0) await pause(clock, wait, signal);
     signal.throwIfAborted();
@@ -137,12 +137,12 @@ export function createTransport(options: TransportOptions): Transport {
       done('<error>');
       if (!isDeadSession(error)) throw error;
       replace(used);
-      if (isAgain) throw error;
+      if (isRetry) throw error;
       return attempt(spec, signal, true);
     }
   }
 
-  async function repeated<T>(spec: Authorized, signal: AbortSignal, read: Read<T>): Promise<T> {
+  async function withRetries<T>(spec: Authorized, signal: AbortSignal, read: Read<T>): Promise<T> {
     for (let retry = 0; ; retry += 1) {
       try {
         const response = await attempt(spec, signal);
@@ -162,7 +162,7 @@ export function createTransport(options: TransportOptions): Transport {
    * Runs under the request's deadline, which begins after the login, because that may wait for a person. A timeout also
    * drops the connections, which may be dead. After a 401 it runs once more with fresh credentials.
    */
-  async function within<T>(spec: RequestSpec, run: Run<T>, isFresh = false): Promise<T> {
+  async function withLoginAndDeadline<T>(spec: RequestSpec, run: Run<T>, isFresh = false): Promise<T> {
     const login = connection.authorization();
     const authorization = await (spec.signal === undefined ? login : abandonable(login, spec.signal));
     const used = agent;
@@ -178,32 +178,32 @@ export function createTransport(options: TransportOptions): Transport {
     connection.refresh(authorization);
     // A new client certificate takes effect only on a new connection.
     replace(used);
-    return within(spec, run, true);
+    return withLoginAndDeadline(spec, run, true);
   }
 
   return {
     request: (given) =>
-      within(given, async (spec, deadline) => {
-        const answer = await repeated(spec, deadline.signal, ({ body }): Promise<unknown> => body.json());
+      withLoginAndDeadline(given, async (spec, deadline) => {
+        const answer = await withRetries(spec, deadline.signal, ({ body }): Promise<unknown> => body.json());
         deadline.end();
         return answer;
       }),
     stream: (given) =>
-      within(given, async (spec, deadline) => {
-        const body = await repeated(spec, deadline.signal, (response) => Promise.resolve(response.body));
+      withLoginAndDeadline(given, async (spec, deadline) => {
+        const body = await withRetries(spec, deadline.signal, (response) => Promise.resolve(response.body));
         deadline.disarm();
         return body;
       }),
     proxied: (given, mark) =>
-      within(given, async (spec, deadline) => {
-        const answer = await repeated({ ...spec, mark }, deadline.signal, readWhole);
+      withLoginAndDeadline(given, async (spec, deadline) => {
+        const answer = await withRetries({ ...spec, mark }, deadline.signal, readWhole);
         deadline.end();
         return answer;
       }),
     dropConnections,
     close: async () => {
       await Promise.all([agent, ...retired].map((one) => one.destroy()));
-      uncatch();
+      stopCatching();
     },
   };
 }

@@ -32,12 +32,12 @@ export function controllerMetrics(metrics: Metrics, controller: string, concurre
     help: 'Passes under way.',
     labels: ['controller'],
   });
-  const most = metrics.gauge<'controller'>({
+  const maxWorkers = metrics.gauge<'controller'>({
     name: 'controller_runtime_max_concurrent_reconciles',
     help: 'Most passes at once.',
     labels: ['controller'],
   });
-  most.set(labels, concurrency);
+  maxWorkers.set(labels, concurrency);
   errors.inc(labels, 0);
   return {
     result: (result) => {

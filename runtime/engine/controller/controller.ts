@@ -2,11 +2,10 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { isEqualJson } from '../../encoding/json.ts';
-import { keyText } from '../../encoding/object-key.ts';
+import { keyOf, keyText } from '../../encoding/object-key.ts';
 import { createDeadline } from '../../process/deadline.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Metrics } from '../../process/metrics.ts';
-import { keyOf } from '../cache/store.ts';
 import { liveReader } from '../client/client.ts';
 import { writerOf } from '../client/writer.ts';
 import { isConflict, isOtherUid, LostLease } from '../errors.ts';
@@ -48,7 +47,7 @@ const turnMs = 10;
  * request never waits for I/O. Without yielding, a new leader would process its whole queue while Lease renewals and
  * admission requests wait.
  */
-function createGiveWay(): () => Promise<void> {
+function createYieldCpu(): () => Promise<void> {
   let sinceMs = performance.now();
   return async () => {
     if (performance.now() - sinceMs < turnMs) return;
@@ -64,7 +63,7 @@ export function createControllerRun(options: ControllerOptions): ControllerRun {
   const failures = createFailureLog(options.log.child({ controller: controller.name }));
   const reconcile = createReconcile(controller, options);
   const signal = AbortSignal.any([options.signal, aborting.signal]);
-  const giveWay = createGiveWay();
+  const yieldCpu = createYieldCpu();
   let active = 0;
   const unfinished = new Set<string>();
   let unsubscribe: readonly (() => void)[] = [];
@@ -85,7 +84,7 @@ export function createControllerRun(options: ControllerOptions): ControllerRun {
     meter.active(active);
     if (outcome.type === 'done' || outcome.type === 'gone') unfinished.delete(key);
     settle(key, outcome, { queue, meter, failures });
-    if (queue.depth > 0) await giveWay();
+    if (queue.depth > 0) await yieldCpu();
   };
   const queue: Queue = createQueue({
     name: controller.name,

@@ -1,7 +1,7 @@
 /** Starts and stops the watches that a controller needs only in some states of the cluster. */
 
+import { keyOf } from '../../encoding/object-key.ts';
 import type { Cache } from '../cache/cache.ts';
-import { keyOf } from '../cache/store.ts';
 import type { Controller, ObjectKey, Watch } from '../types.ts';
 
 /** Keeps `Controller.dependentWatches` running. Returns the stop function. */

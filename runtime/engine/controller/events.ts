@@ -41,8 +41,8 @@ export interface EventOptions {
 const eventKind: Kind = { apiVersion: 'events.k8s.io/v1', kind: 'Event', plural: 'events', namespaced: true };
 const maxQueued = 1_000;
 /** The number of concurrent writes. When many objects start together, a single writer would fall far behind. */
-const writers = 8;
-const tries = 4;
+const maxConcurrentWrites = 8;
+const maxAttempts = 4;
 /** The delay before a retry is random, between half of this and all of it. */
 const retryMs = 10_000;
 /** The rate limit for each object: a burst of 25 events, then one every five minutes. */
@@ -61,7 +61,7 @@ export function createEvents(options: EventOptions): EventRecorder {
 
   function pump(): void {
     for (const [series, guard] of waiting) {
-      if (writing.size >= writers) return;
+      if (writing.size >= maxConcurrentWrites) return;
       if (writing.has(series)) continue;
       waiting.delete(series);
       if (isDue(series, clock.monotonicMs())) void write(series, guard);
@@ -152,7 +152,7 @@ async function writeSeries(series: Series, options: EventOptions, call: EventCal
     } catch (error) {
       // The event has expired on the server, so the next occurrence creates it again.
       if (isNotFound(error)) series.writtenCount = 0;
-      const isFinal = error instanceof LostLease || isRefusal(error) || call.signal.aborted || attempt >= tries;
+      const isFinal = error instanceof LostLease || isRefusal(error) || call.signal.aborted || attempt >= maxAttempts;
       if (isFinal) {
         log.debug('event given up', { reason: sentenceOf(error), event: series.input.event.reason, attempt });
         return error instanceof ApiError ? String(error.status) : 'unreachable';

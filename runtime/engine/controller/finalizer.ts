@@ -1,6 +1,6 @@
 /** Adds and removes a controller's finalizer without touching other finalizers. */
 
-import { keyOf } from '../cache/store.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import { type CallOptions, type Client, liveReader } from '../client/client.ts';
 import { ApiError, isNotFound } from '../errors.ts';
 import type { Kind, KubeObject, ObjectRef } from '../types.ts';

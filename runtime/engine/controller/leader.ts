@@ -53,7 +53,7 @@ export interface LeaderElection extends Leadership {
 }
 
 /** Two missed deadlines within this many lease durations suggest that the process is starved of CPU. */
-const relapseDurations = 8;
+const starvationWindowLeases = 8;
 
 /**
  * After losing the lease, the process competes again, and usually wins while the Lease still names it. If it misses its
@@ -68,7 +68,7 @@ export function createLeaderElection(options: LeaderOptions): LeaderElection {
   let problem: string | undefined;
   let renewedMs = -Infinity;
   let missedMs = -Infinity;
-  let awayUntilMs = -Infinity;
+  let pausedUntilMs = -Infinity;
   let running = Promise.resolve();
   let cancelLoss = (): void => {};
 
@@ -87,16 +87,16 @@ export function createLeaderElection(options: LeaderOptions): LeaderElection {
       cancelLoss = clock.after(renewDeadlineMs - (nowMs - renewedMs), checkLoss);
       return;
     }
-    if (nowMs - missedMs < relapseDurations * durationMs) awayUntilMs = nowMs + durationMs + 3 * retryMs;
+    if (nowMs - missedMs < starvationWindowLeases * durationMs) pausedUntilMs = nowMs + durationMs + 3 * retryMs;
     missedMs = nowMs;
     lose(`it could not be renewed for ${renewDeadlineMs} ms: ${problem ?? 'no answer'}`);
   };
-  const isAway = (): boolean => clock.monotonicMs() < awayUntilMs;
+  const isPaused = (): boolean => clock.monotonicMs() < pausedUntilMs;
   const renewed = (sentMs: number): void => {
     // Count from before the request, because other replicas may start counting at any moment after that.
     renewedMs = sentMs;
     problem = undefined;
-    if (state !== 'standby' || !isFresh() || isAway()) return;
+    if (state !== 'standby' || !isFresh() || isPaused()) return;
     state = 'held';
     isLeader(true);
     log.info('lease acquired', { lease: options.lease.name, identity: options.identity });
@@ -123,7 +123,7 @@ export function createLeaderElection(options: LeaderOptions): LeaderElection {
       }
       // The period counts from the request, so that a slow attempt leaves time for another before the deadline.
       await pause(clock, sentMs + retryMs * (1 + 0.2 * random()) - clock.monotonicMs(), stopping.signal);
-      if (isAway()) await pause(clock, awayUntilMs - clock.monotonicMs(), stopping.signal);
+      if (isPaused()) await pause(clock, pausedUntilMs - clock.monotonicMs(), stopping.signal);
     }
   }
 

@@ -24,14 +24,14 @@ export function leaseTime(at: Date): string {
   return at.toISOString().replace(/(\.\d{3})Z$/, '$1000Z');
 }
 
-export interface Holder {
+export interface LeaseHolder {
   readonly identity: string;
   readonly durationSeconds: number;
   readonly annotations?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Builds the first version of a Lease, held by `holder`. */
-export function newLease(key: ObjectKey, holder: Holder, now: Date): LeaseObject {
+export function newLease(key: ObjectKey, holder: LeaseHolder, now: Date): LeaseObject {
   return {
     apiVersion: leaseKind.apiVersion,
     kind: leaseKind.kind,
@@ -41,7 +41,7 @@ export function newLease(key: ObjectKey, holder: Holder, now: Date): LeaseObject
 }
 
 /** Renews the lease if `holder` already holds it, and records a transition otherwise. Other fields are preserved. */
-export function taken(lease: LeaseObject, holder: Holder, now: Date): LeaseObject {
+export function taken(lease: LeaseObject, holder: LeaseHolder, now: Date): LeaseObject {
   const { spec = {} } = lease;
   const metadata = annotated(lease.metadata, holder);
   if (spec.holderIdentity === holder.identity) return { ...lease, metadata, spec: { ...spec, ...heldBy(holder, now) } };
@@ -59,10 +59,10 @@ export function released(lease: LeaseObject, now: Date): LeaseObject {
   return { ...lease, spec };
 }
 
-function annotated(metadata: ObjectMeta, { annotations }: Holder): ObjectMeta {
+function annotated(metadata: ObjectMeta, { annotations }: LeaseHolder): ObjectMeta {
   return annotations ? { ...metadata, annotations: { ...metadata.annotations, ...annotations } } : metadata;
 }
 
-function heldBy({ identity, durationSeconds }: Holder, now: Date): LeaseSpec {
+function heldBy({ identity, durationSeconds }: LeaseHolder, now: Date): LeaseSpec {
   return { holderIdentity: identity, leaseDurationSeconds: durationSeconds, renewTime: leaseTime(now) };
 }

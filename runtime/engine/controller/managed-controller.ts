@@ -3,9 +3,9 @@
  * when the term ends. The next term gets a new instance.
  */
 
+import { keyOf } from '../../encoding/object-key.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import type { Metrics } from '../../process/metrics.ts';
-import { keyOf } from '../cache/store.ts';
 import type { Controller, ObjectKey, Watch } from '../types.ts';
 import { createCacheSync } from './cache-sync.ts';
 import { type ControllerOptions, type ControllerRun, createControllerRun } from './controller.ts';

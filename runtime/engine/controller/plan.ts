@@ -1,9 +1,9 @@
 /** Executes a controller's plan in order and skips the steps that would change nothing. */
 
 import { isEqualJson, isObject, type JsonRecord, member } from '../../encoding/json.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import { kubeTime, unchangedSince } from '../../encoding/time.ts';
 import type { Cache, Peeked } from '../cache/cache.ts';
-import { keyOf } from '../cache/store.ts';
 import type { CallOptions, Client } from '../client/client.ts';
 import { isAlreadyExists, isInvalid, isNotFound, isOtherUid, isRefusedAs } from '../errors.ts';
 import type { Fragment, Kind, KubeObject, MergePatch, ObjectRef, Plan } from '../types.ts';

@@ -4,8 +4,7 @@
  */
 
 import { isEqualJson } from '../../encoding/json.ts';
-import { keyText } from '../../encoding/object-key.ts';
-import { keyOf } from '../cache/store.ts';
+import { keyOf, keyText } from '../../encoding/object-key.ts';
 import type { Fragment, KubeObject } from '../types.ts';
 import type { Expectations } from './expectations.ts';
 

@@ -26,21 +26,21 @@ export interface Connection extends Stream {
  */
 const allowance = { messages: 10, pieces: 40 } as const;
 /** Each line that the server sends allows the client this many extra messages, for its replies. */
-const answers = 2;
+const repliesPerLine = 2;
 const emptyLine = Buffer.from('\n');
 
 /** Starts the TLS handshake. The connection is closed if the client exceeds a limit or sends invalid JSON. */
 export function openConnection(raw: Socket, secureContext: SecureContext, clock: Clock): Connection {
   const socket = new TLSSocket(raw, { isServer: true, secureContext, ALPNProtocols: [lineProtocol] });
   let listener: StreamListener | undefined;
-  let heardMs = clock.monotonicMs();
-  let wroteMs = heardMs;
+  let lastReadMs = clock.monotonicMs();
+  let lastWriteMs = lastReadMs;
   let messages: number = allowance.messages;
   let pieces: number = allowance.pieces;
 
   const end = (): void => void socket.destroy();
   const write = (line: Uint8Array): void => {
-    wroteMs = clock.monotonicMs();
+    lastWriteMs = clock.monotonicMs();
     if (socket.writable) socket.write(line);
   };
   const read = (message: unknown): void => {
@@ -51,7 +51,7 @@ export function openConnection(raw: Socket, secureContext: SecureContext, clock:
   const received: unknown[] = [];
   const parse = createLineParser((message) => received.push(message), longestLine.fromClient);
   socket.on('data', (piece: Buffer) => {
-    heardMs = clock.monotonicMs();
+    lastReadMs = clock.monotonicMs();
     pieces -= 1;
     try {
       if (pieces < 0) end();
@@ -66,8 +66,8 @@ export function openConnection(raw: Socket, secureContext: SecureContext, clock:
 
   return {
     send: (line) => {
-      messages += answers;
-      pieces += answers;
+      messages += repliesPerLine;
+      pieces += repliesPerLine;
       write(line);
     },
     end,
@@ -79,8 +79,8 @@ export function openConnection(raw: Socket, secureContext: SecureContext, clock:
     tick: (nowMs) => {
       messages = allowance.messages;
       pieces = allowance.pieces;
-      if (nowMs - heardMs >= heartbeat.server.silenceMs) end();
-      else if (nowMs - wroteMs >= heartbeat.server.everyMs) write(emptyLine);
+      if (nowMs - lastReadMs >= heartbeat.server.silenceMs) end();
+      else if (nowMs - lastWriteMs >= heartbeat.server.everyMs) write(emptyLine);
     },
     get isOpen() {
       return socket.writable;

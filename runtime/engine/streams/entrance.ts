@@ -48,16 +48,16 @@ const handshakesInOneTurn = 8;
  * While sockets keep arriving, handshakes are postponed for up to this many turns of the event loop. Node accepts only
  * one socket per turn, and the time that the others spend in the kernel's backlog cannot be measured.
  */
-const arrivalsFirst = 64;
+const maxPostponedTurns = 64;
 /** After this long, a silent connection may be closed to make room for a waiting one. */
-const leastHelloMs = 3_000;
+const minHelloMs = 3_000;
 /** Caps the waiting sockets when the process has no memory limit, so that file descriptors do not run out. */
-const mostWaiting = 16_384;
+const maxWaiting = 16_384;
 /**
  * A socket that has waited this long is closed without a handshake. Its client is about to give up, and a queue of such
  * handshakes would never drain.
  */
-const longestWaitMs = heartbeat.client.silenceMs - 5_000;
+const maxWaitMs = heartbeat.client.silenceMs - 5_000;
 
 export function createEntrance({ room, monotonicMs, open, check, ...options }: EntranceOptions): Entrance {
   const limits = { ...defaultLimits, ...options.limits };
@@ -83,7 +83,7 @@ export function createEntrance({ room, monotonicMs, open, check, ...options }: E
         soon();
       });
     }
-    arrivals.inARow = arrivals.inThisTurn === 0 ? 0 : (arrivals.inARow + 1) % arrivalsFirst;
+    arrivals.inARow = arrivals.inThisTurn === 0 ? 0 : (arrivals.inARow + 1) % maxPostponedTurns;
     arrivals.inThisTurn = 0;
     if (arrivals.inARow > 0) soon();
     else beginHandshakes();
@@ -94,7 +94,7 @@ export function createEntrance({ room, monotonicMs, open, check, ...options }: E
     let begun = 0;
     for (const socket of waiting.keys()) {
       if (begun === handshakesInOneTurn) return soon();
-      if (silent.size >= limits.silent && !endOldest(leastHelloMs)) return;
+      if (silent.size >= limits.silent && !endOldest(minHelloMs)) return;
       waiting.delete(socket);
       if (!socket.destroyed) begin(open(socket));
       begun += 1;
@@ -103,7 +103,7 @@ export function createEntrance({ room, monotonicMs, open, check, ...options }: E
 
   function closeStale(): void {
     for (const [socket, sinceMs] of waiting) {
-      if (monotonicMs() - sinceMs < longestWaitMs) return;
+      if (monotonicMs() - sinceMs < maxWaitMs) return;
       waiting.delete(socket);
       socket.destroy();
     }
@@ -124,9 +124,9 @@ export function createEntrance({ room, monotonicMs, open, check, ...options }: E
     });
   }
 
-  function endOldest(leastAgeMs: number): boolean {
+  function endOldest(minAgeMs: number): boolean {
     const [oldest] = silent;
-    if (oldest === undefined || monotonicMs() - oldest[1] < leastAgeMs) return false;
+    if (oldest === undefined || monotonicMs() - oldest[1] < minAgeMs) return false;
     oldest[0].end();
     return silent.delete(oldest[0]);
   }
@@ -134,7 +134,7 @@ export function createEntrance({ room, monotonicMs, open, check, ...options }: E
   return {
     enter: (socket) => {
       socket.on('error', () => socket.destroy());
-      if (waiting.size >= Math.max(limits.waiting, Math.min(room(), mostWaiting))) socket.destroy();
+      if (waiting.size >= Math.max(limits.waiting, Math.min(room(), maxWaiting))) socket.destroy();
       else waiting.set(socket, monotonicMs());
       arrivals.inThisTurn += 1;
       soon();

@@ -29,7 +29,7 @@ export interface StreamServerOptions {
   /** Tokens must be for this audience. */
   readonly audience: string;
   /** The number of streams that fit in the memory limit. */
-  readonly mostStreams: number;
+  readonly maxStreams: number;
   readonly limits?: Partial<EntranceLimits>;
   readonly clock: Clock;
   readonly health: Health;
@@ -52,7 +52,7 @@ const accepted = lineOf({ accepted: true });
 
 /** Registers the metrics and the check `streams` (degraded). The port is closed until the returned function is called. */
 export function createStreamServer(options: StreamServerOptions): ServeStreams {
-  const { metrics, health, log, mostStreams } = options;
+  const { metrics, health, log, maxStreams } = options;
   const streams = new Set<Connection>();
   const problems: Problems = new Map();
   metrics.gauge({
@@ -66,7 +66,7 @@ export function createStreamServer(options: StreamServerOptions): ServeStreams {
     labels: ['cause'],
   });
   health.degraded('streams', () => {
-    if (streams.size < mostStreams) problems.delete('memory');
+    if (streams.size < maxStreams) problems.delete('memory');
     return [...problems.values()].join('; ') || undefined;
   });
   const refuse: Parts['refuse'] = (connection, refusal) => {
@@ -85,7 +85,7 @@ function serve(parts: Parts): () => void {
   const server = createServer({ pauseOnConnect: true, noDelay: true });
   const entrance = createEntrance({
     limits: parts.limits,
-    room: () => parts.mostStreams - streams.size,
+    room: () => parts.maxStreams - streams.size,
     monotonicMs: () => clock.monotonicMs(),
     open: (socket) => openConnection(socket, (context ?? createSecureContext)(), clock),
     check: (connection, first) =>
@@ -154,8 +154,8 @@ async function admit(parts: Parts, connection: Connection, first: unknown): Prom
   const pod = await identify(parts, token);
   if (!connection.isOpen) return;
   if ('cause' in pod) return refuse(connection, pod);
-  if (streams.size >= parts.mostStreams) {
-    const sentence = `the memory limit allows ${parts.mostStreams} streams, and more pods ask for one; raise it on every replica`;
+  if (streams.size >= parts.maxStreams) {
+    const sentence = `the memory limit allows ${parts.maxStreams} streams, and more pods ask for one; raise it on every replica`;
     setProblem(parts, 'memory', sentence);
     return refuse(connection, { cause: 'memory', sentence });
   }

@@ -3,11 +3,11 @@
 import { kinds } from '../../api/kinds.ts';
 import { fieldManagers, generatedCardName } from '../../api/names.ts';
 import { member } from '../../encoding/json.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import type { KubeObject, LiveReader, ManagedFields, ObserveContext, Reader } from '../../engine/types.ts';
 import { agentCards, cardsOf } from '../../workload/cards/agent-cards.ts';
 import { lastManager } from '../../workload/field-managers.ts';
 import type { WorkloadRow } from '../../workload/kinds.ts';
-import { keyOf } from '../../workload/trigger.ts';
 import { namespaces } from '../../workload/watches.ts';
 import { workloadOf } from '../../workload/workload.ts';
 import { syncStepOf } from './decide.ts';

@@ -1,11 +1,12 @@
 /** Deletes a generated card that lost its owner, as with `--cascade=orphan`. The garbage collector never would. */
 
 import type { AgentCard } from '../../api/agent-card.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import type { ObjectKey, ObserveContext, Plan, Reader, Trigger } from '../../engine/types.ts';
 import { cardsOf, isGenerated } from '../../workload/cards/agent-cards.ts';
 import { lookUpTarget } from '../../workload/find.ts';
 import type { WorkloadRow } from '../../workload/kinds.ts';
-import { keyOf, namespaceOf, trigger } from '../../workload/trigger.ts';
+import { namespaceOf, trigger } from '../../workload/trigger.ts';
 import { namespaces } from '../../workload/watches.ts';
 import { workloadOf } from '../../workload/workload.ts';
 import { notWithdrawn, withdrawn } from './decide.ts';

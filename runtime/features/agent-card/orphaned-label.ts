@@ -3,13 +3,14 @@
 import type { AgentCard } from '../../api/agent-card.ts';
 import { labels } from '../../api/names.ts';
 import type { TargetRef } from '../../api/target-ref.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import type { Change, KubeObject, ObjectKey, ObjectRef, Plan, Reader, Trigger, Watch } from '../../engine/types.ts';
 import { agentCards, cardsOf, targetOf } from '../../workload/cards/agent-cards.ts';
 import { lookUpTarget } from '../../workload/find.ts';
 import { workloadRows } from '../../workload/kinds.ts';
 import { controllerUid, ownerOf } from '../../workload/owner.ts';
 import { podOwnersOf } from '../../workload/pods.ts';
-import { keyOf, trigger } from '../../workload/trigger.ts';
+import { trigger } from '../../workload/trigger.ts';
 import { enrolledPods, enrolledReplicaSets, targetIndex } from '../../workload/watches.ts';
 import { isSetByOperator, labelledPods, verifiedLabelPatch, verifiedPods } from './labelled-pods.ts';
 

@@ -4,12 +4,12 @@
  */
 
 import { fieldManagers } from '../../api/names.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import type { LiveReader, ObjectKey } from '../../engine/types.ts';
 import { enrolled } from '../../workload/enrolment.ts';
 import { isReady } from '../../workload/pods.ts';
 import { serviceTargets } from '../../workload/services.ts';
 import type { LedgerReader } from '../../workload/sidecars/ledger-types.ts';
-import { keyOf } from '../../workload/trigger.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { DryRuns } from './dry-run/dry-runs.ts';
 import type { DryRunClient } from './dry-run/read.ts';

@@ -12,6 +12,7 @@ import { annotations, labels } from '../../api/names.ts';
 import { csiProfileLabel } from '../../config/injection/csi-driver.ts';
 import { idRangesOf } from '../../config/injection/id-ranges.ts';
 import { authBridgeConfigMaps, type ConfigWatches } from '../../config/read.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import type { Change, KubeObject, ObjectKey, Reader, Trigger, Watch } from '../../engine/types.ts';
 import { agentCards } from '../../workload/cards/agent-cards.ts';
 import { lookUpTarget } from '../../workload/find.ts';
@@ -24,7 +25,6 @@ import { selectedTargets } from '../../workload/services.ts';
 import {
   isNewData,
   isSame,
-  keyOf,
   namespaceOf,
   targetQueries,
   targetsOf,

@@ -16,6 +16,7 @@ import { containerOf } from '../../config/injection/components.ts';
 import { type Provider, realmKey } from '../../config/providers.ts';
 import type { ConfigWatches, PlatformReader } from '../../config/read.ts';
 import { type Registrar, registrarsOf } from '../../config/registrars.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import type {
   Clock,
   Controller,
@@ -33,7 +34,7 @@ import { createIdpClient } from '../../oauth/fetch.ts';
 import { findTarget } from '../../workload/find.ts';
 import { workloadRows } from '../../workload/kinds.ts';
 import { podsOf } from '../../workload/pods.ts';
-import { fileSources, keyOf, trigger } from '../../workload/trigger.ts';
+import { fileSources, trigger } from '../../workload/trigger.ts';
 import { agentRuntimes, enrolledPods, enrolledReplicaSets, namespaces } from '../../workload/watches.ts';
 import { decide, type Observed, release } from './decide.ts';
 import { createKeycloak } from './keycloak/provider.ts';

@@ -5,9 +5,10 @@
 
 import { labels } from '../../api/names.ts';
 import type { ConfigWatches } from '../../config/read.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import type { Change, ObjectKey, Reader, Trigger } from '../../engine/types.ts';
 import { workloadRows } from '../../workload/kinds.ts';
-import { isNewData, isSame, keyOf, namespaceOf, targetQueries, trigger } from '../../workload/trigger.ts';
+import { isNewData, isSame, namespaceOf, targetQueries, trigger } from '../../workload/trigger.ts';
 import { agentRuntimes, namespaces, workloadIndex } from '../../workload/watches.ts';
 import { refusalOf } from './observe.ts';
 

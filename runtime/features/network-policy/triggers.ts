@@ -3,11 +3,12 @@
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { ConfigMap, NetworkPolicy } from '../../api/kubernetes.ts';
 import type { ConfigWatches } from '../../config/read.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import type { Change, KubeObject, ObjectKey, Reader, Trigger } from '../../engine/types.ts';
 import { agentCards, everyCard, targetOf } from '../../workload/cards/agent-cards.ts';
 import { lookUpTarget } from '../../workload/find.ts';
 import { type WorkloadRow, workloadRows } from '../../workload/kinds.ts';
-import { isNewData, isSame, keyOf, namespaceOf, trigger, versionsOf } from '../../workload/trigger.ts';
+import { isNewData, isSame, namespaceOf, trigger, versionsOf } from '../../workload/trigger.ts';
 import { selectsPods } from './other-policies.ts';
 import { controllingCard } from './ownership.ts';
 import { cardsForPolicy, cardsOf, cardsOfName } from './policy-name.ts';

@@ -6,9 +6,9 @@
 import { readHealth } from '../../api/sidecar-health.ts';
 import { readAnswer, readHello } from '../../api/sidecar-messages.ts';
 import { type Hello, type Topic, topics } from '../../api/sidecar-stream.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import type { Clock, Stream, StreamHandler, StreamListener, StreamPod } from '../../engine/types.ts';
 import type { Ledger, Versions } from '../../workload/sidecars/ledger.ts';
-import { keyOf } from '../../workload/trigger.ts';
 import { type AccessFirst, createAccessFirst } from './access-first.ts';
 import type { FanOut, Follower } from './fan-out.ts';
 import type { Observed, observe } from './observe.ts';

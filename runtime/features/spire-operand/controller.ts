@@ -2,8 +2,9 @@
 
 import { fieldManagers } from '../../api/names.ts';
 import type { ConfigWatches, PlatformReader } from '../../config/read.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import type { Controller, Live, Log, Metrics, Reader } from '../../engine/types.ts';
-import { fileSources, keyOf, trigger } from '../../workload/trigger.ts';
+import { fileSources, trigger } from '../../workload/trigger.ts';
 import { csiDrivers } from '../../workload/watches.ts';
 import { decide } from './decide.ts';
 import { operandGauge } from './metrics.ts';

@@ -17,7 +17,7 @@ export interface Reviews {
   /** Returns undefined unless the token is valid for this install's audience. */
   readonly userOf: (token: string) => Promise<TokenUser | undefined>;
   /** Whether the user has the permission in the namespace, or in all namespaces if it is undefined. */
-  readonly may: (user: TokenUser, right: 'sees' | 'details', namespace: string | undefined) => Promise<boolean>;
+  readonly may: (user: TokenUser, permission: 'sees' | 'details', namespace: string | undefined) => Promise<boolean>;
 }
 
 export interface AccessOptions {
@@ -31,13 +31,13 @@ export interface AccessOptions {
 /** `address` is the client's IP address. */
 export type Access = (token: string | undefined, address: string) => Promise<Viewer | FleetError>;
 
-const rememberedMs = 60_000;
+const reviewTtlMs = 60_000;
 /**
  * The rate limit for reviews of unknown tokens. The limit per address keeps a pod that floods the port from locking out
  * users who come through the API server's proxy.
  */
-const allowance = { periodMs: 10_000, anAddress: 30, all: 200 } as const;
-const reviewsAtOnce = 8;
+const allowance = { periodMs: 10_000, perAddress: 30, all: 200 } as const;
+const maxConcurrentReviews = 8;
 
 const busy: FleetError = {
   error: 'busy',
@@ -46,7 +46,7 @@ const busy: FleetError = {
 
 export function createAccess(options: AccessOptions): Access {
   const { clock, operatorNamespace } = options;
-  const remembered = createMemo<Viewer | FleetError>(clock, rememberedMs);
+  const reviewed = createMemo<Viewer | FleetError>(clock, reviewTtlMs);
   /**
    * Tokens that were granted access before. They are exempt from the rate limit, so that a flood cannot lock out an
    * open page.
@@ -60,8 +60,8 @@ export function createAccess(options: AccessOptions): Access {
   return async (token, address) => {
     if (token === undefined || token === '') return invalid;
     const key = sha256Hex(token);
-    if (!remembered.has(key) && proven.get(key) === undefined && !spend(address)) return busy;
-    return await remembered.get(key, async () => {
+    if (!reviewed.has(key) && proven.get(key) === undefined && !spend(address)) return busy;
+    return await reviewed.get(key, async () => {
       const user = await options.reviews.userOf(token);
       const viewer = user === undefined ? invalid : await viewerOf(user, options);
       if ('sees' in viewer) proven.set(key, true);
@@ -77,7 +77,7 @@ function createAllowance(clock: AccessOptions['clock']): (address: string) => bo
     const nowMs = clock.monotonicMs();
     if (nowMs >= period.untilMs) period = { untilMs: nowMs + allowance.periodMs, all: 0, by: new Map() };
     const own = period.by.get(address) ?? 0;
-    if (own >= allowance.anAddress || period.all >= allowance.all) return false;
+    if (own >= allowance.perAddress || period.all >= allowance.all) return false;
     period.by.set(address, own + 1);
     period.all += 1;
     return true;
@@ -94,12 +94,12 @@ async function viewerOf(user: TokenUser, options: AccessOptions): Promise<Viewer
   const home = accountNamespace(user) ?? '';
   const isWatched = home !== '' && (watched.length === 0 || watched.includes(home));
   const candidates = home === operatorNamespace ? watched : isWatched ? [home] : [];
-  const scopeOf = async (right: 'sees' | 'details'): Promise<Scope> => {
-    if (await reviews.may(user, right, undefined)) return 'all';
+  const scopeOf = async (permission: 'sees' | 'details'): Promise<Scope> => {
+    if (await reviews.may(user, permission, undefined)) return 'all';
     const granted: string[] = [];
-    for (let at = 0; at < candidates.length; at += reviewsAtOnce) {
-      const some = candidates.slice(at, at + reviewsAtOnce);
-      const verdicts = await Promise.all(some.map((namespace) => reviews.may(user, right, namespace)));
+    for (let at = 0; at < candidates.length; at += maxConcurrentReviews) {
+      const some = candidates.slice(at, at + maxConcurrentReviews);
+      const verdicts = await Promise.all(some.map((namespace) => reviews.may(user, permission, namespace)));
       granted.push(...some.filter((_, index) => verdicts[index]));
     }
     return granted;

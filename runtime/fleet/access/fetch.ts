@@ -18,13 +18,18 @@ const kind: Kind<SubjectAccessReview> = {
   namespaced: false,
 };
 
-const rights = { sees: { verb: 'list' }, details: { verb: 'get', subresource: fleet.activity } } as const;
+const permissions = { sees: { verb: 'list' }, details: { verb: 'get', subresource: fleet.activity } } as const;
 
 export function createReviews(client: Pick<Client, 'create'>, audience: string): Reviews {
   return {
     userOf: (token) => reviewUser(client, token, audience),
-    may: async ({ username: user, uid, groups, extra }, right, namespace) => {
-      const resourceAttributes = { group: apiGroup, resource: kinds.agentRuntime.plural, namespace, ...rights[right] };
+    may: async ({ username: user, uid, groups, extra }, permission, namespace) => {
+      const resourceAttributes = {
+        group: apiGroup,
+        resource: kinds.agentRuntime.plural,
+        namespace,
+        ...permissions[permission],
+      };
       const spec = { user, uid, groups, extra, resourceAttributes };
       const review = { apiVersion: kind.apiVersion, kind: kind.kind, metadata: {}, spec };
       const { status } = await client.create<SubjectAccessReview>(kind, review, { retries: 0, deadlineMs: 10_000 });

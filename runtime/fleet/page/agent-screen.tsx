@@ -5,6 +5,7 @@
 
 import type { AgentAnswer, AgentKey, AgentRow, PodRow } from '../../api/fleet.ts';
 import { AgentSuccess, Latency } from './figures.tsx';
+import { rate } from './format.ts';
 import { Icon } from './icon.tsx';
 import { Live } from './live.tsx';
 import { Minutes } from './minutes.tsx';
@@ -15,7 +16,6 @@ import { Remedy } from './remedy.tsx';
 import { type Column, Table } from './table.tsx';
 import { Trouble } from './trouble.tsx';
 import { trustMarks } from './trust.ts';
-import { rate } from './words.ts';
 
 export function AgentScreen({ agent: { namespace, name } }: { readonly agent: AgentKey }) {
   return (
@@ -39,7 +39,7 @@ function Agent(answer: AgentAnswer) {
         <h1>{agent.name}</h1>
         <Mark icon={agent.state}>{stateWords[agent.state]}</Mark>
       </div>
-      <Standing {...answer} />
+      <ProblemsAndTrust {...answer} />
       <Traffic {...answer} />
       <Callees {...answer} />
       <div class="pair">
@@ -59,7 +59,7 @@ function Agent(answer: AgentAnswer) {
   );
 }
 
-function Standing({ trust, agent }: AgentAnswer) {
+function ProblemsAndTrust({ trust, agent }: AgentAnswer) {
   const hasCard = trust.state !== 'no-card';
   if (!hasCard && agent.troubles.length === 0) return null;
   return (

@@ -13,32 +13,32 @@ import { announceHeading, focusContent } from './focus.ts';
 import { Icon } from './icon.tsx';
 import { Paused } from './live.tsx';
 import { ManualScreen } from './manual-screen.tsx';
-import { linkTo, type Place, placeOf } from './place.ts';
+import { linkTo, type PageRoute, pageRouteOf } from './page-route.ts';
 import { RefusalsScreen } from './refusals-screen.tsx';
 import { RequestScreen } from './request-screen.tsx';
 import { ThemeSwitch } from './theme.tsx';
 
-type ListPlace = Extract<Place, { readonly screen: 'fleet' | 'refusals' }>;
+type ListRoute = Extract<PageRoute, { readonly screen: 'fleet' | 'refusals' }>;
 
-const isList = (place: Place): place is ListPlace => place.screen === 'fleet' || place.screen === 'refusals';
+const isList = (route: PageRoute): route is ListRoute => route.screen === 'fleet' || route.screen === 'refusals';
 
 export function App() {
-  const [place, setPlace] = useState(() => placeOf(location.hash));
+  const [route, setRoute] = useState(() => pageRouteOf(location.hash));
   const [isPaused, setPaused] = useState(false);
   // The filter and the namespace live here so that they survive a visit to another screen.
   const [filter, setFilter] = useState('');
   const namespace = useRef('');
-  if (isList(place)) namespace.current = place.namespace;
+  if (isList(route)) namespace.current = route.namespace;
   useLayoutEffect(() => {
     addEventListener('hashchange', () => {
-      setPlace(placeOf(location.hash));
+      setRoute(pageRouteOf(location.hash));
       // Leave the focus on the namespace selector, because each arrow key there changes the URL.
       if (!(document.activeElement instanceof HTMLSelectElement)) focusContent();
       scrollTo(0, 0);
     });
   }, []);
-  const tab = (screen: ListPlace['screen'], text: string) => (
-    <a href={linkTo({ screen, namespace: namespace.current })} aria-current={place.screen === screen && 'page'}>
+  const tab = (screen: ListRoute['screen'], text: string) => (
+    <a href={linkTo({ screen, namespace: namespace.current })} aria-current={route.screen === screen && 'page'}>
       {text}
     </a>
   );
@@ -56,7 +56,7 @@ export function App() {
           {tab('fleet', 'Fleet')}
           {tab('refusals', 'Refusals')}
         </nav>
-        <NamespaceChoice place={place} isPaused={isPaused} />
+        <NamespaceChoice route={route} isPaused={isPaused} />
         <RequestSearch />
         <span class="tools">
           <button type="button" title="Pause updates" aria-pressed={isPaused} onClick={() => setPaused(!isPaused)}>
@@ -66,11 +66,11 @@ export function App() {
         </span>
       </header>
       <main>
-        {place.screen === 'fleet' && <FleetScreen namespace={place.namespace} filter={filter} onFilter={setFilter} />}
-        {place.screen === 'refusals' && <RefusalsScreen namespace={place.namespace} />}
-        {place.screen === 'agent' && <AgentScreen agent={place} />}
-        {place.screen === 'request' && <RequestScreen id={place.id} />}
-        {place.screen === 'manual' && <ManualScreen page={place.page} section={place.section} />}
+        {route.screen === 'fleet' && <FleetScreen namespace={route.namespace} filter={filter} onFilter={setFilter} />}
+        {route.screen === 'refusals' && <RefusalsScreen namespace={route.namespace} />}
+        {route.screen === 'agent' && <AgentScreen agent={route} />}
+        {route.screen === 'request' && <RequestScreen id={route.id} />}
+        {route.screen === 'manual' && <ManualScreen page={route.page} section={route.section} />}
       </main>
     </Paused.Provider>
   );
@@ -81,20 +81,20 @@ function skipToContent(): void {
   announceHeading();
 }
 
-function NamespaceChoice({ place, isPaused }: { readonly place: Place; readonly isPaused: boolean }) {
+function NamespaceChoice({ route, isPaused }: { readonly route: PageRoute; readonly isPaused: boolean }) {
   const { answer } = usePolled<NamespacesAnswer>('namespaces', isPaused);
-  if (answer === undefined || !isList(place)) return null;
+  if (answer === undefined || !isList(route)) return null;
   const { isAll, namespaces } = answer;
-  if (!isAll && namespaces.length === 1 && [namespaces[0], ''].includes(place.namespace))
+  if (!isAll && namespaces.length === 1 && [namespaces[0], ''].includes(route.namespace))
     return <span class="scope">Namespace {namespaces[0]}</span>;
   return (
     <select
       class="scope"
       aria-label="Namespace"
-      value={place.namespace}
-      onChange={({ currentTarget }) => location.replace(linkTo({ ...place, namespace: currentTarget.value }))}
+      value={route.namespace}
+      onChange={({ currentTarget }) => location.replace(linkTo({ ...route, namespace: currentTarget.value }))}
     >
-      {[...new Set(['', ...namespaces, place.namespace])].map((name) => (
+      {[...new Set(['', ...namespaces, route.namespace])].map((name) => (
         <option value={name}>{name || (isAll ? 'All namespaces' : 'Your namespaces')}</option>
       ))}
     </select>

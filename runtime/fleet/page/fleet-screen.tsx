@@ -2,12 +2,12 @@
 
 import type { AgentRow, AgentsAnswer } from '../../api/fleet.ts';
 import { AgentSuccess, Latency } from './figures.tsx';
+import { count, counted, rate } from './format.ts';
 import { Live } from './live.tsx';
 import { AgentLink, Mark, None, Notice, Section, stateWords } from './parts.tsx';
 import { type Column, Table } from './table.tsx';
 import { Trouble } from './trouble.tsx';
 import { trustMarks } from './trust.ts';
-import { count, counted, rate } from './words.ts';
 
 interface Props {
   readonly namespace: string;
@@ -28,7 +28,7 @@ export function FleetScreen(props: Props) {
           ))}
           <Troubled title="Needs you" agents={agents.filter(({ state }) => state === 'error' || state === 'warning')} />
           <Troubled title="Waiting" agents={agents.filter(({ state }) => state === 'waiting')} />
-          {agents.length > 0 ? <Everyone agents={agents} {...props} /> : <FirstAgent namespace={namespace} />}
+          {agents.length > 0 ? <AgentTable agents={agents} {...props} /> : <FirstAgent namespace={namespace} />}
         </>
       )}
     </Live>
@@ -50,20 +50,20 @@ function Totals({ agents }: { readonly agents: readonly AgentRow[] }) {
   );
 }
 
-const mostTroubled = 5;
+const maxTroubled = 5;
 
 function Troubled({ title, agents }: { readonly title: string; readonly agents: readonly AgentRow[] }) {
   if (agents.length === 0) return null;
   return (
     <Section title={title}>
       <ul class="card items">
-        {agents.slice(0, mostTroubled).map((agent) => {
+        {agents.slice(0, maxTroubled).map((agent) => {
           const [first, ...others] = agent.troubles;
           return first && <Trouble key={keyOf(agent)} of={first} agent={agent} more={others.length} />;
         })}
       </ul>
-      {agents.length > mostTroubled && (
-        <p class="quiet">{count(agents.length - mostTroubled)} more in the table below.</p>
+      {agents.length > maxTroubled && (
+        <p class="quiet">{count(agents.length - maxTroubled)} more in the table below.</p>
       )}
     </Section>
   );
@@ -111,7 +111,7 @@ const columns: readonly Column<AgentRow>[] = [
   },
 ];
 
-function Everyone({ agents, filter, onFilter }: Props & { readonly agents: readonly AgentRow[] }) {
+function AgentTable({ agents, filter, onFilter }: Props & { readonly agents: readonly AgentRow[] }) {
   const words = filter.toLowerCase().split(/\s+/);
   const rows = agents.filter((agent) => {
     const text = `${keyOf(agent)} ${agent.type} ${agent.state} ${agent.trust}`;

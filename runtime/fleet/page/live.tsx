@@ -8,9 +8,9 @@ import { useContext, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import type { Stamp } from '../../api/fleet.ts';
 import { type Failure, usePolled } from './fetch.ts';
 import { announceHeading } from './focus.ts';
+import { instant } from './format.ts';
+import { linkTo } from './page-route.ts';
 import { Notice, Now, When } from './parts.tsx';
-import { linkTo } from './place.ts';
-import { instant } from './words.ts';
 
 export const Paused = createContext(false);
 
@@ -38,13 +38,13 @@ function Screen<T extends Stamp>({ path, children, missing }: Props<T>) {
     if (failure === undefined) return <p class="loading">Asking the operator…</p>;
     return failure.status === 404 && missing !== undefined ? <Fragment>{missing}</Fragment> : <Failed {...failure} />;
   }
-  const heard = instant(atMs).slice(0, 8);
+  const updatedAt = instant(atMs).slice(0, 8);
   return (
     <Now.Provider value={answer.asOf}>
       <div role="status" class="notices">
         {failure && (
           <Notice level="error">
-            <b>This is how things were at {heard}.</b> {failure.message}
+            <b>This is how things were at {updatedAt}.</b> {failure.message}
           </Notice>
         )}
         {isPaused && <Notice level="note">Updates are paused.</Notice>}
@@ -57,8 +57,8 @@ function Screen<T extends Stamp>({ path, children, missing }: Props<T>) {
       </div>
       {content}
       <p class="stamp">
-        Updated {heard}. The operator has listened since <When time={answer.countingSince} />; totals count from each
-        pod's start. Success and latency are those of the last five minutes.
+        Updated {updatedAt}. The operator has listened since <When time={answer.countingSince} />; totals count from
+        each pod's start. Success and latency are those of the last five minutes.
       </p>
     </Now.Provider>
   );

@@ -4,7 +4,7 @@
  */
 
 import type { ComponentChildren } from 'preact';
-import { linkTo } from './place.ts';
+import { linkTo } from './page-route.ts';
 
 interface Props {
   readonly text: string;

@@ -1,16 +1,16 @@
 /** A bar chart of an agent's calls in each of the last 60 minutes. */
 
 import type { Tally } from '../../api/fleet.ts';
-import { count, counted } from './words.ts';
+import { count, counted } from './format.ts';
 
 const slots = 60;
 
 export function Minutes({ minutes }: { readonly minutes: readonly Tally[] }) {
-  const most = Math.max(0, ...minutes.map(({ calls }) => calls));
+  const peak = Math.max(0, ...minutes.map(({ calls }) => calls));
   const sum = (part: keyof Tally) => minutes.reduce((all, each) => all + each[part], 0);
   const summary = `${counted(sum('calls'), 'call')} in ${counted(minutes.length, 'minute')}, ${count(sum('refused'))} refused`;
   /** A minute with any calls gets a minimum height, so that its bar is visible. */
-  const height = (calls: number) => (calls === 0 ? 0 : Math.max(3, (100 * calls) / most));
+  const height = (calls: number) => (calls === 0 ? 0 : Math.max(3, (100 * calls) / peak));
   return (
     <figure class="minutes">
       <svg viewBox={`0 0 ${slots} 100`} preserveAspectRatio="none" role="img" aria-label={summary}>
@@ -26,7 +26,7 @@ export function Minutes({ minutes }: { readonly minutes: readonly Tally[] }) {
       </svg>
       <figcaption>
         <span>An hour ago</span>
-        <span>Up to {count(most)} calls a minute, refused ones at the base</span>
+        <span>Up to {count(peak)} calls a minute, refused ones at the base</span>
         <span>Now</span>
       </figcaption>
     </figure>

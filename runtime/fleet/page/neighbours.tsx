@@ -3,10 +3,10 @@
 import { perMinuteText } from '../../api/call-figures.ts';
 import type { AgentAnswer, Neighbour, Tally } from '../../api/fleet.ts';
 import { Latency, noCalls, Success } from './figures.tsx';
+import { count } from './format.ts';
 import { AgentLink, None, Section } from './parts.tsx';
 import { Peer } from './peer.tsx';
 import { type Column, Table } from './table.tsx';
-import { count } from './words.ts';
 
 /** These columns are never red, because a total does not go down when the problem is fixed. */
 const tallyColumns: readonly Column<Tally>[] = [

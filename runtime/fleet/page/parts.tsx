@@ -3,9 +3,9 @@
 import { type ComponentChildren, createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { AgentKey, AgentRow, FleetTrouble } from '../../api/fleet.ts';
+import { moment } from './format.ts';
 import { Icon, type IconName } from './icon.tsx';
-import { linkTo } from './place.ts';
-import { moment } from './words.ts';
+import { linkTo } from './page-route.ts';
 
 /** The time of the response that is on screen. `When` omits the date for times on the same day. */
 export const Now = createContext('');

@@ -4,12 +4,12 @@
  */
 
 import type { RefusalGroup, RefusalsAnswer } from '../../api/fleet.ts';
+import { count, counted } from './format.ts';
 import { Live } from './live.tsx';
+import { linkTo } from './page-route.ts';
 import { AgentLink, When } from './parts.tsx';
 import { Peer } from './peer.tsx';
-import { linkTo } from './place.ts';
 import { Remedy } from './remedy.tsx';
-import { count, counted } from './words.ts';
 
 export function RefusalsScreen({ namespace }: { readonly namespace: string }) {
   return (

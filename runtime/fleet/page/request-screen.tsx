@@ -1,12 +1,12 @@
 /** The screen for one request id. It shows where the request was refused, why, and how to fix it. */
 
 import type { Hop, RequestAnswer } from '../../api/fleet.ts';
+import { counted, instant } from './format.ts';
 import { Icon } from './icon.tsx';
 import { Live } from './live.tsx';
 import { AgentLink, Facts } from './parts.tsx';
 import { Peer } from './peer.tsx';
 import { Remedy } from './remedy.tsx';
-import { counted, instant } from './words.ts';
 
 export function RequestScreen({ id }: { readonly id: string }) {
   // The id may come from an untrusted link, so put it into the command only if it has no shell metacharacters.

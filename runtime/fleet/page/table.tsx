@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { count } from './words.ts';
+import { count } from './format.ts';
 
 export interface Column<Row> {
   readonly title: string;

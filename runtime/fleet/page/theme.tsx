@@ -7,15 +7,15 @@ const system = matchMedia('(prefers-color-scheme: dark)');
 
 export function ThemeSwitch() {
   const [chosen, setChosen] = useState(() => stored((storage) => storage.getItem('theme')));
-  const [systems, setSystems] = useState(system.matches ? 'dark' : 'light');
-  const theme = chosen ?? systems;
-  useLayoutEffect(() => system.addEventListener('change', () => setSystems(system.matches ? 'dark' : 'light')), []);
+  const [systemTheme, setSystemTheme] = useState(system.matches ? 'dark' : 'light');
+  const theme = chosen ?? systemTheme;
+  useLayoutEffect(() => system.addEventListener('change', () => setSystemTheme(system.matches ? 'dark' : 'light')), []);
   useLayoutEffect(() => document.documentElement.setAttribute('data-theme', theme), [theme]);
   function toggle(): void {
     const other = theme === 'dark' ? 'light' : 'dark';
     // Switching back to the system's theme clears the choice, so that the page follows the system again.
-    setChosen(other === systems ? null : other);
-    stored((storage) => (other === systems ? storage.removeItem('theme') : storage.setItem('theme', other)));
+    setChosen(other === systemTheme ? null : other);
+    stored((storage) => (other === systemTheme ? storage.removeItem('theme') : storage.setItem('theme', other)));
   }
   return (
     <button type="button" title="Dark colours" aria-pressed={theme === 'dark'} onClick={toggle}>

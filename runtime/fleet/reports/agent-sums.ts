@@ -22,7 +22,7 @@ const entryBytes = 72;
 /** All `nowMs` arguments are monotonic times. This is a class so that thousands of instances share their methods. */
 export class AgentSums {
   readonly key: AgentKey;
-  readonly #heardMs: number;
+  readonly #firstReportMs: number;
   readonly #counts = new Map<string, number>();
   /** The wall time at which each count of refusals last increased. */
   readonly #refusedAtMs = new Map<string, number>();
@@ -38,7 +38,7 @@ export class AgentSums {
 
   constructor(key: AgentKey, nowMs: number) {
     this.key = key;
-    this.#heardMs = nowMs;
+    this.#firstReportMs = nowMs;
   }
 
   /** The estimated memory that `shed` can free. */
@@ -94,7 +94,7 @@ export class AgentSums {
       }
       return;
     }
-    const named = [...this.#counts].filter(([key]) => !isRest(key)).sort((a, b) => a[1] - b[1]);
+    const named = [...this.#counts].filter(([key]) => !isOthersKey(key)).sort((a, b) => a[1] - b[1]);
     for (const [key, count] of firstHalf(named)) {
       this.#counts.delete(key);
       this.#refusedAtMs.delete(key);
@@ -122,15 +122,15 @@ export class AgentSums {
   }
 
   /** Returns one tally per minute, ending with the current minute. */
-  minutes(nowMs: number, most = keptMinutes): readonly Tally[] {
+  minutes(nowMs: number, max = keptMinutes): readonly Tally[] {
     const present = this.#minuteOf(nowMs);
-    const length = Math.min(most, present + 1);
+    const length = Math.min(max, present + 1);
     return Array.from({ length }, (_, at) => this.#tallyOf(present - length + 1 + at));
   }
 
   /** Returns the average rate over about the last five minutes, or undefined during the first minute. */
   perMinute(nowMs: number): Tally | undefined {
-    const passed = (nowMs - this.#heardMs) / minuteMs;
+    const passed = (nowMs - this.#firstReportMs) / minuteMs;
     if (passed < 1) return undefined;
     const minutes = this.minutes(nowMs, rateMinutes + 1);
     const covered = minutes.length - 1 + (passed % 1);
@@ -140,12 +140,12 @@ export class AgentSums {
 
   #add(key: string, by: number): void {
     const before = this.#counts.get(key);
-    if (before === undefined && !isRest(key)) this.#countBytes += bytesOf(key);
+    if (before === undefined && !isOthersKey(key)) this.#countBytes += bytesOf(key);
     this.#counts.set(key, (before ?? 0) + by);
   }
 
   #minuteOf(nowMs: number): number {
-    return Math.floor((nowMs - this.#heardMs) / minuteMs);
+    return Math.floor((nowMs - this.#firstReportMs) / minuteMs);
   }
 
   #tallyOf(minute: number): Tally {
@@ -159,7 +159,7 @@ function slotOf(minute: number): number {
 }
 
 /** Whether this is an `others` key, into which small counts are merged. An agent has at most six of them. */
-function isRest(key: string): boolean {
+function isOthersKey(key: string): boolean {
   return key.endsWith(`\t${others}\t${others}`);
 }
 

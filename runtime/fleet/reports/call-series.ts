@@ -15,7 +15,7 @@ export interface CallSeries {
   readonly forget: (agent: Reporter['agent']) => void;
 }
 
-export function createCallSeries(metrics: Metrics, mostSeries = 5_000): CallSeries {
+export function createCallSeries(metrics: Metrics, maxSeries = 5_000): CallSeries {
   const counter = metrics.counter<'direction' | 'caller' | 'target' | 'decision'>({
     name: 'rossoctl_agent_calls_total',
     help: 'Calls as sidecars report them to the holder of the Lease. The reporting agent, as NAMESPACE/WORKLOAD, is the target of inbound calls and the caller of outbound ones. Beyond 5,000 series both are others.',
@@ -42,8 +42,8 @@ export function createCallSeries(metrics: Metrics, mostSeries = 5_000): CallSeri
   function admit(namespace: string, series: string): boolean {
     const own = spaces.get(namespace) ?? new Set<string>();
     if (own.has(series)) return true;
-    if (total >= mostSeries) {
-      if (own.size >= Math.floor(mostSeries / (spaces.size + (own.size === 0 ? 1 : 0)))) return false;
+    if (total >= maxSeries) {
+      if (own.size >= Math.floor(maxSeries / (spaces.size + (own.size === 0 ? 1 : 0)))) return false;
       const [richest, [oldest = '']] = [...spaces].reduce((most, each) => (each[1].size > most[1].size ? each : most));
       remove(richest, oldest);
     }

@@ -25,7 +25,7 @@ export interface ReportsOptions {
 export interface Reports {
   readonly sums: SumsReader & Pick<Sums, 'clear'>;
   /** Handles a message from a pod's stream. Messages other than activity reports are ignored. */
-  readonly hear: (pod: StreamPod, runtime: AgentRuntime, message: unknown) => void;
+  readonly onMessage: (pod: StreamPod, runtime: AgentRuntime, message: unknown) => void;
 }
 
 export function createReports({ cache, ledger, clock, metrics, keepsRefusals }: ReportsOptions): Reports {
@@ -44,14 +44,14 @@ export function createReports({ cache, ledger, clock, metrics, keepsRefusals }: 
   };
   return {
     sums,
-    hear: ({ namespace, name, uid }, { metadata, spec }, message) => {
+    onMessage: ({ namespace, name, uid }, { metadata, spec }, message) => {
       const pod = { namespace, name, uid };
       // A stream can stay open briefly after its pod or AgentRuntime is deleted.
       if (member(message, 'topic') !== 'activity' || !exists(enrolledPods, pod) || !exists(agentRuntimes, metadata))
         return;
       const from = { pod, agent: { namespace, name: metadata.name ?? '' }, workload: spec.targetRef.name };
       const at = { nowMs: clock.monotonicMs(), wallMs: clock.now().getTime(), openedMs: ledger.openedMs() ?? 0 };
-      sums.hear(from, member(message, 'report'), at);
+      sums.addReport(from, member(message, 'report'), at);
     },
   };
 }

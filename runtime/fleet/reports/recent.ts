@@ -12,7 +12,7 @@ import {
   recentLimits,
 } from '../../api/recent-calls.ts';
 import { isObject, type JsonRecord } from '../../encoding/json.ts';
-import { directionOf, isCount, longestDescription, reasonOf, textOf, timeOf } from './values.ts';
+import { directionOf, isCount, maxDescriptionLength, reasonOf, textOf, timeOf } from './values.ts';
 
 /** Returns undefined if the sidecar's release does not report recent calls. Malformed rows and members are skipped. */
 export function readRecent(list: unknown): readonly RecentCalls[] | undefined {
@@ -38,20 +38,20 @@ function rowOf(row: JsonRecord): RecentCalls | undefined {
   };
 }
 
-function faultOf(said: JsonRecord): CallFault | undefined {
-  const { count, users } = said;
-  const [failure, since, lastAt] = [failureOf(said), momentOf(said['since']), momentOf(said['lastAt'])];
+function faultOf(raw: JsonRecord): CallFault | undefined {
+  const { count, users } = raw;
+  const [failure, since, lastAt] = [failureOf(raw), momentOf(raw['since']), momentOf(raw['lastAt'])];
   if (failure === undefined || since === undefined || lastAt === undefined) return undefined;
   if (!isCount(count) || !isCount(users)) return undefined;
-  return { ...failure, count, users, since, lastAt, isCurrent: said['isCurrent'] === true };
+  return { ...failure, count, users, since, lastAt, isCurrent: raw['isCurrent'] === true };
 }
 
-function failureOf(said: JsonRecord): CallFailure | undefined {
-  const { code } = said;
-  const [kind, reason] = [faultKinds.find((each) => each === said['kind']), reasonOf(said)];
+function failureOf(raw: JsonRecord): CallFailure | undefined {
+  const { code } = raw;
+  const [kind, reason] = [faultKinds.find((each) => each === raw['kind']), reasonOf(raw)];
   if (kind === undefined || reason === undefined || !isCount(code)) return undefined;
-  const [method = '', description] = [textOf(said['method'], 16), textOf(said['description'], longestDescription)];
-  return { kind, code, reason, method, isPersonal: said['isPersonal'] === true, description };
+  const [method = '', description] = [textOf(raw['method'], 16), textOf(raw['description'], maxDescriptionLength)];
+  return { kind, code, reason, method, isPersonal: raw['isPersonal'] === true, description };
 }
 
 /** Normalizes a timestamp, so that timestamps can be compared as strings. */

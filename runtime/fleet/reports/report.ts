@@ -7,7 +7,7 @@ import { type AuditDecision, type AuditLine, activityLimits } from '../../api/ac
 import type { RecentCalls } from '../../api/recent-calls.ts';
 import { isObject, type JsonRecord, member } from '../../encoding/json.ts';
 import { readRecent } from './recent.ts';
-import { directionOf, isCount, longestDescription, longestText, reasonOf, textOf, timeOf } from './values.ts';
+import { directionOf, isCount, maxDescriptionLength, maxTextLength, reasonOf, textOf, timeOf } from './values.ts';
 
 /** Identifies one counter. For a tool, `reason` is empty. */
 export interface Counted {
@@ -79,8 +79,8 @@ function callCount(row: JsonRecord) {
   return direction === undefined || reason === undefined ? [] : countOf(row, direction, reason, row['peer']);
 }
 
-function countOf({ decision, count }: JsonRecord, of: Counted['of'], reason: string, said: unknown) {
-  const name = textOf(said);
+function countOf({ decision, count }: JsonRecord, of: Counted['of'], reason: string, raw: unknown) {
+  const name = textOf(raw);
   if (name === undefined || (decision !== 'allow' && decision !== 'refuse') || !isCount(count)) return [];
   return [{ key: countKey({ of, decision, reason, name }), count }];
 }
@@ -91,7 +91,7 @@ function refusalOf(line: JsonRecord): readonly AuditLine[] {
   if (direction === undefined || reason === undefined || atMs === undefined) return [];
   if (line['decision'] !== 'refuse' || target === undefined || requestId === undefined) return [];
   const texts = optionalTexts.map(
-    (name) => [name, textOf(line[name], name === 'description' ? longestDescription : longestText)] as const,
+    (name) => [name, textOf(line[name], name === 'description' ? maxDescriptionLength : maxTextLength)] as const,
   );
   return [
     {

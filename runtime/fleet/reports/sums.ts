@@ -19,7 +19,7 @@ export interface Reporter {
   readonly workload: string;
 }
 
-export interface HeardPod extends Pick<Report, 'startedMs' | 'degraded' | 'clockSkewMs'> {
+export interface ReportingPod extends Pick<Report, 'startedMs' | 'degraded' | 'clockSkewMs'> {
   readonly pod: StreamPod;
 }
 
@@ -28,8 +28,8 @@ export interface SumsReader {
   /** Returns the sums of all agents in the namespaces that `isWanted` accepts. */
   agents(isWanted: (namespace: string) => boolean): readonly AgentSums[];
   /** Returns undefined if the pod has not reported to this leader. */
-  pod(uid: string): HeardPod | undefined;
-  pods(): readonly HeardPod[];
+  pod(uid: string): ReportingPod | undefined;
+  pods(): readonly ReportingPod[];
   /** Returns the recent calls in the pod's last report, or undefined if it has reported none. */
   readonly recentOf: RecentStore['of'];
 }
@@ -39,7 +39,7 @@ export interface Sums extends SumsReader {
    * Adds a pod's report. `nowMs` is monotonic time and `wallMs` is wall time. `openedMs` is the wall time at which this
    * leader began to accept streams.
    */
-  hear(
+  addReport(
     from: Reporter,
     body: unknown,
     at: { readonly nowMs: number; readonly openedMs: number; readonly wallMs?: number },
@@ -61,10 +61,10 @@ export interface SumsOptions {
   readonly onCounted: (from: Reporter, key: string, by: number) => void;
   readonly keepsRefusals: boolean;
   /** The memory limits for counts and refusals, for all agents together and for each agent. */
-  readonly mostBytes?: { readonly all: number; readonly agent: number };
+  readonly maxBytes?: { readonly all: number; readonly agent: number };
 }
 
-interface PodState extends HeardPod {
+interface PodState extends ReportingPod {
   /**
    * A compact form of the pod's last report, as a flat list of pairs. Each count is the CRC-32 of its key followed by
    * its value, and each refusal is its CRC-32 followed by 1.
@@ -74,7 +74,7 @@ interface PodState extends HeardPod {
   readonly bucket: Bucket;
 }
 
-interface Space {
+interface NamespaceSums {
   readonly agents: Map<string, AgentSums>;
   bytes: number;
 }
@@ -86,8 +86,8 @@ interface Space {
 const reportRate: Rate = { perSecond: 1 / 2.5, burst: 10 };
 
 export function createSums(options: SumsOptions): Sums {
-  const { mostBytes = { all: 3 * 1024 * 1024, agent: 96 * 1024 } } = options;
-  const spaces = new Map<string, Space>();
+  const { maxBytes = { all: 3 * 1024 * 1024, agent: 96 * 1024 } } = options;
+  const spaces = new Map<string, NamespaceSums>();
   const pods = new Map<string, PodState>();
   const recent = createRecentStore();
   let bytes = 0;
@@ -99,7 +99,7 @@ export function createSums(options: SumsOptions): Sums {
     space.agents.set(name, sums);
     const before = sums.bytes;
     how(sums);
-    while (sums.bytes > mostBytes.agent) sums.shed();
+    while (sums.bytes > maxBytes.agent) sums.shed();
     space.bytes += sums.bytes - before;
     bytes += sums.bytes - before;
   }
@@ -109,14 +109,14 @@ export function createSums(options: SumsOptions): Sums {
    * share therefore loses nothing.
    */
   function makeRoom(nowMs: number): void {
-    while (bytes > mostBytes.all) {
+    while (bytes > maxBytes.all) {
       const { key } = largest(largest(spaces).agents);
       change(key, nowMs, (sums) => sums.shed());
     }
   }
 
   return {
-    hear: (from, body, { nowMs, openedMs, wallMs }) => {
+    addReport: (from, body, { nowMs, openedMs, wallMs }) => {
       const before = pods.get(from.pod.uid);
       const report = tokensIn(before?.bucket ?? fullBucket, reportRate, nowMs) < 1 ? undefined : readReport(body);
       if (report === undefined) return;
@@ -126,7 +126,11 @@ export function createSums(options: SumsOptions): Sums {
       const atMs = before === undefined && startedMs < openedMs ? undefined : nowMs;
       const known = before?.startedMs === startedMs ? before.last : [];
       let last: readonly number[] = [];
-      change(from.agent, nowMs, (sums) => void (last = addNews(sums, { from, report, known, atMs, wallMs }, options)));
+      change(
+        from.agent,
+        nowMs,
+        (sums) => void (last = addIncrements(sums, { from, report, known, atMs, wallMs }, options)),
+      );
       makeRoom(nowMs);
       const bucket = takeTokens(before?.bucket ?? fullBucket, reportRate, nowMs);
       pods.set(from.pod.uid, { pod: from.pod, startedMs, degraded, clockSkewMs, last, bucket });
@@ -159,7 +163,7 @@ export function createSums(options: SumsOptions): Sums {
   };
 }
 
-interface News {
+interface ReportUpdate {
   readonly from: Reporter;
   readonly report: Report;
   readonly known: PodState['last'];
@@ -171,9 +175,9 @@ interface News {
  * Adds the counts and refusals that are new since the pod's last report. Returns this report in the form of
  * `PodState.last`.
  */
-function addNews(
+function addIncrements(
   sums: AgentSums,
-  { from, report, known, atMs, wallMs }: News,
+  { from, report, known, atMs, wallMs }: ReportUpdate,
   options: SumsOptions,
 ): readonly number[] {
   const had = new Map<number | undefined, number | undefined>();

@@ -4,10 +4,10 @@ import type { AuditLine } from '../../api/activity.ts';
 import type { JsonRecord } from '../../encoding/json.ts';
 import { plainText } from '../../encoding/plain-text.ts';
 
-export const longestText = 256;
+export const maxTextLength = 256;
 /** A description may be longer than other texts, because truncating it would cut off the remedy at its end. */
-export const longestDescription = 512;
-const highestCount = 1e12;
+export const maxDescriptionLength = 512;
+const maxCount = 1e12;
 
 export function directionOf({ direction }: JsonRecord): AuditLine['direction'] | undefined {
   return direction === 'inbound' || direction === 'outbound' ? direction : undefined;
@@ -18,7 +18,7 @@ export function reasonOf({ reason }: JsonRecord): string | undefined {
 }
 
 export function isCount(value: unknown): value is number {
-  return typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= highestCount;
+  return typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= maxCount;
 }
 
 export function timeOf(value: unknown): number | undefined {
@@ -27,7 +27,7 @@ export function timeOf(value: unknown): number | undefined {
   return Number.isNaN(atMs) ? undefined : atMs;
 }
 
-export function textOf(value: unknown, longest = longestText): string | undefined {
+export function textOf(value: unknown, maxLength = maxTextLength): string | undefined {
   if (typeof value !== 'string') return undefined;
-  return value.length <= longest && /^[ -~]*$/.test(value) ? value : plainText(value, longest);
+  return value.length <= maxLength && /^[ -~]*$/.test(value) ? value : plainText(value, maxLength);
 }

@@ -16,7 +16,7 @@ import type { Counted } from '../reports/report.ts';
 import { covers } from '../viewer.ts';
 import { rowMaker } from './agents.ts';
 import { isSilent, recentView } from './calls.ts';
-import type { Directory, Looking } from './neighbours.ts';
+import type { Directory, ViewContext } from './neighbours.ts';
 import { refusalGroups, refusalsByOthers } from './refusals.ts';
 import type { Sources } from './sources.ts';
 import { cardOf, trustOf } from './trust.ts';
@@ -38,8 +38,8 @@ const podMessages: Readonly<Record<SidecarState, string>> = {
 /**
  * Returns undefined if the AgentRuntime does not exist. The caller must check that the viewer may see its namespace.
  */
-export function agentView(key: AgentKey, looking: Looking): Omit<AgentAnswer, keyof Stamp> | undefined {
-  const { sources, viewer, directory } = looking;
+export function agentView(key: AgentKey, context: ViewContext): Omit<AgentAnswer, keyof Stamp> | undefined {
+  const { sources, viewer, directory } = context;
   const view = readNamespace(sources, key.namespace);
   const runtime = view.runtimes.find(({ metadata }) => metadata.name === key.name);
   if (runtime === undefined) return undefined;
@@ -48,9 +48,9 @@ export function agentView(key: AgentKey, looking: Looking): Omit<AgentAnswer, ke
   const sums = sources.sums.of(key);
   const hasDetails = covers(viewer.details, key.namespace);
   const pods = podsByRuntime(view).get(runtime) ?? [];
-  const { targets } = recentView(runtime, pods, looking).byTarget();
+  const { targets } = recentView(runtime, pods, context).byTarget();
   return {
-    agent: rowMaker(view, looking)(runtime),
+    agent: rowMaker(view, context)(runtime),
     target: { kind: spec.targetRef.kind, name: spec.targetRef.name },
     trust: trustOf(card, sources),
     ...cardTexts(card),
@@ -60,8 +60,8 @@ export function agentView(key: AgentKey, looking: Looking): Omit<AgentAnswer, ke
     callers: callersOf(tallies(sums, 'inbound'), directory),
     callees: calleesOf(tallies(sums, 'outbound'), targets, key.namespace, directory),
     tools: tallies(sums, 'tool'),
-    refusals: sums === undefined ? [] : refusalGroups(sums, looking),
-    refusalsByOthers: refusalsByOthers(key, looking),
+    refusals: sums === undefined ? [] : refusalGroups(sums, context),
+    refusalsByOthers: refusalsByOthers(key, context),
     pods: podRows(runtime, pods, sources),
     minutes: sums?.minutes(sources.clock.monotonicMs()) ?? [],
   };

@@ -11,7 +11,7 @@ import { agentRuntimeMeanings } from '../../diagnosis/meanings/agent-runtime.ts'
 import type { ConditionMeaning } from '../../diagnosis/meanings/meanings.ts';
 import { truncated } from '../../encoding/plain-text.ts';
 import { isSilent, recentView } from './calls.ts';
-import type { Looking } from './neighbours.ts';
+import type { ViewContext } from './neighbours.ts';
 import { cardOf, trustOf } from './trust.ts';
 
 /**
@@ -25,16 +25,16 @@ const remedies = new Map(
       .flatMap(([reason, text]) => [[`${type} ${reason}`, text] as const, [reason, text] as const]),
   ),
 );
-const longestMessage = 1_000;
+const maxMessageLength = 1_000;
 
 /** Returns a function that builds the row of one AgentRuntime in `view`. */
-export function rowMaker(view: ClusterView, looking: Looking): (runtime: AgentRuntime) => AgentRow {
-  const { sources } = looking;
+export function rowMaker(view: ClusterView, context: ViewContext): (runtime: AgentRuntime) => AgentRow {
+  const { sources } = context;
   const { sums, clock } = sources;
   const pods = podsByRuntime(view);
   const judge = agentJudge(view, pods, clock.now());
   return (runtime) => {
-    const recent = recentView(runtime, pods.get(runtime) ?? [], looking);
+    const recent = recentView(runtime, pods.get(runtime) ?? [], context);
     const { namespace, name, type, state, pods: numbers, troubles } = judge(runtime, recent.troubles);
     const own = sums.of({ namespace, name });
     const rate = own?.perMinute(clock.monotonicMs());
@@ -62,7 +62,7 @@ export function rowMaker(view: ClusterView, looking: Looking): (runtime: AgentRu
 function withRemedy(trouble: Trouble): FleetTrouble {
   const { type = '', reason = '', message } = trouble;
   const remedy = trouble.remedy ?? remedies.get(`${type} ${reason}`) ?? remedies.get(reason);
-  return { ...trouble, message: truncated(message, longestMessage), remedy };
+  return { ...trouble, message: truncated(message, maxMessageLength), remedy };
 }
 
 /** `rows` must be sorted by namespace and name. */

@@ -11,7 +11,7 @@ import { callStats, type Reported } from '../../diagnosis/call-stats.ts';
 import { callTroubles } from '../../diagnosis/call-troubles.ts';
 import { isRunning } from '../../workload/pods.ts';
 import { covers } from '../viewer.ts';
-import type { Looking } from './neighbours.ts';
+import type { ViewContext } from './neighbours.ts';
 import type { Sources } from './sources.ts';
 
 export interface RecentView {
@@ -26,8 +26,8 @@ export interface RecentView {
 const maxTargets = 32;
 
 /** Ignores pods that are deleted, terminating or disconnected, so that their failures are no longer reported. */
-export function recentView(runtime: AgentRuntime, pods: readonly Pod[], looking: Looking): RecentView {
-  const { sources, directory, viewer } = looking;
+export function recentView(runtime: AgentRuntime, pods: readonly Pod[], context: ViewContext): RecentView {
+  const { sources, directory, viewer } = context;
   const namespace = runtime.metadata.namespace ?? '';
   const ofPods = pods.filter(hasRunningProxy).map((pod) => reportedBy(pod, sources));
   const reported = ofPods.flatMap((rows) => rows ?? []);

@@ -31,7 +31,7 @@ export interface Directory extends RemedyView {
 }
 
 /** The inputs that all views of one response share. */
-export interface Looking {
+export interface ViewContext {
   readonly sources: Sources;
   readonly viewer: Viewer;
   readonly directory: Directory;
@@ -46,8 +46,8 @@ export function createDirectory(sources: Sources, sees: Scope): Directory {
     () =>
       new Map((known(() => reader.list(services)) ?? []).filter(isSeen).map((each) => [each.spec?.clusterIP, each])),
   );
-  const podsIn = remembered((namespace: string) => podsByRuntime(readNamespace(sources, namespace)));
-  const behind = remembered((service: Service | undefined) => {
+  const podsIn = memoized((namespace: string) => podsByRuntime(readNamespace(sources, namespace)));
+  const behind = memoized((service: Service | undefined) => {
     const matchLabels = service?.spec?.selector ?? {};
     if (Object.keys(matchLabels).length === 0) return [];
     return [...podsIn(service?.metadata.namespace ?? '')].filter(([, pods]) =>
@@ -105,7 +105,7 @@ function lazy<T>(make: () => T): () => T {
   return () => (value ??= make());
 }
 
-function remembered<Key, Value>(make: (key: Key) => Value): (key: Key) => Value {
+function memoized<Key, Value>(make: (key: Key) => Value): (key: Key) => Value {
   const values = new Map<Key, Value>();
   return (key) => {
     if (!values.has(key)) values.set(key, make(key));

@@ -8,11 +8,11 @@ import { remedyFor } from '../../diagnosis/remedies/remedy.ts';
 import { keyText } from '../../encoding/object-key.ts';
 import type { AgentSums } from '../reports/agent-sums.ts';
 import { covers } from '../viewer.ts';
-import type { Looking } from './neighbours.ts';
+import type { ViewContext } from './neighbours.ts';
 
-const mostCallers = 5;
-const mostHops = 100;
-const mostByOthers = 50;
+const maxCallers = 5;
+const maxHops = 100;
+const maxByOthers = 50;
 
 /** The number of refusals with one reason and one peer. */
 interface Refused extends Pick<AuditLine, 'direction' | 'reason'> {
@@ -25,7 +25,7 @@ interface Refused extends Pick<AuditLine, 'direction' | 'reason'> {
 /** Returns the agent's groups of refusals, newest first. `isWanted` selects the peers to include. */
 export function refusalGroups(
   sums: AgentSums,
-  looking: Looking,
+  context: ViewContext,
   isWanted: (peer: Pick<Refused, 'direction' | 'name'>) => boolean = () => true,
 ): readonly RefusalGroup[] {
   if (sums.total.refused === 0) return [];
@@ -40,7 +40,7 @@ export function refusalGroups(
     .map(({ line }) => ({ line, ...line, name: line.direction === 'inbound' ? (line.caller ?? '') : line.target }));
   const newest = new Map(lines.filter(isWanted).map((each) => [groupOf(each), each.line]));
   return [...Map.groupBy(refused, groupOf)]
-    .map(([group, rows]) => refusalGroup(sums.key, rows as [Refused, ...Refused[]], newest.get(group), looking))
+    .map(([group, rows]) => refusalGroup(sums.key, rows as [Refused, ...Refused[]], newest.get(group), context))
     .sort(newestFirst);
 }
 
@@ -48,15 +48,15 @@ function refusalGroup(
   agent: AgentKey,
   rows: readonly [Refused, ...Refused[]],
   line: AuditLine | undefined,
-  { sources, viewer, directory }: Looking,
+  { sources, viewer, directory }: ViewContext,
 ): RefusalGroup {
   const [{ direction, reason, name }] = rows;
   const own = keyText(agent);
   const isInbound = direction === 'inbound';
   const target = isInbound ? own : name;
-  const heardAtMs = Math.max(...rows.map(({ refusedAtMs = 0 }) => refusedAtMs));
+  const reportedAtMs = Math.max(...rows.map(({ refusedAtMs = 0 }) => refusedAtMs));
   // For refusals that predate this leader, the only known time is the one in their audit line.
-  const lastAt = heardAtMs > 0 ? new Date(heardAtMs).toISOString() : line?.time;
+  const lastAt = reportedAtMs > 0 ? new Date(reportedAtMs).toISOString() : line?.time;
   const call = { agent, direction, reason, target, caller: isInbound ? name || undefined : own, method: line?.method };
   return {
     agent,
@@ -67,26 +67,26 @@ function refusalGroup(
     count: rows.reduce((sum, { count }) => sum + count, 0),
     lastAt,
     isRecent: sources.clock.now().getTime() - Date.parse(lastAt ?? '') < recentWindowMs,
-    callers: isInbound ? rows.slice(0, mostCallers).map((row) => row.name) : [own],
+    callers: isInbound ? rows.slice(0, maxCallers).map((row) => row.name) : [own],
     remedy: remedyFor(call, directory),
     ...(line && { newest: newestOf(line, covers(viewer.details, agent.namespace)) }),
   };
 }
 
 /** Returns the refusals by other agents' sidecars that involve this agent, as either the target or the caller. */
-export function refusalsByOthers(key: AgentKey, looking: Looking): readonly RefusalGroup[] {
-  const { sources, viewer, directory } = looking;
+export function refusalsByOthers(key: AgentKey, context: ViewContext): readonly RefusalGroup[] {
+  const { sources, viewer, directory } = context;
   const isIt = (agent: AgentKey | undefined): boolean => agent?.namespace === key.namespace && agent.name === key.name;
   return sources.sums
     .agents((namespace) => covers(viewer.sees, namespace))
     .filter((sums) => !isIt(sums.key))
     .flatMap((sums) =>
-      refusalGroups(sums, looking, ({ direction, name }) =>
+      refusalGroups(sums, context, ({ direction, name }) =>
         isIt(direction === 'inbound' ? directory.agentNamed(name) : directory.agentAt(name, sums.key.namespace)),
       ),
     )
     .sort(newestFirst)
-    .slice(0, mostByOthers);
+    .slice(0, maxByOthers);
 }
 
 export function newestFirst(a: RefusalGroup, b: RefusalGroup): number {
@@ -107,13 +107,13 @@ function newestOf({ time, requestId, description }: AuditLine, hasDetails: boole
 export function requestView(
   agents: readonly AgentSums[],
   id: string,
-  { sources: { traceUrl }, directory }: Looking,
+  { sources: { traceUrl }, directory }: ViewContext,
 ): Omit<RequestAnswer, keyof Stamp> | undefined {
   const hops = agents
     .flatMap((sums) => sums.refusals(id).map((refusal) => ({ agent: sums.key, ...refusal })))
     .filter(({ line }) => hasId(line, id))
     .sort((a, b) => Date.parse(a.line.time) - Date.parse(b.line.time))
-    .slice(-mostHops)
+    .slice(-maxHops)
     .map((hop): Hop => ({ ...hop, remedy: remedyFor({ ...hop.line, agent: hop.agent }, directory) }));
   if (hops.length === 0) return undefined;
   const [traceId = '', ...more] = new Set(hops.flatMap(({ line }) => line.traceId ?? []));

@@ -3,7 +3,7 @@
  * need this so that a token for one host cannot be sent to another. DNS results are cached briefly.
  */
 
-import { isAddress, sameAddress } from '../../encoding/authority.ts';
+import { isAddress, normalizeAddress } from '../../encoding/authority.ts';
 import { createLru } from '../../encoding/lru.ts';
 import type { Clock } from '../../process/clock.ts';
 import { untilAborted } from '../../process/until-aborted.ts';
@@ -60,7 +60,7 @@ export function createAddressCheck({ resolve, clock, ttlMs = 5_000 }: AddressChe
     const lookup = resolve(host)
       .catch((): readonly string[] => [])
       .then((found) => {
-        const fresh = { addresses: found.map(sameAddress), atMs: clock.monotonicMs() };
+        const fresh = { addresses: found.map(normalizeAddress), atMs: clock.monotonicMs() };
         known.set(host, fresh, 1);
         lookups.delete(host);
         return fresh;
@@ -71,7 +71,7 @@ export function createAddressCheck({ resolve, clock, ttlMs = 5_000 }: AddressChe
 
   return (host, destination, signal) => {
     if (signal.aborted) return Promise.reject(signal.reason);
-    const wanted = destination === undefined ? undefined : sameAddress(destination);
+    const wanted = destination === undefined ? undefined : normalizeAddress(destination);
     if (isAddress(host)) return host === wanted ? { kind: 'there' } : { kind: 'elsewhere', address: host };
     const held = known.get(host);
     const ageMs = held === undefined ? Infinity : clock.monotonicMs() - held.atMs;

@@ -3,7 +3,7 @@
  * request passes unchanged, gets a token for its destination, or is refused.
  */
 
-import { type Authority, authorityOf, isAddress, sameAddress } from '../../encoding/authority.ts';
+import { type Authority, authorityOf, isAddress, normalizeAddress } from '../../encoding/authority.ts';
 import type { TokenSpec, TokenTarget } from '../../oauth/token-request.ts';
 import type { TokenOutcome } from '../../oauth/token-response.ts';
 import type { Clock } from '../../process/clock.ts';
@@ -226,8 +226,8 @@ function sentTo(options: OutboundOptions, { head, authority }: Call, pass: Pass,
  * agent a token that is meant for another service.
  */
 export function isOwn(address: string, own: readonly string[] = []): boolean {
-  const same = sameAddress(address);
-  return /^(?:127\.|0\.)/.test(same) || same === '::1' || same === '::' || own.map(sameAddress).includes(same);
+  const same = normalizeAddress(address);
+  return /^(?:127\.|0\.)/.test(same) || same === '::1' || same === '::' || own.map(normalizeAddress).includes(same);
 }
 
 /** Only plain HTTP reaches these rules. */

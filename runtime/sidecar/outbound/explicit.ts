@@ -3,7 +3,7 @@
  * apply the usual rules of `decide.ts`, and also resolve the host to an address for Envoy to connect to.
  */
 
-import { authorityOf, isAddress, sameAddress } from '../../encoding/authority.ts';
+import { authorityOf, isAddress, normalizeAddress } from '../../encoding/authority.ts';
 import type { CallRefusal, Decide, Decision, Endpoint, RequestHead } from '../decision.ts';
 import type { CheckAddress } from './addresses.ts';
 import { andThen } from './and-then.ts';
@@ -83,7 +83,7 @@ function resolveEndpoint(
 
 /** Sorts addresses of the pod's own IP family first. */
 export function ownFamilyFirst(resolve: FindAddresses, own: readonly string[]): FindAddresses {
-  const isV6 = own[0] !== undefined && sameAddress(own[0]).includes(':');
+  const isV6 = own[0] !== undefined && normalizeAddress(own[0]).includes(':');
   return async (host) => {
     const found = await resolve(host);
     const isSame = (address: string) => address.includes(':') === isV6;

@@ -3,7 +3,7 @@
  * the lookups.
  */
 
-import { isAddress, sameAddress } from '../../encoding/authority.ts';
+import { isAddress, normalizeAddress } from '../../encoding/authority.ts';
 
 export interface NameSettings {
   /** The addresses in the hosts file, keyed by lower-case name. */
@@ -25,7 +25,7 @@ export function nameSettings(hostsText: string, resolvText: string): NameSetting
     if (!isAddress(plain)) continue;
     for (const name of names) {
       const key = name.toLowerCase().replace(/\.$/, '');
-      hosts.set(key, [...(hosts.get(key) ?? []), sameAddress(plain)]);
+      hosts.set(key, [...(hosts.get(key) ?? []), normalizeAddress(plain)]);
     }
   }
   const rows = words(resolvText);

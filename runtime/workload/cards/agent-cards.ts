@@ -7,9 +7,9 @@ import type { AgentCard } from '../../api/agent-card.ts';
 import { kinds } from '../../api/kinds.ts';
 import { generatedCardName, labels, managedBy } from '../../api/names.ts';
 import type { TargetRef } from '../../api/target-ref.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import type { ObjectKey, Reader, Watch } from '../../engine/types.ts';
 import { winnerOf } from '../precedence.ts';
-import { keyOf } from '../trigger.ts';
 import { targetIndex } from '../watches.ts';
 
 /** The index `target` finds the cards of a workload by `targetIndex(ref)`. Query it together with the namespace. */

@@ -7,8 +7,8 @@ import type { AgentCard } from '../../api/agent-card.ts';
 import { canonicalJson } from '../../encoding/canonical-json.ts';
 import { sha256Hex } from '../../encoding/digest.ts';
 import { isEqualJson } from '../../encoding/json.ts';
+import { keyOf } from '../../encoding/object-key.ts';
 import type { Source } from '../../engine/types.ts';
-import { keyOf } from '../trigger.ts';
 
 /** A verdict that this process reached with its current settings. */
 export interface CardVerdict {

@@ -1,6 +1,6 @@
 /** Puts recorded objects into an API server as they were stored: with their status, their owners and their field managers. */
 
-import { keyOf } from '../../../runtime/engine/cache/store.ts';
+import { keyOf } from '../../../runtime/encoding/object-key.ts';
 import type { Client } from '../../../runtime/engine/client/client.ts';
 import type { KubeObject } from '../../../runtime/engine/types.ts';
 import { kindOf } from '../../support/operator-platform.ts';

@@ -7,7 +7,7 @@ import test, { type TestContext } from 'node:test';
 import { fleet } from '../../../runtime/api/fleet-access.ts';
 import { annotations } from '../../../runtime/api/names.ts';
 import { makeAuthority, makeLeaf } from '../../../runtime/engine/certificates/authority.ts';
-import { createPassOn } from '../../../runtime/fleet/fetch.ts';
+import { createForwarder } from '../../../runtime/fleet/fetch.ts';
 import { portOf } from '../../../runtime/process/listen.ts';
 import { fakeClock } from '../../support/fake-clock.ts';
 
@@ -26,7 +26,7 @@ async function holderWith(t: TestContext, name: string, holderIdentity = 'pod_1'
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close());
   const metadata = { annotations: { [annotations.address]: `127.0.0.1:${portOf(server)}` } };
-  const passOn = createPassOn({
+  const forward = createForwarder({
     live: {
       get: () => Promise.resolve({ metadata, spec: { holderIdentity } } as never),
       list: () => Promise.resolve([]),
@@ -37,7 +37,7 @@ async function holderWith(t: TestContext, name: string, holderIdentity = 'pod_1'
     clock: fakeClock(),
   });
   const ask = async (headers: (typeof heard)[number] = { [fleet.tokenHeader]: 'token', cookie: 'other' }) => {
-    const answer = await passOn({ url: '/fleet/api/v1/agents?namespace=a', headers, address: '' });
+    const answer = await forward({ url: '/fleet/api/v1/agents?namespace=a', headers, address: '' });
     return 'error' in answer ? answer.message : [answer.headers, String(answer.body)];
   };
   return { ask, heard };

@@ -62,7 +62,7 @@ export async function startServer(t: TestContext, options: Partial<StreamServerO
     metrics,
     log: memoryLog(),
     audience: hostOf(),
-    mostStreams: 10,
+    maxStreams: 10,
     certificate: Promise.resolve(certificate),
     client: { create } as unknown as Client,
     ...options,

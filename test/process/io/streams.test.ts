@@ -160,7 +160,7 @@ for (const [what, text] of excesses) {
 }
 
 test('a client that says nothing gives way to one that waits, and is cut off after ten seconds', async (t) => {
-  const { raw, clock, streams, port } = await startServer(t, { mostStreams: 1, limits: { silent: 2, waiting: 1 } });
+  const { raw, clock, streams, port } = await startServer(t, { maxStreams: 1, limits: { silent: 2, waiting: 1 } });
   const [oldest, younger] = [await raw(), await raw()];
   const waiting = raw('a');
   const surplus = net.connect(port, '127.0.0.1').on('error', () => {});
@@ -192,7 +192,7 @@ test('only so many tokens are reviewed at a time, and none of a client that has 
 });
 
 test('beyond what the memory holds streams are refused, and health says so until there is room', async (t) => {
-  const server = await startServer(t, { mostStreams: 1 });
+  const server = await startServer(t, { maxStreams: 1 });
   const first = server.sidecar('a');
   await first.connected();
   await server.sidecar('b').untilProblem(/the memory limit allows 1 streams/);

@@ -89,8 +89,8 @@ export function plainFleet(clock: Clock, { sources: more, ...options }: PlainOpt
   const site = createRoutes({
     access: (token = '') => Promise.resolve(viewers[token] ?? { error: 'token', message: 'No such token.' }),
     files: () => Promise.reject(new Error('no files here')),
-    holding: () => Promise.resolve({ sources, since }),
-    passOn: () => Promise.reject(new Error('no other replica here')),
+    leaderState: () => Promise.resolve({ sources, since }),
+    forward: () => Promise.reject(new Error('no other replica here')),
     checks: () => Promise.resolve([]),
     log: memoryLog(),
     clock,

@@ -12,7 +12,7 @@ import type {
   RequestAnswer,
 } from '../../../runtime/api/fleet.ts';
 import { NotSynced } from '../../../runtime/engine/errors.ts';
-import { createTurns } from '../../../runtime/fleet/turns.ts';
+import { createCpuThrottle } from '../../../runtime/fleet/cpu-throttle.ts';
 import { fakeClock } from '../../support/fake-clock.ts';
 import { condition } from '../diagnosis/objects.ts';
 import { activity, allowed, refusal, refused, traceId } from './activity.ts';
@@ -202,14 +202,14 @@ test('a missing right of the operator is named, and any other failure is not pas
 
 test('after a view the operator rests three times as long as it has worked', async () => {
   const clock = fakeClock();
-  const turns = createTurns(clock);
+  const throttle = createCpuThrottle(clock);
   const begun: number[] = [];
   const work = () => {
     begun.push(clock.monotonicMs());
     clock.stall(10);
     return Promise.resolve();
   };
-  const both = Promise.all([turns.take(work), turns.take(work)]);
+  const both = Promise.all([throttle.run(work), throttle.run(work)]);
   await clock.advance(100);
   await both;
   assert.deepEqual(begun, [0, 40]);

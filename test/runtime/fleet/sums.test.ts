@@ -19,16 +19,16 @@ function reporter(namespace: string, name: string, pod = `${name}-0`): Reporter 
 }
 const weather = reporter('team1', 'weather');
 
-function holder(options: Partial<SumsOptions> = {}, mostSeries?: number) {
+function holder(options: Partial<SumsOptions> = {}, maxSeries?: number) {
   const metrics = createMetrics({ process: false });
-  const series = createCallSeries(metrics, mostSeries);
+  const series = createCallSeries(metrics, maxSeries);
   const sums = createSums({ onCounted: series.add, keepsRefusals: true, ...options });
   let nowMs = 0;
   return {
     sums,
     /** Half a minute after the last report, unless told. */
     hear: (from: Reporter, parts: Partial<Activity>, afterMs = 30_000) =>
-      sums.hear(from, activity({ startedAt: after, ...parts }), { nowMs: (nowMs += afterMs), openedMs }),
+      sums.addReport(from, activity({ startedAt: after, ...parts }), { nowMs: (nowMs += afterMs), openedMs }),
     now: () => nowMs,
     series: async () => (await metrics.text()).split('\n').filter((line) => line.startsWith('rossoctl_agent_calls')),
   };
@@ -44,7 +44,7 @@ test('whatever pods report, restart or go, the total is the number of calls that
     ends: fc.constantFrom('', '', '', 'restart', 'gone'),
   });
   const property = fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-    const { sums, hear } = holder({ mostBytes: { all: 600, agent: 600 } });
+    const { sums, hear } = holder({ maxBytes: { all: 600, agent: 600 } });
     const pods = many(3, () => ({ life: 0, start: 0, counts: new Map<string, number>() }));
     for (const { pod, peer, calls, ends } of steps) {
       const own = pods[pod] ?? assert.fail();
@@ -117,7 +117,7 @@ test('a refusal is kept once, however many reports repeat it, and not at all wit
 
 test('a namespace that floods the holder takes neither counts, refusals nor series from another', async () => {
   const all = 40_000;
-  const { sums, hear, series } = holder({ mostBytes: { all, agent: 20_000 } }, 20);
+  const { sums, hear, series } = holder({ maxBytes: { all, agent: 20_000 } }, 20);
   const flood = (round: number) => {
     const calls = many(80, (at) => allowed(`${round}-${at}`.padEnd(200, 'x'), 1));
     hear(reporter('loud', `agent-${round % 7}`), { calls, refusals: many(12, (at) => refusal(`${round}-${at}`)) });

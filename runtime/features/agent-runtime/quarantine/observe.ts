@@ -6,11 +6,12 @@
 import type { AgentRuntime } from '../../../api/agent-runtime.ts';
 import { conditionOf } from '../../../api/conditions.ts';
 import type { ConfigMap, Pod } from '../../../api/kubernetes.ts';
+import { keyOf } from '../../../encoding/object-key.ts';
 import type { Change, ObjectKey, Reader, Trigger, Watch } from '../../../engine/types.ts';
 import { podTargets } from '../../../workload/owner-targets.ts';
 import { existingPodsOf } from '../../../workload/pods.ts';
 import { quarantineOf, runtimesConcerned } from '../../../workload/quarantine.ts';
-import { isSame, keyOf, targetQueries, trigger } from '../../../workload/trigger.ts';
+import { isSame, targetQueries, trigger } from '../../../workload/trigger.ts';
 import { agentRuntimes, enrolledPods } from '../../../workload/watches.ts';
 import type { Workload } from '../../../workload/workload.ts';
 

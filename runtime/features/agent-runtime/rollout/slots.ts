@@ -1,11 +1,10 @@
 /** Limits how many workloads restart their pods at once. Slots are granted first come, first served. */
 
 import type { AgentRuntime } from '../../../api/agent-runtime.ts';
-import { keyText } from '../../../encoding/object-key.ts';
+import { keyOf, keyText } from '../../../encoding/object-key.ts';
 import type { ObjectKey, Reader, Source } from '../../../engine/types.ts';
 import { enrolled } from '../../../workload/enrolment.ts';
 import { lookUpTarget } from '../../../workload/find.ts';
-import { keyOf } from '../../../workload/trigger.ts';
 import { agentRuntimes } from '../../../workload/watches.ts';
 
 /** The limits from the section `rollout` of the platform configuration. */

@@ -20,7 +20,7 @@ export function auditBed(wish: Partial<AuditSection> = {}, clock = fakeClock(now
     clock,
     metrics,
     settings: () => world.inForce,
-    output: { write: (line, mostBytes) => (world.isRead || mostBytes === Infinity) && written.push(line) > 0 },
+    output: { write: (line, maxBytes) => (world.isRead || maxBytes === Infinity) && written.push(line) > 0 },
     health: {
       readyz: () => ({
         ok: true,

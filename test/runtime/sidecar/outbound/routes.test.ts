@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import * as fc from 'fast-check';
 import { hostProblem } from '../../../../runtime/config/schema/routes.ts';
-import { authorityOf, sameAddress } from '../../../../runtime/encoding/authority.ts';
+import { authorityOf, normalizeAddress } from '../../../../runtime/encoding/authority.ts';
 import { hostMatcher, providerRoutes, readRoutes, routeOf } from '../../../../runtime/sidecar/outbound/routes.ts';
 import { routesOf } from './fixtures.ts';
 
@@ -45,7 +45,7 @@ test('different spellings of an address are normalised to one', () => {
     ['fe80::1%eth0', 'fe80::1'],
     ['10.0.0.1', '10.0.0.1'],
   ] as const) {
-    assert.equal(sameAddress(address), expected);
+    assert.equal(normalizeAddress(address), expected);
   }
 });
 
