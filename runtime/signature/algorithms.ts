@@ -1,16 +1,19 @@
-/** The algorithms a card may be signed with: one row each, and nothing else counts (RFC 7518 sections 3.3 and 3.4). */
+/**
+ * Lists the JWS algorithms that a card may be signed with (RFC 7518 sections 3.3 and 3.4), and signs and verifies with
+ * them. Any other algorithm is rejected.
+ */
 
 import { constants, type KeyObject, sign, verify } from 'node:crypto';
 import { refusal, type SignatureRefusal } from './refusal.ts';
 
 export interface Algorithm {
-  /** As `alg` in the protected header. */
+  /** The value of `alg` in the protected header. */
   readonly name: string;
   readonly hash: 'sha256' | 'sha384' | 'sha512';
   readonly keyType: 'rsa' | 'ec';
-  /** Of EC keys, as OpenSSL names it; the standard fixes one curve an algorithm. */
+  /** For EC keys, the OpenSSL name of the one curve that the standard allows for this algorithm. */
   readonly curve?: string;
-  /** Of EC signatures: r and s, each as long as the curve's order. */
+  /** For EC keys, the length of a signature: r followed by s, each as long as the curve's order. */
   readonly signatureBytes?: number;
 }
 
@@ -27,17 +30,17 @@ export const algorithmNames: readonly string[] = rows.map(({ name }) => name);
 
 const minRsaBits = 2048;
 
-/** The row of an `alg`; names are compared exactly. */
+/** Looks up an `alg` value. The comparison is case-sensitive. */
 export function algorithmNamed(name: unknown): Algorithm | undefined {
   return rows.find((row) => row.name === name);
 }
 
-/** The algorithm a key signs with: RS256 for RSA, for EC what its curve says. */
+/** Returns the algorithm to sign with: RS256 for an RSA key, and the algorithm of its curve for an EC key. */
 export function algorithmOf(key: KeyObject): Algorithm | undefined {
   return rows.find((row) => isOfType(key, row));
 }
 
-/** Why this key cannot have made a signature of this algorithm; undefined: it can. */
+/** Returns a refusal if the key does not fit the algorithm or is too weak. */
 export function keyRefusal(algorithm: Algorithm, key: KeyObject | undefined): SignatureRefusal | undefined {
   const { name, keyType, curve } = algorithm;
   if (key === undefined || !isOfType(key, algorithm)) {
@@ -48,7 +51,7 @@ export function keyRefusal(algorithm: Algorithm, key: KeyObject | undefined): Si
   return weakness === undefined ? undefined : refusal('weak-key', `the key of the leaf certificate ${weakness}`);
 }
 
-/** What makes a key too weak for a certificate authority; undefined: nothing. */
+/** Returns why a key is unacceptable for a certificate authority, or undefined if it is acceptable. */
 export function keyWeakness(key: KeyObject | undefined): string | undefined {
   const algorithm = key === undefined ? undefined : algorithmOf(key);
   if (key === undefined || algorithm === undefined) return `is ${keyText(key)}; RSA and P-256, P-384, P-521 are known`;
@@ -73,7 +76,10 @@ function keyText(key: KeyObject | undefined): string {
   return `a key of the kind ${asymmetricKeyType} ${size}`.trimEnd();
 }
 
-/** ECDSA signatures must be r and s concatenated; DER, Node's default, fails the length check. Never throws. */
+/**
+ * Verifies a signature, and never throws. An ECDSA signature must be r and s concatenated, so one in DER (Node's
+ * default) fails the length check.
+ */
 export function isSignatureOf(
   { hash, keyType, signatureBytes }: Algorithm,
   key: KeyObject,
@@ -89,14 +95,14 @@ export function isSignatureOf(
   }
 }
 
-/** The signature of `input` in the form JWS asks for. */
+/** Signs `input`, and returns the signature in the form that JWS requires. */
 export function signatureOf({ hash, keyType }: Algorithm, key: KeyObject, input: Uint8Array): Buffer {
   return keyType === 'ec'
     ? sign(hash, input, { key, dsaEncoding: 'ieee-p1363' })
     : sign(hash, input, { key, padding: constants.RSA_PKCS1_PADDING });
 }
 
-/** Whether a signature can be one of this algorithm and key at all, whatever was signed. */
+/** Returns whether the signature is well-formed for this algorithm and key, regardless of what was signed. */
 export function hasSignatureForm({ signatureBytes }: Algorithm, key: KeyObject, signature: Uint8Array): boolean {
   const bytes = signatureBytes ?? Math.ceil((key.asymmetricKeyDetails?.modulusLength ?? 0) / 8);
   if (signature.length !== bytes) return false;

@@ -1,18 +1,18 @@
-/** Checks that the signer's identity is authorised to sign the card. */
+/** Checks identity binding: whether the signer's SPIFFE ID is allowed to sign this card. */
 
 import { plainText } from '../encoding/plain-text.ts';
 import type { SpiffeId } from './x509/spiffe-id.ts';
 
 export interface ExpectedIdentity {
-  /** Compared as a whole; empty: nothing is bound. */
+  /** The signer's trust domain must equal this exactly. If it is empty, no signer matches. */
   readonly trustDomain: string;
-  /** Absent: any workload of the trust domain may sign. */
+  /** The workload that must have signed. If absent, any workload in the trust domain may sign. */
   readonly workload?: { readonly namespace: string; readonly serviceAccount: string };
 }
 
 export interface Binding {
   readonly reason: 'Bound' | 'TrustDomainMismatch' | 'WorkloadMismatch';
-  /** For people, with the next step where there is one. */
+  /** Explains the result and, after a mismatch, what to do. */
   readonly message: string;
 }
 

@@ -5,20 +5,23 @@ import { isObject } from '../encoding/json.ts';
 import { plainText } from '../encoding/plain-text.ts';
 import { type JsonObject, type JsonViolation, parseStrictJson } from '../encoding/strict-json.ts';
 
-/** What a card may be at most: 1 MiB, 64 levels. */
+/** The maximum size and JSON nesting depth of a card. */
 export const cardLimits = Object.freeze({ bytes: 1024 * 1024, depth: 64 });
 
 export type ReadCard =
   | {
       readonly card: JsonObject;
-      /** It was taken out of an envelope. */
+      /** True if the card was unwrapped from a sigstore-a2a envelope. */
       readonly isEnveloped: boolean;
     }
   | {
-      /** `not-json`: not UTF-8 JSON, so perhaps not meant as a card. `not-a-card`: JSON that is invalid as a card. */
+      /**
+       * `not-json` means that the body is not UTF-8 JSON, so it may not be meant as a card. `not-a-card` means that it
+       * is JSON but not a valid card.
+       */
       readonly refused: 'not-json' | 'not-a-card';
       readonly reason: SignatureReason;
-      /** A sentence without a full stop, bounded, without control characters. */
+      /** An explanation of at most 1,000 characters, without a full stop or control characters. */
       readonly detail: string;
     };
 
@@ -55,8 +58,9 @@ function withoutMark(body: Uint8Array): Uint8Array {
 }
 
 /**
- * An envelope is exactly `{agentCard, attestations | verificationMaterial}`. Extra members would look like an unsigned card to
- * a reader that ignores envelopes, so such an object is not unwrapped.
+ * Returns the card inside an envelope, or the value itself. An envelope has only `agentCard` and `attestations` or
+ * `verificationMaterial`. An object with more members is not unwrapped, because a client that ignores envelopes would
+ * read those unsigned members as the card.
  */
 function unwrapped(value: JsonObject): JsonObject {
   const { agentCard } = value;

@@ -1,15 +1,18 @@
-/** Removes null, "", [] and {} from a card, children first, as some signers do. */
+/**
+ * Removes null, "", [] and {} from a card, as some signers do before they sign. Children are cleaned first, so a parent
+ * that becomes empty is removed too.
+ */
 
 import { isObject } from '../encoding/json.ts';
 import { type Json, type JsonObject, setMember } from '../encoding/strict-json.ts';
 import type { Omissions } from './omissions.ts';
 
-/** The root stays, however empty. */
+/** Removes empty values at every depth. The root object is kept even if it becomes empty. */
 export function withoutEmpties(card: JsonObject, omissions: Omissions): JsonObject {
   return members(card, { omissions, isIntoNestedArrays: true });
 }
 
-/** As the Go signer does it: an array directly within an array is left as it is. */
+/** Removes empty values as the Go signer does, which leaves an array directly inside another array unchanged. */
 export function withoutGoEmpties(card: JsonObject, omissions: Omissions): JsonObject {
   return members(card, { omissions, isIntoNestedArrays: false });
 }
@@ -35,7 +38,7 @@ function items(list: readonly Json[], cleaning: Cleaning): readonly Json[] {
     .filter((item) => item !== undefined);
 }
 
-/** Undefined: nothing is left. */
+/** Returns the cleaned value, or undefined if nothing is left of it. */
 function clean(value: Json, cleaning: Cleaning): Json | undefined {
   const mark = cleaning.omissions.mark();
   const cleaned = remainder(value, cleaning);

@@ -1,4 +1,7 @@
-/** One entry of `signatures`: its protected header by the rules of RFC 7515, and nothing taken from the unprotected one. */
+/**
+ * Parses one entry of a card's `signatures` as a JWS (RFC 7515). Values are taken only from the protected header, never
+ * from the unprotected header.
+ */
 
 import { bytesOfBase64Url } from '../encoding/base64.ts';
 import { isObject } from '../encoding/json.ts';
@@ -8,22 +11,22 @@ import { type Algorithm, algorithmNamed, algorithmNames } from './algorithms.ts'
 import { refusal, type SignatureRefusal } from './refusal.ts';
 
 export interface Signature {
-  /** As served: it is part of what was signed. */
+  /** The encoded protected header exactly as served, because it is part of the signing input. */
   readonly protected: string;
   readonly signature: Uint8Array;
-  /** The same as served. */
+  /** The signature in base64url, exactly as served. */
   readonly encoded: string;
   readonly algorithm: Algorithm;
-  /** At least one; what each is, is checked when the path is built. */
+  /** The certificate chain, which is never empty. Its entries are parsed later, when the path is built. */
   readonly x5c: readonly string[];
-  /** `kid`, cut after 256 characters. Only reported: it decides nothing. */
+  /** The `kid`, truncated to 256 characters. It is only reported and does not affect verification. */
   readonly keyId: string | undefined;
 }
 
-/** Of the decoded header. The bytes of a card bound it already. */
+/** The limits for the decoded header. In practice the size limit of the card applies first. */
 const limits = { bytes: 1024 * 1024, depth: 16 };
 
-/** Reads an entry. `jku`, `x5u`, `jwk` and members that are not known are never followed. Never throws. */
+/** Parses an entry, and never throws. `jku`, `x5u`, `jwk` and unknown members are ignored. */
 export function readSignature(entry: Json): Signature | SignatureRefusal {
   if (!isObject(entry)) return malformed('an entry of signatures is no object');
   const { protected: encoded, signature: encodedSignature, header: unprotected = {} } = entry;
@@ -44,7 +47,10 @@ function malformed(detail: string): SignatureRefusal {
   return refusal('malformed-signature', detail);
 }
 
-/** Wraps the untrusted members, so that their names cannot collide with ours. */
+/**
+ * Decodes the protected header. The result wraps the untrusted members, so that a member named `refused` cannot pass
+ * for our own.
+ */
 function decodedHeader(encoded: string): { readonly members: JsonObject } | { readonly refused: SignatureRefusal } {
   const bytes = bytesOfBase64Url(encoded);
   if (bytes === undefined) return { refused: malformed('protected is no base64url without padding') };
@@ -60,7 +66,10 @@ function headerRefusal({ kind, message }: JsonViolation): SignatureRefusal {
   return kind === 'limit' ? refusal('limit-exceeded', detail) : malformed(detail);
 }
 
-/** RFC 7515 section 4.1.11 and RFC 7797: extensions that change what is verified. None is known here. */
+/**
+ * Rejects `crit` (RFC 7515 section 4.1.11) and `b64` (RFC 7797). These extensions change what is verified, and none is
+ * supported.
+ */
 function criticalRefusal(header: JsonObject): SignatureRefusal | undefined {
   const found = ['crit', 'b64'].find((name) => Object.hasOwn(header, name));
   return found === undefined
@@ -68,7 +77,7 @@ function criticalRefusal(header: JsonObject): SignatureRefusal | undefined {
     : refusal('crit-not-supported', `the header has ${found}, which is not supported`);
 }
 
-/** RFC 7515 section 7.2.1. */
+/** Rejects a member that appears in both headers (RFC 7515 section 7.2.1). */
 function overlapRefusal(members: JsonObject, unprotected: JsonObject): SignatureRefusal | undefined {
   const name = Object.keys(unprotected).find((each) => Object.hasOwn(members, each));
   return name === undefined
@@ -106,7 +115,10 @@ function certificatesOf(x5c: Json | undefined): readonly string[] | SignatureRef
   return texts.length === x5c.length ? texts : refusal('x5c-malformed', 'x5c holds something that is no text');
 }
 
-/** What was signed (RFC 7515 section 5.2): the header as served, and the payload, which is always made anew from the card. */
+/**
+ * Returns the bytes that a signature covers (RFC 7515 section 5.2): the header as served, a dot, and the payload. The
+ * payload is always rebuilt from the card.
+ */
 export function signingInput(encodedHeader: string, encodedPayload: string): Buffer {
   return Buffer.from(`${encodedHeader}.${encodedPayload}`, 'latin1');
 }

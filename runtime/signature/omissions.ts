@@ -1,4 +1,7 @@
-/** Records a bounded list of JSON pointers to what a reduced payload omits. */
+/**
+ * Records which members of a card are left out of a payload, as JSON pointers. The status reports them as unsigned
+ * members.
+ */
 
 import { pointerToken } from '../encoding/canonical-json.ts';
 
@@ -8,11 +11,11 @@ const longestPointer = 1024;
 export interface Omissions {
   /** Runs `visit` with the current path one step deeper. */
   at<T>(step: string | number, visit: () => T): T;
-  /** To be handed to `note`. */
+  /** Returns the current position in the list, to pass to `note`. */
   mark(): number;
-  /** Records the current path, replacing everything recorded since `mark`. */
+  /** Records the current path as omitted. It replaces the pointers recorded since `mark`, which are its children. */
   note(mark: number): void;
-  /** At most 64 pointers of at most 1,024 characters, in the order of the card. */
+  /** Returns at most 64 pointers of at most 1,024 characters each, in the order in which they appear in the card. */
   pointers(): readonly string[];
 }
 

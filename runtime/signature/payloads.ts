@@ -1,4 +1,7 @@
-/** The four forms of a card's payload that a signature may cover, and what each leaves out. */
+/**
+ * Builds the payload that a card's signature covers. Signers differ in which empty or default values they drop before
+ * signing, so there are four forms, called profiles.
+ */
 
 import { canonicalJson } from '../encoding/canonical-json.ts';
 import { goJson } from '../encoding/go-json.ts';
@@ -7,18 +10,20 @@ import { withoutEmpties, withoutGoEmpties } from './empties.ts';
 import { createOmissions, type Omissions } from './omissions.ts';
 import { withoutDefaults } from './proto-defaults.ts';
 
-/** In the order in which they are tried. */
+/** The profiles, in the order in which the verifier tries them. */
 export const profiles = ['jcs', 'jcs-spec', 'jcs-clean', 'go-clean'] as const;
 export type Profile = (typeof profiles)[number];
 
 export interface Payload {
   readonly profile: Profile;
   readonly text: string;
-  /** As it stands in the signing input: base64url of the text's UTF-8. */
+  /** The text as it appears in the signing input: UTF-8, then base64url. */
   readonly encoded: string;
-  /** The tree the text was made from: the signature covers it, and no more. */
+  /** The JSON value from which the text was written. The signature covers exactly this value. */
   readonly tree: JsonObject;
-  /** JSON pointers of what the card has and the tree has not, at most 64 of at most 1,024 characters. */
+  /**
+   * JSON pointers to the members of the card that `tree` omits. There are at most 64, of at most 1,024 characters each.
+   */
   readonly unsigned: readonly string[];
 }
 
@@ -46,7 +51,7 @@ export function* payloadsOf(card: JsonObject, which: 'all' | 'jcs'): Generator<P
   return undefined;
 }
 
-/** The payload in one form. Throws `TypeError` as `payloadsOf` does. */
+/** Builds the payload of one profile. Throws `TypeError` if the card has no canonical JSON. */
 export function payloadOf(card: JsonObject, profile: Profile): Payload {
   const { reduce, write } = forms[profile];
   const omissions = createOmissions();
@@ -55,7 +60,7 @@ export function payloadOf(card: JsonObject, profile: Profile): Payload {
   return { profile, text, encoded: Buffer.from(text).toString('base64url'), tree, unsigned: omissions.pointers() };
 }
 
-/** Only the root's `signatures` is no part of the payload. */
+/** Removes `signatures` from the top level only. Nested members of that name are part of the payload. */
 function withoutSignatures(card: JsonObject): JsonObject {
   const { signatures: _, ...rest } = card;
   return rest as Record<string, Json>;

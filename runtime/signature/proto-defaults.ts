@@ -1,12 +1,15 @@
-/** A card without members that hold their default, by A2A 1.0 section 8.4.1 rule 1: those that the schema neither requires nor marks `optional`. */
+/**
+ * Removes members that hold their protobuf default value from a card, as rule 1 of A2A 1.0 section 8.4.1 requires. The
+ * rule applies to fields that the schema marks neither REQUIRED nor `optional`.
+ */
 
 import { isObject } from '../encoding/json.ts';
 import { type Json, type JsonObject, setMember } from '../encoding/strict-json.ts';
 import type { Omissions } from './omissions.ts';
 
-/** What the schema says of a member, as far as the rule needs it. Members without a row are kept as they are. */
+/** Describes a field of the A2A schema, as far as the rule needs it. Members that are not listed are kept unchanged. */
 interface Field {
-  /** Neither REQUIRED nor `optional`: left out when it holds its default. */
+  /** True if the field is neither REQUIRED nor `optional`, so that it is omitted when it holds its default. */
   readonly isImplicit?: true;
   /** The message type of the field, its items or its map values. */
   readonly message?: string;
@@ -15,13 +18,13 @@ interface Field {
 
 const scalar: Field = { isImplicit: true };
 const one = (message: string): Field => ({ message, holds: 'one' });
-/** A message that may be absent: its default is absence, so null stands for it and {} does not. */
+/** A message field that may be absent. Its default is absence, so null is omitted but {} is kept. */
 const absent = (message: string): Field => ({ isImplicit: true, message, holds: 'one' });
 const list = (message: string): Field => ({ message, holds: 'list' });
 const implicitList = (message: string): Field => ({ isImplicit: true, message, holds: 'list' });
 const implicitMap = (message: string): Field => ({ isImplicit: true, message, holds: 'map' });
 
-/** The messages of the A2A 1.0 schema that a card is made of. */
+/** The protobuf messages of the A2A 1.0 schema that make up a card. */
 const messages: Readonly<Record<string, Readonly<Record<string, Field>>>> = {
   AgentCard: {
     supportedInterfaces: list('AgentInterface'),
@@ -64,7 +67,7 @@ const messages: Readonly<Record<string, Readonly<Record<string, Field>>>> = {
   RefreshableFlow: { refreshUrl: scalar },
   ImplicitFlow: { authorizationUrl: scalar, refreshUrl: scalar, scopes: scalar },
   PasswordFlow: { tokenUrl: scalar, refreshUrl: scalar, scopes: scalar },
-  /** Any JSON: nothing in it has a default. */
+  /** A Struct holds arbitrary JSON, so nothing inside it has a default. */
   Struct: {},
 };
 

@@ -1,15 +1,15 @@
-/** Why something about a signature is refused: a reason for machines, a sentence for people. */
+/** Defines the result of a failed check of a signature: a machine-readable reason and an explanation for people. */
 
 import type { SignatureReason } from '../api/conditions.ts';
 import { plainText } from '../encoding/plain-text.ts';
 
 export interface SignatureRefusal {
   readonly reason: SignatureReason;
-  /** At most 1,000 characters, without control characters: it ends in conditions, logs and terminals. */
+  /** At most 1,000 characters and free of control characters, because it appears in conditions, logs and terminals. */
   readonly detail: string;
 }
 
-/** Foreign text in `detail` is cut and loses its control characters. */
+/** `detail` may quote untrusted text, so it is truncated and stripped of control characters. */
 export function refusal(reason: SignatureReason, detail: string): SignatureRefusal {
   return { reason, detail: plainText(detail, 1000) };
 }

@@ -1,11 +1,17 @@
-/** The payload that the A2A SDKs verify: the card as their A2A 1.0 schema holds it, without default and empty values. */
+/**
+ * Builds the payload that the A2A SDKs verify: the card in the A2A 1.0 schema, without default and empty values. The
+ * signer uses it to add a signature that those SDKs accept.
+ */
 
 import { canonicalJson, pointerToken } from '../encoding/canonical-json.ts';
 import { isObject } from '../encoding/json.ts';
 import type { Json, JsonObject } from '../encoding/strict-json.ts';
 import { payloadOf } from './payloads.ts';
 
-/** `unknown` has JSON pointers to members that the SDKs drop or rename, each in its own way. */
+/**
+ * The payload, or JSON pointers to the members that are not in the schema. Each SDK drops or renames such members
+ * differently, so no single payload would work.
+ */
 export type SdkPayload = { readonly text: string } | { readonly unknown: readonly string[] };
 
 export function sdkPayloadOf(card: JsonObject): SdkPayload {
@@ -14,7 +20,10 @@ export function sdkPayloadOf(card: JsonObject): SdkPayload {
   return unknown.length > 0 ? { unknown } : { text: canonicalJson(tree) };
 }
 
-/** The members of a message, or of each item of a list of them. `*` is any key of a map; `true` is not looked into. */
+/**
+ * The known members of a message, or of each message in a list. `*` matches any key of a map, and `true` marks a value
+ * that is not inspected.
+ */
 interface Shape {
   readonly [member: string]: Shape | true;
 }

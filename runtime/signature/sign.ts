@@ -1,4 +1,4 @@
-/** Signs an unambiguous card with an X.509-SVID, over its RFC 8785 form. */
+/** Signs a card with an X.509-SVID. The signature covers the card's canonical JSON (RFC 8785). */
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { plainText } from '../encoding/plain-text.ts';
@@ -16,11 +16,11 @@ import { pemCertificates } from './x509/pem.ts';
 import { spiffeIdOf } from './x509/spiffe-id.ts';
 
 export interface SignOptions {
-  /** Private key, PEM, not encrypted. It appears in no message. */
+  /** The unencrypted private key in PEM. It never appears in an error message. */
   readonly key: string;
-  /** Certificates, PEM: the leaf first, each next one its issuer; the root may be left out. */
+  /** The certificates in PEM, leaf first and each followed by its issuer. The root may be left out. */
   readonly chain: string;
-  /** Signatures that are there are dropped instead of kept beside the new one; default false. */
+  /** If true, existing signatures are dropped. By default they are kept. */
   readonly replace?: boolean;
 }
 
@@ -32,11 +32,11 @@ export interface Signed {
 /** The input that is at fault. */
 export type Subject = 'card' | 'key' | 'chain';
 
-/** Why a card cannot be signed: one sentence for people, with what to do. */
+/** Reports why a card cannot be signed. The message is written for the user and says what to do. */
 export class SignError extends Error {
   override readonly name = 'SignError';
   readonly subject: Subject;
-  /** The input could not be parsed, as opposed to being refused. */
+  /** True if the input could not be parsed, false if it was parsed and then rejected. */
   readonly isUnreadable: boolean;
 
   constructor(subject: Subject, message: string, isUnreadable = false) {
@@ -50,8 +50,10 @@ const refused = (subject: Subject, message: string) => new SignError(subject, me
 const unreadable = (subject: Subject, message: string) => new SignError(subject, message, true);
 
 /**
- * Appends an entry to `signatures`, and a second if the A2A SDKs verify another payload. That one has no `x5c`, so the operator
- * never accepts it in place of the first, which covers the empty members too. The caller checks certificate dates. Throws `SignError`.
+ * Appends a signature to the card. Throws `SignError`. The caller must check the certificates' dates.
+ *
+ * If the A2A SDKs would verify a different payload, a second signature is added for them. It has no `x5c`, so the
+ * operator never accepts it in place of the first, which also covers the empty members.
  */
 export function signCard(body: Uint8Array, options: SignOptions): Signed {
   const read = readCard(body);
@@ -148,7 +150,7 @@ function keyOf(pem: string, { leaf }: Chain): { readonly key: KeyObject; readonl
   return { key, algorithm };
 }
 
-/** Hides OpenSSL's error, which may quote the key. */
+/** Parses the key. OpenSSL's own error is hidden, because it may quote the key. */
 function privateKey(pem: string): KeyObject {
   if (/-----BEGIN ENCRYPTED PRIVATE KEY-----|Proc-Type: 4,ENCRYPTED/.test(pem)) {
     throw unreadable('key', 'the key is encrypted; decrypt it first (openssl pkey)');
@@ -168,7 +170,7 @@ function goWarning(card: JsonObject, text: string): readonly string[] {
 }
 
 const most = 8;
-/** Matches strings, so that digits inside them are skipped, and numbers. */
+/** Matches JSON strings and numbers. Strings are matched only so that the digits inside them are skipped. */
 const tokens = /"(?:[^"\\]|\\.)*"|-?[0-9][0-9.eE+-]*/g;
 const longInteger = /^-?[0-9]{16,}$/;
 

@@ -1,4 +1,7 @@
-/** Verifies the signatures of a card in the seven steps of the platform's X5C scheme (A2A section 8.4, RFC 7515, X509-SVID). */
+/**
+ * Verifies the signatures of a card against a trust bundle. Each signature carries its certificate chain in `x5c` and
+ * is checked in seven steps (A2A section 8.4, RFC 7515, X509-SVID).
+ */
 
 import type { SignatureReason } from '../api/conditions.ts';
 import { sha256Hex } from '../encoding/digest.ts';
@@ -14,9 +17,9 @@ import type { TrustBundle } from './x509/trust-bundle.ts';
 
 export interface VerifyOptions extends ExpectedIdentity {
   readonly bundle: TrustBundle;
-  /** Judges every certificate of the path; no leeway. */
+  /** The time at which every certificate in the path must be valid. No clock skew is allowed. */
   readonly now: Date;
-  /** Which forms of the payload count; default all. */
+  /** The payload profiles to accept. Defaults to all. */
   readonly profiles?: 'all' | 'jcs';
 }
 
@@ -26,27 +29,33 @@ export type Verification =
       readonly isBound: boolean;
       readonly binding: Binding;
       readonly spiffeId: string;
-      /** `kid`; only reported. */
+      /** The `kid` of the signature. It is only reported. */
       readonly keyId?: string;
       readonly algorithm: string;
       readonly profile: Profile;
-      /** The earliest expiry in the path, which also ends the verdict. */
+      /** The earliest expiry of any certificate in the path. The verdict ends at this time. */
       readonly expires: Date;
-      /** Exactly the tree the matching payload was made from, and the one entry of `signatures` that covers it, without its unprotected header. */
+      /**
+       * The part of the card that the signature covers, plus that one entry of `signatures` without its unprotected
+       * header.
+       */
       readonly card: JsonObject;
-      /** JSON pointers of what was served and is not covered; at most 64. */
+      /** JSON pointers to at most 64 members that were served but are not covered by the signature. */
       readonly unsigned: readonly string[];
     }
   | { readonly isValid: false; readonly reason: SignatureReason; readonly detail: string };
 
-/** Most entries of `signatures`. */
+/** The maximum number of entries in `signatures`. */
 export const maxSignatures = 8;
 
-/** The steps, in the order in which they are taken. */
+/** The steps of verification, in order. */
 export const steps = ['header', 'chain', 'identity', 'key', 'payload', 'input', 'signature'] as const;
 export type VerificationStep = (typeof steps)[number];
 
-/** How far one entry of `signatures` came: what each step found, and where and why it ended. */
+/**
+ * The result of verifying one entry of `signatures`. It holds what each step found and, in `ended`, the step that
+ * failed.
+ */
 export interface Attempt {
   readonly header?: Signature;
   readonly path?: Path;
@@ -57,8 +66,8 @@ export interface Attempt {
 }
 
 /**
- * One valid signature suffices, and a bound one is preferred. If all fail, the one that got furthest gives the reason. Fetches
- * nothing and never throws.
+ * Verifies a card. One valid signature is enough, and a signature by the expected identity is preferred. If all fail,
+ * the signature that passed the most steps gives the reason. This function makes no network requests and never throws.
  */
 export function verifyCard(card: JsonObject, options: VerifyOptions): Verification {
   const attempts = attemptsOf(card, options);
@@ -67,7 +76,10 @@ export function verifyCard(card: JsonObject, options: VerifyOptions): Verificati
   return succeeded(best) ?? failed(attempts, best);
 }
 
-/** Every entry tried in turn, up to the first that is good and bound; or why there is none to try. Never throws. */
+/**
+ * Tries each signature in turn, and stops at the first that is valid and bound. Returns a refusal if `signatures` is
+ * missing, empty or too long. Never throws.
+ */
 export function attemptsOf(card: JsonObject, options: VerifyOptions): readonly Attempt[] | SignatureRefusal {
   const entries = entriesOf(card);
   if (isRefusal(entries)) return entries;
@@ -93,29 +105,29 @@ function entriesOf({ signatures }: JsonObject): readonly Json[] | SignatureRefus
 }
 
 function verifyEntry(entry: Json, payloads: Payloads, options: VerifyOptions): Attempt {
-  // 1. The chain of certificates and the algorithm, from the protected header alone.
+  // 1. Read the certificate chain and the algorithm from the protected header.
   const header = readSignature(entry);
   if (isRefusal(header)) return { ended: { step: 'header', refusal: header } };
-  // 2. The chain leads to an anchor of the bundle, and every certificate of it may be where it is.
+  // 2. Check that the chain leads to an anchor in the bundle, and that each certificate is fit for its position.
   const path = validatePath(header.x5c, options.bundle, options.now);
   if (isRefusal(path)) return { header, ended: { step: 'chain', refusal: path } };
-  // 3. Who signed: the URI that the chain vouches for.
+  // 3. Read the signer's SPIFFE ID from the leaf certificate.
   const identity = spiffeIdOf(path.leaf);
   if (isRefusal(identity)) return { header, path, ended: { step: 'identity', refusal: identity } };
-  // 4. The leaf's public key can have made such a signature.
+  // 4. Check that the leaf's public key fits the algorithm.
   const key = path.leaf.publicKey;
   const misfit = keyRefusal(header.algorithm, key);
   if (key === undefined || misfit !== undefined) {
     return { header, path, identity, ended: { step: 'key', refusal: misfit ?? noKey } };
   }
   const known = { header, path, identity };
-  // 5. What may have been signed: made anew from the card, in each form that counts.
+  // 5. Rebuild the payload from the card, in each accepted profile.
   const candidates = payloads();
   if (isRefusal(candidates)) return { ...known, ended: { step: 'payload', refusal: candidates } };
   for (const payload of candidates) {
-    // 6. The header as served and that payload.
+    // 6. Build the signing input from the header as served and this payload.
     const input = signingInput(header.protected, payload.encoded);
-    // 7. The signature itself.
+    // 7. Verify the signature.
     if (!isSignatureOf(header.algorithm, key, { input, signature: header.signature })) continue;
     return { ...known, payload, binding: bindingOf(identity, options) };
   }
@@ -134,7 +146,7 @@ function formless({ algorithm }: Signature): SignatureRefusal {
   return refusal('signature-invalid', `the signature has not the form of ${algorithm.name}${why}`);
 }
 
-/** Shared between entries, so that each form is computed once. */
+/** Returns the card's payloads. All signatures share one such function, so that each profile is computed only once. */
 type Payloads = () => Iterable<Payload> | SignatureRefusal;
 
 function rememberedPayloads(card: JsonObject, which: 'all' | 'jcs'): Payloads {
@@ -153,7 +165,7 @@ function rememberedPayloads(card: JsonObject, which: 'all' | 'jcs'): Payloads {
 
   return () => {
     if (made.length === 0 && refused === undefined) {
-      // The first form holds every value, so if it can be written all can.
+      // The first profile keeps every value, so if it can be serialised, the others can too.
       const first = firstOf(source);
       if (isRefusal(first)) refused = first;
       else made.push(first);
@@ -211,7 +223,10 @@ function ordinal(at: number): string {
   return ['first', 'second', 'third', 'fourth', 'fifth', 'sixth', 'seventh', 'eighth'][at] ?? `${at + 1}th`;
 }
 
-/** SHA-256, hex, of the canonical JSON (RFC 8785) of a card from `readCard` without its root's `signatures`. */
+/**
+ * Returns the SHA-256, in hex, of a card's canonical JSON (RFC 8785) without `signatures`. The card must come from
+ * `readCard`.
+ */
 export function cardHash(card: JsonObject): string {
   return sha256Hex(payloadOf(card, 'jcs').text);
 }

@@ -1,4 +1,7 @@
-/** The discovery of agents: enrolled workloads with a protocol in, AgentCards for them out. Wiring only. */
+/**
+ * Wires up the controllers that discover agents. They create an AgentCard for each enrolled agent that has a protocol
+ * label, and delete that card when it is no longer needed.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { type WorkloadKind } from '../../api/kinds.ts';
@@ -12,11 +15,13 @@ import { observe } from './observe.ts';
 import { decideOrphan, goneTrigger, type Orphan, observeOrphan } from './orphan.ts';
 import { cardTrigger } from './triggers.ts';
 
-/** The kinds that serve a card for as long as they run. Any other workload may still have one made by hand. */
+/** Only these long-running kinds get a generated card. Users can still create an AgentCard for any other workload. */
 const discovered: readonly WorkloadKind[] = ['Deployment', 'StatefulSet'];
 const rows = workloadRows.filter(({ kind }) => discovered.includes(kind));
 
-/** One controller for each kind, so that an unreadable kind blocks no other, and one for orphaned cards. */
+/**
+ * Returns a controller for each kind, so that an unreadable kind does not block the others, and one for orphaned cards.
+ */
 export function createAgentCardSyncControllers(): readonly Controller[] {
   return [...rows.map(controllerOf), orphans as unknown as Controller];
 }
@@ -34,7 +39,7 @@ function controllerOf(row: WorkloadRow): Controller {
   };
 }
 
-/** Wakes on any change, because owner references do not change the generation. */
+/** This controller reconciles on any change, because editing owner references does not change the generation. */
 const orphans: Controller<AgentCard, Orphan, never> = {
   name: 'agentcardsync-orphans',
   fieldManager: fieldManagers.agentCardSync,

@@ -1,4 +1,7 @@
-/** Observed → Plan for a workload's generated card. The spec of an existing card is never written. */
+/**
+ * Decides whether to create, adopt or delete the generated AgentCard of a workload. The spec of an existing card is
+ * never changed.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -26,7 +29,7 @@ export function decide(observed: Observed): Plan<never> {
   }
 }
 
-/** The patch replaces the whole list, so the resourceVersion protects an owner that is added meanwhile. */
+/** The patch replaces the whole list of owners. The resourceVersion makes it fail if an owner was added meanwhile. */
 function ownersOf(card: AgentCard, workload: Workload): Readonly<Record<string, unknown>> {
   return { ownerReferences: ownersWith(card, workload), resourceVersion: card.metadata.resourceVersion };
 }
@@ -38,7 +41,7 @@ const reasons = {
   NotAnAgent: 'is no agent with a protocol label any more',
 } as const;
 
-/** What a card that is not withdrawn does meanwhile. */
+/** What happens for as long as a generated card that should be deleted is kept. */
 const effects = {
   HandMade: 'The other one counts as long as both are there',
   NotAnAgent: 'Where network policies are enforced it keeps the workload closed',
@@ -61,7 +64,7 @@ export function notWithdrawn(note: string): Plan<never> {
   return { events: [{ type: 'Warning', reason: 'CardNotWithdrawn', action: 'Withdraw', note }] };
 }
 
-/** The event does not repeat: only a change of that card or of the workload triggers another reconcile. */
+/** Reports that the generated name is taken. The event is not repeated until that card or the workload changes. */
 function taken({ metadata, spec }: AgentCard, { ref }: Workload): KubeEvent {
   const { name } = metadata;
   const { targetRef: theirs } = spec;
@@ -79,7 +82,7 @@ function refOf({ metadata }: AgentCard): ObjectRef {
 }
 
 export type SyncStep =
-  /** The workload has its card, needs none, or waits for a deletion, which triggers the next reconcile. */
+  /** The workload has a card, needs none, or is waiting for a deletion that will trigger the next reconcile. */
   | { readonly kind: 'none' }
   | { readonly kind: 'create' }
   /** The generated card's owner reference is missing or wrong. */
@@ -92,15 +95,17 @@ export type SyncStep =
 const none: SyncStep = { kind: 'none' };
 
 /**
- * | the workload      | cards of it                 | step                                   |
- * |-------------------|-----------------------------|----------------------------------------|
- * | an agent          | none, name free             | create                                 |
- * | an agent          | none, name of another's     | taken                                  |
- * | an agent          | hand-made ones              | none: adopted, whatever their names    |
- * | an agent          | generated and hand-made     | withdraw the generated one             |
- * | an agent          | generated alone             | own, where its owner is not stated     |
- * | not one (any more)| generated                   | withdraw it                            |
- * | being deleted     | any                         | none                                   |
+ * Chooses the next step for a workload. A card that a user created always wins over a generated card.
+ *
+ * | Workload      | Its cards                             | Step                                    |
+ * |---------------|---------------------------------------|-----------------------------------------|
+ * | an agent      | none, and the generated name is free  | create                                  |
+ * | an agent      | none, and the generated name is taken | taken                                   |
+ * | an agent      | only cards that users created         | none                                    |
+ * | an agent      | a generated card and a user's card    | withdraw the generated card             |
+ * | an agent      | only a generated card                 | own, if its owner reference is outdated |
+ * | not an agent  | a generated card                      | withdraw                                |
+ * | being deleted | any                                   | none                                    |
  */
 export function syncStepOf(facts: Facts): SyncStep {
   const { workload, cards, isTerminating } = facts;
@@ -120,7 +125,7 @@ function named({ named: card }: Facts): SyncStep {
   return card.metadata.deletionTimestamp === undefined ? { kind: 'taken', card } : none;
 }
 
-/** The workload itself, not its template, has the agent type label and a protocol label. */
+/** Returns whether the workload itself, not its template, has the agent type label and a protocol label. */
 function isAgent({ labels: own }: Workload): boolean {
   return own[labels.type] === 'agent' && Object.keys(own).some((key) => key.startsWith(labels.protocolPrefix));
 }

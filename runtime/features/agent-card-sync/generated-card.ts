@@ -1,4 +1,7 @@
-/** The AgentCard that is generated for a workload, and its owner references. */
+/**
+ * Builds the AgentCard that the operator generates for a workload, and the owner references that tie it to the
+ * workload.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { kinds } from '../../api/kinds.ts';
@@ -9,13 +12,13 @@ import type { Workload } from '../../workload/workload.ts';
 
 const nameLabel = 'app.kubernetes.io/name';
 
-/** The spec has only the target, so that a manifest applied over the card later meets no field conflict. */
+/** The spec holds only the target, so that a user can later apply a manifest over the card without a field conflict. */
 export function generatedCard(workload: Workload): Fragment {
   const { namespace, name, ref } = workload;
   const { apiVersion, kind } = kinds.agentCard;
   return {
     kind: kinds.agentCard,
-    // Our validating webhook answers this when a user has just created a card for the workload.
+    // Our validating webhook rejects the request with this text if a user has just created a card for the workload.
     lostWhen: 'an AgentCard already targets',
     body: {
       apiVersion,
@@ -32,8 +35,8 @@ export function generatedCard(workload: Workload): Fragment {
 }
 
 /**
- * The owner references that make Kubernetes delete the card with the workload; undefined if it has them already. A reference to an
- * earlier workload of the same name is replaced, and others stay.
+ * Returns the owner references that make Kubernetes delete the card with the workload, or undefined if the card already
+ * has them. A reference to an earlier workload of the same name is replaced, and other owners are kept.
  */
 export function ownersWith({ metadata }: AgentCard, workload: Workload): readonly OwnerReference[] | undefined {
   const { ownerReferences = [] } = metadata;
@@ -42,11 +45,11 @@ export function ownersWith({ metadata }: AgentCard, workload: Workload): readonl
   const about = ownerReferences.filter(isAboutIt);
   if (about.length === 1 && about[0]?.uid === uid) return undefined;
   const others = ownerReferences.filter((owner) => !isAboutIt(owner));
-  // An object has one controller at most.
+  // An object can have at most one controller.
   return [...others, ownerReference(workload, !others.some(({ controller }) => controller === true))];
 }
 
-/** `blockOwnerDeletion` would need the right to update the workload's finalizers. */
+/** `blockOwnerDeletion` is off, because it would need permission to update the workload's finalizers. */
 function ownerReference({ ref, uid }: Workload, controller: boolean): OwnerReference {
   return { ...ref, uid, controller, blockOwnerDeletion: false };
 }

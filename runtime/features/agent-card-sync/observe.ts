@@ -1,4 +1,7 @@
-/** Gathers what a decision about a workload's card needs: by index and name from the cache, and one live read before anything is deleted. */
+/**
+ * Reads a workload's AgentCards from the cache. Before a generated card is deleted, it also asks the API server whether
+ * another client has written that card's spec.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import { fieldManagers, generatedCardName } from '../../api/names.ts';
@@ -23,7 +26,10 @@ export async function observe(
   return { ...facts, appliedOverBy: step.kind === 'withdraw' ? await readSpecManager(step.card, live) : undefined };
 }
 
-/** The other field manager of a generated card's spec. Read live, because the cache drops `managedFields`. */
+/**
+ * Returns the other field manager of a generated card's spec, if any. It asks the API server, because the cache drops
+ * `managedFields`.
+ */
 export async function readSpecManager(card: KubeObject, live: LiveReader): Promise<string | undefined> {
   const current = await live.get(kinds.agentCard, keyOf(card));
   return otherSpecManager(current?.metadata.managedFields ?? [], fieldManagers.agentCardSync);
@@ -40,12 +46,15 @@ function factsOf(object: KubeObject, row: WorkloadRow, reader: Reader): Facts {
   };
 }
 
-/** The latest manager of the spec other than `ours`. Metadata is ignored, because policy engines and GitOps tools write it on every object. */
+/**
+ * Returns the latest manager of the spec other than `ours`. Managers of metadata are ignored, because policy engines
+ * and GitOps tools write metadata on every object.
+ */
 export function otherSpecManager(entries: readonly ManagedFields[], ours: string): string | undefined {
   return lastManager(entries.filter(({ manager, fieldsV1 }) => manager !== ours && statesSpec(fieldsV1)));
 }
 
-/** The only trace of a `kubectl apply` whose spec equals the existing one. */
+/** This annotation is the only trace that `kubectl apply` leaves if the applied spec equals the existing one. */
 const manifest = 'f:kubectl.kubernetes.io/last-applied-configuration';
 
 function statesSpec(fields: unknown): boolean {

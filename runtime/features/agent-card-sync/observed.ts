@@ -1,20 +1,23 @@
-/** What one reconcile of a workload reads. */
+/** Defines the input of one reconcile of a workload. `observe` builds it, and `decide` turns it into a plan. */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { Workload } from '../../workload/workload.ts';
 
-/** From the cache alone. */
+/** The part of the input that comes from the cache. */
 export interface Facts {
   readonly workload: Workload;
-  /** The namespace is terminating, so nothing can be created in it. */
+  /** True if the namespace is terminating, so that nothing can be created in it. */
   readonly isTerminating: boolean;
-  /** The cards that target the workload, those that are being deleted included. */
+  /** The cards that target the workload, including cards that are being deleted. */
   readonly cards: readonly AgentCard[];
-  /** The card of the generated name, whatever it targets. */
+  /** The card that has the name of this workload's generated card, whatever it targets. */
   readonly named: AgentCard | undefined;
 }
 
 export interface Observed extends Facts {
-  /** Another field manager of the generated card's spec. Read only before the card is deleted. */
+  /**
+   * Another field manager that has written the generated card's spec. It is looked up only when the card is due for
+   * deletion.
+   */
   readonly appliedOverBy: string | undefined;
 }

@@ -1,4 +1,7 @@
-/** Deletes a generated card that lost its owner, as with `--cascade=orphan`. The garbage collector never would. */
+/**
+ * Deletes a generated AgentCard whose workload is gone and that has no owner, as after `kubectl delete
+ * --cascade=orphan`. The garbage collector would never delete such a card.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { keyOf } from '../../encoding/object-key.ts';
@@ -15,7 +18,7 @@ import { readSpecManager } from './observe.ts';
 export interface Orphan {
   readonly card: AgentCard;
   readonly isOrphan: boolean;
-  /** Another field manager of the spec. Read only for an orphan. */
+  /** Another field manager that has written the card's spec. It is looked up only for an orphan. */
   readonly appliedOverBy: string | undefined;
 }
 
@@ -42,7 +45,7 @@ export function decideOrphan({ card, isOrphan: isLeft, appliedOverBy: by }: Orph
   return notWithdrawn(note);
 }
 
-/** A workload that is gone → the cards that target it. */
+/** When a workload is deleted, enqueues the cards that target it. */
 export function goneTrigger(row: WorkloadRow): Trigger {
   return trigger(row.watch, (change, reader): readonly ObjectKey[] => {
     const { old, now } = change;

@@ -1,4 +1,4 @@
-/** What the API server must allow the discovery of agents, and why. */
+/** Lists the RBAC rules that the discovery of agents needs, each with its reason. */
 
 import { apiGroup } from '../../api/names.ts';
 import type { Permission } from '../../engine/types.ts';

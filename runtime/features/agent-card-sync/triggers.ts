@@ -1,4 +1,7 @@
-/** A changed AgentCard → the workloads it concerns: the one it targets, and the one whose generated name it has. */
+/**
+ * Maps a changed AgentCard to the workloads that must be reconciled: its target, and any workload whose generated card
+ * would have the same name.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { generatedCardName } from '../../api/names.ts';
@@ -19,7 +22,7 @@ function ofCard(row: WorkloadRow, change: Change<AgentCard>, reader: Reader): re
   return [...new Set(names)].map((name) => ({ namespace, name }));
 }
 
-/** Everything this controller reads of a card. */
+/** Returns every field of a card that this controller reads. */
 function cardFields(card: AgentCard): unknown {
   const { uid, deletionTimestamp, ownerReferences } = card.metadata;
   return [uid, deletionTimestamp, ownerReferences, isGenerated(card), targetOf(card)];
@@ -30,7 +33,10 @@ function targetName(card: AgentCard, row: WorkloadRow): readonly string[] {
   return ref !== undefined && rowOf(ref) === row ? [ref.name] : [];
 }
 
-/** A truncated name ends in a hash, so it is compared with the generated name of every workload in the namespace. */
+/**
+ * Returns the workload whose generated card would have this card's name. A truncated name ends in a hash and cannot be
+ * reversed, so it is compared with the generated name of every workload in the namespace.
+ */
 function workloadNamed({ metadata }: AgentCard, row: WorkloadRow, reader: Reader): readonly string[] {
   const { name = '', namespace } = metadata;
   const suffix = `-${row.kind.toLowerCase()}-card`;
@@ -43,5 +49,5 @@ function workloadNamed({ metadata }: AgentCard, row: WorkloadRow, reader: Reader
     );
 }
 
-/** Length of a name that was cut: the most an object's name may have. */
+/** The maximum length of an object's name. Truncated names have exactly this length. */
 const longest = 253;

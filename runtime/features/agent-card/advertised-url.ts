@@ -1,4 +1,7 @@
-/** The condition `Reachable`: reports a card with a URL that cannot lead other pods to the agent. */
+/**
+ * Computes an AgentCard's `Reachable` condition, which warns when the card advertises a URL that other pods cannot use
+ * to reach the agent.
+ */
 
 import { interfacesOf } from '../../api/a2a-card.ts';
 import type { AgentSummary } from '../../api/agent-card.ts';
@@ -11,16 +14,17 @@ import { isHeadless } from './endpoint/service-port.ts';
 
 type Reason = (typeof agentCardReasons.Reachable)[number];
 
-/** Unspecified and loopback hosts, as `URL` normalises them. */
+/** Matches unspecified and loopback hosts, in the form to which `URL` normalises them. */
 const local =
   /^(?:(?:.+\.)?localhost(?:\.localdomain)?\.?|0\.0\.0\.0|127(?:\.\d+){3}|\[::1?\]|\[::ffff:(?:0:0|7f..:.+)\])$/;
 
-/** Bounds the work that a hostile card causes. */
+/** Limits the work that a hostile card can cause. */
 const maxUrls = 16;
 
 /**
- * Names the first URL that is known to be wrong, since a client may pick any interface. URLs are never called, and may be those of
- * a gateway. Of a card that is too large to be stored, only the summary's URL is known.
+ * Returns a False condition for the first URL that is certainly wrong, or undefined if there is none. The URLs of all
+ * interfaces are checked, because a client may pick any of them. The check never calls a URL, and it accepts unknown
+ * hosts, which may belong to a gateway. If the card was too large to store, only the URL in its summary is checked.
  */
 export function reachableCondition(
   { card = {}, agent }: { readonly card?: JsonRecord | undefined; readonly agent?: AgentSummary | undefined },
@@ -31,7 +35,7 @@ export function reachableCondition(
   const [url, fault] = urls.map((each) => [each, faultOf(parse(each), services)] as const).find(([, it]) => it) ?? [];
   if (url === undefined || fault === undefined) return undefined;
   const [reason, why] = fault;
-  // Without a Service the host is a pod's address, which does not last.
+  // Without a Service, the host is a pod's IP address. That address changes, so the agent should not advertise it.
   const remedy = endpoint.host.includes('.svc:')
     ? `The card is served through ${endpoint.host}: make the agent advertise that address, or a public one`
     : 'Create a Service for the agent, and make the agent advertise its address';
@@ -39,7 +43,7 @@ export function reachableCondition(
   return { type: 'Reachable', status: 'False', reason, message };
 }
 
-/** A gRPC address may have a scheme of its own, or none. */
+/** Parses a URL as HTTP or HTTPS. A gRPC address, which may have another scheme or none, is treated as HTTPS. */
 function parse(url: string): URL | null {
   if (url.startsWith('/')) return null;
   return URL.parse(/^https?:\/\//i.test(url) ? url : `https://${url.replace(/^[a-z][a-z0-9+.-]*:\/+/i, '')}`);
@@ -50,7 +54,7 @@ function faultOf(url: URL | null, services: readonly Service[]): readonly [Reaso
   if (local.test(url.hostname)) return ['LocalAddress', 'leads each caller to itself'];
   const port = Number(url.port || (url.protocol === 'http:' ? 80 : 443));
   const service = services.find((each) => isNameOf(each, url.hostname));
-  // The name of a headless Service leads to every port of its pods.
+  // The name of a headless Service resolves to the pods themselves, so any port can work.
   if (service === undefined || isHeadless(service)) return undefined;
   if (service.spec?.ports?.some((each) => each.port === port) === true) return undefined;
   return ['PortNotServed', `has port ${port}, which is no port of Service ${service.metadata.name}`];

@@ -1,4 +1,4 @@
-/** What the controller remembers of each AgentCard between reconciles. */
+/** Holds the state that the controller keeps in memory for each AgentCard between reconciles. */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { createPreviousStatus, type PreviousStatus } from './previous-status.ts';
@@ -7,14 +7,14 @@ import { type AssessmentCache, createAssessmentCache } from './verification/asse
 
 export interface CardRecord {
   readonly previous: PreviousStatus;
-  /** Assesses the card that the agent serves. */
+  /** Caches the assessment of the card that the agent serves. */
   readonly served: AssessmentCache;
-  /** Assesses the card in the previous status, until the agent has answered. */
+  /** Caches the assessment of the card in the previous status, which is used until the agent responds. */
   readonly stored: AssessmentCache;
 }
 
 export interface CardStore {
-  /** Creates the record on first use. */
+  /** Returns the card's record, and creates it on first use. */
   of(card: AgentCard): CardRecord;
   forget(card: AgentCard): void;
 }

@@ -1,4 +1,7 @@
-/** The conditions of an AgentCard: each a pure function of what was observed and of the verdict. */
+/**
+ * Computes the conditions of an AgentCard (Synced, Verified, Bound, Ready and Reachable) from the observed state and
+ * the verdict on its signature.
+ */
 
 import { type agentCardReasons, type DesiredCondition, fetchReasons } from '../../api/conditions.ts';
 import { sentence } from '../../encoding/sentence.ts';
@@ -9,7 +12,7 @@ import type { SignatureVerdict } from './verdict.ts';
 
 type Reasons = typeof agentCardReasons;
 
-/** One for each condition that applies. */
+/** Returns the conditions that apply to this card. Only Synced and Ready are always present. */
 export function conditionsOfCard(observed: Observed, verdict: SignatureVerdict): readonly DesiredCondition[] {
   const synced = syncedCondition(observed);
   const verified = withAuditPrefix(observed, verifiedCondition(observed, verdict));
@@ -18,7 +21,9 @@ export function conditionsOfCard(observed: Observed, verdict: SignatureVerdict):
   return [synced, verified, bound, ready, urlCondition(observed)].filter((one) => one !== undefined);
 }
 
-/** About the card in the status, so it stays while no pod can be asked. */
+/**
+ * Reachable describes the card in the status, so the previous condition is kept while there is no pod to fetch from.
+ */
 function urlCondition(observed: Observed): DesiredCondition | undefined {
   const { assessment, previousStatus, endpointResult, services = [] } = observed;
   if (endpointResult === undefined || !('found' in endpointResult)) return repeated('Reachable', observed);
@@ -49,7 +54,7 @@ function syncedCondition(observed: Observed): DesiredCondition {
   return { type: 'Synced', status: 'True', reason: 'CardSynced', message };
 }
 
-/** After a restart or a change of address, the last fetch result stays until the next fetch ends. */
+/** After a restart or a change of address, the result of the last fetch is kept until the next fetch ends. */
 function previousSynced({ previousStatus }: Observed): DesiredCondition | undefined {
   const old = previousCondition(previousStatus, 'Synced');
   if (old === undefined || !['CardSynced', 'Fetching', ...fetchReasons].includes(old.reason)) return undefined;
@@ -85,7 +90,7 @@ function boundCondition(observed: Observed, verdict: SignatureVerdict): DesiredC
   return { type: 'Bound', status: verdict.signature.isBound ? 'True' : 'False', reason, message: sentence(message) };
 }
 
-/** The previous condition without its audit prefix, because the mode may have changed. */
+/** Returns the previous condition of this type. Its audit prefix is removed, because the mode may have changed. */
 function repeated(type: string, { previousStatus }: Observed): DesiredCondition | undefined {
   const old = previousCondition(previousStatus, type);
   if (old === undefined) return undefined;
@@ -98,7 +103,7 @@ function withAuditPrefix({ policy }: Observed, condition?: DesiredCondition): De
   return { ...condition, message: `${audit}${condition.message}` };
 }
 
-/** Whether the card can be relied on. In audit mode the verdict does not affect it. */
+/** Ready says whether clients can rely on the card. In audit mode, a failed verification does not make it False. */
 function readyCondition(observed: Observed, synced: DesiredCondition, verified?: DesiredCondition): DesiredCondition {
   if (synced.status !== 'True') return notReady('NotSynced', synced.message);
   if (isTooLarge(observed)) return notReady('CardTooLarge', tooLarge);

@@ -1,4 +1,7 @@
-/** The AgentCard controller: cards in, their documents, verdicts and labels out. Wiring only. */
+/**
+ * Wires up the AgentCard controller, which fetches each agent's card, verifies its signature, writes the status and
+ * labels the pods of verified agents. A second, small controller removes that label from pods that have no AgentCard.
+ */
 
 import type { AgentCard, AgentCardStatus, BindingScope } from '../../api/agent-card.ts';
 import { agentCardReasons } from '../../api/conditions.ts';
@@ -27,12 +30,12 @@ import { createTrustDomains } from './verification/identity-binding.ts';
 import { type BundlePlace, createBundleReader, trustBundleWatch } from './verification/trust-bundle-configmap.ts';
 
 export interface VerificationOptions extends Policy {
-  /** The trust domain of accepted signers. Empty: the platform configuration's `spiffe.trustDomain`. */
+  /** The trust domain of accepted signers. If empty, `spiffe.trustDomain` of the platform configuration is used. */
   readonly trustDomain: string;
   /** The binding scope for cards that set none. */
   readonly scope: BindingScope;
   readonly bundle: BundlePlace;
-  /** Sync periods without an answer after which a verdict is withdrawn. */
+  /** The number of sync periods without a response from the agent after which its verdict is withdrawn. */
   readonly verdictSyncPeriods: number;
 }
 
@@ -40,19 +43,25 @@ export interface AgentCardOptions {
   readonly poller: Poller;
   readonly layers: LayerReader;
   readonly watches: ConfigWatches;
-  /** The mounted files, by name. A change in one reconciles every card. */
+  /** The mounted configuration files, by name. A change to any of them reconciles every card. */
   readonly files: Readonly<Record<string, Live<unknown>>>;
   readonly metrics: Metrics;
   readonly verification: VerificationOptions;
-  /** Named in the advice when a NetworkPolicy blocks the operator. Default: the default install namespace. */
+  /**
+   * The namespace that the advice names when a NetworkPolicy blocks the operator. Defaults to the default install
+   * namespace.
+   */
   readonly operatorNamespace?: string;
   /** Receives each verdict, for the network policy controller. */
   readonly verdicts?: CardVerdicts | undefined;
-  /** False if no network policy controller runs, so that its condition would never be updated or removed. */
+  /**
+   * False if the network policy controller does not run. This controller then removes that controller's stale
+   * condition.
+   */
   readonly enforcesPolicies?: boolean;
-  /** The wall clock. Default: the machine's. */
+  /** The wall clock. Defaults to the system clock. */
   readonly now?: () => Date;
-  /** Milliseconds of a clock that never goes back. Default: the process's own. */
+  /** A monotonic clock in milliseconds. Defaults to `performance.now()`. */
   readonly monotonicMs?: () => number;
 }
 
@@ -96,10 +105,10 @@ export function createAgentCardController(options: AgentCardOptions): Controller
     ],
     hints: [agentRuntimes as Watch],
     triggers: [...triggers({ config: options.watches, trustBundle }), goneTrigger(forget)],
-    // A file that changed may name another trust domain.
+    // A changed file may name a different trust domain.
     sources: [poller.source, cardCount(metrics), ...fileSources(options.files, everyCard)],
     concurrency,
-    // A status that another client wrote is restored at once.
+    // Reconcile on status changes too, so that a status that another client overwrote is restored at once.
     wakeOn: 'any',
     finalizer,
     observe: (card, gathering) => observe(card, gathering, observing),
@@ -130,7 +139,7 @@ export function createVerifiedLabelController(): Controller<KubeObject, LabelOri
   };
 }
 
-/** Enqueues nothing. It only gives the gauge access to the cache. */
+/** Gives the gauge of cards access to the cache while the controller runs. This source never enqueues anything. */
 function cardCount(metrics: Metrics): Source {
   return {
     name: 'card-count',

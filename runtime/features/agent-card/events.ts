@@ -1,4 +1,4 @@
-/** The Kubernetes events for changes of an AgentCard's status. */
+/** Derives Kubernetes events from the changes between an AgentCard's old and new status. */
 
 import type { AgentCardStatus } from '../../api/agent-card.ts';
 import { type Condition, fetchReasons } from '../../api/conditions.ts';
@@ -6,18 +6,18 @@ import type { KubeEvent } from '../../engine/types.ts';
 
 interface Row {
   readonly type: string;
-  /** Undefined: every reason that no row before names. */
+  /** The condition reasons that the row matches. If absent, it matches every reason. */
   readonly reasons?: readonly string[];
-  /** Undefined: no event. */
+  /** The type of the event. If absent, no event is emitted. */
   readonly event?: KubeEvent['type'];
-  /** The event's reason; default: the condition's. */
+  /** The event's reason. Defaults to the condition's reason. */
   readonly reason?: string;
   readonly action: string;
-  /** No event when the condition first appears with this reason, which is normal at the start. */
+  /** If true, no event is emitted when the condition first appears, because this reason is normal for a new card. */
   readonly onlyLater?: boolean;
 }
 
-/** The first row that names type and reason counts. */
+/** The first row that matches a condition's type and reason is used. */
 const rows: readonly Row[] = [
   { type: 'Synced', reasons: ['CardSynced'], event: 'Normal', action: 'FetchCard' },
   { type: 'Synced', reasons: ['Fetching'], action: 'FetchCard' },
@@ -41,7 +41,7 @@ export function conditionEvents(before: AgentCardStatus | undefined, after: Agen
     ({ type, status, reason }) => type === 'Bound' && status === 'False' && reason !== 'NoIdentity',
   );
   const events = now.flatMap((condition) => {
-    // The condition Bound says the same, and more exactly.
+    // The event for the Bound condition reports the same failure in more detail.
     if (condition.reason === 'NotBound' && isBindingReported) return [];
     return eventsOf(condition, old.get(condition.type));
   });

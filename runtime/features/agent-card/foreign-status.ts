@@ -1,4 +1,7 @@
-/** Removes status fields that another client set and the operator does not, because readers would take them for ours. */
+/**
+ * Removes fields that another client added to an AgentCard's status, because readers would assume that the operator
+ * wrote them.
+ */
 
 import { type AgentCard, AgentCardStatus } from '../../api/agent-card.ts';
 import { agentCardReasons, type Condition } from '../../api/conditions.ts';
@@ -13,8 +16,9 @@ const members = Object.keys(AgentCardStatus.properties).filter((name) => name !=
 export const ours: readonly string[] = Object.keys(agentCardReasons).filter((type) => type !== 'NetworkPolicyReady');
 
 /**
- * Server-side apply restores or removes only the operator's own fields. Once our conditions are applied, anything left over is foreign
- * and is removed by a merge patch. An earlier patch would repeat the work of the apply.
+ * Returns a merge patch that removes the foreign fields and conditions. Server-side apply cannot do this, because it
+ * only touches the operator's own fields. The patch is made only after our conditions have been applied, because only
+ * then is everything that is left over known to be foreign.
  */
 export function foreignRemovals({ metadata, status = {} }: AgentCard, desired: AgentCardStatus): readonly MergePatch[] {
   const { conditions = [] } = status;
@@ -26,7 +30,8 @@ export function foreignRemovals({ metadata, status = {} }: AgentCard, desired: A
   if (removed === undefined && isLeft) return [];
   const { namespace, name = '', uid, resourceVersion } = metadata;
   const target = { kind: kinds.agentCard, namespace, name, uid };
-  // The patch replaces the whole list, so the resourceVersion protects a condition that is added meanwhile.
+  // The patch replaces the whole list of conditions. The resourceVersion makes it fail if a condition was added
+  // meanwhile.
   const body = { metadata: { resourceVersion }, status: { ...removed, ...(isLeft ? {} : { conditions: left }) } };
   return [{ target, subresource: 'status', body }];
 }
@@ -36,7 +41,10 @@ function isApplied(wanted: Condition, conditions: readonly Condition[]): boolean
   return status === wanted.status && reason === wanted.reason && message === wanted.message;
 }
 
-/** `null` for each field that exists but is not desired, also one level down. The card itself is one value. */
+/**
+ * Returns a patch body with `null` for each field that exists but is not desired. It also looks one level into each
+ * object, except into `card`.
+ */
 function extraFields(status: AgentCardStatus, desired: AgentCardStatus): Members | undefined {
   const entries = members.flatMap((name): readonly (readonly [string, unknown])[] => {
     const [there, wanted] = [member(status, name), member(desired, name)];

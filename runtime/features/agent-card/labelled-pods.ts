@@ -1,4 +1,7 @@
-/** Finds the objects that have or may get the verified label: a workload and its pods. */
+/**
+ * Finds the workload and the pods that have the verified label or should get it, and builds the patches that set and
+ * remove the label.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import type { Pod } from '../../api/kubernetes.ts';
@@ -15,7 +18,10 @@ export interface LabelledObject {
   readonly value: string | undefined;
 }
 
-/** Every pod with the label, including terminating and unenrolled ones, which must lose it too. Index `owner`: the controller's uid. */
+/**
+ * Watches every pod that has the label. This includes terminating and unenrolled pods, which must lose the label too.
+ * The index `owner` holds the uid of the pod's controller.
+ */
 export const verifiedPods: Watch = Object.freeze({
   id: 'verified-pods',
   kind: kinds.pod as Kind,
@@ -47,8 +53,8 @@ export function labelledPodsOf(reader: Reader, workload: Workload): LabelledPods
 }
 
 /**
- * The workload's running pods, sorted by name. A pod's creator can name any owner, so a pod that the workload's selector does not match
- * is neither polled nor labelled.
+ * Returns the workload's running pods, sorted by name. Anyone who creates a pod can name any owner, so pods that do not
+ * match the workload's selector are left out. They are neither polled nor labelled.
  */
 export function ownPodsOf(reader: Reader, workload: Workload): readonly Pod[] {
   return podsOf(reader, workload).filter((pod) => isOwn(pod, workload));
@@ -77,7 +83,7 @@ function keepLabelManagers(pod: KubeObject): KubeObject {
   return { ...pod, metadata: { ...pod.metadata, managedFields: setters } };
 }
 
-/** By this process or by any other operator. */
+/** Returns whether the label was set by an operator, which need not be this process. */
 export function isSetByOperator({ metadata }: KubeObject): boolean {
   return metadata.managedFields?.some(({ manager }) => manager === userAgent) === true;
 }
@@ -87,13 +93,14 @@ function setsLabel({ fieldsV1 }: ManagedFields): boolean {
   return `f:${labels.signatureVerified}` in (metadata?.['f:labels'] ?? {});
 }
 
-/** `null` takes it away. */
+/** Returns a patch that sets the label, or removes it if `value` is null. */
 export function verifiedLabelPatch(target: LabelledObject['ref'], value: 'true' | null): MergePatch {
-  // A pod may be gone, or replaced by a StatefulSet under the same name. Neither is a failure; the new pod triggers a reconcile.
+  // The pod may be gone, or a StatefulSet may have replaced it under the same name. Neither is an error, and the new
+  // pod triggers another reconcile.
   return { target, body: { metadata: { labels: { [labels.signatureVerified]: value } } }, mayBeGone: true };
 }
 
-/** Removes the label from each object that has it, with any value. */
+/** Returns patches that remove the label from each object that has it, whatever its value. */
 export function labelRemovals(labelTargets: readonly LabelledObject[]): readonly MergePatch[] {
   return labelTargets.filter(({ value }) => value !== undefined).map(({ ref }) => verifiedLabelPatch(ref, null));
 }

@@ -1,4 +1,7 @@
-/** Metrics of card fetching and verification. Gauges are computed when scraped, and no series names an object. */
+/**
+ * Defines the metrics for fetching and verifying cards. Gauges are computed at scrape time, and no label holds an
+ * object's name.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { Metrics } from '../../engine/types.ts';
@@ -9,7 +12,7 @@ import type { BundleReader } from './verification/trust-bundle-configmap.ts';
 const provider = 'x5c';
 const bindingReasons = { TrustDomainMismatch: 'trust-domain-mismatch', WorkloadMismatch: 'workload-mismatch' } as const;
 
-/** Wraps `judge` to count and time each signature verification. */
+/** Wraps an assessor so that each signature verification is counted and timed. */
 export function withMetrics(judge: Judge, metrics: Metrics, monotonicMs: () => number): Judge {
   const total = metrics.counter<'provider' | 'result'>({
     name: 'a2a_signature_verification_total',
@@ -50,7 +53,7 @@ function errorOf(assessment: Assessment): string | undefined {
   return verification.binding.reason === 'Bound' ? undefined : bindingReasons[verification.binding.reason];
 }
 
-/** For the poller's `onAttempt`. */
+/** Returns a callback for the poller's `onAttempt` that counts fetches by outcome. */
 export function countFetches(metrics: Metrics): (result: AttemptResult) => void {
   const total = metrics.counter<'outcome'>({
     name: 'rossoctl_agentcard_fetches_total',
@@ -60,7 +63,7 @@ export function countFetches(metrics: Metrics): (result: AttemptResult) => void 
   return (result) => total.inc({ outcome: result === 'document' ? 'card' : result });
 }
 
-/** Counts cards by condition Verified. Only the leader sees cards. */
+/** Registers a gauge that counts cards by the status of their Verified condition. Only the leader sees any cards. */
 export function countCards(metrics: Metrics, cards: () => readonly AgentCard[]): void {
   metrics.gauge<'verified'>({
     name: 'rossoctl_agentcards',
@@ -81,7 +84,7 @@ function stateOf({ status }: AgentCard): (typeof states)[number] {
   return verified === 'True' ? 'true' : 'false';
 }
 
-/** Gauges for the trust bundle's age and its unusable parts. */
+/** Registers gauges for the age of the trust bundle and the number of its unusable parts. */
 export function watchBundle(metrics: Metrics, bundles: BundleReader): void {
   const collecting = (figure: 'ageSeconds' | 'warnings') => (gauge: ReturnType<Metrics['gauge']>) => {
     const stats = bundles.stats();

@@ -1,4 +1,7 @@
-/** Gathers everything a decision needs into one value, from the cache and from the poller. */
+/**
+ * Reads everything that `decide` needs to know about one AgentCard, mostly from the cache and the poller. It also
+ * starts and stops the polling of the agent.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
@@ -31,10 +34,10 @@ export interface Observing {
   readonly policy: Policy;
   readonly fetches: FetchTracker;
   readonly cards: CardStore;
-  /** Where the operator's own pods run. */
+  /** The namespace in which the operator's pods run. */
   readonly operatorNamespace: string;
   readonly installBindingOf: (reader: Reader, namespace: string) => InstallBinding;
-  /** Undefined where signatures are not verified. */
+  /** Returns the trust bundle. Undefined if signature verification is off. */
   readonly bundleOf: ((reader: Reader) => TrustBundleState) | undefined;
   readonly quarantine: Watch<ConfigMap>;
   readonly now: () => Date;
@@ -71,7 +74,7 @@ export async function observe(card: AgentCard, context: ObserveContext, by: Obse
   };
 }
 
-/** Read live, since few cards need it. A failed read only costs the advice. */
+/** Lists the NetworkPolicies from the API server, because few cards need them. If that fails, the advice is omitted. */
 async function blockingAdviceOf(seen: Seen, { live }: ObserveContext, by: Observing): Promise<string | undefined> {
   const { target, endpointResult } = seen;
   if (!('found' in target)) return undefined;
@@ -84,14 +87,15 @@ async function blockingAdviceOf(seen: Seen, { live }: ObserveContext, by: Observ
 
 const noPods: LabelledPods = { labelTargets: [], strays: [] };
 
-/** What is known before the agent is asked. */
+/** The part of `Observed` that does not depend on the agent's response. */
 type Seen = Facts &
   Pick<Observed, 'policy' | 'previousStatus' | 'previousSignature' | 'obstacle' | 'binding' | 'bundle'>;
 
 function factsOf(card: AgentCard, reader: Reader): Facts {
   const { namespace = '', deletionTimestamp } = card.metadata;
   const ref = targetOf(card);
-  // An unreadable workload cannot be unlabelled, so a deletion waits and the reason is logged.
+  // The label cannot be removed from an unreadable workload. During a deletion, `findTarget` therefore throws, so that
+  // the deletion waits and the reason is logged.
   const find = deletionTimestamp === undefined ? lookUpTarget : findTarget;
   const target: Target =
     ref === undefined ? { unsupported: 'spec.targetRef is missing' } : find(reader, namespace, ref);
@@ -108,7 +112,7 @@ function factsOf(card: AgentCard, reader: Reader): Facts {
   };
 }
 
-/** A failed read only costs the advice. */
+/** Returns the workload's AgentRuntime, or undefined if there is none or it cannot be read. */
 function runtimeOf(reader: Reader, namespace: string, ref: TargetRef): AgentRuntime | undefined {
   try {
     return firstRuntime(reader.list(agentRuntimes, { namespace, index: { name: 'target', value: targetIndex(ref) } }));
@@ -127,7 +131,7 @@ function endpointsOf(reader: Reader, workload: Workload): Pick<Facts, 'endpointR
   return { endpointResult, services };
 }
 
-/** Starts or continues polling. A final obstacle discards the fetch state; an unreachable agent keeps it. */
+/** Starts or continues polling. A final obstacle discards the fetch state, but an unreachable agent keeps it. */
 function fetchStatusOf(seen: Seen, { fetches, now }: Observing): FetchStatus {
   const { card, obstacle, target, endpointResult } = seen;
   const { uid = '', deletionTimestamp } = card.metadata;
@@ -144,15 +148,18 @@ function fetchStatusOf(seen: Seen, { fetches, now }: Observing): FetchStatus {
   });
 }
 
-/** Restarts must not extend a verdict. Any answer since Synced became False would have changed the condition. */
+/**
+ * Returns when the agent stopped responding to a previous operator, so that a restart does not extend its verdict. That
+ * is when Synced became False, since any later response would have changed the condition.
+ */
 function silentSince(seen: Seen, now: Date): Date | undefined {
   const synced = previousCondition(seen.previousStatus, 'Synced');
   if (synced?.status !== 'False' || !isStillValid(seen, now)) return undefined;
-  // A time in the future is forged, and would postpone the deadline.
+  // A time in the future must be forged. Cap it, so that it cannot postpone the deadline.
   return new Date(Math.min(now.getTime(), Date.parse(synced.lastTransitionTime)));
 }
 
-/** The previous status is up to date, so the first fetch is not urgent. */
+/** Returns whether the previous status is up to date, in which case the first fetch is not urgent. */
 function isUpToDate(seen: Seen, now: Date): boolean {
   const { card, previousStatus } = seen;
   const isSynced = previousCondition(previousStatus, 'Synced')?.status === 'True';
@@ -170,7 +177,7 @@ function assessmentOf(seen: Seen, fetchStatus: FetchStatus, by: Observing): Asse
   return assessment;
 }
 
-/** Verifies the stored card only when the result can affect the verdict. */
+/** Verifies the card in the previous status, but only if the result can affect the verdict. */
 function previousSignatureOf(known: Omit<Seen, 'previousSignature'>, by: Observing): Observed['previousSignature'] {
   const { card, previousStatus } = known;
   const { stored } = by.cards.of(card);
@@ -182,13 +189,18 @@ function previousSignatureOf(known: Omit<Seen, 'previousSignature'>, by: Observi
   return undefined;
 }
 
-/** Without a bundle or a trust domain nothing can be verified; the card is read all the same. */
+/**
+ * Returns undefined if verification is off or the trust bundle is unusable. The card is then parsed but not verified.
+ */
 function rulesOf({ policy, bundle, binding }: Omit<Seen, 'previousSignature'>): VerificationRules | undefined {
   if (!policy.isRequired || bundle?.kind !== 'usable') return undefined;
   return { bundle: bundle.bundle, ...expectedIdentity(binding), profiles: policy.profiles };
 }
 
-/** The labelled objects of the target in the status, when the spec now names another and no other card has taken it. */
+/**
+ * If `spec.targetRef` has changed, returns the old target and its pods, so that their labels can be removed. Returns
+ * nothing if another card now targets the old workload.
+ */
 function previousTargetLabels(card: AgentCard, reader: Reader): readonly LabelledObject[] {
   const { namespace = '' } = card.metadata;
   const remembered = card.status?.targetRef;

@@ -1,4 +1,4 @@
-/** Why a card cannot be fetched: a reason, and a message that says what to do. */
+/** Finds out why a card cannot be fetched, and builds the reason and message of the Synced condition for that case. */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
@@ -10,7 +10,7 @@ import type { CardObstacle, Facts } from './observed.ts';
 
 const final = (reason: CardObstacle['reason'], message: string): CardObstacle => ({ reason, message, isFinal: true });
 
-/** The agent is polled only when there is no obstacle. */
+/** Returns the first obstacle. The agent is polled only if there is none. */
 export function obstacleOf(facts: Omit<Facts, 'protocols'>): CardObstacle | undefined {
   const { card, target, winner, endpointResult, runtime } = facts;
   const ref = targetOf(card);
@@ -27,7 +27,7 @@ export function obstacleOf(facts: Omit<Facts, 'protocols'>): CardObstacle | unde
   return { reason: endpointResult.reason, message: `${endpointResult.message}.`, isFinal: false };
 }
 
-/** The workload is not labelled as an agent, or has no protocol label. */
+/** Returns an obstacle if the workload is not labelled as an agent or has no protocol label. */
 export function labelObstacleOf(workload: Workload, runtime?: AgentRuntime): CardObstacle | undefined {
   const name = `${workload.ref.kind} ${workload.name}`;
   if (workload.labels[labels.type] !== 'agent') {
@@ -46,7 +46,7 @@ function enrolment(runtime: AgentRuntime | undefined): string {
   return `AgentRuntime ${name} names it as a tool: set its spec.type to agent`;
 }
 
-/** The protocols a workload's labels name: a2a first, the rest sorted. */
+/** Returns the protocols in a workload's labels, with a2a first and the rest sorted. */
 export function protocolsOf(workload: Pick<Workload, 'labels'>): readonly string[] {
   return Object.keys(workload.labels)
     .filter((label) => label.startsWith(labels.protocolPrefix) && label.length > labels.protocolPrefix.length)
@@ -54,7 +54,7 @@ export function protocolsOf(workload: Pick<Workload, 'labels'>): readonly string
     .sort((a, b) => Number(b === 'a2a') - Number(a === 'a2a') || (a < b ? -1 : 1));
 }
 
-/** A generated duplicate is normally deleted soon, but it stays if another client wrote its spec. */
+/** A generated duplicate is normally deleted soon, but it is kept if another client wrote its spec. */
 function duplicate(winner: string, card: AgentCard, { kind, name }: TargetRef): CardObstacle {
   const remedy = isGenerated(card)
     ? 'This one was generated; when its spec was written by somebody else, it is not deleted by itself: delete it.'

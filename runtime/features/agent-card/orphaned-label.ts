@@ -1,4 +1,7 @@
-/** Handles pods that have the verified label but no AgentCard: orphans of a deleted workload, or forgeries. */
+/**
+ * Removes the verified label from pods that no AgentCard covers. Either the pod outlived its workload or card, or
+ * someone forged the label.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { labels } from '../../api/names.ts';
@@ -16,9 +19,9 @@ import { isSetByOperator, labelledPods, verifiedLabelPatch, verifiedPods } from 
 
 export interface LabelOrigin {
   readonly pod: ObjectRef;
-  /** A live card targets the pod's workload, and will find this pod when the label must go. */
+  /** True if an AgentCard targets the pod's workload, so that the AgentCard controller manages this pod's label. */
   readonly isVouchedFor: boolean;
-  /** The operator set the label. */
+  /** True if the operator set the label. */
   readonly isOurs: boolean;
 }
 
@@ -30,7 +33,10 @@ export function labelOriginOf(pod: KubeObject, reader: Reader): LabelOrigin {
   return { pod: ref, isVouchedFor, isOurs: isSetByOperator(pod) };
 }
 
-/** A verdict ends when the deletion of its card begins. */
+/**
+ * Returns whether any card targets the workload. Cards that are being deleted are ignored, because their verdict has
+ * ended.
+ */
 function isTarget(target: TargetRef, namespace: string, reader: Reader): boolean {
   return cardsOf(reader, namespace, target).some(isStaying);
 }
@@ -39,7 +45,7 @@ function isStaying({ metadata }: KubeObject): boolean {
   return metadata.deletionTimestamp === undefined;
 }
 
-/** By the owner chain alone: a name proves nothing. */
+/** Finds the pod's workload through owner references only. A pod's name is no proof of where it belongs. */
 function workloadRefOf(pod: KubeObject, reader: Reader): TargetRef | undefined {
   const { namespace } = pod.metadata;
   const owner = ownerOf(pod, (kind, name) => {
@@ -52,7 +58,10 @@ function workloadRefOf(pod: KubeObject, reader: Reader): TargetRef | undefined {
 
 const jobs = workloadRows.find(({ kind }) => kind === 'Job')?.watch;
 
-/** A kind that cannot be read now is left alone until it can. */
+/**
+ * Returns whether the pod belongs to the target. If the target cannot be read now, assumes that it does, so the label
+ * stays.
+ */
 function isFound(pod: KubeObject, target: TargetRef, reader: Reader): boolean {
   const workload = lookUpTarget(reader, pod.metadata.namespace ?? '', target);
   if ('unreadable' in workload) return true;
@@ -71,13 +80,19 @@ export function decideLabel({ pod, isVouchedFor, isOurs }: LabelOrigin): Plan {
   };
 }
 
-/** Changes that can orphan a label: a card, workload or ReplicaSet is deleted, retargeted or gets another owner. */
+/**
+ * Returns triggers for the changes that can orphan a label: a card, workload or ReplicaSet is deleted, a card gets a
+ * new target, or an object gets a new owner.
+ */
 export function labelTriggers(): readonly Trigger[] {
   const owners: readonly Watch[] = [enrolledReplicaSets, ...workloadRows.map((row) => row.watch)];
   return [trigger(agentCards, ofCard), trigger(enrolledPods, ofPod), ...owners.map((watch) => trigger(watch, ofOwner))];
 }
 
-/** The engine skips a patch that another watch's copy of the pod makes look redundant, so reconcile again when that watch catches up. */
+/**
+ * The engine skips a patch if another watch's stale copy of the pod makes it look redundant. Reconcile again when that
+ * watch catches up.
+ */
 function ofPod({ old, now }: Change): readonly ObjectKey[] {
   const value = now?.metadata.labels?.[labels.signatureVerified];
   if (now === undefined || value === undefined || value === old?.metadata.labels?.[labels.signatureVerified]) return [];

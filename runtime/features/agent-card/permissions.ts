@@ -1,4 +1,4 @@
-/** What the API server must allow the AgentCard controller, and why. */
+/** Lists the RBAC rules that the AgentCard controller needs, each with its reason. */
 
 import { targetResources } from '../../api/kinds.ts';
 import { apiGroup, configMaps } from '../../api/names.ts';
@@ -95,7 +95,9 @@ export const permissions: readonly Permission[] = [
   },
 ];
 
-/** The one ConfigMap with the trust bundle, by its name: needed where signatures are verified. */
+/**
+ * Returns the rule for reading the ConfigMap that holds the trust bundle. It is needed only if signatures are verified.
+ */
 export function trustBundlePermissions(namespace: string, name: string): readonly Permission[] {
   return [
     {

@@ -1,4 +1,7 @@
-/** The status from an earlier reconcile or process, which is used while nothing newer is known. */
+/**
+ * Remembers the status that an earlier reconcile or operator process gave an AgentCard. The controller falls back on it
+ * until the agent responds.
+ */
 
 import type { AgentCard, AgentCardStatus } from '../../api/agent-card.ts';
 import type { Condition } from '../../api/conditions.ts';
@@ -9,14 +12,15 @@ import { targetIndex } from '../../workload/watches.ts';
 import { assess } from './verification/assess.ts';
 
 export interface PreviousStatus {
-  /** Empty when there is none for the card's current target. */
+  /** Returns the previous status, or an empty status if there is none for the card's current target. */
   of(card: AgentCard, now: Date): AgentCardStatus;
   set(card: AgentCard, status: AgentCardStatus): void;
 }
 
 /**
- * Reads the stored status once, when the card is first seen, and ignores later writes by other clients. What was written while no
- * operator ran is used, as far as it is consistent, until the agent answers.
+ * Reads the stored status when a card or its target is first seen, and ignores what other clients write afterwards.
+ * Anything written while no operator was running cannot be told from our own status, so its consistent parts are used
+ * until the agent responds.
  */
 export function createPreviousStatus(): PreviousStatus {
   let known: { readonly target: string; readonly status: AgentCardStatus } | undefined;
@@ -37,7 +41,7 @@ function targetKey(card: AgentCard): string {
   return ref === undefined ? '' : targetIndex(ref);
 }
 
-/** The stored status if it is about the current target, else an empty one. */
+/** Returns the stored status if it describes the current target, and an empty status otherwise. */
 function storedStatus(card: AgentCard): AgentCardStatus {
   const { status } = card;
   const ref = targetOf(card);

@@ -1,4 +1,4 @@
-/** Builds the desired status of an AgentCard. Timestamps alone rarely cause a write. */
+/** Builds the desired status of an AgentCard. To save writes, `lastSyncTime` is not updated after every fetch. */
 
 import type { AgentCardStatus } from '../../api/agent-card.ts';
 import { type Condition, type DesiredCondition, stampConditions } from '../../api/conditions.ts';
@@ -28,7 +28,10 @@ export function statusOf(observed: Observed, verdict: SignatureVerdict, now: Dat
   return withoutUndefined({ ...next, lastSyncTime: lastSync(observed, next, now) });
 }
 
-/** The last card stays through a failed fetch, a restart, or a missing workload. */
+/**
+ * Returns the status fields that hold the card. The last card is kept through a failed fetch, a restart or a missing
+ * workload.
+ */
 function documentMembers(observed: Observed): AgentCardStatus {
   const { assessment, fetchStatus } = observed;
   if (assessment?.kind === 'read') {
@@ -94,7 +97,10 @@ function lastSync(observed: Observed, next: AgentCardStatus, now: Date): string 
   return isOld ? answered : lastSyncTime;
 }
 
-/** Our part of a status, without timestamps. Hash and signatures stand in for the card. */
+/**
+ * Serialises our part of a status for comparison, without timestamps. The card is represented by its hash and
+ * signatures.
+ */
 function fingerprint(status: AgentCardStatus | undefined): string {
   const { lastSyncTime: _, conditions = [], card, ...rest } = status ?? {};
   const own = conditions.filter(({ type }) => ours.includes(type)).map(reported);

@@ -1,4 +1,7 @@
-/** Maps a changed object to the AgentCards it affects. Fields that the controller does not read are ignored. */
+/**
+ * Maps a changed object to the AgentCards that must be reconciled. Changes to fields that the controller does not read
+ * are ignored.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
@@ -37,7 +40,7 @@ import { verifiedPods } from './labelled-pods.ts';
 export interface TriggerOptions {
   /** The platform configuration, which supplies the trust domain unless a flag sets it. */
   readonly config: ConfigWatches;
-  /** Undefined where signatures are not verified. */
+  /** Undefined if signature verification is off. */
   readonly trustBundle: Watch<ConfigMap> | undefined;
 }
 
@@ -62,7 +65,9 @@ export function triggers({ config, trustBundle }: TriggerOptions): readonly Trig
   ];
 }
 
-/** Drops the state of a deleted card, even if its finalizer was removed by hand. Enqueues nothing. */
+/**
+ * Drops the in-memory state of a deleted card, even if its finalizer was removed by hand. It never enqueues anything.
+ */
 export function goneTrigger(forget: (card: AgentCard) => void): Trigger {
   return trigger(agentCards, ({ old, now }) => {
     if (old !== undefined && old.metadata.uid !== now?.metadata.uid) forget(old);
@@ -70,7 +75,10 @@ export function goneTrigger(forget: (card: AgentCard) => void): Trigger {
   });
 }
 
-/** Any namespace can be written into the list, also one that is not watched. */
+/**
+ * Filters the cached cards instead of listing by namespace, because the quarantine list may name a namespace that is
+ * not watched.
+ */
 function ofQuarantine(change: Change<ConfigMap>, reader: Reader): readonly ObjectKey[] {
   const namespaces = namespacesConcerned(change);
   return everyCard(reader).filter(({ namespace = '' }) => namespaces.includes(namespace));
@@ -81,7 +89,7 @@ function ofSibling(change: Change<AgentCard>, reader: Reader): readonly ObjectKe
   return isSame(change, rank) ? [] : siblings(reader, change);
 }
 
-/** The cards of the workloads that it names, or did. */
+/** Returns the cards of the AgentRuntime's old and new target. */
 function ofRuntime(change: Change<AgentRuntime>, reader: Reader): readonly ObjectKey[] {
   if (isSame(change, ({ metadata, spec }) => [metadata.name, spec.type, spec.targetRef])) return [];
   return targeting(reader, change, targetsOf(change));
@@ -95,7 +103,7 @@ function ofWorkload(row: WorkloadRow, change: Change, reader: Reader): readonly 
   return targeting(reader, change, isNew ? [own, ...ownerTargets(object)] : [own]);
 }
 
-/** Everything this controller reads of a workload. */
+/** Returns every field of a workload that this controller reads. */
 function workloadFields(row: WorkloadRow, object: KubeObject): unknown {
   const workload = workloadOf(row, object);
   const { labels: own, templateLabels, serviceAccount } = workload;
@@ -106,7 +114,7 @@ function ofPod(change: Change, reader: Reader): readonly ObjectKey[] {
   return targeting(reader, change, podTargets(change, reader));
 }
 
-/** Everything this controller reads of a pod. */
+/** Returns every field of a pod that this controller reads. */
 function podFields(pod: Pod): unknown {
   const { podIP, podIPs } = pod.status ?? {};
   const cardPath = pod.metadata.annotations?.[annotations.cardPath];
@@ -118,7 +126,7 @@ function labelFields(pod: KubeObject): unknown {
   return [metadata.uid, controllerUid(pod), metadata.labels?.[labels.signatureVerified]];
 }
 
-/** The cards whose workload's pods it selects, or did. */
+/** Returns the cards whose pods the old or new version of the Service selects. */
 function ofService(change: Change<Service>, reader: Reader): readonly ObjectKey[] {
   if (isSame(change, ({ metadata, spec }) => [metadata.uid, metadata.deletionTimestamp, metadata.annotations, spec])) {
     return [];

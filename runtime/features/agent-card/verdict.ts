@@ -1,4 +1,7 @@
-/** Decides whether a card is verified now, from its assessment or, after a restart, from the previous status. */
+/**
+ * Decides whether a card counts as verified now. The verdict comes from the fetched card or, after a restart of the
+ * operator, from the previous status.
+ */
 
 import { conditionReason } from '../../api/conditions.ts';
 import { labels } from '../../api/names.ts';
@@ -12,21 +15,24 @@ import { previousCondition } from './previous-status.ts';
 export type Valid = Extract<Verification, { readonly isValid: true }>;
 
 export type SignatureVerdict =
-  /** Signatures are not verified. */
+  /** Signature verification is off. */
   | { readonly kind: 'off' }
   | { readonly kind: 'signed'; readonly signature: Valid; readonly isVerified: boolean }
-  /** Reason and sentence of condition Verified. */
+  /** The card is not verified. `reason` and `message` go into the Verified condition. */
   | { readonly kind: 'closed'; readonly reason: string; readonly message: string; readonly isVerified: false }
-  /** A refusal of an earlier process, and no answer has come since. */
+  /** An earlier process rejected the card, and the agent has not responded since. */
   | { readonly kind: 'previous'; readonly reason: string; readonly isVerified: false };
 
-/** A card is verified only if this process checked its signature, on the served card or on the one in the status. */
+/**
+ * A card is verified only if this process checked its signature, either on the fetched card or on the copy in the
+ * status.
+ */
 export function signatureVerdictOf(observed: Observed, now: Date): SignatureVerdict {
   if (!observed.policy.isRequired) return { kind: 'off' };
   return impossible(observed) ?? judged(observed, now) ?? fromPreviousStatus(observed, now) ?? unknown(observed);
 }
 
-/** The verdict in the form that the network policy controller reads. */
+/** Returns the verdict in the form that the network policy controller reads. */
 export function cardVerdictOf(observed: Observed, now: Date): CardVerdict {
   const verdict = signatureVerdictOf(observed, now);
   const about = judgedPart(observed.card);
@@ -49,7 +55,7 @@ const closed = (reason: string, message: string): SignatureVerdict => ({
   isVerified: false,
 });
 
-/** What makes any verdict void, however good a signature is. */
+/** Returns a negative verdict if something rules out verification, however good the signature is. */
 function impossible({ obstacle, bundle, binding, fetchStatus, quarantine }: Observed): SignatureVerdict | undefined {
   if (quarantine !== undefined) return closed('Quarantined', `The agent is in quarantine: ${quarantine}.`);
   if (obstacle?.isFinal === true) return closed('NotFetched', `No card is fetched: ${obstacle.message}`);
@@ -92,25 +98,29 @@ function fromPreviousStatus(observed: Observed, now: Date): SignatureVerdict | u
   return verdict !== undefined && fetchStatus.isLost ? lost : verdict;
 }
 
-/** Reasons of condition Verified that each reconcile determines afresh, without an answer from the agent. */
+/** Reasons of the Verified condition that each reconcile can determine without a response from the agent. */
 const recomputedReasons: readonly string[] = ['NotFetched', 'TrustBundleUnavailable', 'Quarantined'];
 
-/** A previous refusal opens nothing, so it stays until the agent answers. Withdrawing it for a moment would only be noise. */
+/**
+ * Keeps a previous rejection until the agent responds. That is safe, because a rejection grants nothing, and it stops
+ * the condition from flapping after a restart.
+ */
 function previousRefusal(observed: Observed): SignatureVerdict | undefined {
   const verified = previousCondition(observed.previousStatus, 'Verified');
   if (verified?.status !== 'False' || recomputedReasons.includes(verified.reason)) return undefined;
   return isOfThisSpec(observed) ? { kind: 'previous', reason: verified.reason, isVerified: false } : undefined;
 }
 
-/** What `isStillValid` reads. */
+/** The inputs of `isStillValid`. */
 export type PreviousVerdict = Pick<
   Observed,
   'card' | 'target' | 'policy' | 'binding' | 'previousStatus' | 'previousSignature'
 >;
 
 /**
- * Whether the previous verdict still holds, so that a restart closes nothing. The card must have been verified, its signature must be
- * valid now, and the workload must have the label.
+ * Returns whether the previous verdict still holds, so that restarting the operator does not cut off verified agents.
+ * The card must have been verified before, its signature must be valid now, and the workload must have the label
+ * (except in audit mode).
  */
 export function isStillValid(observed: PreviousVerdict, now: Date): boolean {
   return stillValidSignature(observed, now) !== undefined;
@@ -121,12 +131,12 @@ function stillValidSignature(observed: PreviousVerdict, now: Date): Valid | unde
   if (signature?.isValid !== true || now.getTime() > signature.expires.getTime()) return undefined;
   if (!signature.isBound && binding.isStrict) return undefined;
   if (!mayBeStillValid(observed)) return undefined;
-  // The served bytes are gone, so profile and unsigned members come from the status.
+  // The status holds only the signed part of the card, so the profile and the unsigned members are copied from it.
   const profile = profiles.find((one) => one === previousStatus.signatureProfile) ?? signature.profile;
   return { ...signature, profile, unsigned: previousStatus.unsignedMembers ?? [] };
 }
 
-/** Whether the stored card is worth verifying: it was verified before, for this spec and this workload. */
+/** Returns whether the stored card is worth verifying: it was verified before, for this spec and this workload. */
 export function mayBeStillValid(observed: Omit<PreviousVerdict, 'previousSignature'>): boolean {
   return (
     previousCondition(observed.previousStatus, 'Verified')?.status === 'True' &&
@@ -135,7 +145,10 @@ export function mayBeStillValid(observed: Omit<PreviousVerdict, 'previousSignatu
   );
 }
 
-/** Ignores the sync period, so that editing it closes nothing, even while the operator is down. */
+/**
+ * Returns whether the previous verdict was for the current spec. The sync period is ignored, so that editing it never
+ * withdraws a verdict, even while the operator is down.
+ */
 function isOfThisSpec({ card, previousStatus }: Pick<PreviousVerdict, 'card' | 'previousStatus'>): boolean {
   const { verdictFor, observedGeneration } = previousStatus;
   // A status written by release 0.1.0 has only the generation.
@@ -143,7 +156,9 @@ function isOfThisSpec({ card, previousStatus }: Pick<PreviousVerdict, 'card' | '
   return verdictFor === judgedPart(card);
 }
 
-/** A recreated workload of the same name does not have the label. */
+/**
+ * Uses the label to detect a workload that was recreated under the same name, since the new workload does not have it.
+ */
 function isOfThisWorkload({ target, policy }: Pick<PreviousVerdict, 'target' | 'policy'>): boolean {
   return 'found' in target && (policy.isAudit || target.found.labels[labels.signatureVerified] === 'true');
 }

@@ -1,4 +1,7 @@
-/** The network policy controller: verdicts on AgentCards in, NetworkPolicies out. Wiring only. */
+/**
+ * Wires up the network policy controller, which keeps a NetworkPolicy for each AgentCard. The policy is permissive
+ * ("open") while the card is verified, and restrictive ("closed") otherwise.
+ */
 
 import type { AgentCard, AgentCardStatus } from '../../api/agent-card.ts';
 import { fieldManagers } from '../../api/names.ts';
@@ -20,7 +23,7 @@ import { createOwnPolicies } from './watch.ts';
 export interface NetworkPolicyOptions {
   readonly layers: LayerReader;
   readonly watches: ConfigWatches;
-  /** The mounted files, by name. A change in one reconciles every AgentCard. */
+  /** The mounted configuration files, by name. A change to any of them reconciles every AgentCard. */
   readonly files: Readonly<Record<string, Live<unknown>>>;
   readonly metrics: Pick<Metrics, 'gauge'>;
   /** The namespace of the operator's pods, which every policy admits. */
@@ -29,9 +32,9 @@ export interface NetworkPolicyOptions {
   readonly isAudit: boolean;
   /** See `PolicySettings`. */
   readonly admitsAmbientProbes?: boolean;
-  /** The verdicts of this process's card controller. */
+  /** The verdicts that the AgentCard controller in this process has reached. */
   readonly verdicts: CardVerdicts;
-  /** Logs each change of the condition's reason. Default: no log. */
+  /** If set, each change of the condition's reason is logged. */
   readonly log?: Pick<Log, 'debug'>;
 }
 
@@ -39,9 +42,9 @@ export interface NetworkPolicyOptions {
 const concurrency = 8;
 
 /**
- * Keeps one NetworkPolicy for each workload with an AgentCard, permissive while the card is verified. It needs no finalizer: the card
- * owns the policy, and only an uninstall removes it earlier. Status changes wake it too, because another client may have overwritten its
- * condition.
+ * The controller needs no finalizer, because the card owns the policy and Kubernetes deletes both together. Only an
+ * uninstall removes the policy earlier. The controller also reconciles on status changes, because another client may
+ * have overwritten its condition.
  */
 export function createNetworkPolicyController(
   options: NetworkPolicyOptions,

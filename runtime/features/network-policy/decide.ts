@@ -1,4 +1,7 @@
-/** Observed → Plan: the policy to apply, the policies to delete, one condition and its events. */
+/**
+ * Turns the observed state of an AgentCard into a plan: the NetworkPolicy to apply, the policies to delete, the
+ * NetworkPolicyReady condition and its events.
+ */
 
 import type { AgentCardStatus } from '../../api/agent-card.ts';
 import { stampConditions } from '../../api/conditions.ts';
@@ -11,12 +14,13 @@ import type { Observed } from './observed.ts';
 import { isControlledByOther } from './ownership.ts';
 import { networkPolicy, type PolicyFacts } from './policies.ts';
 
-/** Pure. Applying the plan and observing again gives a plan that changes nothing. */
+/** This function is pure. Once its plan is applied, the next reconcile changes nothing. */
 export function decide(observed: Observed, now: Date): Plan<AgentCardStatus> {
   const { card, own, name, awaited } = observed;
   if (observed.isTerminating) return {};
   if (observed.isAudit) return withdrawal(observed, own);
-  // Another card takes a policy over in one write. Deleting it here would open the workload for a moment.
+  // Keep a policy that another card is about to take over. Deleting it would leave the workload unrestricted for a
+  // moment.
   const mine = own.filter((policy) => !awaited.has(policy.metadata.name ?? ''));
   const others = mine.filter(({ metadata }) => metadata.name !== name);
   if (!observed.counts) return withdrawal(observed, others);
@@ -32,8 +36,9 @@ export function decide(observed: Observed, now: Date): Plan<AgentCardStatus> {
 }
 
 /**
- * An object has at most one controller reference, and an apply does not remove another manager's. So a foreign reference is replaced by a
- * patch first, and the next reconcile applies the policy.
+ * Returns the write that brings the policy up to date. An object can have only one controller reference, and an apply
+ * does not remove a reference that another manager set. Such a reference is therefore replaced by a patch first, and
+ * the next reconcile applies the policy.
  */
 function written(facts: PolicyFacts, there: NetworkPolicy | undefined): Pick<Plan, 'apply' | 'patch'> {
   const fragment = networkPolicy(facts);
@@ -57,7 +62,8 @@ function withdrawal({ card, awaited }: Observed, policies: readonly NetworkPolic
   const isReported = card.status?.conditions?.some(({ type }) => type === conditionType) === true;
   return {
     remove: policies.map(refOf),
-    // An empty status would be null once nobody else's field is left in it, which the API server refuses.
+    // Apply an empty list. An empty status would become null if no other manager has a field in it, and the API server
+    // rejects that.
     ...(isReported ? { status: { conditions: [] } } : {}),
     ...earliest(awaited.size > 0 ? requeueMs : undefined),
   };

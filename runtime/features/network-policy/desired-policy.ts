@@ -1,4 +1,7 @@
-/** Decides an AgentCard's NetworkPolicy, or finds the obstacle to it, with the condition that explains the result. */
+/**
+ * Decides which NetworkPolicy an AgentCard should have, or why it cannot have one, and builds the NetworkPolicyReady
+ * condition that explains the result.
+ */
 
 import type { agentCardReasons, DesiredCondition } from '../../api/conditions.ts';
 import type { LabelSelector, NetworkPolicy } from '../../api/kubernetes.ts';
@@ -18,18 +21,21 @@ export type NetworkPolicyReason = (typeof agentCardReasons)[typeof conditionType
 
 export interface DesiredPolicy {
   readonly condition: DesiredCondition;
-  /** Absent: the existing policy is left as it is. */
+  /** The policy to apply. If absent, any existing policy is not updated. */
   readonly policy?: PolicyFacts;
-  /** The card's policy no longer applies and is deleted. */
+  /** True if the card's policy no longer applies and must be deleted. */
   readonly isWithdrawn?: boolean;
-  /** Requeue delay, for what changes with time alone. */
+  /** The delay after which to reconcile again, for results that can change without a watch event. */
   readonly afterMs?: number | undefined;
 }
 
-/** No watch event may report that a kind is readable again, or that another card has freed the name. */
+/**
+ * The retry interval for changes that may cause no watch event: a kind becomes readable again, or another card frees
+ * the name.
+ */
 export const requeueMs = 30_000;
 
-/** Call it only for the card that takes precedence. */
+/** Call this only for the card that takes precedence among the workload's cards. */
 export function desiredPolicyOf(observed: Observed, now: Date): DesiredPolicy {
   const { policy, isOurs } = observed;
   if (policy !== undefined && !isOurs) return notOurs(policy);
@@ -39,7 +45,10 @@ export function desiredPolicyOf(observed: Observed, now: Date): DesiredPolicy {
   return usesHostNetwork(observed.target) ? { ...outcome, condition: unenforced(observed) } : outcome;
 }
 
-/** Only labels tell a user's policy from a restored one of ours, so neither is taken over. */
+/**
+ * Reports a policy that has the card's policy name but not our field manager. A restored copy of our policy differs
+ * from a user's policy only in its labels, which anyone can set, so neither is taken over.
+ */
 function notOurs(policy: NetworkPolicy): DesiredPolicy {
   const { name } = policy.metadata;
   if (!isUnrecorded(policy)) {
@@ -55,7 +64,10 @@ function usesHostNetwork(target: Target): boolean {
   return 'found' in target && target.found.row.template(target.found.object)?.spec?.hostNetwork === true;
 }
 
-/** The policy is still written: it applies to the first pod that leaves the host's network. */
+/**
+ * Reports that the workload uses the host network. The policy is still written, so that it applies as soon as a pod
+ * stops using the host network.
+ */
 function unenforced({ card }: Observed): DesiredCondition {
   const { kind, name } = card.spec.targetRef;
   const message = `${kind} ${name} uses the host’s network, where no NetworkPolicy applies: its pods reach and are reached by whatever their node is, verified or not. Remove spec.template.spec.hostNetwork.`;
@@ -70,7 +82,9 @@ function obstacle(
   return { condition: { type: conditionType, status: 'False', reason, message }, ...more };
 }
 
-/** The pods that the policy is for, or why there are none. */
+/**
+ * Returns the selector of the pods that the policy applies to, or the result that explains why there is no selector.
+ */
 function selectionOf(observed: Observed): LabelSelector | DesiredPolicy {
   const { card, target, holder, name, policySettings } = observed;
   if ('unsupported' in target) return obstacle('TargetUnsupported', `${target.unsupported}.`, { isWithdrawn: true });
@@ -107,7 +121,10 @@ function withoutSelector(kind: string, name: string): DesiredPolicy {
   return obstacle('NoPodSelector', message, { isWithdrawn: true });
 }
 
-/** We take a policy over when its card has the same target, or when it already selects our pods. */
+/**
+ * Returns whether this card may take over another card's policy. It may if both cards have the same target, or if the
+ * policy already selects this card's pods.
+ */
 function isForUs({ card, holder, policy }: Observed, selector: LabelSelector): boolean {
   const ref = holder?.spec.targetRef;
   if (ref !== undefined && isSameTarget(ref, card.spec.targetRef)) return true;
@@ -126,7 +143,8 @@ function judged(observed: Observed, podSelector: LabelSelector, now: Date): Desi
   const [problem] = problems;
   if (problem !== undefined) {
     const isAlreadyOpen = opened !== undefined && isSameSelector(policy?.spec?.podSelector, podSelector);
-    // Permissive rules depend on the configuration. While that is invalid an open policy stays, and no new one opens.
+    // The permissive rules depend on the configuration. While that is invalid, an open policy stays as it is and a
+    // closed policy stays closed.
     return isAlreadyOpen
       ? obstacle('ConfigInvalid', `NetworkPolicy ${name} stays open as it is: ${problem.message}`, { afterMs })
       : obstacle('ConfigInvalid', `The network stays closed: ${problem.message}`, { policy: closed });
@@ -135,7 +153,10 @@ function judged(observed: Observed, podSelector: LabelSelector, now: Date): Desi
   return { condition: permissive(observed, open), policy: open, afterMs };
 }
 
-/** The condition is False when another policy opens the network, because the verdict then has no effect. */
+/**
+ * Builds the condition for a restrictive policy. It is False if another policy allows more traffic, because the verdict
+ * is then not enforced.
+ */
 function restrictive({ card, others }: Observed, { name, rules }: PolicyFacts, why: string): DesiredCondition {
   const { kind, name: workload } = card.spec.targetRef;
   const opened = othersOpen(others, rules);
@@ -146,7 +167,10 @@ function restrictive({ card, others }: Observed, { name, rules }: PolicyFacts, w
   return { type: conditionType, status: 'False', reason, message };
 }
 
-/** A namespace may admit more callers than verified agents. They still need a token. */
+/**
+ * Builds the condition for a permissive policy. It stays True if other policies admit more callers, because a namespace
+ * is free to do that and those callers still need a token.
+ */
 function permissive({ card, others }: Observed, { name, rules }: PolicyFacts): DesiredCondition {
   const { kind, name: workload } = card.spec.targetRef;
   const opened = othersOpen(others, rules);

@@ -1,10 +1,16 @@
-/** Where the cluster's DNS answers, as egress rules: by profile, because clusters place and name it differently. */
+/**
+ * Builds the egress rules that let an agent reach the cluster's DNS. Clusters run DNS in different places, so a
+ * configured profile selects the peers.
+ */
 
 import type { NetworkPolicyPeer, NetworkPolicyPort, NetworkPolicyRule } from '../../api/kubernetes.ts';
 import type { DnsProfile, NetworkPolicySection } from '../../config/schema/network-policy.ts';
 import { peerOf } from './peers.ts';
 
-/** The Service's port and the port of OpenShift's DNS pods. Network plugins differ in whether they match before or after DNAT. */
+/**
+ * Port 53 is the Service's port, and OpenShift's DNS pods listen on 5353. Both are allowed, because some network
+ * plugins match ports before DNAT and others after it.
+ */
 const ports: readonly NetworkPolicyPort[] = [53, 5353].flatMap(onBothProtocols);
 const servicePort: readonly NetworkPolicyPort[] = onBothProtocols(53);
 
@@ -14,18 +20,20 @@ export const dnsPodLabels = {
   openShift: { 'dns.operator.openshift.io/daemonset-dns': 'default' },
 } as const;
 
-/** The label that DNS pods have had since kube-dns; their namespace is each cluster's own choice. */
+/** Selects DNS pods by the usual kube-dns label in any namespace, because the namespace differs between clusters. */
 const kubeDns = podsLabelled(dnsPodLabels.kubeDns);
-/** The address of the node-local cache, whose pods are on the host's network, where no selector finds them. */
+/**
+ * The node-local DNS cache. Its pods use the host network, where selectors do not match, so it is allowed by address.
+ */
 const nodeLocal: NetworkPolicyPeer = { ipBlock: { cidr: '169.254.20.10/32' } };
-/** The same cache as ordinary pods, as GKE's Dataplane V2 runs it. */
+/** The node-local DNS cache when it runs as ordinary pods, as it does with GKE's Dataplane V2. */
 const cachePods = podsLabelled(dnsPodLabels.cache);
-/** Cloud DNS answers at the address of the metadata server, of which no other port may be opened. */
+/** Cloud DNS is served at the address of the metadata server. No other port of that address may be opened. */
 const metadataServer: NetworkPolicyPeer = { ipBlock: { cidr: '169.254.169.254/32' } };
 
 interface Places {
   readonly peers: readonly NetworkPolicyPeer[];
-  /** Opened on port 53 alone. */
+  /** Peers that are allowed only on port 53. */
   readonly onServicePort?: readonly NetworkPolicyPeer[];
 }
 
@@ -44,7 +52,10 @@ const profiles: Readonly<Record<DnsProfile, Places>> = {
   'cloud-dns': { peers: [kubeDns, cachePods, nodeLocal], onServicePort: [metadataServer] },
 };
 
-/** Every rule names its peers: a rule with only ports allows all destinations or, with some network plugins, none. */
+/**
+ * Every rule names its peers, because a rule with only ports allows all destinations or, with some network plugins,
+ * none.
+ */
 export function dnsRules({ profile, peers: more }: NetworkPolicySection['dns']): readonly NetworkPolicyRule[] {
   const { peers, onServicePort } = profiles[profile];
   return [

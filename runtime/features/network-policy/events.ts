@@ -1,4 +1,4 @@
-/** The Kubernetes events for changes of the NetworkPolicyReady condition. */
+/** Derives Kubernetes events from changes of an AgentCard's NetworkPolicyReady condition. */
 
 import type { DesiredCondition } from '../../api/conditions.ts';
 import type { KubeEvent } from '../../engine/types.ts';
@@ -7,13 +7,16 @@ import type { NetworkPolicyReason } from './desired-policy.ts';
 interface Row {
   readonly type: KubeEvent['type'];
   readonly reason: string;
-  /** Emitted only after this reason. Every agent starts closed, which deserves no event. */
+  /**
+   * If set, the event is emitted only when the previous reason was this one. Every agent starts with a restrictive
+   * policy, and that needs no event.
+   */
   readonly onlyAfter?: NetworkPolicyReason;
 }
 
 const warning = (reason: string): Row => ({ type: 'Warning', reason });
 
-/** Other reasons are transient, or another condition of the card reports them. */
+/** The event for each reason. Reasons without a row are transient, or are reported by another condition of the card. */
 const rows: Readonly<Partial<Record<string, Row>>> = {
   Permissive: { type: 'Normal', reason: 'NetworkOpened' },
   Restrictive: { type: 'Warning', reason: 'NetworkClosed', onlyAfter: 'Permissive' },

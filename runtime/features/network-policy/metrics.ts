@@ -1,4 +1,4 @@
-/** The controller's gauge, computed from the cached cards. */
+/** Defines the gauge that counts AgentCards by the reason of their NetworkPolicyReady condition. */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { agentCardReasons } from '../../api/conditions.ts';
@@ -6,7 +6,9 @@ import type { Metrics, Reader, Source } from '../../engine/types.ts';
 import { agentCards } from '../../workload/cards/agent-cards.ts';
 import { conditionType } from './desired-policy.ts';
 
-/** `rossoctl_network_policies`. Only the leader exposes it. */
+/**
+ * Registers the gauge, and returns a source that gives it access to the cache. The gauge has values only on the leader.
+ */
 export function policyGauge(metrics: Pick<Metrics, 'gauge'>): Source {
   const reasons: readonly string[] = agentCardReasons[conditionType];
   let reader: Reader | undefined;

@@ -1,26 +1,30 @@
-/** An AgentCard's network is open only while the operator's own verdict on the current spec is "verified". */
+/**
+ * Decides whether an agent gets the permissive policy. It does only while the operator's own verdict on the card's
+ * current spec is "verified".
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { type CardVerdict, judgedPart } from '../../workload/cards/verdicts.ts';
 
 export type NetworkVerdict =
-  /** `afterMs`: the time until the signing certificate expires. */
+  /** `afterMs` is the time until the signing certificate expires. */
   | { readonly isOpen: true; readonly afterMs?: number }
-  /** `why` completes "the network is closed: …". */
+  /** `why` is a clause for the condition's message, such as "its card is not verified". */
   | { readonly isOpen: false; readonly why: string };
 
 export interface VerdictInputs {
-  /** Undefined: this process has not judged the card yet. */
+  /** The verdict of this process, or undefined if it has not reached one yet. */
   readonly reached: CardVerdict | undefined;
-  /** `judgedPart` of the spec for which the network is open now. */
+  /** The `judgedPart` of the spec for which the existing policy was opened. Undefined if no policy is open. */
   readonly opened: string | undefined;
 }
 
 const closed = (why: string): NetworkVerdict => ({ isOpen: false, why });
 
 /**
- * Closes in every case of doubt: no verdict, a verdict on another target or binding, a past or unreadable expiry. A status never opens a
- * network, because another client or an operator with other settings may have written it.
+ * Fails closed. The network is closed if there is no verdict, if the verdict is for another target or binding, or if
+ * its expiry has passed or cannot be parsed. The card's status alone never opens a network, because another client or
+ * an operator with different settings may have written it.
  */
 export function networkVerdictOf(card: AgentCard, now: Date, { reached, opened }: VerdictInputs): NetworkVerdict {
   const verdict = reached ?? previousVerdict(card, opened);
@@ -32,7 +36,10 @@ export function networkVerdictOf(card: AgentCard, now: Date, { reached, opened }
   return afterMs > 0 ? { isOpen: true, afterMs } : closed('the certificate that its card was signed with has expired');
 }
 
-/** After a restart an open policy stays open until the card is judged, unless the previous process withdrew its verdict. */
+/**
+ * After a restart, an open policy stays open until this process reaches a verdict, unless the status shows that the
+ * previous process withdrew its verdict.
+ */
 function previousVerdict({ status }: AgentCard, opened: string | undefined): CardVerdict | undefined {
   const verified = status?.conditions?.find(({ type }) => type === 'Verified');
   if (opened === undefined || verified === undefined) return undefined;

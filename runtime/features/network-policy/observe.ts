@@ -1,4 +1,7 @@
-/** Gathers everything a decision about one AgentCard's network needs: from the cache alone. */
+/**
+ * Reads everything that `decide` needs to know about one AgentCard's NetworkPolicy. It makes no request to the API
+ * server.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { NetworkPolicy } from '../../api/kubernetes.ts';
@@ -89,7 +92,7 @@ function holderOf(policy: NetworkPolicy, card: AgentCard, reader: Reader): Agent
   return holder?.metadata.uid === reference.uid ? holder : undefined;
 }
 
-/** Whether the card takes precedence among its workload's cards. */
+/** Returns whether the card takes precedence among its workload's cards. */
 function isCounted(card: AgentCard, reader: Reader): boolean {
   const { namespace, uid } = card.metadata;
   const ref = targetOf(card);
@@ -97,12 +100,12 @@ function isCounted(card: AgentCard, reader: Reader): boolean {
   return firstCard(cardsOf(reader, namespace, ref))?.metadata.uid === uid;
 }
 
-/** Those of a card's policies that another card takes over. */
+/** Returns the card's policies that another card is about to take over. */
 export function awaitedOf(own: readonly NetworkPolicy[], card: AgentCard, reader: Reader): readonly NetworkPolicy[] {
   return own.filter((policy) => isAwaited(policy, card, reader));
 }
 
-/** Whether another active card wants this policy's name, and the policy already selects that card's pods. */
+/** Returns whether another active card needs this policy's name, and the policy already selects that card's pods. */
 function isAwaited(policy: NetworkPolicy, card: AgentCard, reader: Reader): boolean {
   const { namespace = '', name = '' } = policy.metadata;
   return cardsForPolicy(reader, namespace, name).some((other) => {

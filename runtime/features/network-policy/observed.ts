@@ -1,4 +1,7 @@
-/** What the network policy controller sees of one AgentCard's world: one value, gathered by `observe`, judged by `decide`. */
+/**
+ * Defines the input of one reconcile of the network policy controller. `observe` builds it, and `decide` turns it into
+ * a plan.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { NetworkPolicy } from '../../api/kubernetes.ts';
@@ -9,30 +12,30 @@ import type { PolicySettings } from './policies.ts';
 
 export interface Observed {
   readonly card: AgentCard;
-  /** The operator's own verdict. Undefined until the card is judged. */
+  /** The operator's own verdict on the card. Undefined until this process has reached one. */
   readonly verdict: CardVerdict | undefined;
-  /** Verdicts are reported and not acted on. */
+  /** In audit mode, verdicts are reported but not enforced. */
   readonly isAudit: boolean;
-  /** Nothing can be created in the namespace any more. */
+  /** True if the namespace is terminating, so that nothing can be created in it. */
   readonly isTerminating: boolean;
-  /** This card takes precedence among its workload's cards. */
+  /** True if this card takes precedence among its workload's cards. */
   readonly counts: boolean;
   readonly target: Target;
-  /** From the last valid version of each configuration layer. */
+  /** The settings from the last valid version of each configuration layer. */
   readonly policySettings: PolicySettings;
-  /** Invalid layers without an earlier valid version. Their values are unknown. */
+  /** The problems of invalid layers that have no earlier valid version, so that their values are unknown. */
   readonly problems: readonly LayerProblem[];
   /** The name of this card's policy. */
   readonly name: string;
-  /** The existing policy of that name, ours or not. */
+  /** The existing policy with that name, whether or not the operator wrote it. */
   readonly policy: NetworkPolicy | undefined;
-  /** The operator wrote that policy, even if it was edited since. */
+  /** True if the operator wrote `policy`, even if someone has edited it since. */
   readonly isOurs: boolean;
-  /** Another AgentCard, which exists, that controls that policy. */
+  /** The AgentCard that controls `policy`, if that is another card and it still exists. */
   readonly holder: AgentCard | undefined;
-  /** Every policy that this card controls, under whatever name. */
+  /** Every policy that this card controls, under any name. */
   readonly own: readonly NetworkPolicy[];
-  /** The names of those in `own` that another card is about to take over. */
+  /** The names of the policies in `own` that another card is about to take over. */
   readonly awaited: ReadonlySet<string>;
   /** All other policies that select the labels of the workload's pod template. */
   readonly others: readonly NetworkPolicy[];

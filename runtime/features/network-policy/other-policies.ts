@@ -1,4 +1,7 @@
-/** Describes what other NetworkPolicies allow beyond an agent's own. Policies are additive. */
+/**
+ * Describes, for the condition's message, the traffic that other NetworkPolicies allow beyond the agent's own policy.
+ * Policies are additive, so any of them can undo a restriction.
+ */
 
 import type { LabelSelector, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyRule } from '../../api/kubernetes.ts';
 import { canonicalJson } from '../../encoding/canonical-json.ts';
@@ -6,7 +9,7 @@ import { plainText } from '../../encoding/plain-text.ts';
 import { isEverything, selectorText, selects } from '../../workload/selector.ts';
 import type { PolicyRules } from './policies.ts';
 
-/** `labels`: those of the workload's pod template. */
+/** Returns whether the policy selects pods with these labels. */
 export function selectsPods({ spec }: NetworkPolicy, labels: Readonly<Record<string, string>>): boolean {
   return spec !== undefined && selects(spec.podSelector, labels);
 }
@@ -14,8 +17,9 @@ export function selectsPods({ spec }: NetworkPolicy, labels: Readonly<Record<str
 const mostNamed = 3;
 
 /**
- * `NetworkPolicy allow-all also admits everybody`, for each policy that allows more than `own`; undefined if none does. DNS-only rules
- * are ignored, because nearly every default-deny namespace has one.
+ * Returns a clause such as "NetworkPolicy allow-all also admits everybody" for each policy that allows more than `own`,
+ * or undefined if none does. Egress rules for DNS only are ignored, because nearly every default-deny namespace has
+ * one.
  */
 export function othersOpen(others: readonly NetworkPolicy[], own: PolicyRules): string | undefined {
   const sentences = others
@@ -39,7 +43,10 @@ function opening({ metadata, spec }: NetworkPolicy, own: PolicyRules): string | 
 
 type Side = 'from' | 'to';
 
-/** The peers that `rules` allow and ours do not. A rule of ours with ports does not cover its peers in general. */
+/**
+ * Describes the peers that `rules` allow and `own` does not. A rule in `own` that is limited to some ports does not
+ * count as allowing its peers.
+ */
 function added(rules: readonly NetworkPolicyRule[], own: readonly NetworkPolicyRule[], side: Side): readonly string[] {
   if (own.some((rule) => isOpen(rule, side))) return [];
   const known = new Set(
@@ -60,7 +67,7 @@ function added(rules: readonly NetworkPolicyRule[], own: readonly NetworkPolicyR
 
 const textOf = (peer: NetworkPolicyPeer): string => canonicalJson(peer);
 
-/** Everything, on every port. */
+/** Returns whether the rule allows every peer on every port. */
 function isOpen(rule: NetworkPolicyRule, side: Side): boolean {
   return (rule[side] ?? []).length === 0 && (rule.ports ?? []).length === 0;
 }
@@ -88,7 +95,7 @@ function blockText({ cidr, except = [] }: NonNullable<NetworkPolicyPeer['ipBlock
   return cidr === '0.0.0.0/0' ? everyone[side] : cidr;
 }
 
-/** Truncated, because a selector may list any number of values. */
+/** The text is truncated, because a selector may list any number of values. */
 const selected = (selector: LabelSelector): string => plainText(selectorText(selector), 200);
 
 function onPorts({ ports = [] }: NetworkPolicyRule): string {
@@ -99,7 +106,7 @@ function onPorts({ ports = [] }: NetworkPolicyRule): string {
   return named.length === 0 ? '' : ` on port ${listed(named)}`;
 }
 
-/** `a, b, c and 2 more`. */
+/** Lists the first three texts and counts the rest, as in "a, b, c and 2 more". */
 export function listed(texts: readonly string[]): string {
   const more = texts.length > mostNamed ? ` and ${texts.length - mostNamed} more` : '';
   return `${texts.slice(0, mostNamed).join(', ')}${more}`;

@@ -1,16 +1,18 @@
-/** The peers of an agent's NetworkPolicy. Selectors within one peer are ANDed; separate peers are ORed. */
+/**
+ * Builds the peers of an agent's NetworkPolicy. A pod must match all selectors of a peer, and any one peer of a rule.
+ */
 
 import type { LabelSelector, NetworkPolicyPeer, NetworkPolicyPort } from '../../api/kubernetes.ts';
 import { labels, operatorPodLabels } from '../../api/names.ts';
 import type { Peer, PeerOnPorts } from '../../config/schema/network-policy.ts';
 
-/** Pods whose label says that their agent's card is verified, wherever they run. The label is the operator's alone to set. */
+/** Selects the pods of verified agents in every namespace. Only the operator may set this label. */
 export const verifiedAgents: NetworkPolicyPeer = {
   namespaceSelector: {},
   podSelector: { matchLabels: { [labels.signatureVerified]: 'true' } },
 };
 
-/** The operator's pods, and no other pod of their namespace: they fetch the cards from which verdicts come. */
+/** Selects the operator's pods, which fetch the cards, and no other pod in their namespace. */
 export function operatorPods(namespace: string): NetworkPolicyPeer {
   return {
     namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': namespace } },
@@ -18,7 +20,10 @@ export function operatorPods(namespace: string): NetworkPolicyPeer {
   };
 }
 
-/** A configured peer as the API server stores it, without empty lists and maps, so that a comparison finds no false drift. */
+/**
+ * Converts a configured peer to the form that the API server stores, without empty lists and maps. Otherwise the stored
+ * policy would always seem to have drifted.
+ */
 export function peerOf({ namespaceSelector, podSelector, ipBlock }: Peer): NetworkPolicyPeer {
   return {
     ...(namespaceSelector === undefined ? {} : { namespaceSelector: selectorOf(namespaceSelector) }),
@@ -27,7 +32,10 @@ export function peerOf({ namespaceSelector, podSelector, ipBlock }: Peer): Netwo
   };
 }
 
-/** The ports of a configured peer; none: all. The API server's default protocol is stated, for the same reason. */
+/**
+ * Returns the ports of a configured peer. An empty list means all ports. The default protocol is filled in, as the API
+ * server would do.
+ */
 export function portsOf({ ports = [] }: PeerOnPorts): readonly NetworkPolicyPort[] {
   return ports.map(({ protocol = 'TCP', ...rest }) => ({ protocol, ...rest }));
 }

@@ -1,4 +1,4 @@
-/** What the API server must allow the network policy controller, and why. */
+/** Lists the RBAC rules that the network policy controller needs, each with its reason. */
 
 import { targetResources } from '../../api/kinds.ts';
 import { apiGroup, configMaps } from '../../api/names.ts';

@@ -1,4 +1,6 @@
-/** The two NetworkPolicies of an agent: permissive while its card is verified, restrictive otherwise. */
+/**
+ * Builds the two forms of an agent's NetworkPolicy: permissive while its card is verified, and restrictive otherwise.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { ambientProbeRanges } from '../../api/istio.ts';
@@ -13,13 +15,19 @@ import { operatorPods, peerOf, portsOf, verifiedAgents } from './peers.ts';
 export interface PolicySettings {
   readonly operatorNamespace: string;
   readonly settings: NetworkPolicySection;
-  /** `proxy.healthPort`. */
+  /** The port on which the sidecar serves metrics (`proxy.healthPort`). */
   readonly metricsPort: number;
-  /** In Istio's ambient mode the kubelet's probes come from an address that some network plugins do not take for the node's. */
+  /**
+   * Whether to admit the address from which the kubelet's probes come in Istio's ambient mode. Some network plugins do
+   * not recognise it as the node's address.
+   */
   readonly admitsAmbientProbes?: boolean | undefined;
 }
 
-/** What a policy lets through. Never an empty list: the API server drops those, and a missing one would not be noticed. */
+/**
+ * The traffic that a policy allows. Neither list may be empty, because the API server drops empty lists and a missing
+ * list would go unnoticed.
+ */
 export interface PolicyRules {
   readonly ingress: readonly NetworkPolicyRule[];
   readonly egress: readonly NetworkPolicyRule[];
@@ -33,7 +41,10 @@ export function permissiveRules(around: PolicySettings): PolicyRules {
   return { ingress, egress: [...peerRules('to', known, settings.egressTo), ...dnsRules(settings.dns)] };
 }
 
-/** Allows only DNS, scrapers and the operator, which must still fetch the card so that the agent can recover. */
+/**
+ * Allows only DNS, probes, metrics scrapers and the operator. The operator must still fetch the card, so that the agent
+ * can recover.
+ */
 export function restrictiveRules(around: PolicySettings): PolicyRules {
   const { operatorNamespace, settings } = around;
   const operator = operatorPods(operatorNamespace);
@@ -47,7 +58,10 @@ function probeRules({ admitsAmbientProbes: isAdmitted = false }: PolicySettings)
   return isAdmitted ? [{ from: ambientProbeRanges.map((cidr) => ({ ipBlock: { cidr } })) }] : [];
 }
 
-/** By number, since not every network plugin finds the named ports of native sidecars; by name, for a sidecar that had to take another. */
+/**
+ * Admits scrapers to the metrics port by number and by name. The number is needed because not every network plugin
+ * resolves the named ports of native sidecars. The name covers a sidecar that had to use another port.
+ */
 function scrapeRules({ settings: { scrapers }, metricsPort }: PolicySettings): readonly NetworkPolicyRule[] {
   const ports = portsOf({ ports: [{ port: metricsPort }, { port: healthPort }] });
   return scrapers.length === 0 ? [] : [{ ports, from: scrapers.map(peerOf) }];
@@ -63,10 +77,15 @@ function peerRules(side: 'from' | 'to', known: readonly NetworkPolicyPeer[], con
   ];
 }
 
-/** A restrictive policy carries the annotation too, so that a forged value is overwritten. */
+/**
+ * The value of the `verdictFor` annotation on a restrictive policy. The annotation is always written, so that a forged
+ * value is overwritten.
+ */
 const forNothing = 'none';
 
-/** The hash of the card spec for which an existing policy is open. */
+/**
+ * Returns the hash of the card spec for which an existing policy was opened, or undefined if the policy is restrictive.
+ */
 export function openedFor({ metadata }: NetworkPolicy): string | undefined {
   const value = metadata.annotations?.[annotations.verdictFor];
   return value === forNothing ? undefined : value;
@@ -78,15 +97,16 @@ export interface PolicyFacts {
   /** The workload's selector, unchanged. */
   readonly podSelector: LabelSelector;
   readonly rules: PolicyRules;
-  /** See `annotations.verdictFor`; absent: it is restrictive. */
+  /** The value of `annotations.verdictFor`. Absent for a restrictive policy. */
   readonly verdictFor?: string | undefined;
-  /** The uid of the existing policy, so that the apply cannot hit a recreated one. */
+  /** The uid of the existing policy, so that the apply fails if the policy was recreated meanwhile. */
   readonly uid?: string | undefined;
 }
 
 /**
- * The whole object as it is applied. Owned by the card, so that the garbage collector removes it with the card and no finalizer is needed.
- * Not `blockOwnerDeletion`: some API servers then ask for rights on the card's finalizers.
+ * Builds the NetworkPolicy to apply. The card owns it, so the garbage collector deletes it with the card and no
+ * finalizer is needed. `blockOwnerDeletion` is not set, because some API servers would then require permission to
+ * update the card's finalizers.
  */
 export function networkPolicy({ card, name, podSelector, rules, verdictFor, uid }: PolicyFacts): Fragment {
   const { namespace, name: cardName = '', uid: cardUid = '' } = card.metadata;

@@ -9,8 +9,9 @@ import { rowOf, type WorkloadRow, workloadRows } from '../../workload/kinds.ts';
 import { workloadIndex } from '../../workload/watches.ts';
 
 /**
- * Among cards whose targets share a name, the first kind in `workloadRows` gets the plain name and the others get their kind as a suffix.
- * The result depends only on which cards exist.
+ * Returns the name of the policy for a target. If cards target workloads of the same name but different kinds, the
+ * first kind in `workloadRows` gets the plain name and the others get their kind as a suffix. The result depends only
+ * on which cards exist.
  */
 export function policyName(reader: Reader, namespace: string, ref: TargetRef): string {
   const row = rowOf(ref);
@@ -19,23 +20,26 @@ export function policyName(reader: Reader, namespace: string, ref: TargetRef): s
   return networkPolicyName(ref.name, isTaken ? ref.kind : undefined);
 }
 
-/** Every card whose target, of whatever kind, has this name. */
+/** Returns every card that targets a workload of this name, of any kind. */
 export function cardsOfName(reader: Reader, namespace: string, name: string): readonly AgentCard[] {
   return workloadRows.flatMap((row) => cardsOf(reader, namespace, row, name));
 }
 
-/** The longest name of an object; a policy's name of this length may have been cut, and says nothing of its workload. */
+/**
+ * The maximum length of an object's name. A policy name of this length may be truncated, so the workload's name cannot
+ * be read from it.
+ */
 const longestName = 253;
 const pattern = /^(.+)-signature-policy(-[a-z]+)?$/;
 
-/** Every card that may want a policy of this name. */
+/** Returns every card whose policy might have this name. */
 export function cardsForPolicy(reader: Reader, namespace: string, policy: string): readonly AgentCard[] {
   if (policy.length === longestName) return reader.list(agentCards, { namespace });
   const workload = pattern.exec(policy)?.[1];
   return workload === undefined ? [] : cardsOfName(reader, namespace, workload);
 }
 
-/** The cards that target the workload of this kind and name. */
+/** Returns the cards that target the workload of this kind and name. */
 export function cardsOf(reader: Reader, namespace: string, row: WorkloadRow, name: string): readonly AgentCard[] {
   return reader.list(agentCards, { namespace, index: { name: 'target', value: workloadIndex(row, name) } });
 }

@@ -1,4 +1,7 @@
-/** Maps a changed object to the AgentCards whose network it affects. Fields that the controller does not read are ignored. */
+/**
+ * Maps a changed object to the AgentCards whose NetworkPolicy it affects. Changes to fields that the controller does
+ * not read are ignored.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { ConfigMap, NetworkPolicy } from '../../api/kubernetes.ts';
@@ -26,7 +29,10 @@ export function triggers(config: ConfigWatches): readonly Trigger[] {
   ];
 }
 
-/** Other cards whose target has the same name. They compete for precedence or for the plain policy name. */
+/**
+ * Returns the other cards whose target has the same name. They compete with this card for precedence or for the plain
+ * policy name.
+ */
 function siblings(change: Change<AgentCard>, reader: Reader): readonly ObjectKey[] {
   const { old, now } = change;
   if (isSame(change, cardFields)) return [];
@@ -43,7 +49,7 @@ function cardFields(card: AgentCard): unknown {
   return [uid, deletionTimestamp, labels, card.spec];
 }
 
-/** The cards that own the policy, want its name, or whose pods it selects. */
+/** Returns the cards that own the policy, that need its name, or whose pods it selects. */
 function ofPolicy(change: Change<NetworkPolicy>, reader: Reader): readonly ObjectKey[] {
   const { old, now } = change;
   if (isSame(change, policyFields)) return [];

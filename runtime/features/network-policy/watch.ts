@@ -1,4 +1,7 @@
-/** The watch on NetworkPolicies. It keeps ours whole, and of others only the spec, the controller and our labels. */
+/**
+ * Defines the watch on NetworkPolicies. The cache keeps the operator's policies whole. For other policies it keeps only
+ * the spec, the controller reference and our labels.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import type { NetworkPolicy } from '../../api/kubernetes.ts';
@@ -8,7 +11,7 @@ import { keepMetadata } from '../../workload/keep-workload.ts';
 import { trigger } from '../../workload/trigger.ts';
 import { controllingCard, isOurs, ourEntry } from './ownership.ts';
 
-/** Index `card`: the uid of the AgentCard that controls it. */
+/** The index `card` holds the uid of the AgentCard that controls the policy. */
 export const networkPolicies: Watch<NetworkPolicy> = Object.freeze({
   id: 'networkpolicies',
   kind: kinds.networkPolicy,
@@ -16,7 +19,7 @@ export const networkPolicies: Watch<NetworkPolicy> = Object.freeze({
   indexes: { card: cardUid },
 });
 
-/** Our policies that a card controls, under any name. */
+/** Returns the operator's policies that this card controls, under any name. */
 export function policiesOf(
   reader: Reader,
   { metadata: { namespace, uid = '' } }: KubeObject,
@@ -47,13 +50,16 @@ function cardUid(policy: NetworkPolicy): readonly string[] {
 }
 
 export interface OwnPolicies {
-  /** Whether the object with this uid has, or had, our field manager. */
+  /** Returns whether the policy has our field manager, or had it earlier under the same uid. */
   has(policy: NetworkPolicy): boolean;
-  /** Records changes and enqueues nothing. */
+  /** Records changes to policies. It never enqueues anything. */
   readonly trigger: Trigger;
 }
 
-/** Remembers which policies we applied, so that clearing `managedFields` does not turn one into a user's. */
+/**
+ * Remembers which policies the operator applied, so that a policy stays ours even if someone clears its
+ * `managedFields`.
+ */
 export function createOwnPolicies(): OwnPolicies {
   const uids = new Set<string>();
   return {

@@ -1,4 +1,7 @@
-/** What is demanded of one certificate, by its place in the path (RFC 5280 section 6.1, X509-SVID section 4). */
+/**
+ * Checks a single certificate against the rules for its position in the path (RFC 5280 section 6.1, X509-SVID section
+ * 4).
+ */
 
 import { kubeTime } from '../../encoding/time.ts';
 import { keyWeakness } from '../algorithms.ts';
@@ -6,7 +9,7 @@ import { refusal, type SignatureRefusal } from '../refusal.ts';
 import type { Certificate } from './certificate.ts';
 import { keyUsages } from './extensions.ts';
 
-/** A certificate and its name in messages: `the leaf certificate`, `certificate 2 of x5c`, `the trust anchor`. */
+/** A certificate with the name that messages use for it, such as "the leaf certificate" or "the trust anchor". */
 export interface Placed {
   readonly certificate: Certificate;
   readonly name: string;
@@ -22,7 +25,7 @@ const signatureAlgorithms: ReadonlySet<string> = new Set([
   '1.2.840.10045.4.3.4',
 ]);
 
-/** Applies to every certificate of the path. */
+/** Rejects unknown critical extensions. This rule applies to every certificate in the path. */
 function extensionRefusal({ certificate: { unknownCritical }, name }: Placed): SignatureRefusal | undefined {
   if (unknownCritical === undefined) return undefined;
   return refusal(
@@ -31,7 +34,10 @@ function extensionRefusal({ certificate: { unknownCritical }, name }: Placed): S
   );
 }
 
-/** The leaf must be a workload's X.509-SVID. Extended key usage is ignored; the key is checked with the algorithm. */
+/**
+ * Checks that the leaf is a workload's X.509-SVID. Extended key usage is ignored, and `keyRefusal` checks the key
+ * later.
+ */
 export function leafRefusal(placed: Placed): SignatureRefusal | undefined {
   const { certificate, name } = placed;
   const { isCa, keyUsage } = certificate;
@@ -46,7 +52,7 @@ export function leafRefusal(placed: Placed): SignatureRefusal | undefined {
   return extensionRefusal(placed);
 }
 
-/** Applies to every CA, including the anchor. */
+/** Checks that a certificate may act as a CA. This rule applies to the intermediates and the anchor. */
 export function authorityRefusal(placed: Placed): SignatureRefusal | undefined {
   const { certificate, name } = placed;
   if (!certificate.isCa) return refusal('intermediate-not-ca', `${name} is no certificate authority`);
@@ -58,7 +64,7 @@ export function authorityRefusal(placed: Placed): SignatureRefusal | undefined {
   return extensionRefusal(placed);
 }
 
-/** Applies to all but the anchor, which is trusted as it is. */
+/** Rejects weak signature algorithms. This rule does not apply to the anchor, whose own signature is never checked. */
 export function signatureAlgorithmRefusal({ certificate, name }: Placed): SignatureRefusal | undefined {
   if (signatureAlgorithms.has(certificate.signatureAlgorithm)) return undefined;
   return refusal(
@@ -67,7 +73,7 @@ export function signatureAlgorithmRefusal({ certificate, name }: Placed): Signat
   );
 }
 
-/** Both ends belong to the validity (RFC 5280 section 4.1.2.5); no leeway. */
+/** Checks the validity period, which includes both ends (RFC 5280 section 4.1.2.5). No clock skew is allowed. */
 export function dateRefusal(
   { certificate: { notBefore, notAfter }, name }: Placed,
   now: number,

@@ -1,4 +1,4 @@
-/** One certificate: read once, strictly, from its DER, and remembered by its fingerprint. */
+/** Parses an X.509 certificate from strict DER, and caches the result by fingerprint. */
 
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import { sha256Hex } from '../../encoding/digest.ts';
@@ -16,7 +16,7 @@ export interface Certificate extends Extensions {
   /** Epoch milliseconds, both inclusive. */
   readonly notBefore: number;
   readonly notAfter: number;
-  /** Object identifier of the algorithm its issuer signed it with. */
+  /** The OID of the algorithm with which the issuer signed the certificate. */
   readonly signatureAlgorithm: string;
   /** Undefined for keys that OpenSSL does not know. */
   readonly publicKey: KeyObject | undefined;
@@ -24,9 +24,11 @@ export interface Certificate extends Extensions {
   isSignedBy(key: KeyObject): boolean;
 }
 
-/** Generous: an RSA-4096 leaf with the longest SPIFFE ID is under 6 KiB. */
+/** This limit is generous. An RSA-4096 leaf with the longest SPIFFE ID is under 6 KiB. */
 const maxBytes = 64 * 1024;
-/** What a certificate weighs beside its DER: the native object, the key, the fields. */
+/**
+ * The estimated bytes that a cached certificate uses besides its DER, for the native object, the key and the fields.
+ */
 const overhead = 6 * 1024;
 const cache = createLru<Certificate | string>(16 * 1024 * 1024);
 
@@ -34,7 +36,7 @@ export function clearCertificateCache(): void {
   cache.clear();
 }
 
-/** Parses exactly one certificate, or returns a problem. Never throws. */
+/** Parses exactly one certificate, or returns a string that says why it cannot. Never throws. */
 export function certificateOf(der: Buffer): Certificate | string {
   if (der.length > maxBytes) return `it is larger than ${maxBytes} bytes`;
   const fingerprint = sha256Hex(der);
@@ -46,13 +48,13 @@ export function certificateOf(der: Buffer): Certificate | string {
 }
 
 function readCertificate(given: Buffer, fingerprint: string): Certificate | string {
-  // A copy: a slice of a pool would keep the whole pool.
+  // Copy the bytes. Caching a slice of Node's buffer pool would keep the whole pool in memory.
   const der = Buffer.from(new Uint8Array(given));
   try {
     checkDer(der);
     const fields = fieldsOf(der);
     const x509 = new X509Certificate(der);
-    // OpenSSL ignores trailing bytes; `raw` is the part that it parsed.
+    // OpenSSL ignores trailing bytes, so compare the input with `raw`, the part that it parsed.
     if (!x509.raw.equals(der)) return 'it is not exactly one DER certificate';
     return {
       ...fields,
@@ -70,7 +72,7 @@ function readCertificate(given: Buffer, fingerprint: string): Certificate | stri
 
 type Fields = Omit<Certificate, 'der' | 'fingerprint' | 'publicKey' | 'isSignedBy'>;
 
-/** RFC 5280 section 4.1, version 3. Throws `DerError`. */
+/** Reads the fields of a version 3 certificate (RFC 5280 section 4.1). Throws `DerError`. */
 function fieldsOf(der: Uint8Array): Fields {
   const outer = cursor(only(der, tags.sequence).content);
   const body = cursor(outer.required(tags.sequence).content);
@@ -94,7 +96,7 @@ function fieldsOf(der: Uint8Array): Fields {
   body.optional(0x82);
   const extensions = extensionsIn(body.optional(constructed(3))?.content);
   body.end();
-  // RFC 5280 section 4.1.1.2: otherwise what was signed says one thing and what is read another.
+  // The outer algorithm is not signed, so it must equal the signed inner one (RFC 5280 section 4.1.1.2).
   if (!Buffer.from(algorithm.encoded).equals(outerAlgorithm.encoded)) {
     throw new DerError('its inner and outer signature algorithms differ');
   }

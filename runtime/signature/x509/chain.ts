@@ -15,10 +15,10 @@ import {
 import { constraintViolation } from './name-constraints.ts';
 import type { TrustBundle } from './trust-bundle.ts';
 
-/** Most certificates in one `x5c`. */
+/** The maximum number of certificates in `x5c`. */
 export const maxCertificates = 8;
 
-/** Leaf first, anchor last; every rule holds at the time asked for. */
+/** A certificate path that is valid at the requested time, with the leaf first and the anchor last. */
 export interface Path {
   readonly leaf: Certificate;
   readonly certificates: readonly Certificate[];
@@ -26,7 +26,10 @@ export interface Path {
   readonly expires: number;
 }
 
-/** A path before its date check: the certificates sent, and every anchor that issued the last one. */
+/**
+ * A path whose dates are not checked yet: the certificates from `x5c`, and every acceptable anchor that issued the last
+ * of them.
+ */
 interface Built {
   readonly sent: readonly Placed[];
   readonly anchors: readonly Placed[];
@@ -38,7 +41,10 @@ export function clearChainCache(): void {
   cache.clear();
 }
 
-/** `x5c` as in the protected header: the leaf first, each next one certifies the one before (RFC 7515 section 4.1.6). Never throws. */
+/**
+ * Validates `x5c` from the protected header, which lists the leaf first and each certificate before its issuer (RFC
+ * 7515 section 4.1.6). Never throws.
+ */
 export function validatePath(x5c: readonly string[], bundle: TrustBundle, now: Date): Path | SignatureRefusal {
   const built = remembered(x5c, bundle);
   return isRefusal(built) ? built : datedPath(built, now.getTime());
@@ -70,7 +76,10 @@ function build(x5c: readonly string[], bundle: TrustBundle): Built | SignatureRe
   return sentRefusal(sent) ?? linksRefusal(all) ?? anchored(sent, bundle);
 }
 
-/** Why these certificates, leaf first, cannot begin a path to an anchor; undefined: they can. Dates are not looked at. */
+/**
+ * Checks a chain, leaf first, without a trust bundle and without checking dates. Returns a refusal if no anchor could
+ * make it valid.
+ */
 export function chainRefusal(certificates: readonly Certificate[]): SignatureRefusal | undefined {
   const all = certificates.map((certificate, at) => ({ certificate, name: nameOf(at) }));
   return sentRefusal(all) ?? linksRefusal(all);
@@ -98,7 +107,7 @@ function readAll(x5c: readonly string[]): readonly Placed[] | SignatureRefusal {
   return all;
 }
 
-/** Drops anchors repeated at the end of `x5c`, but never the leaf. */
+/** Drops trust anchors from the end of `x5c`, but never the leaf. */
 function withoutAnchors(all: readonly Placed[], { anchors }: TrustBundle): readonly Placed[] {
   const known = new Set(anchors.map(({ fingerprint }) => fingerprint));
   const last = all.findLastIndex(({ certificate }, at) => at === 0 || !known.has(certificate.fingerprint));
@@ -143,7 +152,7 @@ function anchored(sent: readonly Placed[], { anchors }: TrustBundle): Built | Si
   return good.length === 0 && first?.verdict !== undefined ? first.verdict : { sent, anchors: good };
 }
 
-/** Names and key identifiers agree, and the signature is good. */
+/** Returns whether the names and key identifiers match and the issuer's key signed the certificate. */
 function isIssuedBy(certificate: Certificate, issuer: Certificate): boolean {
   const { authorityKey } = certificate;
   const isSameKey = authorityKey === undefined || issuer.subjectKey === undefined || authorityKey === issuer.subjectKey;
@@ -151,13 +160,15 @@ function isIssuedBy(certificate: Certificate, issuer: Certificate): boolean {
   return certificate.isSignedBy(issuer.publicKey);
 }
 
-/** Rules about more than one certificate of a whole path, anchor included. */
+/**
+ * Checks the rules that need the anchor: that it is a CA, and the path length and name constraints of the whole path.
+ */
 function pathRefusal(path: readonly Placed[]): SignatureRefusal | undefined {
   const anchor = path.slice(-1);
   return firstOf(anchor, authorityRefusal) ?? lengthRefusal(path) ?? constraintRefusal(path);
 }
 
-/** Authorities that issued themselves a certificate do not count (RFC 5280 section 4.2.1.9). */
+/** Checks path length constraints. Self-issued CA certificates are not counted (RFC 5280 section 4.2.1.9). */
 function lengthRefusal(path: readonly Placed[]): SignatureRefusal | undefined {
   let below = 0;
   for (const { certificate, name } of path.slice(1)) {
@@ -186,7 +197,9 @@ function isSelfIssued({ issuer, subject }: Certificate): boolean {
   return issuer === subject;
 }
 
-/** Among anchors with the same name and key, picks the one that is valid longest. */
+/**
+ * Checks the dates of the path. If several anchors have the same name and key, picks the one that stays valid longest.
+ */
 function datedPath({ sent, anchors }: Built, now: number): Path | SignatureRefusal {
   const late = firstOf(sent, (placed) => dateRefusal(placed, now));
   if (late !== undefined) return late;

@@ -1,4 +1,7 @@
-/** Reads DER (ITU-T X.690) strictly: what is only BER is refused, so that two parsers cannot read two things. */
+/**
+ * A strict reader for DER (ITU-T X.690). It rejects encodings that only BER allows, so that two parsers cannot read the
+ * same certificate differently.
+ */
 
 export const tags = Object.freeze({
   boolean: 0x01,
@@ -11,11 +14,11 @@ export const tags = Object.freeze({
   sequence: 0x30,
 });
 
-/** Context-specific tags: `[n]`, primitive or holding other elements. */
+/** `primitive` and `constructed` return the tag byte of the context-specific tag `[n]`. */
 export const primitive = (n: number): number => 0x80 | n;
 export const constructed = (n: number): number => 0xa0 | n;
 
-/** Not DER, or not what was expected there. Caught where a whole certificate is read. */
+/** Thrown when the input is not DER or has an unexpected structure. `certificate.ts` catches it. */
 export class DerError extends Error {
   override readonly name = 'DerError';
 }
@@ -23,7 +26,7 @@ export class DerError extends Error {
 export interface Element {
   readonly tag: number;
   readonly content: Uint8Array;
-  /** With tag and length. */
+  /** The whole element, including its tag and length. */
   readonly encoded: Uint8Array;
 }
 
@@ -46,12 +49,12 @@ export function only(bytes: Uint8Array, tag: number): Element {
   return element;
 }
 
-/** Takes elements in their order. */
+/** Reads a list of elements in order. */
 export interface Cursor {
-  /** Throws `DerError` when the next element is another one. */
+  /** Returns the next element. Throws `DerError` if it is missing or has none of these tags. */
   required(...tag: readonly number[]): Element;
   optional(tag: number): Element | undefined;
-  /** Throws `DerError` when something is left. */
+  /** Throws `DerError` if any element is left. */
   end(): void;
 }
 
@@ -79,7 +82,7 @@ export function cursor(bytes: Uint8Array): Cursor {
 
 const deepest = 32;
 
-/** Throws `DerError` unless all of it is DER, down to the last element. */
+/** Throws `DerError` unless the bytes and all nested elements have valid DER tags and lengths. */
 export function checkDer(bytes: Uint8Array, depth = 1): void {
   if (depth > deepest) throw new DerError('it is nested too deeply');
   for (const { tag, content } of elements(bytes)) if ((tag & 0x20) !== 0) checkDer(content, depth + 1);
@@ -90,7 +93,7 @@ function elementAt(bytes: Uint8Array, at: number): Element {
   if ((tag & 0x1f) === 0x1f) throw new DerError('tags above 30 occur in no certificate');
   const first = byteAt(bytes, at + 1);
   const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
-  // 0x80 is BER's indefinite length; a four-byte length exceeds any input.
+  // 0x80 is BER's indefinite length. A four-byte length would exceed any input that we accept.
   if (first === 0x80 || lengthBytes > 3) throw new DerError('a length is not DER');
   let length = first;
   if (lengthBytes > 0) {
@@ -110,14 +113,14 @@ function byteAt(bytes: Uint8Array, at: number): number {
   return byte;
 }
 
-/** DER allows 0x00 and 0xff only (X.690 section 11.1). */
+/** Reads a BOOLEAN. DER allows only 0x00 and 0xff (X.690 section 11.1). */
 export function booleanOf({ content }: Element): boolean {
   const [byte] = content;
   if (content.length !== 1 || (byte !== 0x00 && byte !== 0xff)) throw new DerError('a boolean is not DER');
   return byte === 0xff;
 }
 
-/** A whole number from 0 to 2^31 - 1. */
+/** Reads an INTEGER between 0 and 2^31 - 1. */
 export function smallIntegerOf({ content }: Element): number {
   const [first = 0x80, second = 0x80] = content;
   const isShortest = content.length === 1 || first !== 0 || second >= 0x80;
@@ -125,7 +128,7 @@ export function smallIntegerOf({ content }: Element): number {
   return content.reduce((value, byte) => value * 256 + byte, 0);
 }
 
-/** `2.5.29.15`. Bounded: longer ones than 64 bytes are refused. */
+/** Reads an OID in dotted form, such as `2.5.29.15`. OIDs longer than 64 bytes are rejected. */
 export function oidOf({ content }: Element): string {
   if (content.length === 0 || content.length > 64) throw new DerError('an object identifier is out of range');
   const arcs: number[] = [];
@@ -145,7 +148,9 @@ export function oidOf({ content }: Element): string {
   return [root, joined - root * 40, ...rest].join('.');
 }
 
-/** Milliseconds since 1970 of a UTCTime or GeneralizedTime in the forms RFC 5280 section 4.1.2.5 allows. */
+/**
+ * Reads a UTCTime or GeneralizedTime as epoch milliseconds. Only the forms of RFC 5280 section 4.1.2.5 are accepted.
+ */
 export function timeOf(element: Element): number {
   const text = latin1(element.content);
   const digits = element.tag === tags.utcTime ? `${Number(text.slice(0, 2)) < 50 ? '20' : '19'}${text}` : text;

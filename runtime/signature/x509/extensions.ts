@@ -1,4 +1,4 @@
-/** What the extensions of a certificate say, as far as a path and an X.509-SVID depend on them (RFC 5280 section 4.2). */
+/** Parses the certificate extensions that path validation and X.509-SVIDs depend on (RFC 5280 section 4.2). */
 
 import {
   booleanOf,
@@ -15,37 +15,39 @@ import {
   tags,
 } from './der.ts';
 
-/** Bits of key usage (RFC 5280 section 4.2.1.3), the first being the most significant one of the first byte. */
+/**
+ * Masks for the first byte of the key usage extension (RFC 5280 section 4.2.1.3). Bit 0 is the most significant bit.
+ */
 export const keyUsages = Object.freeze({ digitalSignature: 0x80, keyCertSign: 0x04, cRLSign: 0x02 });
 
-/** Names a certificate may have beside its subject. */
+/** The subject alternative names of a certificate. */
 export interface AlternativeNames {
   /** URIs of any scheme, as unvalidated Latin-1 text. */
   readonly uris: readonly string[];
-  /** Tags of all names: `primitive(6)` is a URI. */
+  /** The DER tags of all names, which give their types. For example, `primitive(6)` is a URI. */
   readonly kinds: ReadonlySet<number>;
 }
 
 export interface NameConstraints {
-  /** Hosts of URIs; undefined: URIs are not constrained to some. */
+  /** The hosts that URIs may have. If undefined, any host that is not excluded is permitted. */
   readonly permittedUris: readonly string[] | undefined;
   readonly excludedUris: readonly string[];
-  /** Tags of constraints on other names than URIs. */
+  /** The DER tags of the constraints on names that are not URIs. */
   readonly otherKinds: ReadonlySet<number>;
 }
 
 export interface Extensions {
   readonly isCa: boolean;
-  /** How many authorities may follow towards the leaf; undefined: any number. */
+  /** The maximum number of CAs between this certificate and the leaf. Undefined if there is no limit. */
   readonly pathLength: number | undefined;
-  /** The first byte of key usage; undefined: the extension is absent. */
+  /** The first byte of the key usage, or undefined if the extension is absent. */
   readonly keyUsage: number | undefined;
   readonly names: AlternativeNames;
   readonly constraints: NameConstraints | undefined;
   /** Key identifiers as hex. */
   readonly subjectKey: string | undefined;
   readonly authorityKey: string | undefined;
-  /** The first critical extension that is none of those understood here. */
+  /** The OID of the first critical extension that this parser does not understand. */
   readonly unknownCritical: string | undefined;
 }
 
@@ -56,7 +58,7 @@ const oids = {
   basicConstraints: '2.5.29.19',
   nameConstraints: '2.5.29.30',
   authorityKey: '2.5.29.35',
-  /** Any value may sign a card. */
+  /** This extension is accepted but not read, because a certificate with any extended key usage may sign a card. */
   extendedKeyUsage: '2.5.29.37',
 } as const;
 const understood: ReadonlySet<string> = new Set(Object.values(oids));
@@ -66,7 +68,10 @@ interface Extension {
   readonly value: Uint8Array;
 }
 
-/** Reads `Extensions ::= SEQUENCE OF Extension`, or none. Throws `DerError`, also when one occurs twice. */
+/**
+ * Parses `Extensions ::= SEQUENCE OF Extension`, which may be absent. Throws `DerError` if an extension is malformed or
+ * occurs twice.
+ */
 export function extensionsIn(encoded: Uint8Array | undefined): Extensions {
   const all = encoded === undefined ? new Map<string, Extension>() : extensionMap(encoded);
   const read = <T>(oid: string, reader: (value: Uint8Array) => T): T | undefined => {
@@ -112,7 +117,7 @@ function basicConstraints(value: Uint8Array): { readonly isCa: boolean; readonly
   };
 }
 
-/** A BIT STRING: how many bits of the last byte are unused, then the bits. */
+/** Key usage is a BIT STRING. Its first byte counts the unused bits at the end, and the bits follow. */
 function keyUsage(value: Uint8Array): number {
   const [unused = 0xff, bits = 0, ...more] = only(value, tags.bitString).content;
   if (unused > 7 || more.length > 1) throw new DerError('the key usage is out of range');
@@ -137,7 +142,10 @@ function nameConstraints(value: Uint8Array): NameConstraints {
   };
 }
 
-/** `minimum` and `maximum` are not used in this profile (RFC 5280 section 4.2.1.10), so a subtree is its base. */
+/**
+ * Returns the base name of each subtree. RFC 5280 section 4.2.1.10 does not use `minimum` and `maximum`, so they are
+ * rejected.
+ */
 function subtrees(list: Element | undefined): readonly Element[] {
   return elements(list?.content ?? new Uint8Array()).map(({ content }) => {
     const [base, ...rest] = elements(content);

@@ -1,13 +1,19 @@
-/** Name constraints of authorities (RFC 5280 section 4.2.1.10): those on URIs are enforced, what cannot be enforced is refused. */
+/**
+ * Enforces a CA's name constraints on URIs (RFC 5280 section 4.2.1.10). If a constraint of another type could apply,
+ * the certificate is rejected, because that constraint cannot be checked.
+ */
 
 import type { Certificate } from './certificate.ts';
 import { primitive } from './der.ts';
 import type { NameConstraints } from './extensions.ts';
 
-/** DNS names and IP addresses: a constraint on them says nothing about a certificate that has none. */
+/**
+ * The tags of DNS names and IP addresses. Constraints on them can be ignored if the certificate has no name of that
+ * type.
+ */
 const separable: ReadonlySet<number> = new Set([primitive(2), primitive(7)]);
 
-/** Why the certificate violates its issuer's constraints; undefined if it does not. */
+/** Returns why the certificate violates its issuer's constraints, or undefined if it does not. */
 export function constraintViolation(constraints: NameConstraints, { names }: Certificate): string | undefined {
   const { permittedUris, excludedUris, otherKinds } = constraints;
   const unenforced = [...otherKinds].find((kind) => !separable.has(kind) || names.kinds.has(kind));
@@ -24,7 +30,7 @@ export function constraintViolation(constraints: NameConstraints, { names }: Cer
   return undefined;
 }
 
-/** With a leading period: any host below; without: this very host. */
+/** A base with a leading period matches any subdomain. Any other base matches only that exact host. */
 function isWithin(host: string, base: string): boolean {
   const wanted = base.toLowerCase();
   return wanted.startsWith('.') ? host.endsWith(wanted) && host.length > wanted.length : host === wanted;

@@ -4,16 +4,16 @@ import { bytesOfBase64 } from '../../encoding/base64.ts';
 import { type Certificate, certificateOf } from './certificate.ts';
 
 export interface PemCertificates {
-  /** In the order of the text. */
+  /** The certificates, in the order in which they appear in the text. */
   readonly certificates: readonly Certificate[];
-  /** A sentence for each block CERTIFICATE that cannot be read. */
+  /** A message for each CERTIFICATE block that cannot be parsed. */
   readonly problems: readonly string[];
 }
 
 const begin = '-----BEGIN CERTIFICATE-----';
 const end = '-----END CERTIFICATE-----';
 
-/** Blocks of other kinds and the text between blocks are passed over. Never throws. */
+/** Parses every CERTIFICATE block, and ignores other blocks and the text between blocks. Never throws. */
 export function pemCertificates(text: string): PemCertificates {
   const [, ...blocks] = text.split(begin);
   const read = blocks.map((block, at) => {
@@ -31,7 +31,7 @@ export function partitioned(read: readonly (Certificate | string)[]): PemCertifi
   };
 }
 
-/** A certificate in plain base64, or why it is none. */
+/** Parses a certificate from standard base64, or returns a string that says why it cannot. */
 export function certificateIn(base64: string): Certificate | string {
   const der = bytesOfBase64(base64);
   return der === undefined ? 'it is no base64' : certificateOf(der);

@@ -1,11 +1,11 @@
-/** SPIFFE IDs: the strict grammar (SPIFFE-ID section 2), and the ID that a leaf certificate carries. */
+/** Parses SPIFFE IDs by the strict grammar (SPIFFE-ID section 2), and reads the ID of a leaf certificate. */
 
 import { plainText } from '../../encoding/plain-text.ts';
 import { refusal, type SignatureRefusal } from '../refusal.ts';
 import type { Certificate } from './certificate.ts';
 
 export interface SpiffeId {
-  /** `spiffe://example.org/ns/team1/sa/weather-agent`. */
+  /** The whole ID, such as `spiffe://example.org/ns/team1/sa/weather-agent`. */
   readonly text: string;
   readonly trustDomain: string;
 }
@@ -13,7 +13,7 @@ export interface SpiffeId {
 const maxBytes = 2048;
 const grammar = /^spiffe:\/\/([a-z0-9._-]{1,255})((?:\/[A-Za-z0-9._-]+)+)$/;
 
-/** Whether a SPIFFE ID can have this trust domain. */
+/** Returns whether the text is a valid name for a trust domain. */
 export function isTrustDomain(text: string): boolean {
   return /^[a-z0-9._-]{1,255}$/.test(text);
 }
@@ -27,7 +27,10 @@ export function parseSpiffeId(text: string): SpiffeId | undefined {
   return hasDots ? undefined : { text, trustDomain };
 }
 
-/** The ID of an X.509-SVID: its only URI, of whatever scheme (X509-SVID section 2). */
+/**
+ * Returns the SPIFFE ID of an X.509-SVID. The certificate must have exactly one URI, counting URIs of every scheme
+ * (X509-SVID section 2).
+ */
 export function spiffeIdOf({ names: { uris } }: Certificate): SpiffeId | SignatureRefusal {
   const [uri] = uris;
   if (uri === undefined || uris.length !== 1) {

@@ -7,19 +7,22 @@ import type { Certificate } from './certificate.ts';
 import { certificateIn, type PemCertificates, partitioned, pemCertificates } from './pem.ts';
 
 export interface TrustBundle {
-  /** SHA-256 of the text, hex. */
+  /** The SHA-256 of the text, in hex. */
   readonly hash: string;
-  /** Each certificate once, in the order of the text. Whether one may issue is checked when a path ends at it. */
+  /**
+   * The distinct certificates, in their original order. Whether an anchor is a valid CA is checked only when a path
+   * ends at it.
+   */
   readonly anchors: readonly Certificate[];
-  /** A sentence for each part that could not be used. */
+  /** A message for each part that could not be used. */
   readonly warnings: readonly string[];
 }
 
-/** Twice a ConfigMap's size limit. */
+/** The byte limit is twice the maximum size of a ConfigMap. */
 const limits = { bytes: 2 * 1024 * 1024, depth: 16 };
 const maxWarnings = 20;
 
-/** Reads PEM or a SPIFFE bundle document, whichever the text is. Without anchors the reason is the first warning. Never throws. */
+/** Parses PEM or a SPIFFE bundle document, and never throws. If there are no anchors, the first warning says why. */
 export function parseTrustBundle(text: string): TrustBundle {
   const { certificates, problems: warnings } = text.trimStart().startsWith('{')
     ? spiffeAnchors(text)
@@ -39,7 +42,10 @@ function pemAnchors(text: string): PemCertificates {
   return isEmpty(found) ? none('it holds no PEM block CERTIFICATE and is no SPIFFE bundle document') : found;
 }
 
-/** SPIFFE Trust Domain and Bundle section 4, X509-SVID section 6.2: only `x509-svid` keys, and of their `x5c` the first value. */
+/**
+ * Reads the first `x5c` value of each `x509-svid` key (SPIFFE Trust Domain and Bundle section 4, X509-SVID section
+ * 6.2).
+ */
 function spiffeAnchors(text: string): PemCertificates {
   const parsed = parseStrictJson(Buffer.from(text), limits);
   if ('violation' in parsed) return none(`it is no SPIFFE bundle document: ${parsed.violation.message}`);
@@ -58,10 +64,13 @@ function keyAnchor(key: Json, number: number): readonly (Certificate | string)[]
   return [typeof read === 'string' ? `key ${number} is left out: ${read}` : read];
 }
 
-/** Keys that SPIRE and its installers write. */
+/** The ConfigMap keys under which SPIRE and its installers write the bundle. */
 const usualKeys = ['bundle.crt', 'bundle.spiffe'];
 
-/** Reads `key` or, if that is empty, a usual key or the only key. `binaryKeys` lists `binaryData`, for the error message only. */
+/**
+ * Returns the bundle in a ConfigMap's data. If `key` is empty, a usual key or else the only key is used. `binaryKeys`
+ * lists the keys of `binaryData`, which are needed only for the error message.
+ */
 export function bundleText(
   data: Readonly<Record<string, string>>,
   key: string,

@@ -1,4 +1,7 @@
-/** Explains a fetch timeout by the NetworkPolicies that block the operator. */
+/**
+ * Explains why fetching a card timed out, by finding the NetworkPolicies that block the operator's connection to the
+ * agent.
+ */
 
 import type {
   NetworkPolicy,
@@ -20,8 +23,9 @@ export interface Asked {
 const mostNamed = 3;
 
 /**
- * Names the blocking policies and the remedy. Undefined if any policy admits the operator, or may do so by an address, a named port or a
- * namespace label.
+ * Returns a sentence that names the blocking policies and says how to admit the operator. Returns undefined if no
+ * policy restricts ingress, or if some policy might admit the operator. Rules with an IP block, a named port or a
+ * namespace label cannot be evaluated here, so they are assumed to match.
  */
 export function blockingAdvice(policies: readonly NetworkPolicy[], asked: Asked): string | undefined {
   const closing = policies.filter(
@@ -47,7 +51,7 @@ function mayBeOperator({ ipBlock, namespaceSelector, podSelector }: NetworkPolic
   if (namespaceSelector === undefined) return asked.namespace === asked.operatorNamespace;
   const { matchLabels = {}, matchExpressions = [] } = namespaceSelector;
   const keys = [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)];
-  // Only the name of the operator's namespace is known here.
+  // Only the name of the operator's namespace is known here, so a selector on any other label might match.
   if (keys.some((key) => key !== namespaceNameLabel)) return true;
   return selects(namespaceSelector, { [namespaceNameLabel]: asked.operatorNamespace });
 }

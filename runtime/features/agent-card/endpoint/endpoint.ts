@@ -1,4 +1,7 @@
-/** Finds where a workload's card is asked for: through one of its Services, or straight from a pod that is ready. */
+/**
+ * Finds the pods and the port from which to fetch a workload's card. The port comes from one of the workload's Services
+ * or, if none has a suitable port, from its container ports.
+ */
 
 import type { EndpointSlice, Pod, Service } from '../../../api/kubernetes.ts';
 import { annotations } from '../../../api/names.ts';
@@ -15,13 +18,13 @@ export interface EndpointFacts {
   readonly workload: Workload;
   /** The Services that select a running pod of the workload (`servicesOf`). */
   readonly services: readonly Service[];
-  /** The slices of a headless Service. */
+  /** Returns the EndpointSlices of a headless Service. */
   readonly slicesOf: (service: Service) => readonly EndpointSlice[];
-  /** Its running pods (`podsOf`). */
+  /** The workload's running pods. */
   readonly pods: readonly Pod[];
 }
 
-/** `message` says what is missing and what to do. It is stable between reconciles. */
+/** On failure, `message` says what is missing and what to do. It does not change between reconciles. */
 export type EndpointResult =
   | { readonly found: PodEndpoints }
   | { readonly reason: 'ServiceNotFound' | 'WorkloadNotReady'; readonly message: string };
@@ -30,25 +33,31 @@ interface Candidate {
   readonly service: Service;
   readonly name: string;
   readonly offer: ServicePortOffer;
-  /** The Service selects every pod made from the template. */
+  /** True if the Service selects every pod that is created from the template. */
   readonly isWhole: boolean;
   /** The ready pods that the Service selects. */
   readonly ready: readonly ReadyPod[];
 }
 
-/** How to address a pod, and the result when no pod can be addressed. */
+/** One way to reach pods. `to` returns a pod's endpoint, and `otherwise` is the result if no pod has an endpoint. */
 interface Route {
   readonly to: (pod: ReadyPod) => Omit<PodEndpoint, 'pod' | 'revision'> | undefined;
   readonly otherwise: Exclude<EndpointResult, { readonly found: PodEndpoints }>;
 }
 
 /**
- * Finds the pods to poll. Services rank in this order: annotated with `rossoctl.io/port`, a port named a2a, another likely port, headless
- * without ports. Ties go to one that selects every pod, then to one named like the workload, then by name. Without a Service the
- * container ports count. A Service without a ready pod is skipped; it is waited for only if it selects the whole template.
+ * Finds the pods to poll. Services are preferred in this order:
+ * 1. a Service with the annotation `rossoctl.io/port`
+ * 2. a Service with a port named a2a
+ * 3. a Service with another likely port
+ * 4. a headless Service without ports
  *
- * Pods are dialled directly at the target port, because pods of other workloads may be behind the Service's address. For the same reason
- * an EndpointSlice address counts only if it belongs to a ready pod of this workload.
+ * Ties go to a Service that selects every pod, then to a Service named like the workload, then to the first by name. A
+ * Service without a ready pod is skipped. If no Service is left, the container ports are used, unless a skipped Service
+ * selects the whole template. In that case the operator waits for that Service.
+ *
+ * The operator connects directly to the pod's target port, because the Service's address may also lead to pods of other
+ * workloads. For the same reason, an EndpointSlice address is used only if it belongs to a ready pod of this workload.
  */
 export function findCardEndpoint(facts: EndpointFacts): EndpointResult {
   const ready = readyPods(facts.pods);
@@ -72,7 +81,10 @@ export function findCardEndpoint(facts: EndpointFacts): EndpointResult {
   return partial === undefined ? otherwise : unselected(facts, partial);
 }
 
-/** The pod's annotation comes before the Service's, because it is the path that the sidecar opens. */
+/**
+ * Returns the annotated path of the card. The pod's annotation wins over the Service's, because the sidecar opens that
+ * path.
+ */
 function pathOf({ workload }: EndpointFacts, { pod }: ReadyPod, best: Candidate | undefined): CardPath {
   const own = cardPathOf(pod.metadata.annotations);
   if ('problem' in own) return { problem: `The pods of ${nameOf(workload)}: ${own.problem}` };
@@ -94,7 +106,7 @@ function routeOf(facts: EndpointFacts, best: Candidate | undefined): Route {
   }
 }
 
-/** The best first. */
+/** Returns the Services that could serve the card, best first. */
 function candidates({ services, workload }: EndpointFacts, ready: readonly ReadyPod[]): readonly Candidate[] {
   return services
     .flatMap((service) => {
@@ -146,7 +158,7 @@ function viaSlice({ slicesOf, workload }: EndpointFacts, { service, name }: Cand
   };
 }
 
-/** Ports of a slice bear the names of the Service's ports; each slice has numbers of its own. */
+/** A slice's ports have the same names as the Service's ports, but each slice can have different port numbers. */
 function targetsOf(slice: EndpointSlice, port: Port): readonly { readonly address: string; readonly port: number }[] {
   const number = slice.ports?.find(({ name }) => (name ?? '') === (port.name ?? ''))?.port;
   if (number === undefined || slice.addressType === 'FQDN') return [];

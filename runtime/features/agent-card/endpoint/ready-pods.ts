@@ -1,4 +1,4 @@
-/** The ready pods of a workload, in polling order, and the few of them that are polled. */
+/** Sorts the ready pods of a workload into polling order, and picks the few from which the card is fetched. */
 
 import type { Pod } from '../../../api/kubernetes.ts';
 import type { PodEndpoint } from '../../../polling/types.ts';
@@ -6,17 +6,23 @@ import { isReady } from '../../../workload/pods.ts';
 
 export interface ReadyPod {
   readonly name: string;
-  /** At least one; the first is of the pod's own family. */
+  /** The pod's IP addresses, with the primary address first. Never empty. */
   readonly addresses: readonly string[];
-  /** As its controller labels it; empty for a kind that has none. */
+  /** The value of the pod's revision label, or an empty string if its kind of workload has no revisions. */
   readonly revision: string;
   readonly pod: Pod;
 }
 
-/** Kubernetes' labels of a pod's revision: of a Deployment, of a StatefulSet or a DaemonSet. */
+/**
+ * The labels in which Kubernetes records a pod's revision. Deployments use the first, StatefulSets and DaemonSets the
+ * second.
+ */
 const revisionLabels = ['pod-template-hash', 'controller-revision-hash'] as const;
 
-/** The newest revision comes first, judged by its oldest pod. Within a revision the oldest pod comes first, so scaling up keeps the order. */
+/**
+ * Returns the ready pods with the newest revision first. A revision's age is the age of its oldest pod. Within a
+ * revision the oldest pod comes first, so that scaling up does not change the order.
+ */
 export function readyPods(pods: readonly Pod[]): readonly ReadyPod[] {
   const oldestFirst = pods.flatMap(readyPod).sort((a, b) => inOrder(madeAt(a), madeAt(b)) || inOrder(a.name, b.name));
   return [...Map.groupBy(oldestFirst, ({ revision }) => revision)]
@@ -32,7 +38,7 @@ function readyPod(pod: Pod): readonly ReadyPod[] {
   return [{ name: metadata.name ?? '', addresses, revision, pod }];
 }
 
-/** RFC 3339 in UTC, as the API server writes it: text that sorts as the times do. */
+/** The API server writes timestamps as RFC 3339 in UTC, so they can be sorted as strings. */
 function madeAt(ready: ReadyPod | undefined): string {
   return ready?.pod.metadata.creationTimestamp ?? '';
 }
@@ -44,8 +50,9 @@ export function inOrder(a: string, b: string): number {
 const maxEndpoints = 8;
 
 /**
- * `reached` lists the newest revision first. Older revisions follow after two new pods, so that they still answer during a
- * rollout whose new pods serve no card yet.
+ * Picks at most eight endpoints from `reached`, which lists the newest revision first. Two pods of the newest revision
+ * are followed by one pod of each older revision, so that the card can still be fetched during a rollout whose new pods
+ * do not serve it yet.
  */
 export function candidatePods(reached: readonly PodEndpoint[]): readonly PodEndpoint[] {
   const [newest = [], ...older] = Map.groupBy(reached, ({ revision }) => revision).values();

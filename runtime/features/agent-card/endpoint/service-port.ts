@@ -1,24 +1,32 @@
-/** Finds and ranks the port on which a Service offers the card. */
+/**
+ * Finds the port on which a Service offers the agent's card, and ranks it so that the best of several Services can be
+ * chosen.
+ */
 
 import type { Service } from '../../../api/kubernetes.ts';
 import { annotations } from '../../../api/names.ts';
 import { cardPort, isTcp, type Port, portText, type ServedPort } from '../../../workload/ports.ts';
 
-/** How the port was chosen. Lower is better. */
+/** Ranks the ways in which a port can be chosen. Lower is better. */
 const ranks = { annotated: 0, named: 1, likely: 2, pods: 3 } as const;
 
 export type ServicePortOffer =
   | { readonly kind: 'port'; readonly rank: number; readonly port: ServedPort }
-  /** A headless Service without ports. `number` comes from the annotation; without it the container ports count. */
+  /**
+   * A headless Service without ports. `number` comes from the annotation. If it is absent, the container ports are
+   * used.
+   */
   | { readonly kind: 'pods'; readonly rank: number; readonly number?: number }
-  /** The annotation names no port of the Service. */
+  /** The annotation names a port that the Service does not have. */
   | { readonly kind: 'invalid'; readonly rank: number; readonly message: string };
 
 export function isHeadless({ spec }: Service): boolean {
   return spec?.clusterIP === 'None';
 }
 
-/** A Service that is an alias, or has no address yet, offers nothing. */
+/**
+ * Returns undefined for an ExternalName Service, a Service without a cluster IP, and a Service without a suitable port.
+ */
 export function offerOf(service: Service): ServicePortOffer | undefined {
   const { spec, metadata } = service;
   if (spec?.type === 'ExternalName' || !spec?.clusterIP) return undefined;

@@ -1,4 +1,7 @@
-/** Registers each card with the poller, and resets its state when the card comes to mean another workload. */
+/**
+ * Registers each AgentCard with the poller, and discards the card's fetch state when its target changes or is
+ * recreated.
+ */
 
 import type { AgentCard } from '../../../api/agent-card.ts';
 import type { PodEndpoints, Poller, PollState } from '../../../polling/types.ts';
@@ -8,21 +11,24 @@ import { periodOf } from './sync-period.ts';
 export type FetchStatus = PollState;
 
 export interface FetchTarget {
-  /** The workload's uid; undefined if it cannot be read now. */
+  /** The workload's uid, or undefined if the workload cannot be read now. */
   readonly workload: string | undefined;
   /** Undefined if no pod can be reached now. */
   readonly endpoints: PodEndpoints | undefined;
   /** See `PollRequest.isNew`. */
   readonly isNew: boolean;
-  /** Since when a previous process had no answer, if that is known. */
+  /** The time since which the agent had not responded to a previous operator process, if that is known. */
   readonly silentSince: Date | undefined;
 }
 
 export interface FetchTracker {
   has(card: AgentCard): boolean;
-  /** The card's agent has answered this process. */
+  /** Returns whether the card's agent has responded since this process started. */
   hasAnswered(card: AgentCard): boolean;
-  /** Idempotent. Discards the answers of any other workload. */
+  /**
+   * Starts or updates polling, and returns the current state. Responses from a previous target are discarded.
+   * Idempotent.
+   */
   with(card: AgentCard, target: FetchTarget): FetchStatus;
   /** Fetches the body again. */
   askAgain(card: AgentCard): void;
@@ -31,7 +37,7 @@ export interface FetchTracker {
 
 export interface FetchTrackerOptions {
   readonly poller: Poller;
-  /** Sync periods without an answer after which a verdict is withdrawn. */
+  /** The number of sync periods without a response from the agent after which its verdict is withdrawn. */
   readonly verdictSyncPeriods: number;
   readonly now: () => Date;
 }
@@ -41,7 +47,7 @@ export const neverFetched: FetchStatus = Object.freeze({ isAnswered: false, isLo
 export function createFetchTracker({ poller, verdictSyncPeriods, now }: FetchTrackerOptions): FetchTracker {
   const workloads = new Map<string, { readonly ref: string; readonly uid: string | undefined }>();
 
-  /** Compares by reference, and by uid where both are known. */
+  /** Discards the fetch state if the target reference changed, or if the old and new uids are both known and differ. */
   function resetIfReplaced(cardUid: string, ref: string, uid: string | undefined): void {
     const previous = workloads.get(cardUid);
     const isSame = previous?.ref === ref && (uid === undefined || previous.uid === undefined || uid === previous.uid);

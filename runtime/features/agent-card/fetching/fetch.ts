@@ -1,4 +1,4 @@
-/** Fetches a card from a possibly hostile agent, within limits on time, size and redirects. */
+/** Fetches a card over HTTP. The agent may be hostile, so time, size and redirects are all limited. */
 
 import type { IncomingMessage } from 'node:http';
 import { annotations } from '../../../api/names.ts';
@@ -10,17 +10,19 @@ import { cardLimits, readCard } from '../../../signature/document.ts';
 import { type CardRequest, type NextStep, nextStepOf, wellKnownPaths } from './response.ts';
 
 export interface FetcherOptions {
-  /** Covers all paths and redirects. Default 10,000. */
+  /** The timeout for the whole fetch, including all paths and redirects. Defaults to 10,000. */
   readonly timeoutMs?: number;
   /** For tests: overrides where to connect, and disables the check for forbidden addresses. */
   readonly reach?: (endpoint: PodEndpoint) => { readonly address: string; readonly port: number };
 }
 
 const maxRedirects = 3;
-/** Of a body, after decompression. */
+/** The maximum size of a response body after decompression. */
 const maxBytes = cardLimits.bytes;
 
-/** The state of one fetch. `isVersioned` turns false after a 400. */
+/**
+ * The state of one fetch. `isVersioned` says whether to send the `A2A-Version` header, and becomes false after a 400.
+ */
 interface FetchContext {
   readonly endpoint: PodEndpoint;
   readonly known: KnownEtag | undefined;
@@ -33,7 +35,10 @@ type Found = FetchResult | ({ readonly kind: 'absent' } & FetchFailure);
 type Absence = FetchFailure & { readonly path: string };
 type Retry = Extract<NextStep, { kind: 'plain' } | { kind: 'follow' }>;
 
-/** Tries the endpoint's path, or each well-known path in order. Refuses loopback, link-local (cloud metadata) and multicast addresses. */
+/**
+ * Returns a function that tries the endpoint's annotated path or, if there is none, each well-known path in turn. It
+ * refuses to connect to loopback, link-local (cloud metadata) and multicast addresses.
+ */
 export function createFetcher(options: FetcherOptions = {}): FetchOnce {
   const { timeoutMs = 10_000, reach } = options;
   return async (endpoint, known, signal) => {
@@ -54,7 +59,7 @@ async function eachPath(context: FetchContext, late: FetchFailure): Promise<Fetc
     if (found.kind !== 'absent') return found;
     absences.push({ path, ...found });
   }
-  // A body at either path was probably meant as the card, so its error takes precedence.
+  // If any path returned a body, that body was probably meant to be the card, so its error takes precedence.
   const hasBody = absences.some(({ reason }) => reason === 'NotJSON');
   const advice = hasBody ? '' : `; if it is elsewhere, set annotation ${annotations.cardPath} on the pod template`;
   return failed(context.endpoint, '', {
@@ -63,7 +68,7 @@ async function eachPath(context: FetchContext, late: FetchFailure): Promise<Fetc
   });
 }
 
-/** One path with its redirects, each on a connection of its own. */
+/** Requests one path and follows its redirects. Each request uses a new connection. */
 async function onePath(context: FetchContext, path: string): Promise<Found> {
   let at: string = path;
   for (let hops = 0; hops <= maxRedirects; ) {
@@ -95,7 +100,7 @@ function exchange(context: FetchContext, asked: CardRequest, path: string): Prom
   });
 }
 
-/** `path` is the first path, before any redirect. */
+/** Reads and parses the response body. `path` is the path that was first requested, before any redirect. */
 async function readDocument(asked: CardRequest, answer: IncomingMessage, path: string): Promise<Found> {
   const { endpoint } = asked;
   const failure = (reason: FetchFailure['reason'], cause: string) => failed(endpoint, asked.path, { reason, cause });
@@ -114,7 +119,7 @@ async function readDocument(asked: CardRequest, answer: IncomingMessage, path: s
   return failure('NotACard', `sends no card: ${reading.detail}`);
 }
 
-/** RFC 9110 8.8.3, without bytes beyond ASCII, which could not be sent back. */
+/** Returns the ETag if it is valid (RFC 9110 section 8.8.3) and only ASCII. Other bytes could not be sent back. */
 function usableEtag(etag: string | undefined): string | undefined {
   return etag !== undefined && /^(W\/)?"[\x21\x23-\x7e]{0,512}"$/.test(etag) ? etag : undefined;
 }

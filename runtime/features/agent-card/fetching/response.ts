@@ -5,22 +5,22 @@ import { plainText } from '../../../encoding/plain-text.ts';
 import { type FetchFailure, hostAndPort } from '../../../polling/failure.ts';
 import type { PodEndpoint } from '../../../polling/types.ts';
 
-/** The second is a fallback: A2A up to 0.2 serves only that path. */
+/** The paths at which agents serve their cards. A2A 0.2 and earlier use only the second. */
 export const wellKnownPaths = ['/.well-known/agent-card.json', '/.well-known/agent.json'] as const;
 
 export type NextStep =
   | { readonly kind: 'read' }
   | { readonly kind: 'unchanged' }
-  /** Once more without the header `A2A-Version`. */
+  /** Retry without the `A2A-Version` header. */
   | { readonly kind: 'plain' }
   | { readonly kind: 'follow'; readonly path: string }
-  /** No card at this path, maybe at the other. */
+  /** There is no card at this path, but the next well-known path may have one. */
   | ({ readonly kind: 'absent' } & FetchFailure)
   | ({ readonly kind: 'failed' } & FetchFailure);
 
 export interface CardRequest {
   readonly endpoint: PodEndpoint;
-  /** With query. */
+  /** The path, including any query string. */
   readonly path: string;
   readonly isVersioned: boolean;
   readonly isConditional: boolean;

@@ -1,11 +1,13 @@
-/** How often a card is fetched, and how often its `lastSyncTime` is written. */
+/** Computes how often a card is fetched, and how often its `lastSyncTime` is written. */
 
 import { type AgentCard, agentCardDefaults } from '../../../api/agent-card.ts';
 import { parseDuration } from '../../../encoding/duration.ts';
 
 const { syncPeriodMs, minSyncPeriodMs, maxSyncPeriodMs } = agentCardDefaults;
 
-/** Milliseconds: `spec.syncPeriod`, from 5 s to 24 h; 30 s when it is absent or no duration. */
+/**
+ * Returns `spec.syncPeriod` in milliseconds, clamped to between 5 s and 24 h. An absent or invalid value gives 30 s.
+ */
 export function periodOf({ spec }: AgentCard): number {
   const { syncPeriod } = (spec as AgentCard['spec'] | undefined) ?? {};
   const wanted = syncPeriod === undefined ? undefined : parseDuration(syncPeriod);
@@ -15,7 +17,10 @@ export function periodOf({ spec }: AgentCard): number {
 const periods = 10;
 const hourMs = 3_600_000;
 
-/** Milliseconds after which `lastSyncTime` is written although nothing else changed: ten periods, but not more than once an hour. */
+/**
+ * Returns how many milliseconds may pass before `lastSyncTime` is written even though nothing else changed. This is ten
+ * sync periods or one hour, whichever is longer.
+ */
 export function refreshMs(periodMs: number): number {
   return Math.max(periods * periodMs, hourMs);
 }

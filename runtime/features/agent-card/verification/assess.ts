@@ -1,4 +1,7 @@
-/** Received bytes → the document that is stored, and whether a signature of it is good: pure, and the only caller of the verifier. */
+/**
+ * Parses a fetched card, verifies its signature and returns the document to store in the status. This is the
+ * controller's only call to the verifier, and it is pure.
+ */
 
 import { agentSummary } from '../../../api/a2a-card.ts';
 import type { AgentSummary } from '../../../api/agent-card.ts';
@@ -9,9 +12,12 @@ import { cardHash, type Verification, type VerifyOptions, verifyCard } from '../
 
 export type Judge = (body: Uint8Array, rules: VerificationRules | undefined, now: Date) => Assessment;
 
-/** What is stored of a card. */
+/** The parts of a card that are stored in the status. */
 export interface StoredCard {
-  /** Exactly what the signature covers, where one is good; else as served. Undefined: too large to be stored. */
+  /**
+   * The signed part of the card if a signature is valid, otherwise the card as served. Undefined if it is too large to
+   * store.
+   */
   readonly card: JsonObject | undefined;
   readonly cardHash: string;
   readonly agent: AgentSummary;
@@ -21,7 +27,7 @@ export type Assessment =
   | { readonly kind: 'read'; readonly document: StoredCard; readonly verification: Verification | undefined }
   | {
       readonly kind: 'refused';
-      /** Reason of condition Synced. */
+      /** The reason for the Synced condition. */
       readonly reason: 'NotJSON' | 'NotACard';
       readonly signatureReason: SignatureReason;
       readonly detail: string;
@@ -29,10 +35,12 @@ export type Assessment =
 
 export type VerificationRules = Omit<VerifyOptions, 'now'>;
 
-/** A larger card than this is not stored: an object of the API server is limited to 1.5 MiB, and status is read often. */
+/**
+ * Larger cards are not stored, because an object in the API server is limited to 1.5 MiB and the status is read often.
+ */
 const maxStoredBytes = 256 * 1024;
 
-/** `rules` undefined: nothing is verified. Never throws, whatever the bytes are. */
+/** Parses `body` and, if `rules` is given, verifies it. Never throws, whatever the bytes are. */
 export function assess(body: Uint8Array, rules: VerificationRules | undefined, now: Date): Assessment {
   const read = readCard(body);
   if ('refused' in read) {
@@ -40,7 +48,7 @@ export function assess(body: Uint8Array, rules: VerificationRules | undefined, n
     return { kind: 'refused', reason, signatureReason: read.reason, detail: read.detail };
   }
   const verification = rules === undefined ? undefined : verifyCard(read.card, { ...rules, now });
-  // Unsigned members are dropped: an attacker between agent and operator could have added them.
+  // Drop unsigned members, because an attacker between the agent and the operator could have added them.
   const card = verification?.isValid === true ? verification.card : read.card;
   return { kind: 'read', document: documentOf(card), verification };
 }

@@ -7,15 +7,15 @@ import type { Assessment, Judge, VerificationRules } from './assess.ts';
 
 export interface AssessmentRequest {
   readonly received: ReceivedBody;
-  /** Undefined: nothing is verified. */
+  /** If undefined, the card is parsed but not verified. */
   readonly rules: VerificationRules | undefined;
   readonly now: Date;
 }
 
 export interface CachedAssessment {
-  /** Undefined: not known. */
+  /** Undefined if the card has not been assessed under these rules and its body is no longer in memory. */
   readonly assessment: Assessment | undefined;
-  /** An assessment is due, but the body is no longer in memory. */
+  /** True if the card must be assessed again, but its body is no longer in memory and must be fetched first. */
   readonly needsBody: boolean;
 }
 
@@ -27,14 +27,16 @@ export interface AssessmentCache {
 interface Remembered {
   readonly key: string;
   readonly assessment: Assessment;
-  /** When the entry expires. */
+  /** When the entry expires, in epoch milliseconds. */
   readonly until: number;
 }
 
-/** How long a failed verification is cached. A certificate that is not valid yet becomes valid with time. */
+/**
+ * How long a failed verification is cached. It is retried because a certificate that is not valid yet may become valid.
+ */
 export const recheckMs = 60_000;
 
-/** `judge` is called only when document, bundle or rules have changed, or a date was crossed. */
+/** The cache assesses a card again only if the card, the trust bundle or the rules changed, or if the entry expired. */
 export function createAssessmentCache(judge: Judge): AssessmentCache {
   let remembered: Remembered | undefined;
   return {
@@ -53,7 +55,10 @@ export function createAssessmentCache(judge: Judge): AssessmentCache {
   };
 }
 
-/** Verifies the card that a status holds, if any. Unlike the verdict in a status, a signed card cannot be forged. */
+/**
+ * Verifies the card that is stored in a status, if any. The verdict in a status can be forged, but a signed card
+ * cannot.
+ */
 export function verifyStoredCard(
   cache: AssessmentCache,
   { card, cardHash: hash }: AgentCardStatus,

@@ -1,4 +1,7 @@
-/** Whose signature counts for a card: the trust domain, how much of the SPIFFE ID must agree, and what follows when it does not. */
+/**
+ * Works out which identity must have signed a card: the trust domain, whether the SPIFFE ID must be the workload's own,
+ * and whether a mismatch fails verification.
+ */
 
 import { type AgentCard, agentCardDefaults, type BindingScope } from '../../../api/agent-card.ts';
 import type { Layers } from '../../../config/layers.ts';
@@ -8,7 +11,7 @@ import type { Reader } from '../../../engine/types.ts';
 import type { ExpectedIdentity } from '../../../signature/binding.ts';
 import type { Workload } from '../../../workload/workload.ts';
 
-/** The trust domain of the install, or a sentence saying why it is not known. */
+/** The name of the trust domain, or a sentence that says why it is not known. */
 export type KnownTrustDomain = { readonly name: string } | { readonly unknown: string };
 
 /** The install's defaults for cards without a binding. */
@@ -19,15 +22,15 @@ export interface InstallBinding {
 
 export interface BindingPolicy {
   readonly trustDomain: KnownTrustDomain;
-  /** Namespace and ServiceAccount must agree, too. */
+  /** If set, the signer's SPIFFE ID must also have this namespace and ServiceAccount. */
   readonly workload: { readonly namespace: string; readonly serviceAccount: string } | undefined;
-  /** An identity that does not agree withholds verification; else it is only reported. */
+  /** If true, a mismatching identity fails verification. Otherwise the mismatch is only reported. */
   readonly isStrict: boolean;
-  /** The card or the install asks for more than the trust domain: the result is a condition of its own. */
+  /** True if the card has `spec.identityBinding` or the scope is `workload`. The card then gets a Bound condition. */
   readonly isAsked: boolean;
 }
 
-/** Without `spec.identityBinding`: what the install says, strictly. */
+/** Combines the card's `spec.identityBinding` with the install's defaults. Binding is strict by default. */
 export function bindingPolicyOf(
   card: AgentCard,
   workload: Workload | undefined,
@@ -51,7 +54,10 @@ export function expectedIdentity({ trustDomain, workload }: BindingPolicy): Expe
   return { trustDomain: name, ...(workload === undefined ? {} : { workload }) };
 }
 
-/** The trust domain of a namespace: `name` from the operator's flag or, if that is empty, the last valid configuration. */
+/**
+ * Returns a function that finds a namespace's trust domain. It uses `name`, from the operator's flag, or the last valid
+ * configuration if `name` is empty.
+ */
 export function createTrustDomains(
   name: string,
   layers: LayerReader,

@@ -1,4 +1,7 @@
-/** Watches and parses the ConfigMap with the trust bundle. There is no fallback to an earlier version. */
+/**
+ * Watches and parses the ConfigMap that holds the trust bundle. If the current version is unusable, verification fails
+ * rather than falling back to an earlier version.
+ */
 
 import { kinds } from '../../../api/kinds.ts';
 import type { ConfigMap } from '../../../api/kubernetes.ts';
@@ -11,23 +14,25 @@ import { bundleText, parseTrustBundle, type TrustBundle } from '../../../signatu
 export interface BundlePlace {
   readonly namespace: string;
   readonly name: string;
-  /** Empty: `bundle.crt`, else `bundle.spiffe`, else the only key. */
+  /**
+   * The key that holds the bundle. If empty, `bundle.crt`, `bundle.spiffe` and the only key are tried in that order.
+   */
   readonly key: string;
 }
 
 export type TrustBundleState =
   | { readonly kind: 'usable'; readonly bundle: TrustBundle }
-  /** A sentence: what was looked for, and what is wrong with it. */
+  /** `message` is a sentence that names the ConfigMap and says what is wrong with it. */
   | { readonly kind: 'unavailable'; readonly message: string };
 
-/** Watches by name, in any namespace, even one that does not exist yet. */
+/** Returns a watch on the ConfigMap by name. It works for any namespace, even one that does not exist yet. */
 export function trustBundleWatch({ namespace, name }: BundlePlace): Watch<ConfigMap> {
   return Object.freeze({ id: 'trust-bundle', kind: kinds.configMap, namespace, name, keep });
 }
 
 export interface BundleReader {
   read(reader: Reader): TrustBundleState;
-  /** Figures of the last bundle read. Undefined if it was unusable. */
+  /** Returns figures about the bundle that was read last, or undefined if that bundle was unusable. */
   stats(): { readonly ageSeconds: number; readonly warnings: number } | undefined;
 }
 
@@ -71,7 +76,10 @@ export function bundleOf({ data = {}, binaryData = {} }: ConfigMap, key: string,
   return unavailable(`${where}, key ${found.key}, holds no certificate to trust: ${why}`);
 }
 
-/** Keeps only the keys of `binaryData`, to explain why a bundle stored there is not found. */
+/**
+ * Trims the ConfigMap for the cache. The keys of `binaryData` are kept, to explain why a bundle stored there is not
+ * found.
+ */
 function keep({ apiVersion, kind, metadata, data, binaryData }: ConfigMap): ConfigMap {
   const { name, namespace, uid, resourceVersion } = metadata;
   return {

@@ -1,4 +1,7 @@
-/** Runs this feature's part of an AgentCard's deletion under the finalizer that the card has anyway. */
+/**
+ * Extends the AgentCard controller so that, before a card is deleted, pods that outlive their workload get a
+ * restrictive NetworkPolicy.
+ */
 
 import { setTimeout } from 'node:timers/promises';
 import type { AgentCard } from '../../../api/agent-card.ts';
@@ -7,7 +10,10 @@ import { namespaces } from '../../../workload/watches.ts';
 import { networkPolicies } from '../watch.ts';
 import { type DeletionOptions, type DeletionPlan, gatherDeletion } from './gather.ts';
 
-/** A second finalizer would cost each card two writes, and would have to be removed when enforcement is switched off. */
+/**
+ * Wraps the AgentCard controller in order to share its finalizer. A second finalizer would cost two more writes for
+ * each card, and would have to be removed when enforcement is switched off.
+ */
 export function closingOnDelete<O, S>(
   cards: Controller<AgentCard, O, S>,
   options: DeletionOptions,
@@ -25,10 +31,13 @@ export function closingOnDelete<O, S>(
   };
 }
 
-/** How long a deletion is held at most: longer than a busy garbage collector, or another card's reconcile, takes. */
+/** The longest time that a deletion is delayed. It allows for a busy garbage collector or another card's reconcile. */
 const maxHoldMs = 30_000;
 
-/** Polls briefly, then throws, so that the queue retries and the worker is free meanwhile. */
+/**
+ * Waits until the plan can be executed. After a few attempts it throws, so that the queue retries later and the worker
+ * is freed.
+ */
 async function awaitPlan(card: AgentCard, context: ObserveContext, options: DeletionOptions): Promise<DeletionPlan> {
   const deadline = Date.parse(card.metadata.deletionTimestamp ?? '') + maxHoldMs;
   for (let attempt = 1; ; attempt += 1) {

@@ -1,4 +1,7 @@
-/** Finds what must happen before an AgentCard is deleted, so that the loss of its NetworkPolicy opens no pod. */
+/**
+ * Works out what must happen before an AgentCard is deleted. Its NetworkPolicy is deleted with it, and that must not
+ * leave the pods of a deleted workload unrestricted.
+ */
 
 import type { AgentCard } from '../../../api/agent-card.ts';
 import { kinds } from '../../../api/kinds.ts';
@@ -19,7 +22,7 @@ import { closePods, sortPods } from './outliving-pods.ts';
 export type DeletionOptions = Pick<Observing, 'layers' | 'operatorNamespace'>;
 
 export interface DeletionPlan extends Plan<never> {
-  /** Why it is too early to execute the plan. */
+  /** If set, the reason why the plan cannot be executed yet. */
   readonly pending?: string;
 }
 
@@ -54,15 +57,19 @@ async function planForPods(
   if (namespace === operatorNamespace && found.some(isOperator)) return {};
   const pods = sortPods(card, found, successor);
   const { networkPolicy: settings, proxy } = namespaceConfig(layers.lastGood(reader, namespace)).config;
-  // Restrictive whatever the verdict was, because the verdict ends with the card.
+  // The rules are restrictive whatever the verdict was, because the verdict ends with the card.
   const rules = restrictiveRules({ operatorNamespace, settings, metricsPort: proxy.healthPort });
   const plan = closePods(card, selector, pods, rules);
-  // A foreground deletion removes what a pod owns before the pod, so the policy waits until all pods are terminating.
+  // A foreground deletion removes a pod's dependents before the pod itself, which would include the new policy. So wait
+  // until every pod is terminating and has no foreground finalizer.
   const isEarly = isForeground(workload) && pods.outliving.some((pod) => !isDeleted(pod) || isForeground(pod));
   return isEarly ? { ...plan, pending: 'the pods of the workload are not all being deleted yet' } : plan;
 }
 
-/** Reads live, because the garbage collector may delete the card before the cache has seen its workload go. */
+/**
+ * Reads the workload from the API server, because the garbage collector may delete the card before the cache sees that
+ * the workload is gone. `successor` is a newer workload of the same name.
+ */
 async function readWorkload({ metadata, spec }: AgentCard, row: WorkloadRow, { reader, live }: ObserveContext) {
   const { namespace = '', ownerReferences = [] } = metadata;
   const { kind, name } = spec.targetRef;
@@ -74,7 +81,9 @@ async function readWorkload({ metadata, spec }: AgentCard, row: WorkloadRow, { r
   return { row, workload: cached?.metadata.uid === uid ? cached : undefined, successor: current, isStaying: false };
 }
 
-/** A foreground deletion removes the policy before the card. The card's condition still shows that there was one. */
+/**
+ * A foreground deletion removes the policy before the card, but the card's condition still shows that it had a policy.
+ */
 function hadPolicy({ status }: AgentCard): boolean {
   const reason = status?.conditions?.find(({ type }) => type === conditionType)?.reason ?? '';
   return ['Permissive', 'Restrictive', 'ConfigInvalid', 'HostNetwork'].includes(reason);

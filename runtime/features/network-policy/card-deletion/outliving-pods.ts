@@ -1,4 +1,4 @@
-/** The NetworkPolicy that keeps the pods of a deleted workload closed until the last of them is gone. */
+/** Builds the restrictive NetworkPolicy that covers the pods of a deleted workload until the last of them is gone. */
 
 import type { AgentCard } from '../../../api/agent-card.ts';
 import { kinds } from '../../../api/kinds.ts';
@@ -16,11 +16,14 @@ const maxOwners = 100;
 
 interface SelectedPods {
   readonly outliving: readonly Pod[];
-  /** Other workloads whose pods have the same labels: `Deployment other`. */
+  /** Other workloads whose pods have the same labels, each written as `KIND NAME`. */
   readonly others: readonly string[];
 }
 
-/** Pods of another workload, or of a `successor` with the same name, must not own the policy: it would last as long as they do. */
+/**
+ * Separates the pods that outlive the workload from the pods of other workloads. Pods of another workload, or of a
+ * `successor` with the same name, must not own the policy, because it would then last as long as they do.
+ */
 export function sortPods(card: AgentCard, pods: readonly Pod[], successor: KubeObject | undefined): SelectedPods {
   const target = `${card.spec.targetRef.kind} ${card.spec.targetRef.name}`;
   const replacedAt = successor?.metadata.creationTimestamp;
@@ -29,7 +32,8 @@ export function sortPods(card: AgentCard, pods: readonly Pod[], successor: KubeO
   for (const pod of pods) {
     const { deletionTimestamp, creationTimestamp = '' } = pod.metadata;
     const workload = workloadNameOf(pod) ?? target;
-    // The phase of a terminating pod proves nothing: controllers other than its kubelet set it.
+    // Ignore the phase of a terminating pod. Controllers other than its kubelet set it, so the pod may still be
+    // running.
     if (deletionTimestamp !== undefined) outliving.push(pod);
     else if (pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') continue;
     else if (workload !== target) others.add(workload);
@@ -45,7 +49,10 @@ function workloadNameOf(pod: Pod): string | undefined {
   return workload && `${workload.kind} ${workload.name}`;
 }
 
-/** The pods own the policy, so it is collected without an operator. Its name is unique, so a later workload cannot take it over. */
+/**
+ * Returns the plan that creates the policy. The pods own the policy, so Kubernetes deletes it even if no operator runs.
+ * Its name is unique, so a later workload cannot take it over.
+ */
 export function closePods(
   card: AgentCard,
   podSelector: LabelSelector,
@@ -72,7 +79,7 @@ export function closePods(
   };
 }
 
-/** The end of the pod's grace period. A pod that is not terminating lasts longest. */
+/** Returns the end of the pod's grace period. A pod that is not terminating counts as ending last. */
 function endOf({ metadata: { deletionTimestamp } }: Pod): number {
   return deletionTimestamp === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(deletionTimestamp);
 }
