@@ -1,4 +1,4 @@
-/** AgentRuntime → the configuration it sets: the last layer. */
+/** Turns the spec of an AgentRuntime into a configuration layer. This layer has the highest precedence. */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { deepFreeze, isObject, member } from '../encoding/json.ts';
@@ -10,7 +10,7 @@ import { podViolations } from './rules/pod-texts.ts';
 import { type PartialConfig, PlatformConfig } from './schema/platform.ts';
 import type { Violation } from './violation.ts';
 
-/** Field below `spec` → path in the configuration. */
+/** Maps each field below `spec` to the path of the setting that it overrides. */
 const fields: readonly (readonly [field: string, path: string])[] = [
   ['authBridgeMode', 'authBridge.mode'],
   ['mtlsMode', 'mtls.mode'],
@@ -33,7 +33,10 @@ const fields: readonly (readonly [field: string, path: string])[] = [
   ['trace.sampling.rate', 'trace.sampling.rate'],
 ];
 
-/** What the AgentRuntime sets. One that bypassed its schema (an older CRD) yields a problem, never an exception. */
+/**
+ * Returns the settings that the AgentRuntime overrides. An invalid spec, which an outdated CRD may have let through, is
+ * returned as a problem and never throws.
+ */
 export function agentRuntimeLayer(runtime: AgentRuntime): Layer<PartialConfig> | LayerProblem {
   const { namespace = '', name = '' } = runtime.metadata;
   const source: LayerSource = { layer: 'agent-runtime', where: `AgentRuntime ${namespace}/${name}` };
@@ -74,7 +77,7 @@ function nested(path: string, value: unknown): Section {
   return path.split('.').reduceRight<unknown>((inner, step) => ({ [step]: inner }), value) as Section;
 }
 
-/** The violation's path in the terms of the AgentRuntime: `spec.mtlsMode`, not `mtls.mode`. */
+/** Translates the path of a setting to the AgentRuntime's field, for example `mtls.mode` to `spec.mtlsMode`. */
 export function fieldOf(path: string): string {
   const row = fields.find(
     ([, target]) => path === target || path.startsWith(`${target}[`) || path.startsWith(`${target}.`),

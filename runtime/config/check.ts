@@ -1,4 +1,7 @@
-/** Compares what a layer sets with the schema: unknown keys, wrong types and values out of bounds, each with a remedy. */
+/**
+ * Validates the values of a layer against a schema. It reports unknown keys, wrong types and values out of bounds, each
+ * with a message that says what to write instead.
+ */
 
 import type { TSchema } from 'typebox';
 import { Errors } from 'typebox/schema';
@@ -8,13 +11,13 @@ import { shortened, shown } from './problem.ts';
 import { suggestion } from './suggest.ts';
 import type { Violation } from './violation.ts';
 
-/** The keywords our schemas use. */
+/** The JSON Schema keywords that our schemas use. */
 interface Node {
   readonly type?: string;
   readonly properties?: Readonly<Record<string, Node>>;
   readonly additionalProperties?: Node;
   readonly items?: Node;
-  /** A section and a value of another type. */
+  /** Used for a setting that may be either a section or a value of another type. */
   readonly anyOf?: readonly Node[];
   readonly enum?: readonly string[];
   readonly minimum?: number;
@@ -27,7 +30,7 @@ interface Node {
   readonly description?: string;
 }
 
-/** Every violation of `schema` by a partial value: any key may be absent, none may be unknown. Never throws. */
+/** Returns every violation of `schema`. Any key may be absent, but unknown keys are violations. Never throws. */
 export function violationsOf(schema: TSchema, value: unknown): readonly Violation[] {
   const root = schema as Node;
   if (!isObject(value)) return [{ path: '', message: `the document must be ${allowed(root)}` }];
@@ -85,12 +88,16 @@ function checkScalar(node: Node, value: unknown, path: string): readonly Violati
   return [{ path, message }];
 }
 
-/** Shows a pattern's description, which has an example, instead of the pattern. */
+/**
+ * Says what the value must be. If it failed a pattern, the schema's description is shown, because it has an example.
+ */
 function expected(node: Node, keyword: string): string {
   return keyword === 'pattern' ? `must be text${described(node)}` : `must be ${allowed(node)}`;
 }
 
-/** `path` is the section that contains the key. */
+/**
+ * Returns the message for an unknown key, with a suggestion if possible. `path` is the section that contains the key.
+ */
 function unknownKey(key: string, path: string, known: readonly string[], hint: Hint): string {
   const close = suggestion(key, known);
   const meant = close ?? hint(key);
@@ -104,7 +111,10 @@ function unknownKey(key: string, path: string, known: readonly string[], hint: H
   return `unknown key; it belongs beside ${above}${beside}, not below it`;
 }
 
-/** The most frequent slip is a quoted boolean or number, or a number where text belongs: say exactly what to write. */
+/**
+ * Returns the message for a wrong type. The most common mistake is missing or extra quotes, so the message then shows
+ * exactly what to write.
+ */
 function wrongType(node: Node, value: unknown): string {
   if (node.type === 'string' && (Number.isFinite(value) || typeof value === 'boolean')) {
     return `${shown(value)} is a ${typeof value}; write it in quotes: "${shown(value)}"`;
@@ -154,7 +164,7 @@ function range({ minimum, maximum }: Node): string {
   return minimum === undefined || maximum === undefined ? '' : ` from ${minimum} to ${maximum}`;
 }
 
-/** Falls back to the pattern if there is no description. */
+/** Returns the schema's description as the end of a sentence, or its pattern if it has no description. */
 function described({ description, pattern }: Node): string {
   if (description !== undefined) return `: ${description.replace(/\.$/, '')}`;
   return pattern === undefined ? '' : ` matching ${pattern}`;
@@ -165,7 +175,7 @@ function shortenedList(names: readonly string[]): string {
   return names.length <= 16 ? all : shortened(all).replace(/, [^,]*…$/, ', …');
 }
 
-/** The only path with a key of this name, for a key written in the wrong section. */
+/** Returns the correct path for a key that was written in the wrong section, if exactly one setting has that name. */
 function elsewhere(node: Node, key: string): string | undefined {
   const found = pathsOf(node, key, '');
   return found.length === 1 ? found[0] : undefined;

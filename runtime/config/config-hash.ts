@@ -1,4 +1,7 @@
-/** Hashes the explicit settings of the layers. The hash identifies a configuration on pod templates and pods. */
+/**
+ * Hashes the settings that the layers set explicitly. The hash is written to pod templates and pods, where it
+ * identifies the configuration that they were built from.
+ */
 
 import { canonicalJson } from '../encoding/canonical-json.ts';
 import { sha256Hex } from '../encoding/digest.ts';
@@ -7,17 +10,23 @@ import { mergedValues, type Section } from './overlay.ts';
 import { type GateName, gateDefaults } from './schema/feature-gates.ts';
 import { compiledDefaults, sectionsNotAffectingPods } from './schema/platform.ts';
 
-/** Gates that cannot change a pod of the type. Skill discovery only reports, and `injectTools` does not affect agents. */
+/**
+ * The feature gates that cannot change a pod of each type. Skill discovery only reports, and `injectTools` does not
+ * affect agents.
+ */
 const gatesWithoutEffect: Readonly<Record<'agent' | 'tool', readonly GateName[]>> = {
   agent: ['skillDiscovery', 'injectTools'],
   tool: ['skillDiscovery'],
 };
 
 /**
- * 64 hex characters over the merged explicit settings that can change a pod of this type. Compiled defaults and AgentRuntimes are
- * excluded, so neither an upgrade nor an edit restarts pods. A value explicitly set to its default is included; whether to restart
- * is decided separately (decision 0005). If the layers have `problems`, keep the old hash: an unreadable layer is not an empty
- * one.
+ * Returns a hash (64 hex characters) of the explicit settings that can change a pod of this type. Compiled defaults and
+ * AgentRuntimes are left out, so that neither an upgrade nor an edit of an AgentRuntime changes the hash. A setting
+ * that is explicitly set to its default is included. Whether a new hash restarts pods is decided separately (decision
+ * 0005).
+ *
+ * If the layers have `problems`, the caller must keep the old hash, because an unreadable layer would be hashed as if
+ * it were empty.
  */
 export function configHash(layers: Layers, type: 'agent' | 'tool'): string {
   return sha256Hex(canonicalJson(hashedValues(layers, type)));
@@ -29,10 +38,15 @@ export function hashedValues(layers: Layers, type: 'agent' | 'tool'): Readonly<R
   return { config, gates };
 }
 
-/** No pull secrets is what every release has injected, so that default is left out. */
+/**
+ * `pullSecrets` is left out of the hash. Its empty default changes no pod, and releases without the setting must have
+ * the same hash.
+ */
 const { pullSecrets: _, ...images } = compiledDefaults.images;
 
-/** 16 hex characters over the compiled defaults that can change a pod. It identifies the defaults of a release. */
+/**
+ * A hash (16 hex characters) of the compiled defaults that can change a pod. It identifies the defaults of a release.
+ */
 export const defaultsHash: string = sha256Hex(
   canonicalJson({
     config: without({ ...compiledDefaults, images } as Section, sectionsNotAffectingPods),

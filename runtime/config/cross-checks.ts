@@ -1,4 +1,7 @@
-/** Finds values that are valid alone but break pods together, such as two equal ports or a request above its limit. */
+/**
+ * Finds settings that are each valid but conflict with one another, such as two equal ports or a request above its
+ * limit.
+ */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { member } from '../encoding/json.ts';
@@ -15,15 +18,18 @@ export interface CrossChecked {
   readonly problems: readonly LayerProblem[];
 }
 
-/** Two conflicting settings. The message is reported for the one that was set last. */
+/**
+ * Two conflicting settings. The conflict is reported on the setting from the higher layer, and `message` is given the
+ * path and source of the other.
+ */
 interface Conflict {
   readonly paths: readonly [string, string];
   message(other: string): string;
 }
 
 /**
- * Drops and reports each layer that set the later of two conflicting values. Otherwise Kubernetes would refuse the pods, or Envoy
- * would not start, in every workload of the namespace.
+ * Drops each layer that causes a conflict with itself or a lower layer, and reports it as a problem. If such a layer
+ * were used, Kubernetes would reject the pods or Envoy would fail to start, in every workload of the namespace.
  */
 export function crossCheck(config: readonly Layer<PartialConfig>[]): CrossChecked {
   const effective = mergeLayers({ config, gates: [], problems: [], warnings: [] });
@@ -41,7 +47,7 @@ export function crossCheck(config: readonly Layer<PartialConfig>[]): CrossChecke
   return { config, problems: [] };
 }
 
-/** The AgentRuntime's layer, or a problem if it is invalid or conflicts with the layers below. */
+/** Returns the AgentRuntime's layer, or a problem if that layer is invalid or conflicts with the layers below it. */
 export function agentRuntimeOver(layers: Layers, runtime: AgentRuntime): Layer<PartialConfig> | LayerProblem {
   const own = agentRuntimeLayer(runtime);
   if ('message' in own || (own.values.mtls ?? own.values.identity?.provider) === undefined) return own;
@@ -97,7 +103,10 @@ function boundConflicts({ sidecarResources: { min, max } }: PlatformConfig): rea
     }));
 }
 
-/** Each call to that host would be refused: it is never sent in plain HTTP instead. */
+/**
+ * A route that requires mTLS never falls back to plain HTTP, so with mTLS disabled every call to its host would be
+ * refused.
+ */
 function mtlsConflicts({ mtls, tokenExchange }: PlatformConfig): readonly Conflict[] {
   const at = tokenExchange.routes.findIndex((route) => route.mtls === 'required');
   if (mtls.mode !== 'disabled' || at === -1) return [];
@@ -120,7 +129,10 @@ function registrationConflicts({ identity, clientRegistration }: PlatformConfig)
   ];
 }
 
-/** The issuer is the audience of the pod's ServiceAccount token. Another could be that of the API server or of a cloud. */
+/**
+ * The issuer becomes the audience of the pod's ServiceAccount token. It must be a Keycloak realm, because an arbitrary
+ * audience could make the token valid for the API server or a cloud provider.
+ */
 function tokenAudienceConflicts({ identity }: PlatformConfig): readonly Conflict[] {
   const { clientAuth, issuer } = identity;
   if (clientAuth !== 'service-account' || issuer === '' || /\/realms\/[^/]+$/.test(issuer)) return [];

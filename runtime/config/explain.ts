@@ -1,4 +1,4 @@
-/** The effective configuration as lines for people: path, value and where it comes from. */
+/** Formats the effective configuration for display, with the path, value and source of each setting. */
 
 import type { Effective } from './layers.ts';
 import { compiledIn, gatesSection } from './merge.ts';
@@ -6,8 +6,9 @@ import { leavesOf, type Section } from './overlay.ts';
 import { masked } from './problem.ts';
 
 /**
- * One line a leaf, sorted by path: `spiffe.trustDomain = "prod.example"  (namespace: ConfigMap team1/defaults, key config.yaml)`.
- * The configuration names Secrets and never holds their content; credentials that somebody wrote into a URL are masked.
+ * Returns one line for each setting, sorted by path, for example
+ * `spiffe.trustDomain = "prod.example"  (namespace: ConfigMap team1/defaults, key config.yaml)`.
+ * The lines are safe to print: the configuration only names Secrets, and credentials in URLs are masked.
  */
 export function explainConfig(effective: Effective): readonly string[] {
   return [...leavesOf(effective.config as Section), ...leavesOf(effective.gates as Section, gatesSection)]

@@ -1,4 +1,7 @@
-/** Falls back from unusable layers to the last good configuration, which is stored in the cluster and survives restarts. */
+/**
+ * Replaces invalid configuration layers with their last good values, so that a mistake in a ConfigMap does not stop
+ * pods from being created. The last good values are stored in ConfigMaps and survive a restart of the operator.
+ */
 
 import type { ConfigMap } from '../api/kubernetes.ts';
 import { configMaps } from '../api/names.ts';
@@ -12,13 +15,22 @@ import { type PartialConfig, platformOnly } from './schema/platform.ts';
 
 /** The ConfigMaps that store the last good configuration. */
 export interface Stored {
-  /** In the operator's namespace, which tenants cannot write to. Undefined if missing or unreadable. */
+  /**
+   * The copy of the platform layers. It is in the operator's namespace, which tenants cannot write to. Undefined if it
+   * is missing or unreadable.
+   */
   readonly platform: ConfigMap | undefined;
-  /** In the tenant's namespace. `none` if no workload was ever enrolled there. */
+  /**
+   * The copy in the tenant's namespace. It is `none` if no workload was ever enrolled there, and undefined if it is
+   * unreadable.
+   */
   readonly namespace: ConfigMap | 'none' | undefined;
 }
 
-/** The ConfigMap key of a source: `ConfigMap-rossoctl-system-rossoctl-platform-config-key-config.yaml`. */
+/**
+ * Returns the ConfigMap key under which a layer is stored, for example
+ * `ConfigMap-rossoctl-system-rossoctl-platform-config-key-config.yaml`.
+ */
 function keyOf({ where }: LayerSource): string {
   return where.replaceAll(/[^-._A-Za-z0-9]+/g, '-').slice(-253);
 }
@@ -27,7 +39,10 @@ function isOfPlatform({ source }: { readonly source: LayerSource }): boolean {
   return source.layer !== 'namespace';
 }
 
-/** The platform layers to store, one key each. An unusable layer keeps its value from `before`. */
+/**
+ * Returns the ConfigMap data that stores the platform layers, one key for each. An invalid layer keeps its value from
+ * `before`.
+ */
 export function platformData(
   { config, gates, problems }: Layers,
   before: Readonly<Record<string, string>> = {},
@@ -40,12 +55,15 @@ export function platformData(
   ]);
 }
 
-/** The merged layers, limited to what a namespace may set. Used as namespace defaults, they leave its agents unchanged. */
+/**
+ * Returns the merged layers as JSON, limited to the settings that a namespace may set. Using this text as the
+ * namespace's defaults leaves its agents unchanged.
+ */
 export function namespaceText({ config }: Layers): string {
   return canonicalJson(filtered(mergedValues(config), (path) => !isPlatformOnly(path)));
 }
 
-/** What the namespace's own defaults set. */
+/** Returns the namespace's own defaults as JSON. */
 export function defaultsText({ config }: Layers): string {
   return canonicalJson(config.find((layer) => !isOfPlatform(layer))?.values ?? {});
 }
@@ -54,11 +72,11 @@ export function defaultsText({ config }: Layers): string {
  * Replaces unusable layers with their last good values. Layers without a fallback stay in `problems`.
  *
  * - A platform layer falls back to its own last good values.
- * - So do namespace defaults, and changes of the platform still reach that namespace.
- * - If a platform change conflicts even with those values, everything that a namespace may set is frozen there.
- * - A layer that did not exist before sets nothing.
+ * - Namespace defaults do the same, so changes to the platform still reach that namespace.
+ * - If a platform change conflicts even with those values, all settings that a namespace may set are frozen there.
+ * - A layer that did not exist before is treated as empty.
  *
- * The namespace's stored copy is held to the limits of namespace defaults, so editing it grants nothing extra.
+ * The namespace's stored copy is validated like namespace defaults, so a tenant gains nothing by editing it.
  */
 export function lastGoodLayers(found: FoundSources, now: Layers, remembered: Parsers, stored: Stored): Layers {
   const layers = assembled(found, withStored(remembered, stored.platform?.data));
@@ -68,7 +86,7 @@ export function lastGoodLayers(found: FoundSources, now: Layers, remembered: Par
   return Object.freeze({ ...whole, fallbacks: replaced.map((problem) => fallbackMessage(problem, used)) });
 }
 
-/** The fallback for unusable namespace defaults. */
+/** Replaces unusable namespace defaults with the stored copy. Returns `layers` unchanged if that is not possible. */
 function withNamespace(layers: Layers, stored: Stored['namespace']): Layers {
   const [problem] = layers.problems;
   if (problem === undefined || layers.problems.some(isOfPlatform)) return layers;
@@ -83,14 +101,17 @@ function withNamespace(layers: Layers, stored: Stored['namespace']): Layers {
   return config === undefined ? layers : { ...layers, config, problems: [] };
 }
 
-/** The layers with the stored text on top. Undefined if the text is missing or invalid, or conflicts with them. */
+/**
+ * Adds the stored text as the top layer. Returns undefined if the text is missing or invalid, or conflicts with the
+ * layers below.
+ */
 function stacked(below: Layers['config'], text: string | undefined, source: LayerSource): Layers['config'] | undefined {
   const own = text === undefined ? undefined : parseConfig(text, source);
   if (own === undefined || isProblem(own)) return undefined;
   return crossCheck([...below, own]).problems.length > 0 ? undefined : [...below, own];
 }
 
-/** What a problem means for new pods, as a sentence. */
+/** Returns the problem's message, followed by how new pods are built in the meantime. */
 function fallbackMessage({ source, message }: LayerProblem, used: readonly Layer<object>[]): string {
   const layer = used.find((each) => each.source.where === source.where);
   const isEmpty = layer === undefined || Object.keys(layer.values).length === 0;

@@ -1,12 +1,17 @@
-/** A configuration layer: where values come from, what they explicitly set, or why they cannot be read. */
+/**
+ * The types of the layered configuration. A layer is the set of values that one source (a file, a ConfigMap or an
+ * AgentRuntime) sets explicitly. Merging the layers over the compiled defaults gives the effective configuration.
+ */
 
 import type { FeatureGates } from './schema/feature-gates.ts';
 import type { PartialConfig, PlatformConfig } from './schema/platform.ts';
 
-/** In ascending precedence. `file` is a file mounted into the operator. */
+/** The layers, from lowest to highest precedence. `file` is a file mounted into the operator. */
 export type LayerName = 'default' | 'file' | 'platform' | 'namespace' | 'agent-runtime';
 
-/** `where` is for messages: `ConfigMap team1/defaults, key config.yaml`. */
+/**
+ * The source of a layer. `where` describes it for messages, for example `ConfigMap team1/defaults, key config.yaml`.
+ */
 export interface LayerSource {
   readonly layer: LayerName;
   readonly where: string;
@@ -29,21 +34,27 @@ export interface LayerProblem {
 
 /** All layers of one namespace except the AgentRuntime. */
 export interface Layers {
-  /** Ascending precedence; compiled defaults are not among them. */
+  /** Ordered from lowest to highest precedence. The compiled defaults are not included. */
   readonly config: readonly Layer<PartialConfig>[];
   readonly gates: readonly Layer<Partial<FeatureGates>>[];
   readonly problems: readonly LayerProblem[];
-  /** Ambiguities that do not stop anything, for example two namespace-defaults ConfigMaps. */
+  /** Likely mistakes that do not make a layer invalid, for example two ConfigMaps with defaults in one namespace. */
   readonly warnings: readonly string[];
   /** One message for each unusable layer that was replaced by a fallback. */
   readonly fallbacks?: readonly string[];
 }
 
-/** The merged configuration with the origin of each leaf by its dotted path (`spiffe.trustDomain`). */
+/**
+ * The merged configuration. `origins` maps the dotted path of each setting (`spiffe.trustDomain`) to the layer that set
+ * it.
+ */
 export interface Effective {
   readonly config: PlatformConfig;
   readonly gates: FeatureGates;
   readonly origins: ReadonlyMap<string, LayerSource>;
-  /** The scope that the operator has made for the AgentRuntime. It is not a setting, so it is in no hash and never restarts a pod. */
+  /**
+   * The OAuth scope that the operator created for the AgentRuntime. It is not a setting, so it is not hashed and never
+   * restarts a pod.
+   */
   readonly registeredScope?: string;
 }

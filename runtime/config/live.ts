@@ -1,17 +1,20 @@
-/** When a change of each setting takes effect: in running sidecars, in new pods, or without any pod. */
+/**
+ * Says when a change to each setting takes effect. A `live` setting is applied by running sidecars, a `new pod` setting
+ * needs the pods to be replaced, and a `no pod` setting does not change pods.
+ */
 
 import { variableTable } from './injection/sidecar-variables.ts';
 import type { GateName } from './schema/feature-gates.ts';
 
 export type Effect =
-  /** Sidecars of level `since` and above take it while they run. */
+  /** Sidecars of level `since` and above apply the change without a restart. */
   | { readonly when: 'live'; readonly since: number; readonly isOfClient: boolean }
   | { readonly when: 'new pod' | 'no pod' };
 
 const newPod: Effect = { when: 'new pod' };
 const noPod: Effect = { when: 'no pod' };
 
-/** The settings that reach a sidecar as a variable take effect as the variable's row says. */
+/** The effects of the settings that reach a sidecar as environment variables, derived from `variableTable`. */
 const variableEffects = variableTable.flatMap(({ path, otherPaths = [], since, isOfClient = false }) => {
   const effect: Effect = since === undefined ? newPod : { when: 'live', since, isOfClient };
   return [path, ...otherPaths].map((each) => [each, effect] as const);
@@ -23,12 +26,15 @@ const gateEffects: Readonly<Record<GateName, Effect>> = {
   spiffeHelper: newPod,
   clientRegistration: newPod,
   injectTools: newPod,
-  // It decides how a pod gets its first settings, not what they are.
+  // This gate changes how a pod gets its first settings, but not their values.
   perWorkloadConfigResolution: noPod,
   skillDiscovery: noPod,
 };
 
-/** By dotted path; a map of quantities counts as one setting. The fields of an AgentRuntime take effect as the setting that they override. */
+/**
+ * The effect of each setting, by dotted path. A map of quantities counts as one setting. A field of an AgentRuntime has
+ * the effect of the setting that it overrides.
+ */
 const effects: Readonly<Record<string, Effect | undefined>> = Object.freeze({
   ...Object.fromEntries(variableEffects),
   'images.envoyProxy': newPod,
@@ -79,17 +85,22 @@ const effects: Readonly<Record<string, Effect | undefined>> = Object.freeze({
   'spec.type': newPod,
   'spec.targetRef': newPod,
   'spec.skills': noPod,
-  // It overrides single entries of a map, which is one setting above.
+  // This field overrides single entries of `resources.envoyProxy.requests` and `.limits`, so it needs a row of its own.
   'spec.sidecarResources': newPod,
 });
 
-/** Of a setting or of something within one, such as `resources.envoyProxy.limits.cpu`. Undefined if there is no such setting. */
+/**
+ * Returns the effect of a setting, or of an entry within a setting such as `resources.envoyProxy.limits.cpu`. Returns
+ * undefined for an unknown path.
+ */
 export function effectOf(path: string): Effect | undefined {
   const above = path.lastIndexOf('.');
   return effects[path] ?? (above < 0 ? undefined : effectOf(path.slice(0, above)));
 }
 
-/** True also for what the table does not know. */
+/**
+ * Whether a pod whose sidecar has this level must be replaced for a change to the setting. True for an unknown path.
+ */
 export function needsNewPod(path: string, level: number): boolean {
   const effect = effectOf(path) ?? newPod;
   return effect.when === 'live' ? effect.since > level : effect.when === 'new pod';

@@ -1,4 +1,6 @@
-/** Merged configurations and their hashes, memoized by the identity of their immutable inputs. */
+/**
+ * Caches merged configurations and their hashes. The inputs are immutable, so the caches are keyed by object identity.
+ */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { canonicalJson } from '../encoding/canonical-json.ts';
@@ -27,7 +29,10 @@ export function memoized<K, V>(store: Store<K, NoInfer<V>>, compute: (key: K) =>
   };
 }
 
-/** Memoizes a pure function of the layers. The reader returns the same `Layers` until a source changes; old entries are garbage-collected. */
+/**
+ * Memoizes a pure function of the layers. This works because `LayerReader` returns the same `Layers` object until a
+ * source changes. Old entries are garbage-collected.
+ */
 export function perLayers<V>(compute: (layers: Layers) => V): (layers: Layers) => V {
   return memoized(new WeakMap<Layers, V>(), compute);
 }
@@ -45,7 +50,7 @@ const runtimeConfigs = perLayers((layers) =>
   }),
 );
 
-/** The configuration with the AgentRuntime as its top layer, or why the AgentRuntime is invalid. */
+/** Returns the configuration with the AgentRuntime as its top layer, or a problem if the AgentRuntime is invalid. */
 export function runtimeConfig(layers: Layers, runtime: AgentRuntime): Effective | LayerProblem {
   return runtimeConfigs(layers)(runtime);
 }
@@ -59,8 +64,8 @@ export function cachedConfigHash(layers: Layers, type: AgentType): string {
 }
 
 /**
- * The hash for the template and the pods of one workload. It is that of the layers, unless the AgentRuntime sets its sidecar's
- * resources: these are the only fields of an AgentRuntime whose change restarts pods.
+ * Returns the hash for one workload's pod template and pods. It is the hash of the layers, combined with the sidecar's
+ * resources if the AgentRuntime sets `sidecarResources`. No other setting of an AgentRuntime changes the hash.
  */
 export function workloadHash(layers: Layers, runtime: AgentRuntime, type: AgentType = runtime.spec.type): string {
   const ofLayers = cachedConfigHash(layers, type);

@@ -1,4 +1,4 @@
-/** Ordered layers → the effective configuration with the origin of each leaf. */
+/** Merges the layers into the effective configuration, and records which layer each value came from. */
 
 import type { AgentRuntime } from '../api/agent-runtime.ts';
 import { deepFreeze } from '../encoding/json.ts';
@@ -16,9 +16,11 @@ export const compiledIn: LayerSource = Object.freeze({ layer: 'default', where: 
 export const gatesSection = 'featureGates';
 
 /**
- * Merges compiled defaults, `layers.config` and the AgentRuntime; later wins. Lists are replaced whole, string maps key by key.
- * Pure, and the result is deeply frozen. Throws on an invalid AgentRuntime, which `runtimeConfig` reports instead. The caller must
- * handle `layers.problems`.
+ * Merges the compiled defaults, `layers.config` and the AgentRuntime, in that order, so that later layers win. Lists
+ * are replaced as a whole, and maps are merged key by key. The result is deeply frozen.
+ *
+ * Throws if the AgentRuntime is invalid. Use `runtimeConfig` to get a problem instead. The caller must handle
+ * `layers.problems`.
  */
 export function mergeLayers(layers: Layers, runtime?: AgentRuntime): Effective {
   const config = runtime === undefined ? layers.config : [...layers.config, layerOrThrow(runtime)];
@@ -32,7 +34,10 @@ export function mergeLayers(layers: Layers, runtime?: AgentRuntime): Effective {
   });
 }
 
-/** Only what an AgentRuntime sets is bounded. */
+/**
+ * Clamps the sidecar resources that an AgentRuntime sets to the platform's bounds. The bounds do not apply to other
+ * layers.
+ */
 function withinBounds(merged: PlatformConfig, layers: readonly Layer<PartialConfig>[]): PlatformConfig {
   const own = layers.find(({ source }) => source.layer === 'agent-runtime')?.values.resources?.envoyProxy;
   if (own === undefined) return merged;
@@ -45,7 +50,7 @@ const defaultOrigins: readonly (readonly [path: string, source: LayerSource])[] 
   ...leavesOf(gateDefaults as Section, gatesSection),
 ].map(([path]) => [path, compiledIn]);
 
-/** Lays the layers over `base` and notes in `origins` who set each leaf last. */
+/** Merges the layers over `base`, and records in `origins` which layer set each value last. */
 function merge(base: Section, layers: readonly Layer<object>[], prefix: string, origins: Map<string, LayerSource>) {
   return layers.reduce((below, { values, source }) => {
     for (const [path] of leavesOf(values as Section)) origins.set(prefix + path, source);

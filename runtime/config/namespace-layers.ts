@@ -1,4 +1,7 @@
-/** ConfigMaps and files → the layers for one namespace. Pure, so that the command line shows what the operator would see. */
+/**
+ * Builds the layers of one namespace from ConfigMaps and mounted files. It does no I/O, so the CLI can use it to show
+ * exactly what the operator would see.
+ */
 
 import type { ConfigMap } from '../api/kubernetes.ts';
 import { configMaps, labels } from '../api/names.ts';
@@ -10,7 +13,7 @@ import { pastedValues } from './rules/pasted-values.ts';
 import type { FeatureGates } from './schema/feature-gates.ts';
 import type { PartialConfig } from './schema/platform.ts';
 
-/** A mounted file. `text` is undefined when there is none: a layer that sets nothing. */
+/** A mounted file. `text` is undefined if the file does not exist. */
 export interface FileText {
   readonly text: string | undefined;
   readonly path: string;
@@ -19,7 +22,7 @@ export interface FileText {
 export interface LayerInputs {
   readonly operatorNamespace: string;
   readonly namespace: string;
-  /** May come from any namespace. Unrelated ConfigMaps are ignored. */
+  /** ConfigMaps from any namespace. Unrelated ones are ignored. */
   readonly configMaps: readonly ConfigMap[];
   readonly configFile?: FileText | undefined;
   readonly gatesFile?: FileText | undefined;
@@ -36,12 +39,12 @@ export interface FoundSources {
   readonly defaults: readonly ConfigMap[];
 }
 
-/** The text of a source. `missing` says why an existing object has none. */
+/** The text of a source, or in `missing` the reason why an existing ConfigMap has no text. */
 export type ConfigSourceText = {
   readonly source: LayerSource;
-  /** The object: a ConfigMap's uid or a file's path. The same for all its versions. */
+  /** Identifies the source across all its versions. It is a ConfigMap's uid or a file's path. */
   readonly id: string;
-  /** Differs whenever the text may differ. */
+  /** Changes whenever the text may have changed. */
   readonly version: string;
 } & ({ readonly text: string } | { readonly missing: string });
 
@@ -49,7 +52,7 @@ export type ConfigSourceText = {
 export interface Parsers {
   config(text: ConfigSourceText): Layer<PartialConfig> | LayerProblem;
   gates(text: ConfigSourceText): Layer<Partial<FeatureGates>> | LayerProblem;
-  /** Cross-checks the layers of one namespace. */
+  /** Checks the layers of one namespace for settings that conflict. */
   together(namespace: string, config: readonly Layer<PartialConfig>[]): CrossChecked;
 }
 
@@ -60,7 +63,7 @@ export const parsers: Parsers = {
   together: (_, config) => crossCheck(config),
 };
 
-/** The layers of a namespace. Never throws: what cannot be used is in `problems`. */
+/** Returns the layers of a namespace. Unusable layers are listed in `problems`. Never throws. */
 export function layersOf(inputs: LayerInputs): Layers {
   const { operatorNamespace, namespace, configFile, gatesFile } = inputs;
   const named = (name: string) =>
@@ -72,7 +75,7 @@ export function layersOf(inputs: LayerInputs): Layers {
   return assembled({ namespace, configFile, gatesFile, platform, gates, defaults });
 }
 
-/** Parses what was found and puts it in the order of precedence. Absent files and ConfigMaps are layers that set nothing. */
+/** Parses the sources and orders them by precedence. Absent files and ConfigMaps are skipped. */
 export function assembled(found: FoundSources, parse: Parsers = parsers): Layers {
   const defaults = [...found.defaults].sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
   const config = [
@@ -119,7 +122,7 @@ function nameOf(configMap: ConfigMap): string {
   return configMap.metadata.name ?? '';
 }
 
-/** The text under `key`. If the key is missing, the message lists the existing keys. */
+/** Returns the ConfigMap's text under `key`. If the key is missing, the message lists the keys that exist. */
 function configMapTexts(configMap: ConfigMap | undefined, layer: LayerName, key: string): readonly ConfigSourceText[] {
   if (configMap === undefined) return [];
   const { namespace = '', name = '', uid, resourceVersion } = configMap.metadata;

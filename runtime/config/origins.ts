@@ -1,11 +1,11 @@
-/** Finds the setting and the layer behind a variable of the sidecar. */
+/** Traces an environment variable of the sidecar back to the setting and the layer that produced its value. */
 
 import { sidecarVariables, variableTable } from './injection/sidecar-variables.ts';
 import type { Effective, LayerName, LayerSource } from './layers.ts';
 import { compiledIn } from './merge.ts';
 import type { PlatformConfig } from './schema/platform.ts';
 
-/** The paths of the settings that the variable is made of; none for an unknown name. */
+/** Returns the paths of the settings that the variable is computed from. The list is empty for an unknown variable. */
 export function variablePaths(variable: string, config: PlatformConfig): readonly string[] {
   const computed = sidecarVariables.find(({ name }) => name === variable);
   return computed?.paths(config) ?? variableTable.filter(({ name }) => name === variable).map(({ path }) => path);
@@ -13,7 +13,9 @@ export function variablePaths(variable: string, config: PlatformConfig): readonl
 
 const precedence: readonly LayerName[] = ['default', 'file', 'platform', 'namespace', 'agent-runtime'];
 
-/** Of these settings and the leaves within them, the first that the highest layer sets. */
+/**
+ * Finds the highest layer that sets any of `paths` or a value below them. Returns that layer and the first such path.
+ */
 export function sourceOf(
   { origins }: Effective,
   paths: readonly string[],

@@ -1,16 +1,19 @@
-/** Laying one partial configuration over another, leaf by leaf. */
+/** Helpers that merge, filter and walk nested configuration objects. */
 
 import { isObject } from '../encoding/json.ts';
 
-/** A section: keys with sections and leaves below. */
+/** A configuration object. Each value is either another section or a leaf, which is any value that is not an object. */
 export type Section = Readonly<Record<string, unknown>>;
 
-/** A leaf by its dotted path. Lists are leaves; the entries of a string map are leaves of their own. */
+/** A leaf with its dotted path. A list is one leaf, while each entry of a map is a leaf of its own. */
 export type Leaf = readonly [path: string, value: unknown];
 
 /**
- * `above` over `below`: sections and string maps are merged key by key, everything else of `above` replaces. An empty section sets
- * nothing. Associative; the order of keys changes nothing but the order of keys. Neither argument is changed, subtrees are shared.
+ * Merges `above` over `below`. Objects are merged key by key, and any other value in `above` replaces the one in
+ * `below`. An empty section sets nothing.
+ *
+ * The merge is associative, and the order of keys does not affect the values. Neither argument is modified, but the
+ * result may share subtrees with them.
  */
 export function overlaid(below: Section, above: Section): Section {
   const result: Record<string, unknown> = { ...below };
@@ -26,7 +29,7 @@ export function overlaid(below: Section, above: Section): Section {
   return result;
 }
 
-/** Every leaf of a section, in the section's own order. */
+/** Returns every leaf of a section, in the order of its keys. */
 export function leavesOf(section: Section, prefix = ''): readonly Leaf[] {
   return Object.entries(section).flatMap(([key, value]): readonly Leaf[] => {
     const path = prefix === '' ? key : `${prefix}.${key}`;
@@ -34,7 +37,7 @@ export function leavesOf(section: Section, prefix = ''): readonly Leaf[] {
   });
 }
 
-/** Keeps only the leaves whose dotted path is wanted. */
+/** Returns the section with only the leaves whose dotted path passes `isWanted`. */
 export function filtered(section: Section, isWanted: (path: string) => boolean, prefix = ''): Section {
   const kept = Object.entries(section).flatMap(([key, value]): readonly Leaf[] => {
     const path = `${prefix}${key}`;
@@ -45,14 +48,14 @@ export function filtered(section: Section, isWanted: (path: string) => boolean, 
   return Object.fromEntries(kept);
 }
 
-/** Every string in a value, list items included, with its path: `a.b[0]`. */
+/** Returns every string in a value, including those in lists, with a path such as `a.b[0]`. */
 export function stringsOf(value: unknown, path = ''): readonly (readonly [path: string, text: string])[] {
   if (typeof value === 'string') return [[path, value]];
   if (Array.isArray(value)) return value.flatMap((item, index) => stringsOf(item, `${path}[${index}]`));
   return isObject(value) ? leavesOf(value, path).flatMap(([at, leaf]) => stringsOf(leaf, at)) : [];
 }
 
-/** What the layers set explicitly; later wins. */
+/** Merges the explicit values of the layers, without defaults. Later layers win. */
 export function mergedValues(layers: readonly { readonly values: object }[]): Section {
   return layers.reduce<Section>((below, { values }) => overlaid(below, values as Section), {});
 }

@@ -1,4 +1,7 @@
-/** Caching parsers: each version of a text is parsed once, and the last good layer of each object is retained. */
+/**
+ * Wraps the configuration parsers in a cache, so that each version of a text is parsed once. The cache also remembers
+ * the last good layer of each source.
+ */
 
 import { createLru } from '../encoding/lru.ts';
 import type { CrossChecked } from './cross-checks.ts';
@@ -9,18 +12,21 @@ import type { FeatureGates } from './schema/feature-gates.ts';
 import type { PartialConfig } from './schema/platform.ts';
 
 export interface ParseCache {
-  /** Reports problems without any fallback. */
+  /** Parsers that report problems and never fall back. */
   readonly current: Parsers;
-  /** Falls back to the object's last good layer, if this process has seen one. */
+  /** Parsers that fall back to the source's last good layer, if this process has seen one. */
   readonly lastGood: Parsers;
-  /** Increases whenever a last good layer changes, which invalidates results derived from `lastGood`. */
+  /**
+   * Returns a counter that increases whenever a last good layer changes. Results derived from `lastGood` are stale once
+   * it has increased.
+   */
   goodCount(): number;
 }
 
 interface Entry<V> {
   readonly version: string;
   readonly now: Layer<V> | LayerProblem;
-  /** The last good layer; the current problem if there never was one. */
+  /** The last good layer, or the current problem if the source has never been valid. */
   readonly good: Layer<V> | LayerProblem;
 }
 
@@ -62,8 +68,9 @@ function cachedParser<V>(
 }
 
 /**
- * Conflicting layers fall back to the last consistent set, provided that it has the same sources. If only one layer has to go back,
- * the others stay current, so that a mistake in one does not hold up a change in another.
+ * Returns a cross-check that remembers each namespace's last set of layers without conflicts. On a conflict it falls
+ * back to that set, provided that the sources are the same. It first tries to revert only the conflicting layers, so
+ * that a mistake in one layer does not block a change in another.
  */
 function cachedCrossCheck(limit: number) {
   const agreed = createLru<CrossChecked>(limit);

@@ -25,7 +25,7 @@ export function parseConfig(text: string, source: LayerSource): Layer<PartialCon
   ]);
 }
 
-/** Parses `feature-gates.yaml`. `"false"` in quotes is refused, not true. Never throws. */
+/** Parses `feature-gates.yaml`. A quoted `"false"` is rejected, so that it is never read as true. Never throws. */
 export function parseGates(text: string, source: LayerSource): Layer<Partial<FeatureGates>> | LayerProblem {
   return parse<Partial<FeatureGates>>(text, source, FeatureGates, misplacedConfig);
 }
@@ -35,7 +35,10 @@ export function isProblem<V>(result: Layer<V> | LayerProblem): result is LayerPr
   return 'message' in result;
 }
 
-/** `reserved` reports keys that belong in another source. Its violations replace the schema's for the same path. */
+/**
+ * Parses the text and validates it against `schema`. `reserved` reports keys that belong in another source, and its
+ * violations replace the schema's violations for the same path.
+ */
 function parse<V>(
   text: string,
   source: LayerSource,
@@ -57,7 +60,7 @@ function parse<V>(
   return violations.length > 0 ? problemOf(source, violations) : deepFreeze({ source, values: value as V });
 }
 
-/** What the schema cannot express. Expects a configuration that the schema accepts. */
+/** Checks the rules that the schema cannot express. The configuration must already have passed the schema. */
 function ruleViolations(config: PartialConfig): readonly Violation[] {
   const { identity, oauthClients, tokenExchange } = config;
   const authorities = authoritiesProblem(identity?.ca ?? '');
@@ -96,7 +99,7 @@ function misplacedConfig(value: unknown): readonly Violation[] {
     .map((path) => ({ path, message: `is no feature gate; it belongs in key ${key} of ConfigMap ${name}` }));
 }
 
-/** See `platformOnly`. */
+/** Reports the settings in `platformOnly` that a namespace tries to set. */
 function platformOnlyViolations(value: unknown): readonly Violation[] {
   return platformOnly
     .filter((path) => member(value, ...path.split('.')) !== undefined)

@@ -1,14 +1,17 @@
-/** Violations of a configuration → one sentence that names object, line, path and remedy. */
+/** Formats the violations of a configuration layer as one message that names the object, line, path and remedy. */
 
 import { truncated } from '../encoding/plain-text.ts';
 import type { LayerProblem, LayerSource } from './layers.ts';
 import type { Violation } from './violation.ts';
 
-/** How many violations a message spells out; the rest is counted. */
+/** A message lists this many violations and only counts the rest. */
 const spelledOut = 3;
 const longestShown = 80;
 
-/** The problem of a layer; `violations` must not be empty. Path and line are those of the first violation in the text. */
+/**
+ * Combines the violations of a layer into one problem, whose path and line are those of the first violation in the
+ * text. `violations` must not be empty.
+ */
 export function problemOf(source: LayerSource, violations: readonly Violation[]): LayerProblem {
   const inOrder = [...violations].sort((a, b) => (a.line ?? 0) - (b.line ?? 0));
   const [first] = inOrder;
@@ -28,12 +31,14 @@ function sentence({ path, line, message }: Violation): string {
   return path === '' ? `${where}${message}` : `${where}${shortened(path)}: ${message}`;
 }
 
-/** Formats a value for a message: bounded JSON with URL credentials masked. Programs may pass values that are not JSON. */
+/**
+ * Formats a value for a message as truncated JSON, with credentials in URLs masked. The value need not be valid JSON.
+ */
 export function shown(value: unknown): string {
   return shortened(masked(written(value)));
 }
 
-/** Also handles NaN, bigints, functions and cycles. */
+/** Like `JSON.stringify`, but also handles NaN, bigints, functions and cycles. */
 function written(value: unknown): string {
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value === 'number') return String(value);
@@ -45,12 +50,12 @@ function written(value: unknown): string {
   }
 }
 
-/** `https://user:secret@host` → `https://***@host`. */
+/** Masks credentials in URLs, so that `https://user:secret@host` becomes `https://***@host`. */
 export function masked(text: string): string {
   return text.replace(/:\/\/[^/\s@"]*@/g, '://***@');
 }
 
-/** Bounds text that comes from a user, and takes control characters out of it, before it enters a message. */
+/** Makes text from a user safe for a message by truncating it and replacing control characters. */
 export function shortened(text: string): string {
   return truncated(text, longestShown)
     .toWellFormed()

@@ -1,4 +1,4 @@
-/** Kubernetes quantities as numbers, for comparing a request with its limit. */
+/** Converts Kubernetes quantities to numbers, so that a request can be compared with its limit. */
 
 const factors: Readonly<Record<string, number>> = {
   '': 1,
@@ -19,17 +19,20 @@ const factors: Readonly<Record<string, number>> = {
   Ei: 2 ** 60,
 };
 
-/** `50m` → 0.05, `2e3` → 2000; `undefined` for what is no quantity. Inexact in the last digits: compare with `isAbove`. */
+/**
+ * Parses a quantity, for example `50m` as 0.05. Returns undefined if the text is not a quantity. The result may have
+ * rounding errors, so use `isAbove` to compare quantities.
+ */
 export function quantity(text: string): number | undefined {
   const parts = /^([0-9]+(?:\.[0-9]+)?(?:[eE][-+]?[0-9]+)?)([A-Za-z]*)$/.exec(text);
   const factor = factors[parts?.[2] ?? ''];
   return parts === null || factor === undefined ? undefined : Number(parts[1]) * factor;
 }
 
-/** The relative error between two spellings of one quantity, such as 700m and 0.7. */
+/** The relative difference below which two quantities count as equal, as 700m and 0.7 must. */
 const roundingError = 1e-12;
 
-/** False if either is not a quantity. */
+/** Whether `first` is greater than `second`. False if either is not a quantity. */
 export function isAbove(first: string, second: string): boolean {
   const [a, b] = [quantity(first), quantity(second)];
   return a !== undefined && b !== undefined && a > b * (1 + roundingError);

@@ -1,4 +1,7 @@
-/** Reads the configuration layers from the cache: each text parsed once, each namespace assembled once. */
+/**
+ * Reads the configuration layers from the operator's watch cache. Each text is parsed once, and the layers of a
+ * namespace are rebuilt only when one of their sources changes.
+ */
 
 import { kinds } from '../api/kinds.ts';
 import type { ConfigMap } from '../api/kubernetes.ts';
@@ -20,13 +23,22 @@ export interface ConfigWatches {
   readonly defaults: Watch<ConfigMap>;
   /** The stored last good platform layers. */
   readonly kept: Watch<ConfigMap>;
-  /** The list of closed agents. The roles of an earlier release may forbid it, so nothing may wait for it then. */
+  /**
+   * The list of quarantined agents. The RBAC roles of an earlier release may not allow this watch, and nothing may wait
+   * for it to sync in that case.
+   */
   readonly quarantine: Watch<ConfigMap>;
-  /** The primary object of controllers whose ConfigMap may be missing. */
+  /**
+   * The operator's Namespace. Controllers that manage a ConfigMap reconcile this object, because the ConfigMap itself
+   * may not exist.
+   */
   readonly ownNamespace: Watch;
 }
 
-/** The controller creates one in each namespace with agents. It also stores the namespace's last good configuration. */
+/**
+ * Watches the ConfigMap that the controller creates in each namespace with agents. That ConfigMap also stores the
+ * namespace's last good configuration.
+ */
 export const authBridgeConfigMaps: Watch<ConfigMap> = Object.freeze({
   id: 'authbridge-configmaps',
   kind: kinds.configMap,
@@ -34,14 +46,20 @@ export const authBridgeConfigMaps: Watch<ConfigMap> = Object.freeze({
 });
 
 export interface LayerReader {
-  /** The current layers, with unusable ones only in `problems`. Returns the same object until a source changes. Throws `NotSynced`. */
+  /**
+   * Returns the current layers, with unusable ones listed only in `problems`. The same object is returned until a
+   * source changes. Throws `NotSynced` if the cache is not ready.
+   */
   read(reader: Reader, namespace: string): Layers;
-  /** The layers that pods are built from: as `read`, with fallbacks for unusable layers (`lastGoodLayers`). */
+  /**
+   * Returns the layers that pods are built from. It is like `read`, but replaces unusable layers (see
+   * `lastGoodLayers`).
+   */
   lastGood(reader: Reader, namespace: string): Layers;
 }
 
 export interface PlatformReader extends LayerReader {
-  /** As `read`, without the defaults of any namespace. */
+  /** Like `read`, but without the defaults of any namespace. */
   readPlatform(reader: Reader): Layers;
 }
 
@@ -55,7 +73,10 @@ export interface LayerReaderOptions {
 /** The capacity of each cache. Evicted entries are parsed or assembled again. */
 const limit = 16_384;
 
-/** Call once per install, since the cache identifies a watch by its object. */
+/**
+ * Creates the watches on the configuration. Call it once for each install, because the cache identifies a watch by
+ * object identity.
+ */
 export function configWatches(operatorNamespace: string): ConfigWatches {
   const kind = kinds.configMap;
   const own = { kind, namespace: operatorNamespace, keep };
@@ -79,7 +100,10 @@ export function configWatches(operatorNamespace: string): ConfigWatches {
   });
 }
 
-/** Caches parsed texts, assembled namespaces, and last good layers that may not be stored in the cluster yet. */
+/**
+ * Creates a reader that caches parsed texts and each namespace's layers. It also remembers last good layers that may
+ * not be stored in the cluster yet.
+ */
 export function createLayerReader(options: LayerReaderOptions): PlatformReader {
   const parsers = createParseCache(limit);
   const current = assembler(parsers.current);
@@ -142,7 +166,9 @@ function findPlatform(options: LayerReaderOptions, reader: Reader): FoundSources
   };
 }
 
-/** Assembles a namespace only when something it is made of has changed. */
+/**
+ * Returns a function that builds the layers of a namespace, and reuses the previous result if no source has changed.
+ */
 function assembler(parsers: Parsers): (found: FoundSources) => Layers {
   const byNamespace = createLru<{ readonly found: FoundSources; readonly layers: Layers }>(limit);
   return (found) => {

@@ -1,4 +1,8 @@
-/** The registrars of a platform. Only its own layers name them, so no namespace decides where the operator logs in. */
+/**
+ * Lists the platform's registrars. A registrar is an account with which the operator registers OAuth clients at an
+ * identity provider. Only the platform's layers can define one, so a namespace cannot choose where the operator logs
+ * in.
+ */
 
 import { isPartLike } from '../encoding/wildcard.ts';
 import type { Layers } from './layers.ts';
@@ -9,11 +13,16 @@ import type { RegistrarText } from './schema/oauth-clients.ts';
 import type { PlatformConfig } from './schema/platform.ts';
 
 export interface Registrar extends Required<RegistrarText> {
-  /** PEM of further authorities for the operator's connection: the platform's `identity.ca`. */
+  /**
+   * Additional CA certificates (PEM) for the operator's connection to the provider, from the platform's `identity.ca`.
+   */
   readonly ca: string;
-  /** The platform's trust domain, the only one whose SPIFFE IDs are registered. */
+  /** The platform's trust domain. Only SPIFFE IDs in this domain are registered. */
   readonly trustDomain: string;
-  /** It follows from `identity.adminCredentialsSecret`, and counts only if the operator's namespace has that Secret. */
+  /**
+   * True if the registrar is not listed but derived from `identity.adminCredentialsSecret`. Such a registrar is used
+   * only if that Secret exists in the operator's namespace.
+   */
   readonly isImplied: boolean;
 }
 
@@ -32,7 +41,10 @@ const defaults = {
   audiences: [],
 } as const;
 
-/** `platform` must have no values of a namespace or an AgentRuntime. */
+/**
+ * Returns the listed registrars and the implied one, if any. `platform` must not contain values from a namespace or an
+ * AgentRuntime.
+ */
 export function registrarsIn(platform: PlatformConfig): readonly Registrar[] {
   const { identity, clientRegistration, oauthClients, spiffe } = platform;
   const common = { ...defaults, ca: identity.ca.trim(), trustDomain: spiffe.trustDomain };
@@ -51,7 +63,7 @@ export const registrarsOf: (layers: Layers) => readonly Registrar[] = perLayers(
   return registrarsIn(mergeLayers({ ...layers, config }).config);
 });
 
-/** The one that registers workloads of `namespace` with this effective configuration. */
+/** Returns the registrar that is responsible for workloads in `namespace` with these identity settings. */
 export function registrarFor(
   registrars: readonly Registrar[],
   { identity }: { readonly identity: Pick<Registrar, 'provider' | 'url' | 'realm'> },
@@ -62,7 +74,10 @@ export function registrarFor(
   );
 }
 
-/** Whether one of them serves the place that a pod has recorded, which does not name the provider. */
+/**
+ * Whether any registrar serves the URL and realm recorded on a pod. Pods do not record the provider, so any provider
+ * matches.
+ */
 export function isServed(
   registrars: readonly Registrar[],
   place: Pick<Registrar, 'url' | 'realm'>,

@@ -17,7 +17,10 @@ export interface OwnResources {
 const names = ['cpu', 'memory'] as const;
 const sides = ['requests', 'limits'] as const;
 
-/** Each value that is outside the bounds, or a request above its own limit. Without `bounds` only the latter is checked. */
+/**
+ * Reports each value that is outside the bounds, and each request that is above the AgentRuntime's own limit. Without
+ * `bounds`, only the second check is made.
+ */
 export function resourceProblems(own: OwnResources, bounds: Bounds | undefined): readonly Violation[] {
   return names.flatMap((name) => {
     const outside = sides.flatMap((side) => {
@@ -48,9 +51,10 @@ function boundProblem(
 }
 
 /**
- * The resources that the sidecar gets. `merged` has the AgentRuntime's values on top of the inherited ones. A value outside the
- * bounds becomes the nearest bound, and an inherited value gives way where a request would be above its limit. So a later change
- * of the platform never keeps a pod from starting.
+ * Returns the resources that the sidecar gets. `merged` has the AgentRuntime's values on top of the inherited ones.
+ *
+ * A later change to the platform must never keep a pod from starting. So a value outside the bounds is clamped, and if
+ * a request would exceed its limit, the inherited value is adjusted to match the AgentRuntime's.
  */
 export function fittedResources(own: OwnResources, merged: Resources, { min, max }: Bounds): Resources {
   const fitted = { requests: { ...merged.requests }, limits: { ...merged.limits } };
@@ -72,7 +76,9 @@ function clamped(value: string, min: string, max: string): string {
   return isAbove(min, value) ? min : value;
 }
 
-/** Sentences for the status or for admission, about stored values that the bounds no longer allow. */
+/**
+ * Returns warnings about stored values that the bounds no longer allow. They are shown in the status and at admission.
+ */
 export function resourceWarnings(own: OwnResources | undefined, bounds: Bounds): readonly string[] {
   return resourceProblems(own ?? {}, bounds).map(
     ({ path, message }) => `spec.${path}: ${message}. Until then, the sidecar gets the nearest allowed value.`,

@@ -1,9 +1,12 @@
-/** The known name a mistyped one most likely stands for. */
+/** Suggests the known name that a mistyped name was probably meant to be, for "did you mean" messages. */
 
-/** Longer names are not typos, and the comparison is quadratic. */
+/** Longer names get no suggestion. They are unlikely to be typos, and the comparison takes quadratic time. */
 const longestCompared = 64;
 
-/** The closest of `known`, ignoring case, within one edit per three letters and two edits at most. */
+/**
+ * Returns the closest name in `known`, ignoring case. Names of up to five characters may differ by one edit, and longer
+ * names by two.
+ */
 export function suggestion(name: string, known: readonly string[]): string | undefined {
   if (name.length > longestCompared) return undefined;
   const limit = Math.min(2, Math.max(1, Math.floor(name.length / 3)));
@@ -30,7 +33,10 @@ function isContrary(a: string, b: string): boolean {
   return contraries.some(([yes, no]) => turns(yes, no, a, b) || turns(yes, no, b, a));
 }
 
-/** Insertions, deletions, replacements and swaps of neighbours (optimal string alignment). */
+/**
+ * Returns the edit distance, counting insertions, deletions, replacements and swaps of adjacent characters (optimal
+ * string alignment).
+ */
 function distance(a: string, b: string): number {
   let beforeLast: readonly number[] = [];
   let last: readonly number[] = Array.from({ length: b.length + 1 }, (_, j) => j);

@@ -1,9 +1,9 @@
 /** The result type of all configuration checks. */
 
-/** One thing that is wrong, at a dotted path (`''`: the whole document). */
+/** One mistake in a configuration. `path` is a dotted path, or empty for the whole document. */
 export interface Violation {
   readonly path: string;
-  /** 1-based line of the text, when there is a text. */
+  /** The line number, starting at 1, if the configuration was parsed from text. */
   readonly line?: number | undefined;
   /** What is wrong and what is allowed, without the path. */
   readonly message: string;

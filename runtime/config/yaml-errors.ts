@@ -1,4 +1,7 @@
-/** Explains YAML errors that the parser's messages obscure: invisible spaces, a pasted code fence, a title line. */
+/**
+ * Gives clear messages for common YAML mistakes that the parser reports badly or not at all, such as invisible spaces,
+ * a pasted code fence or a title line.
+ */
 
 import { type Document, type Scalar, visit, type YAMLError } from 'yaml';
 import { shortened } from './problem.ts';
@@ -16,7 +19,7 @@ const blanks: Readonly<Record<string, string>> = {
 };
 const blank = `[${Object.keys(blanks).join('')}]`;
 export const anyBlank = new RegExp(blank);
-/** Next to a key, such a character changes how the key is parsed. */
+/** Matches an invisible space directly after a key's colon, where it changes how the line is parsed. */
 const afterKey = new RegExp(`^([\\w./-]+:)(${blank})`);
 const besideKey = new RegExp(`^(${blank})|(${blank})$`);
 
@@ -33,7 +36,10 @@ export function explainYamlError({ code, message, pos: [at] }: YAMLError, text: 
   return isNoEntry ? `\`${shortened(words)}\` is no \`key: value\`; begin a comment with #` : message;
 }
 
-/** Finds the first key that an invisible space has joined to other text. That is valid YAML but never intended. */
+/**
+ * Finds the first key with an invisible space next to it. Such a document can be valid YAML, but it does not mean what
+ * its author intended.
+ */
 export function hiddenBlank(
   document: Document,
   text: string,
@@ -57,7 +63,10 @@ function hiddenInKey(node: Scalar): string | undefined {
     : undefined;
 }
 
-/** A value on the same line as its key may contain such characters. */
+/**
+ * Detects a line that was meant as `key: value` but parsed as one string. A real value on the same line as its key may
+ * contain invisible spaces.
+ */
 function hiddenInValue(node: Scalar, text: string): string | undefined {
   const before = text.slice(text.lastIndexOf('\n', (node.range?.[0] ?? 0) - 1) + 1, node.range?.[0]);
   return node.type === 'PLAIN' && /^[ \t-]*$/.test(before) ? blankAfterKey(node.source ?? '') : undefined;

@@ -1,4 +1,7 @@
-/** YAML text → plain JSON values with the line of each path; bounded, and strict about everything that hides a typing error. */
+/**
+ * Parses YAML into plain JSON values and records the line of each path for error messages. It limits the size of the
+ * input, and rejects YAML features that could hide a typing mistake.
+ */
 
 import { isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument, type Scalar } from 'yaml';
 import { withLineFeeds } from '../encoding/saved-text.ts';
@@ -7,13 +10,16 @@ import type { Violation } from './violation.ts';
 import { explainYamlError, hiddenBlank } from './yaml-errors.ts';
 
 export interface YamlTree {
-  /** `undefined` for an empty document, one of comments alone, or a bare `null`: it sets nothing. */
+  /** Undefined if the document is empty, has only comments, or is just `null`. */
   readonly value: unknown;
-  /** The line where a dotted path (`a.b[2].c`) begins; of its nearest parent when it has none of its own. */
+  /**
+   * Returns the line on which a dotted path (`a.b[2].c`) begins. If the path does not exist, returns the line of its
+   * nearest parent.
+   */
   lineOf(path: string): number | undefined;
 }
 
-/** A ConfigMap holds 1 MiB; a configuration a person wrote holds a few KiB. */
+/** A ConfigMap can hold 1 MiB, but a real configuration takes only a few KiB. */
 const maxBytes = 256 * 1024;
 const maxDepth = 32;
 const tooDeep = `nested more than ${maxDepth} levels deep`;
@@ -26,9 +32,13 @@ const maxSigns = 4 * maxNodes;
 const coreTags = /^tag:yaml\.org,2002:(str|int|float|bool|null|map|seq)$/;
 
 /**
- * Reads one YAML 1.2 document (core schema: `yes` and `off` are text). Refused, each with path and line: more than 256 KiB, more than 32
- * levels, several documents, aliases that multiply, merge keys, tags, duplicate keys, `__proto__`, keys that are not text, a key without a
- * value, numbers without a JSON form. Never throws.
+ * Parses one YAML 1.2 document with the core schema, in which `yes` and `off` are strings. Never throws.
+ *
+ * The following are returned as violations, with path and line where known:
+ * - more than 256 KiB, more than 32 levels or too many values after aliases are expanded
+ * - several documents, merge keys and custom tags
+ * - duplicate keys, `__proto__`, keys that are not strings, and keys without a value
+ * - numbers that JSON cannot represent
  */
 export function readYaml(saved: string): YamlTree | readonly Violation[] {
   const text = withLineFeeds(saved);
@@ -55,7 +65,10 @@ export function readYaml(saved: string): YamlTree | readonly Violation[] {
   return { value, lineOf: (path) => nearestLine(walk.lineByPath, path) };
 }
 
-/** The parser reports its own stack overflow as a syntax error. */
+/**
+ * Rewords a parser error. The parser reports its own stack overflow as a syntax error, which here means that the
+ * nesting is too deep.
+ */
 function errorMessage(code: string, message: string): string {
   if (code === 'MULTIPLE_DOCS') return 'there is more than one YAML document; keep one';
   return message.startsWith('Maximum call stack') ? tooDeep : shortened(message.split('\n')[0] ?? message);
@@ -66,11 +79,16 @@ interface Walk {
   readonly lineByPath: Map<string, number>;
   readonly anchors: Map<string, Node>;
   readonly violations: Violation[];
-  /** Nodes left to visit; an alias visits its target again, so this bounds what aliases multiply. */
+  /**
+   * How many more nodes may be visited. An alias visits its target again, so this also limits the expansion of aliases.
+   */
   budget: number;
 }
 
-/** Bounds what the parser sees: size, brackets left open, compact nesting such as `- - - -`, and the signs of its grammar. */
+/**
+ * Rejects input that would be expensive to parse. It checks the size, the number of open brackets, compact nesting such
+ * as `- - - -`, and the number of indicator characters.
+ */
 function tooLarge(text: string): string | undefined {
   if (Buffer.byteLength(text) > maxBytes) return `the document is larger than ${maxBytes / 1024} KiB`;
   if (/^[ \t]*(?:[-?:][ \t]+){33}/m.test(text)) return tooDeep;
@@ -87,7 +105,7 @@ function parsed(text: string, lineCounter: LineCounter) {
   try {
     return parseDocument(text, { lineCounter, prettyErrors: false, schema: 'core', merge: false, uniqueKeys: false });
   } catch (error) {
-    // What slips past `tooLarge` exhausts the parser's stack; any other failure is a bug.
+    // Deep nesting that `tooLarge` missed overflows the parser's stack. Any other failure is a bug.
     if (error instanceof RangeError) return undefined;
     throw error;
   }
@@ -104,7 +122,7 @@ function plain(node: Node, path: string, walk: Walk, depth: number): unknown {
   return (target as Scalar).value;
 }
 
-/** Why a node is not accepted, whatever its path. */
+/** Counts the node against the budget, and returns the reason if the node must be rejected. */
 function refusal(node: Node, walk: Walk, depth: number): string | undefined {
   walk.budget -= 1;
   if (depth > maxDepth) return tooDeep;
@@ -120,7 +138,7 @@ function scalarRefusal(value: unknown): string | undefined {
 }
 
 function refuse(walk: Walk, path: string, message: string): undefined {
-  // Past the budget every node is refused; one sentence is enough.
+  // Once the budget is used up, every further node is rejected. Report only the first.
   if (walk.budget < -1) return;
   walk.violations.push({ path, line: walk.lineByPath.get(path), message });
 }

@@ -1,11 +1,17 @@
-/** Detects a memory limit at which the sidecar cannot run. It only causes a warning, because earlier releases accepted any limit. */
+/**
+ * Detects a memory limit that is too low for the sidecar to run. It is a warning and not an error, because existing
+ * configurations may already contain such a limit.
+ */
 
 import { isAbove } from '../quantity.ts';
 
-/** About what an idle sidecar uses. At 40Mi Node runs out of heap while it loads the program. */
+/** Roughly the memory that an idle sidecar uses. At 40Mi, Node runs out of heap while it loads the program. */
 const idle = '80Mi';
 
-/** `path` is that of a value in a configuration layer or in the spec of an AgentRuntime. */
+/**
+ * Returns a warning if `path` is the sidecar's memory limit and `value` is too low. The path may be in a configuration
+ * layer or in the spec of an AgentRuntime.
+ */
 export function lowMemory(path: string, value: string): string | undefined {
   const isLimit = /(resources\.envoyProxy|sidecarResources)\.limits\.memory$/.test(path);
   if (!isLimit || !isAbove(idle, value)) return undefined;

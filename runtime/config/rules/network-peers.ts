@@ -13,7 +13,10 @@ import {
 import type { PartialConfig } from '../schema/platform.ts';
 import type { Violation } from '../violation.ts';
 
-/** Expects a configuration that the schema accepts. Required fields may still be missing. */
+/**
+ * Checks all peers in the `networkPolicy` section. The configuration must have passed the schema, which does not check
+ * for required fields.
+ */
 export function peerViolations({ networkPolicy }: PartialConfig): readonly Violation[] {
   const { ingressFrom, egressTo, scrapers, dns } = networkPolicy ?? {};
   return Object.entries({ ingressFrom, egressTo, scrapers, 'dns.peers': dns?.peers }).flatMap(([list, peers = []]) =>
@@ -21,7 +24,7 @@ export function peerViolations({ networkPolicy }: PartialConfig): readonly Viola
   );
 }
 
-/** The same for one list. */
+/** Checks one list of peers. */
 export function peersViolations(peers: readonly PeerOnPorts[], path: string): readonly Violation[] {
   return peers.flatMap((peer, i) => ofPeer(peer, `${path}[${i}]`));
 }
@@ -38,7 +41,7 @@ function ofPeer(peer: PeerOnPorts, path: string): readonly Violation[] {
   ];
 }
 
-/** Access must be explicit: an omitted field never opens anything. */
+/** Checks that the peer says explicitly whom it allows, so that a forgotten field never opens access. */
 function ofShape({ namespaceSelector, podSelector, ipBlock }: PeerOnPorts, path: string): readonly Violation[] {
   const hasSelector = namespaceSelector !== undefined || podSelector !== undefined;
   if (!hasSelector && ipBlock === undefined) {
@@ -52,7 +55,7 @@ function ofShape({ namespaceSelector, podSelector, ipBlock }: PeerOnPorts, path:
   return isEverybody ? [violation(`${path}.namespaceSelector`, remedy)] : [];
 }
 
-/** Selects everything. */
+/** An empty selector selects everything. */
 function isEmpty({ matchLabels = {}, matchExpressions = [] }: Selector): boolean {
   return Object.keys(matchLabels).length + matchExpressions.length === 0;
 }

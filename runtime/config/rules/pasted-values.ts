@@ -1,11 +1,14 @@
-/** Detects valid values that look like accidents, mostly of copy and paste. They only cause warnings, since stored objects may contain them. */
+/**
+ * Detects values that are valid but look like mistakes, mostly from copy and paste. They cause warnings and not errors,
+ * because stored objects may already contain them.
+ */
 
 import { stringsOf } from '../overlay.ts';
 import { providerOf } from '../providers.ts';
 import { anyBlank } from '../yaml-errors.ts';
 import { lowMemory } from './low-memory.ts';
 
-/** One warning per value, starting with its path. */
+/** Returns one warning for each suspicious value. Each warning starts with the value's path. */
 export function pastedValues(value: unknown, path = ''): readonly string[] {
   const strings = stringsOf(value, path);
   // With a provider that has no realms, the URL is the issuer's and may have any path.

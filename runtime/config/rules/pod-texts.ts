@@ -6,15 +6,18 @@ import { labelKeyPattern } from '../schema/network-policy.ts';
 import type { PartialConfig } from '../schema/platform.ts';
 import type { Violation } from '../violation.ts';
 
-/** Expects a configuration that the schema accepts. */
+/** The configuration must already have passed the schema. */
 export function podViolations(config: PartialConfig): readonly Violation[] {
   return [...controlCharacters(config), ...oversized(config), ...unknownResources(config)];
 }
 
-/** Linux starts no program with a variable above 128 KiB, its name included. */
+/** Linux cannot start a program with an environment variable larger than 128 KiB, including the variable's name. */
 const mostBytes = 128 * 1024 - 32;
 
-/** Running pods would take such a value, and the next pod would not start. */
+/**
+ * Rejects values that are too large for an environment variable. Running sidecars would accept such a value, but the
+ * next pod would fail to start.
+ */
 function oversized({ identity, tokenExchange }: PartialConfig): readonly Violation[] {
   const texts = {
     'identity.allowedAudiences': JSON.stringify(identity?.allowedAudiences ?? []),
@@ -26,7 +29,10 @@ function oversized({ identity, tokenExchange }: PartialConfig): readonly Violati
     .map(([path]) => ({ path, message: 'does not fit the 128 KiB of an environment variable; shorten it' }));
 }
 
-/** No container starts with one in its environment. Only `identity.ca` may contain line breaks, since it is PEM. */
+/**
+ * Rejects control characters, which can keep a container from starting. Only `identity.ca` may contain line breaks,
+ * because it is PEM.
+ */
 function controlCharacters(config: PartialConfig): readonly Violation[] {
   return stringsOf(config)
     .filter(([path, text]) => /\p{Cc}/u.test(path === 'identity.ca' ? text.replaceAll(/[\r\n]/g, '') : text))

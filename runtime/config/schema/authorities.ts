@@ -5,7 +5,10 @@ import { X509Certificate } from 'node:crypto';
 const most = 64;
 const block = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]*?-----END \1-----/g;
 
-/** Undefined for a valid or empty text. Text between blocks is ignored. */
+/**
+ * Returns what is wrong with the certificates, or undefined if the text is valid or empty. Text between PEM blocks is
+ * ignored.
+ */
 export function authoritiesProblem(pem: string): string | undefined {
   if (pem.trim() === '') return undefined;
   const blocks = [...pem.matchAll(block)];

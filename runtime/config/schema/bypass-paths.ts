@@ -1,4 +1,4 @@
-/** The globs for agent paths that need no token. */
+/** Validates and matches the globs of `identity.bypassPaths`, which lists the paths of an agent that need no token. */
 
 import { Type } from 'typebox';
 import { isPartLike } from '../../encoding/wildcard.ts';
@@ -11,7 +11,10 @@ import type { Violation } from '../violation.ts';
 export const defaultBypassPaths: readonly string[] = ['/.well-known/*', '/healthz', '/readyz', '/livez', '/metrics'];
 
 export const BypassPaths = Type.Array(Type.String({ minLength: 1, maxLength: 256 }), { maxItems: 64 });
-/** The path decoded once; undefined when it is not plain. */
+/**
+ * Percent-decodes a path once. Returns undefined if servers could interpret the path in different ways, for example
+ * because it contains `..`, `//`, `;` or double encoding.
+ */
 export function plainForm(path: string): string | undefined {
   if (!path.startsWith('/') || /[^\x21-\x7e]/.test(path)) return undefined;
   const decoded = path.replaceAll(/%([0-9a-f]{2})/gi, (_, hex: string) =>
@@ -22,7 +25,7 @@ export function plainForm(path: string): string | undefined {
   return isPlain ? decoded : undefined;
 }
 
-/** Tests paths against a glob that has passed `globProblem`. */
+/** Returns a function that tests paths against the glob. The glob must have passed `globProblem`. */
 export function matcherOf(glob: string): (path: string) => boolean {
   const isSubtree = glob.endsWith('/*');
   const patterns = (isSubtree ? glob.slice(0, -2) : glob).split('/');
@@ -34,7 +37,7 @@ export function matcherOf(glob: string): (path: string) => boolean {
   };
 }
 
-/** Why a glob is refused, if it is. */
+/** Returns the reason why a glob is invalid, or undefined if it is valid. */
 export function globProblem(glob: string): string | undefined {
   if (!glob.startsWith('/')) return 'must begin with "/"';
   if (/^\/[^/]*\*/.test(glob) && !/^\/[^/*]/.test(glob)) return 'would open every path; write out the first segment';
@@ -43,7 +46,9 @@ export function globProblem(glob: string): string | undefined {
   return plainForm(glob) === undefined ? 'must be a plain path: no "//", no "." or "..", printable ASCII' : undefined;
 }
 
-/** Checks beyond the schema. Paths are relative to the list: `[0]`. */
+/**
+ * Checks the rules that the schema cannot express. The paths of the violations are relative to the list, such as `[0]`.
+ */
 export function globViolations(globs: readonly string[]): readonly Violation[] {
   return globs.flatMap((glob, index): readonly Violation[] => {
     const message = globProblem(glob);

@@ -1,4 +1,7 @@
-/** Feature gates: platform-wide switches that no namespace and no AgentRuntime can override. */
+/**
+ * The schema and defaults of the feature gates. These are platform-wide switches that namespaces and AgentRuntimes
+ * cannot override.
+ */
 
 import { Type } from 'typebox';
 
@@ -13,12 +16,12 @@ export const FeatureGates = Type.Object({
   clientRegistration: Type.Boolean(),
   /** Inject workloads of type tool as well. */
   injectTools: Type.Boolean(),
-  /** Resolve configuration to literals at admission instead of references. */
+  /** Write the settings into each pod as literal values at admission, instead of as references to a ConfigMap. */
   perWorkloadConfigResolution: Type.Boolean(),
   /** Report the skills that workloads declare. */
   skillDiscovery: Type.Boolean(),
 });
-/** Each gate, on or off. */
+/** Whether each feature gate is on. */
 export type FeatureGates = Type.Static<typeof FeatureGates>;
 export type GateName = keyof FeatureGates;
 

@@ -1,4 +1,7 @@
-/** The section `networkPolicy` of the configuration: who may reach verified agents, where they may go, and where DNS is. */
+/**
+ * The schema and defaults of the `networkPolicy` section. It says which peers may reach verified agents, which peers
+ * those agents may reach, and where the cluster's DNS servers are.
+ */
 
 import { Type } from 'typebox';
 import { oneOf } from '../../api/schema.ts';
@@ -25,7 +28,7 @@ export interface Selector {
 export interface LabelCondition {
   /** Key of the label. */
   readonly key: string;
-  /** How it is compared: with `values`, or whether it exists. */
+  /** `In` and `NotIn` compare the label with `values`. The other operators test whether the label exists. */
   readonly operator: 'In' | 'NotIn' | 'Exists' | 'DoesNotExist';
   /** The values of `In` and `NotIn`. */
   readonly values?: readonly string[];
@@ -69,11 +72,11 @@ const peer = {
 
 /** A NetworkPolicy peer: selectors that must all match, or an IP block. */
 export interface Peer {
-  /** Namespaces of the pods, by their labels. */
+  /** Selects the namespaces of the pods by their labels. */
   readonly namespaceSelector?: Selector;
-  /** The pods, by their labels. */
+  /** Selects pods by their labels. */
   readonly podSelector?: Selector;
-  /** Addresses, instead of pods. */
+  /** Selects IP addresses instead of pods. */
   readonly ipBlock?: AddressRange;
 }
 
@@ -81,11 +84,11 @@ export interface Peer {
 export interface AddressRange {
   /** The range, for example `10.0.0.0/8`. */
   readonly cidr: string;
-  /** Ranges within it that are excluded. */
+  /** Ranges within `cidr` that are excluded. */
   readonly except?: readonly string[];
 }
 
-/** A peer, limited to ports where some are given. */
+/** A peer that can be limited to certain ports. */
 export interface PeerOnPorts extends Peer {
   /** The allowed ports; all if omitted. */
   readonly ports?: readonly PeerPort[];
@@ -110,7 +113,7 @@ export const PeerOnPorts = Type.Unsafe<PeerOnPorts>(
       Type.Array(
         Type.Object({
           protocol: Type.Optional(oneOf(['TCP', 'UDP', 'SCTP'])),
-          /** A number or a name; `peerViolations` looks at it. */
+          /** A port number or name, which `peerViolations` validates. */
           port: Type.Optional(Type.Unsafe<number | string>({ description: 'A port’s number or name.' })),
           endPort: Type.Optional(Type.Integer({ minimum: 1, maximum: 65535 })),
         }),
@@ -120,7 +123,7 @@ export const PeerOnPorts = Type.Unsafe<PeerOnPorts>(
   }),
 );
 
-/** Where the cluster's DNS answers; see `docs/reference/network-policies.md`. */
+/** The supported DNS setups. See `docs/reference/network-policies.md`. */
 export const dnsProfiles = ['default', 'openshift', 'node-local', 'cloud-dns'] as const;
 export type DnsProfile = (typeof dnsProfiles)[number];
 
@@ -129,7 +132,10 @@ export const NetworkPolicySection = Type.Object({
   ingressFrom: Type.Array(PeerOnPorts, { maxItems: 32 }),
   /** Peers that verified agents may reach with `verifiedEgress: agents`, besides each other, DNS and the operator. */
   egressTo: Type.Array(PeerOnPorts, { maxItems: 32 }),
-  /** `open`: verified agents reach everything. `agents`: only each other, DNS, the operator and `egressTo`. */
+  /**
+   * Where verified agents may connect. `open` allows every destination. `agents` allows only other verified agents,
+   * DNS, the operator and `egressTo`.
+   */
   verifiedEgress: oneOf(['open', 'agents']),
   /** Peers, such as Prometheus, that may reach the port `rossoctl-health` of every agent, verified or not. */
   scrapers: Type.Array(Peer, { maxItems: 32 }),

@@ -1,4 +1,7 @@
-/** The section `oauthClients`: in which realms the operator registers clients, and who may get tokens for them. */
+/**
+ * The schema, defaults and checks of the `oauthClients` section. It says in which realms the operator registers OAuth
+ * clients, and which callers may get tokens for them.
+ */
 
 import { Type } from 'typebox';
 import { Callers, HttpUrl, identityProviders, Realm } from '../../api/agent-runtime.ts';
@@ -12,22 +15,28 @@ const userScopeKinds = ['default', 'optional'] as const;
 /** An account with which the operator registers clients in one realm, or at one issuer. */
 export interface RegistrarText {
   /**
-   * `keycloak` (the default): Keycloak's admin API. `oidc`: dynamic client registration (RFC 7591). It serves the workloads whose
-   * `identity.provider` is the same.
+   * How clients are registered. `keycloak` (the default) uses Keycloak's admin API, and `oidc` uses dynamic client
+   * registration (RFC 7591). The registrar serves only workloads with the same `identity.provider`.
    */
   readonly provider?: Provider;
-  /** It serves the workloads whose `identity.url` is exactly this. */
+  /** URL of the identity provider. The registrar serves only workloads whose `identity.url` is the same. */
   readonly url: string;
-  /** With `keycloak`: its base URL for the admin API, if `url` does not serve `/admin`. Only the operator uses it. Default: `url`. */
+  /**
+   * Keycloak's base URL for the admin API, if `url` does not serve `/admin`. Only the operator uses it. Default: `url`.
+   */
   readonly adminUrl?: string;
-  /** It serves the workloads whose `identity.realm` is exactly this. Required with `keycloak`. */
+  /**
+   * Name of the realm, required with `keycloak`. The registrar serves only workloads whose `identity.realm` is the
+   * same.
+   */
   readonly realm?: string;
   /**
-   * Secret in the operator's namespace with `client-id.txt` and `client-secret.txt`. Default: none; the operator logs in with its
-   * ServiceAccount token, which needs Keycloak 26.6. With `oidc` it is required, and holds `initial-access-token.txt`.
+   * Name of a Secret in the operator's namespace, with the keys `client-id.txt` and `client-secret.txt`. Without it,
+   * the operator logs in with its ServiceAccount token, which needs Keycloak 26.6. With `oidc`, the Secret is required
+   * and must have the key `initial-access-token.txt`.
    */
   readonly credentialsSecret?: string;
-  /** Globs of the namespaces that it serves. Default: all. */
+  /** Globs of the namespaces that the registrar serves. Default: all. */
   readonly namespaces?: readonly string[];
   /** Alias of the realm's identity provider for ServiceAccount tokens. Default `kubernetes`. */
   readonly kubernetesAlias?: string;
@@ -35,14 +44,17 @@ export interface RegistrarText {
   readonly spiffeAlias?: string;
   /** IDs of the clients through which people log in. Their tokens can have every agent's audience. Default: none. */
   readonly userClients?: readonly string[];
-  /** `default` (the default): each token of a user client has all these audiences. `optional`: only those whose scope it asks for. */
+  /**
+   * Which agents the tokens of `userClients` are valid for. With `default` (the default), each token has every agent's
+   * audience. With `optional`, a token has only the audiences whose scopes the client requests.
+   */
   readonly userScopes?: (typeof userScopeKinds)[number];
   /**
-   * IDs of the clients through which editors and other MCP clients log in. A token of theirs has the audience of an agent, or of a tool
-   * with `toolLogin`, only if it asks for that workload's scope. Default: none.
+   * IDs of the clients through which editors and other MCP clients log in. Their tokens get the audience of an agent,
+   * or of a tool with `toolLogin`, only if the client requests that workload's scope. Default: none.
    */
   readonly loginClients?: readonly string[];
-  /** IDs of clients that are no enrolled workloads, and for which every agent may get tokens. Default: none. */
+  /** IDs of other clients, which are not enrolled workloads, for which every agent may get tokens. Default: none. */
   readonly audiences?: readonly string[];
   /** With `oidc`: origins besides that of `url` to which the operator may send tokens, such as `https://api.example`. Default: none. */
   readonly origins?: readonly string[];
@@ -90,17 +102,26 @@ const Registrar = Type.Unsafe<RegistrarText>(
 );
 
 export const OAuthClientsSection = Type.Object({
-  /** The realms in which the operator registers clients. In any other realm, you create them. */
+  /**
+   * The accounts with which the operator registers clients, one for each realm. In any other realm, you create the
+   * clients yourself.
+   */
   registrars: Type.Array(Registrar, { maxItems: 64 }),
-  /** Workloads that may get tokens for this one: globs `NAMESPACE/WORKLOAD`, where `.` is its own namespace. */
+  /**
+   * The workloads that may get tokens for a workload, as globs of the form `NAMESPACE/WORKLOAD`. A namespace of `.`
+   * means the called workload's own namespace.
+   */
   callers: Callers,
   /** Whether people may log in to a tool, through the registrar's `loginClients` and `userClients`. Every user of the realm can then call it, whatever `callers` says. */
   toolLogin: Type.Boolean(),
-  /** Whether a running workload keeps its old pods until its client exists. Otherwise new pods answer 503 until then. */
+  /**
+   * Whether a running workload keeps its old pods until its OAuth client exists. If false, its new pods respond with
+   * 503 until the client exists.
+   */
   await: Type.Boolean(),
-  /** What becomes of a client whose workload is no longer enrolled. */
+  /** Whether a client is deleted or retained when its workload is no longer enrolled. */
   deletion: oneOf(['delete', 'retain']),
-  /** Age in days at which a client secret is rotated; 0: never. */
+  /** Age in days at which a client secret is rotated. 0 turns rotation off. */
   secretDays: Type.Integer({ minimum: 0, maximum: 3650 }),
 });
 export type OAuthClientsSection = Type.Static<typeof OAuthClientsSection>;
@@ -114,7 +135,10 @@ export const oauthClientsDefaults: OAuthClientsSection = {
   secretDays: 90,
 };
 
-/** Checks beyond the schema. Paths are relative to the list: `[0].url`. */
+/**
+ * Checks the rules that the schema cannot express. The paths of the violations are relative to the list, such as
+ * `[0].url`.
+ */
 export function registrarViolations(rows: readonly RegistrarText[]): readonly Violation[] {
   const wrong = rows.flatMap((row, i) => rowViolations(row).map((it) => ({ ...it, path: `[${i}].${it.path}` })));
   if (wrong.length > 0) return wrong;

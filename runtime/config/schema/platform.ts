@@ -1,4 +1,7 @@
-/** The one schema of the effective configuration, with its compiled defaults. Namespace defaults and AgentRuntimes set parts of it. */
+/**
+ * The schema of the whole configuration, and its compiled defaults. The comments on the settings become
+ * `docs/reference/settings.md`.
+ */
 
 import { Type } from 'typebox';
 import {
@@ -23,7 +26,7 @@ import { RouteTexts } from './routes.ts';
 import { AuditSection, auditDefaults, TraceSection, traceDefaults } from './telemetry.ts';
 
 const pathPart = '[a-z0-9]+((\\.|_{1,2}|-+)[a-z0-9]+)*';
-/** An invalid image reference would keep every pod from starting. */
+/** Image references are validated here, because an invalid one would keep every pod from starting. */
 export const Image = Type.String({
   minLength: 1,
   maxLength: 512,
@@ -37,11 +40,14 @@ const SecretName = Type.String({
   description: 'Name of a Secret, of lower-case letters, digits, dashes and dots, for example registry-login.',
 });
 const socketPart = '[A-Za-z0-9_-][A-Za-z0-9._-]*';
-/** The socket's folder is mounted, so it must not be one that the node or the sidecars need, or one that we mount already. */
+/**
+ * The folders that must not contain the socket. The socket's folder is mounted into the sidecar, so it must not be a
+ * system folder or a folder that is already mounted.
+ */
 const foldersInUse =
   '(bin|boot|dev|etc|lib|lib32|lib64|proc|root|sbin|sys|usr)/|(var/)?run/(rossoctl/|secrets/|[^/]*$)';
 const SocketPath = Type.String({
-  // Linux takes socket paths of 107 bytes.
+  // Linux limits a socket path to 107 bytes, and `unix://` adds 7.
   maxLength: 114,
   pattern: `^unix:///(?!${foldersInUse})${socketPart}(/${socketPart}){2,}$`,
   description:
@@ -108,7 +114,10 @@ export const PlatformConfig = Type.Object({
     adminPort: Port,
     /** Port for the kubelet's probes of the proxy. If the application uses the port, the next free one is taken. */
     healthPort: Port,
-    /** User ID of the sidecars. Application containers must not use it. In a namespace with a range of users, as on OpenShift, it counts from the start of that range. */
+    /**
+     * User ID of the sidecars. Application containers must not use it. If the namespace has a range of user IDs, as on
+     * OpenShift, this value is an offset from the start of that range.
+     */
     uid: Type.Integer({ minimum: 1, maximum: 2147483647 }),
     /** Policy for outbound connections that are neither TLS nor HTTP, which the proxy cannot inspect. `refuse` closes them, except to `plainTcpPorts`. */
     plainTcp: oneOf(['allow', 'refuse']),
@@ -130,7 +139,10 @@ export const PlatformConfig = Type.Object({
   sidecarResources: Type.Object({
     /** The smallest values that an AgentRuntime may set. */
     min: Bound,
-    /** The largest values that an AgentRuntime may set. If a bound is lowered later, the workloads above it are restarted with the bound. */
+    /**
+     * The largest values that an AgentRuntime may set. If you lower a bound later, workloads that exceed it are
+     * restarted with the new bound as their value.
+     */
     max: Bound,
   }),
   /** How traffic reaches the proxy. */
@@ -147,18 +159,27 @@ export const PlatformConfig = Type.Object({
   spiffe: Type.Object({
     /** Trust domain of the agents' SPIFFE IDs and of card signers. */
     trustDomain: TrustDomain,
-    /** Socket of the Workload API, in a dedicated folder at least two levels deep. If there is no `agent.sock`, the names of SPIRE's Helm chart are tried. */
+    /**
+     * Path of the SPIFFE Workload API socket, in a dedicated folder at least two levels deep. If the folder has no
+     * `agent.sock`, the sidecar tries the socket names that SPIRE's Helm chart uses.
+     */
     socketPath: SocketPath,
-    /** How the socket is mounted: `csi` mounts the driver `csi.spiffe.io`, `hostPath` the socket's folder. */
+    /**
+     * How the socket is mounted. `csi` uses the CSI driver `csi.spiffe.io`, and `hostPath` mounts the socket's folder
+     * from the node.
+     */
     volume: oneOf(['csi', 'hostPath']),
   }),
   /** The identity provider, and which tokens an agent accepts. */
   identity: Type.Object({
-    /** Kind of the identity provider. `oidc` is any other: `url` is then its issuer, `realm` is not used, and `jwksUrl` and `tokenExchange.tokenUrl` must be set. */
+    /**
+     * Kind of identity provider. Use `oidc` for any provider other than Keycloak. With `oidc`, `url` is the issuer,
+     * `realm` is not used, and you must set `jwksUrl` and `tokenExchange.tokenUrl`.
+     */
     provider: oneOf(identityProviders),
     /** Base URL of the identity provider. */
     url: HttpUrl,
-    /** Realm in which agents are clients. */
+    /** The Keycloak realm that contains the agents' OAuth clients. */
     realm: Realm,
     /** The `iss` claim of tokens; derived from `url` and `realm` if empty. Set it if the provider's public URL differs from `url`. */
     issuer: DerivedUrl('https://login.example/realms/agents', 'identity.url and identity.realm'),
@@ -168,21 +189,37 @@ export const PlatformConfig = Type.Object({
     ca: Type.String({ maxLength: 65_536, description: 'Concatenated CA certificates in PEM.' }),
     /** Allowed clock skew between the issuer and the pod, in seconds. */
     clockSkewSeconds: Type.Integer({ minimum: 0, maximum: 300 }),
-    /** Paths of an agent that need no token: globs, in which a trailing `/*` matches the whole subtree. The pod's own probes need none either. */
+    /**
+     * Globs of the paths that can be called without a token. A trailing `/*` matches the whole subtree. The pod's own
+     * probes do not need to be listed.
+     */
     bypassPaths: BypassPaths,
     /** Exact paths at which anybody may POST without a token, such as the webhook for A2A push notifications. The application must check these requests itself. */
     openPostPaths: OpenPostPaths,
     /** Whether a browser's CORS preflight, which never carries a token, reaches the agent. Allow it for agents that web pages call. */
     corsPreflights: oneOf(['refuse', 'allow']),
-    /** Who answers `/.well-known/oauth-protected-resource` (RFC 9728), where MCP clients ask how to log in. */
+    /**
+     * Whether the sidecar or the application serves `/.well-known/oauth-protected-resource` (RFC 9728), which tells MCP
+     * clients how to log in.
+     */
     resourceMetadata: oneOf(['sidecar', 'application']),
-    /** OAuth scopes that a 401 tells MCP clients to ask for. If empty, it names the scope that the operator has made for the workload, if there is one. */
+    /**
+     * OAuth scopes that a 401 response tells MCP clients to request. If the list is empty, the response names the scope
+     * that the operator created for the workload, if there is one.
+     */
     loginScopes: LoginScopes,
-    /** OAuth client authentication of an agent: with its client secret, its SPIFFE identity, or its ServiceAccount token. It decides the client ID, and so the audience of tokens for the agent. */
+    /**
+     * How an agent authenticates to the identity provider: with its client secret, its SPIFFE identity or its
+     * ServiceAccount token. The method determines the agent's client ID, which is also the audience of tokens for the
+     * agent.
+     */
     clientAuth: oneOf(clientAuthMethods),
-    /** Token audiences accepted on inbound calls; any one suffices. */
+    /** Token audiences that are accepted on inbound calls. A token needs only one of them. */
     allowedAudiences: Type.Array(Text('Accepted token audience.'), { maxItems: 64 }),
-    /** For how many minutes after a call an agent may go on calling others for that user, even if the user's token expires. With 0 it may do so until the token expires. */
+    /**
+     * How many minutes after a user's call an agent may keep calling other services for that user, even if the user's
+     * token expires. With 0, the agent may do so only until the token expires.
+     */
     taskMinutes: TaskMinutes,
     /** Secret with the credentials to register clients. */
     adminCredentialsSecret: Type.String({
@@ -194,7 +231,10 @@ export const PlatformConfig = Type.Object({
   }),
   /** How agents become OAuth clients. */
   clientRegistration: Type.Object({
-    /** Who registers the client: `sidecar` adds a container that registers it with `identity.adminCredentialsSecret`. */
+    /**
+     * Whether the operator or the pod registers the client. `sidecar` adds a container that registers it with
+     * `identity.adminCredentialsSecret`.
+     */
     mode: oneOf(['operator', 'sidecar']),
   }),
   /** The OAuth clients that the operator registers. */
@@ -210,14 +250,20 @@ export const PlatformConfig = Type.Object({
     }),
     /** OAuth scopes to request. */
     scopes: Type.Array(Text('OAuth scope.'), { maxItems: 64 }),
-    /** Routes for the agent's outbound calls, by host; the first match applies. Each names an `audience` or `scopes`, or another `action`. */
+    /**
+     * Routes for the agent's outbound calls. The first route whose host matches applies. Each route needs an `audience`
+     * or `scopes`, unless its `action` is `passthrough` or `deny`.
+     */
     routes: RouteTexts,
   }),
   /** Where proxies send traces, and how they sample them. */
   trace: TraceSection,
-  /** The line that a proxy writes for each decision. */
+  /** The audit log, in which a proxy writes a line for each call that it allows or refuses. */
   audit: AuditSection,
-  /** Ingress and egress of verified agents, if NetworkPolicies follow the verdicts on cards. */
+  /**
+   * Ingress and egress of verified agents. These settings apply only if the operator creates NetworkPolicies for
+   * AgentCards.
+   */
   networkPolicy: NetworkPolicySection,
   /** How fast workloads are restarted for a platform change. */
   rollout: Type.Object({
@@ -255,7 +301,10 @@ export type PartialConfig = DeepPartial<PlatformConfig>;
 /** The default image of all injected containers, with the sidecar, Envoy and iptables: `npm run image -- --image sidecar`. */
 const sidecarImage = 'ghcr.io/rossoctl/rossoctl-sidecar:0.1.0';
 
-/** Values when no layer says otherwise. They are not part of `configHash`, so a release that changes one restarts nothing. */
+/**
+ * The values that apply when no layer sets them. They are not part of `configHash`, so a release that changes a default
+ * restarts no pods.
+ */
 export const compiledDefaults: PlatformConfig = deepFreeze<PlatformConfig>({
   images: {
     envoyProxy: sidecarImage,
@@ -310,7 +359,7 @@ export const compiledDefaults: PlatformConfig = deepFreeze<PlatformConfig>({
   rollout: { maxConcurrentWorkloads: 10, paused: false, deadlineSeconds: 600 },
 });
 
-/** Settings that a namespace may not set: images, the proxy's uid and ports, the mounted node folder, scrapers, DNS, registrars, the bounds on spans and on sidecars' resources, audit lines and the rollout pace. */
+/** The settings and sections that only the platform's layers may set. They are rejected in namespace defaults. */
 export const platformOnly = [
   'images',
   'proxy.uid',
@@ -329,5 +378,5 @@ export const platformOnly = [
   'rollout',
 ] as const;
 
-/** Sections that change no pod by themselves and therefore are in no hash. */
+/** The sections that do not affect the contents of a pod, and are therefore left out of the hashes. */
 export const sectionsNotAffectingPods = ['rollout', 'networkPolicy', 'oauthClients', 'sidecarResources'] as const;

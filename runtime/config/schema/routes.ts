@@ -1,4 +1,7 @@
-/** The schema and further checks of the per-host routes for an agent's outbound calls. */
+/**
+ * The schema and checks of `tokenExchange.routes`. A route says what the sidecar does with an agent's outbound calls to
+ * a host.
+ */
 
 import { domainToASCII } from 'node:url';
 import { Type } from 'typebox';
@@ -10,33 +13,36 @@ const actions = ['exchange', 'passthrough', 'deny'] as const;
 const noTokenPolicies = ['deny', 'allow', 'client-credentials'] as const;
 const mtlsPolicies = ['required', 'none'] as const;
 
-/** One row as it is written. */
+/** A route as it is written in the configuration, before defaults are applied. */
 export interface RouteText {
-  /** A host or a glob of labels, without a port: see `hostMatcher`. */
+  /** The host name that the route applies to, without a port. It may be a glob, such as `*.example.com`. */
   readonly host: string;
   /** The token's audience. Required for an exchange without `scopes`. */
   readonly audience?: string;
-  /** Default: none. */
+  /** OAuth scopes to request in the exchange. Default: none. */
   readonly scopes?: readonly string[];
-  /** Default: the issuer's. */
+  /** Token endpoint for the exchange. Default: the issuer's token endpoint. */
   readonly tokenUrl?: string;
-  /** `exchange` (default): replace the caller's token with one for the host. `passthrough`: forward it unchanged. `deny`: refuse the call. */
+  /**
+   * What to do with the caller's token. `exchange` (the default) replaces it with a token for the host, `passthrough`
+   * forwards it unchanged, and `deny` refuses the call.
+   */
   readonly action?: (typeof actions)[number];
   /**
-   * For a request without a caller's token. `deny` (default); `allow`: forward it unchanged, with any other credentials;
-   * `client-credentials`: with a token of the agent itself.
+   * What to do with a request that has no caller's token. `deny` (the default) refuses it. `allow` forwards it
+   * unchanged, with any other credentials that it has. `client-credentials` sends it with the agent's own token.
    */
   readonly noToken?: (typeof noTokenPolicies)[number];
   /**
-   * `required`: by mutual TLS, or not at all. `none`: in plain HTTP. Default: `required` for Services of the cluster where `mtls.mode` is `strict`, else
-   * `none`.
+   * Whether the call uses mutual TLS. `required` never falls back to plain HTTP, and `none` uses plain HTTP. The
+   * default is `required` for the cluster's Services if `mtls.mode` is `strict`, and `none` otherwise.
    */
   readonly mtls?: (typeof mtlsPolicies)[number];
 }
 
 const text = (maxLength: number) => Type.String({ minLength: 1, maxLength });
 
-/** The list as it is written: in the configuration, and in the sidecar's variable `ROUTES`. */
+/** The schema of the list of routes, both in the configuration and in the sidecar's variable `ROUTES`. */
 export const RouteTexts = Type.Array(
   Type.Unsafe<RouteText>(
     Type.Object({
@@ -62,10 +68,13 @@ export const RouteTexts = Type.Array(
   { maxItems: 256 },
 );
 
-/** Keys that only an exchange has. */
+/** The keys that apply only to the action `exchange`. */
 const exchangeKeys = ['audience', 'scopes', 'tokenUrl', 'noToken'] as const;
 
-/** Checks beyond the schema. Paths are relative to the list: `[0].host`. */
+/**
+ * Checks the rules that the schema cannot express. The paths of the violations are relative to the list, such as
+ * `[0].host`.
+ */
 export function routeViolations(rows: readonly RouteText[]): readonly Violation[] {
   return rows.flatMap(violations);
 }
@@ -96,7 +105,7 @@ function urlProblem(url: string): string | undefined {
   return parsed.username + parsed.password === '' ? undefined : 'must not hold a user or password';
 }
 
-/** Why a host glob is refused, if it is. */
+/** Returns the reason why a host glob is invalid, or undefined if it is valid. */
 export function hostProblem(glob: string): string | undefined {
   if (glob.startsWith('[')) return authorityOf(glob) === undefined ? 'is no IPv6 address in brackets' : undefined;
   if (/:\d*$/.test(glob)) return 'is compared without a port; remove it';
@@ -109,7 +118,10 @@ export function hostProblem(glob: string): string | undefined {
   return labels.filter((label) => label === '**').length > 1 ? 'may have "**" once' : undefined;
 }
 
-/** Suggests the ASCII form, `: write xn--tda.example` (RFC 5891); empty if there is none. */
+/**
+ * Returns the end of a message that suggests the ASCII form (RFC 5891), such as `: write xn--tda.example`. It is empty
+ * if there is no such form.
+ */
 function asciiOf(glob: string): string {
   const ascii = domainToASCII(glob);
   return ascii === '' ? '' : `: write ${ascii}`;

@@ -1,4 +1,4 @@
-/** The settings of what sidecars record about calls: traces and audit lines. */
+/** The schema and defaults of the `trace` and `audit` sections, which control what sidecars record about calls. */
 
 import { Type } from 'typebox';
 import { Endpoint } from '../../api/agent-runtime.ts';
@@ -7,7 +7,10 @@ import { oneOf } from '../../api/schema.ts';
 export const perSecond = { minimum: 1, maximum: 10_000 } as const;
 
 export const TraceSection = Type.Object({
-  /** Address of the OpenTelemetry collector. Agents may always reach the platform's; one that a namespace or AgentRuntime names is a host like any other. */
+  /**
+   * Address of the OpenTelemetry collector. Agents may always reach the collector that the platform sets. A collector
+   * that a namespace or an AgentRuntime sets is treated like any other outbound host.
+   */
   endpoint: Endpoint,
   /** Protocol of the collector (OTLP). */
   protocol: oneOf(['grpc', 'http']),
@@ -18,11 +21,18 @@ export const TraceSection = Type.Object({
     /** Share of traces that `probabilistic` keeps. */
     rate: Type.Number({ minimum: 0, maximum: 1 }),
   }),
-  /** Spans that one sidecar exports a second. Further ones are dropped and counted. */
+  /** The maximum number of spans that one sidecar exports per second. Further spans are dropped and counted. */
   maxSpansPerSecond: Type.Integer(perSecond),
-  /** Whether an outbound call that carries its caller's token joins the trace of the call that brought the token. Turn it off for agents that hand work and token to another pod. */
+  /**
+   * Whether an outbound call joins the trace of the inbound call that had the same token. Turn it off for agents that
+   * pass work and its token on to another pod.
+   */
   joinByToken: Type.Boolean(),
-  /** Whether application containers get the `OTEL_*` variables of the collector, if `endpoint` is set or the default collector's Service exists. Containers with tracing settings of their own or with `envFrom` never do. */
+  /**
+   * Whether application containers get `OTEL_*` variables that point to the collector. They are added only if
+   * `endpoint` is set or the default collector's Service exists. Containers with their own tracing variables or with
+   * `envFrom` never get them.
+   */
   application: Type.Boolean(),
 });
 export type TraceSection = Type.Static<typeof TraceSection>;
@@ -45,9 +55,15 @@ export const userForms = ['name', 'id', 'hash', 'none'] as const;
 export const AuditSection = Type.Object({
   /** Which decisions get an audit line. */
   lines: oneOf(auditedDecisions),
-  /** Lines that one sidecar writes a second, for allowed and refused calls each. Further ones are summed up every 10 s. */
+  /**
+   * The maximum number of audit lines that one sidecar writes per second, counted separately for allowed and refused
+   * calls. Further calls are summarised every 10 seconds.
+   */
   linesPerSecond: Type.Integer(perSecond),
-  /** How lines and reports name the user: `name` is the claim `preferred_username`, else `sub`; `id` is `sub`; `hash` is a digest of issuer and `sub`. */
+  /**
+   * How audit lines and reports identify the user. `name` uses the claim `preferred_username`, or `sub` if that is
+   * missing. `id` uses `sub`, `hash` uses a digest of the issuer and `sub`, and `none` leaves the user out.
+   */
   user: oneOf(userForms),
 });
 export type AuditSection = Type.Static<typeof AuditSection>;

@@ -1,4 +1,7 @@
-/** Warns when an edit of an AgentRuntime cannot reach its running pods or its OAuth client, and names another way. */
+/**
+ * Warns at admission when an edit of an AgentRuntime cannot reach its running pods or its OAuth client. The edit may be
+ * meant to revoke access, so the warnings also suggest a quarantine.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
@@ -7,7 +10,10 @@ import { accessFieldsOf } from '../../config/injection/access-settings.ts';
 import type { Layers } from '../../config/layers.ts';
 import { runtimeConfig } from '../../config/merge-cache.ts';
 
-/** `lastGood` is undefined if the layers cannot be read. The warnings quote no layer, which the user may not be allowed to read. */
+/**
+ * `lastGood` is undefined if the layers cannot be read. The warnings never quote a layer, because the user may not have
+ * permission to read it.
+ */
 export function heldEditWarnings(
   runtime: AgentRuntime,
   before: AgentRuntime | undefined,

@@ -1,4 +1,4 @@
-/** What the API server must allow the validating webhooks. */
+/** The RBAC permissions that the validating webhooks need. */
 
 import { targetResources } from '../../api/kinds.ts';
 import { apiGroup } from '../../api/names.ts';

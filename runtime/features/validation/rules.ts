@@ -1,4 +1,7 @@
-/** The validation rules of each resource that its schema cannot express. */
+/**
+ * The validation rules for AgentRuntimes and AgentCards that their CRD schemas cannot express. `webhook.ts` applies
+ * them.
+ */
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
@@ -15,24 +18,30 @@ import { rowOf, workloadRows } from '../../workload/kinds.ts';
 /** A resource that targets one workload. */
 export type Targeted = KubeObject & { readonly spec: { readonly targetRef: TargetRef } };
 
-/** All rules are pure. */
+/** The rules for one kind of resource. All of them are pure functions. */
 export interface ValidationRules<T extends Targeted> {
   readonly webhook: { readonly name: string; readonly path: string };
   readonly kind: Kind<T>;
-  /** Why the spec is refused, starting with the path. Violations that `before` already had are tolerated. */
+  /**
+   * Returns the reason to reject the spec, starting with the field's path. Violations that `before` already had are
+   * tolerated.
+   */
   refusal?(spec: T['spec'], before: T['spec'] | undefined): string | undefined;
-  /** Each warning starts with its path. */
+  /** Returns warnings about the spec, each starting with the field's path. */
   warnings(spec: T['spec']): readonly string[];
   /** Warns about the effect of a deletion on the workload. The deletion proceeds regardless. */
   deletionWarning?(resource: T): string | undefined;
-  /** Whether `other`, which has the same target, blocks `candidate`. By default it does. */
+  /**
+   * Whether `other`, which has the same target, prevents `candidate` from being admitted. If this rule is omitted, it
+   * always does.
+   */
   conflictsWith?(candidate: T, other: T): boolean;
 }
 
 /**
- * Warns about an unsupported target kind; `cannot` names the consequence.
- * It is only a warning: the resource is harmless and its status says the same. Existence is left
- * to the controller, since objects may be created in any order.
+ * Warns about an unsupported kind of target. `cannot` describes the consequence. This is not an error, because the
+ * resource is harmless and its status reports the same. Whether the target exists is not checked, because objects may
+ * be created in any order.
  */
 function kindWarning(ref: TargetRef, cannot: string): readonly string[] {
   if (rowOf(ref) !== undefined) return [];
@@ -51,7 +60,10 @@ export const agentRuntimeRules: ValidationRules<AgentRuntime> = {
   deletionWarning,
 };
 
-/** Based on the status, which shows whether the pods have an enforcing proxy. */
+/**
+ * Describes what deleting the AgentRuntime does to its workload. The status shows whether the pods have a proxy that
+ * enforces tokens.
+ */
 function deletionWarning({ spec, status }: AgentRuntime): string | undefined {
   const { kind, name } = spec.targetRef;
   const reasonOf = (asked: string) => conditionOf(status, asked)?.reason;
@@ -77,10 +89,11 @@ export const agentCardRules: ValidationRules<AgentCard> = {
   kind: kinds.agentCard,
   refusal: ({ syncPeriod }, before) => {
     const problem = syncPeriod === before?.syncPeriod ? undefined : syncPeriodProblem(syncPeriod);
-    // Refused at admission, so that the user need not find it in the status.
+    // Reject the period at admission, so that the user does not have to find the error in the status.
     return problem && `spec.syncPeriod: ${problem}.`;
   },
   warnings: ({ targetRef }) => kindWarning(targetRef, 'cannot have its card fetched'),
-  // The operator withdraws the card it generated as soon as there is one made by hand.
+  // A generated card does not block a user's card, because the operator deletes the generated card once the user's
+  // exists.
   conflictsWith: (candidate, other) => isGenerated(candidate) || !isGenerated(other),
 };

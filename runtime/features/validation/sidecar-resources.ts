@@ -1,4 +1,4 @@
-/** Judges the resources that a new or changed AgentRuntime sets for its sidecar. */
+/** Validates the `sidecarResources` of a new or changed AgentRuntime against the platform's bounds. */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { PlatformConfig } from '../../config/schema/platform.ts';
@@ -11,8 +11,11 @@ interface Verdict {
 }
 
 /**
- * A stored value that a lowered bound no longer allows gets only a warning, so that other fields can still be changed. `bounds`
- * is undefined while the platform's configuration cannot be read; the status then reports a value that is outside them.
+ * Rejects new values that are out of bounds. An unchanged value that a tightened bound no longer allows gets only a
+ * warning, so that other fields can still be edited.
+ *
+ * `bounds` is undefined while the platform's configuration cannot be read. A value out of bounds is then admitted, and
+ * the status reports it later.
  */
 export function judgeResources(
   { spec }: AgentRuntime,

@@ -1,4 +1,7 @@
-/** The validating webhooks: list live, apply the rules of the resource, and answer with a sentence that says what to do. */
+/**
+ * The validating webhooks for AgentRuntimes and AgentCards. They apply the rules in `rules.ts` and make sure that no
+ * two resources of one kind target the same workload.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { AgentCard } from '../../api/agent-card.ts';
@@ -17,7 +20,7 @@ import { agentCardRules, agentRuntimeRules, type Targeted, type ValidationRules 
 import { judgeResources } from './sidecar-resources.ts';
 
 export interface ValidatorOptions {
-  /** Resources are listed live, since the cache may miss one that was just accepted. */
+  /** Reads directly from the API server, because the cache may miss a resource that was just admitted. */
   readonly live: LiveReader;
   readonly operatorNamespace: string;
 }
@@ -54,16 +57,17 @@ async function againstSettings(
 const acceptedSpec: readonly string[] = ['TargetUnchanged', 'TargetFree'];
 
 /**
- * Refuses a second AgentCard for a workload, one in a system namespace, and a sync period out of bounds. A generated card never
- * blocks a hand-made one, but is refused if one exists.
+ * Rejects a second AgentCard for a workload, an AgentCard in a system namespace, and a sync period out of bounds. A
+ * generated card never blocks a card that a user creates, but a user's card blocks a generated one.
  */
 export function createAgentCardValidator(options: ValidatorOptions): Webhook<AgentCard> {
   return validator(agentCardRules, options);
 }
 
 /**
- * Deletions, metadata changes and terminating objects always pass, so a new rule never blocks the removal of an old object. A
- * failed list denies.
+ * Builds a webhook from a set of rules. Deletions, changes to metadata and terminating objects are always allowed, so
+ * that a new rule never blocks the removal of an old object. If the existing resources cannot be listed, the request is
+ * denied.
  */
 function validator<T extends Targeted>(rules: ValidationRules<T>, options: ValidatorOptions): Webhook<T> {
   const { webhook, kind } = rules;
@@ -127,8 +131,9 @@ async function deletionWarning<T extends Targeted>(
 }
 
 /**
- * Denies if the target is taken or cannot be checked. A resource that is being deleted still counts, since its changes stay on the
- * workload until its finalizer has run. If a race admitted several, the one with precedence is named.
+ * Returns a denial if another resource has the same target, or if that cannot be checked. A resource that is being
+ * deleted still counts, because its changes stay on the workload until its finalizer has run. If a race has admitted
+ * several resources, the message names the one that takes precedence.
  */
 async function targetProblem<T extends Targeted>(
   object: T,

@@ -1,4 +1,7 @@
-/** Reads what the warnings about protection need. It sends requests only where a warning is possible, and never fails a review. */
+/**
+ * Reads the AgentRuntimes, workloads and Services needed to warn that a workload would be unprotected. It calls the API
+ * server only when a warning is possible, and a failed read never fails the admission review.
+ */
 
 import type { AgentRuntime } from '../../../api/agent-runtime.ts';
 import type { Service } from '../../../api/kubernetes.ts';
@@ -16,7 +19,7 @@ export interface ProtectionSources {
   readonly reader: Reader;
   readonly live: LiveReader;
   readonly layers: LayerReader;
-  /** The install injects only in namespaces labelled `rossoctl-enabled: "true"`. */
+  /** Whether the install injects pods only in namespaces labelled `rossoctl-enabled: "true"`. */
   readonly needsEnabledNamespace: boolean;
 }
 
@@ -37,7 +40,10 @@ export function workloadWarnings(workload: Workload, namespace: string, sources:
   return enrolling === undefined ? [] : allWarnings(enrolling, workload, namespace, sources);
 }
 
-/** Only the leader caches workloads, so they are read from the API server. The status reports what this limit misses. */
+/**
+ * The maximum number of workloads that are read for one Service. Only the leader caches workloads, so each read is a
+ * request to the API server. Problems in the remaining workloads still appear in their AgentRuntime's status.
+ */
 const mostWorkloads = 10;
 
 export async function serviceWarnings(
@@ -70,7 +76,7 @@ function allWarnings(
   return bypassWarnings(enrolling, workload, known(() => reader.list(services, { namespace })) ?? []);
 }
 
-/** Undefined while the settings are not known or not valid. */
+/** Returns the AgentRuntime with its effective settings, or undefined while the settings are unknown or invalid. */
 function enrollingOf(runtime: AgentRuntime, namespace: string, sources: ProtectionSources): Enrolling | undefined {
   const { reader, needsEnabledNamespace } = sources;
   return known(() => {

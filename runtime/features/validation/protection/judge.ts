@@ -1,4 +1,7 @@
-/** The admission warnings for a workload that asks for protection and would not get it. */
+/**
+ * Decides on the admission warnings for an enrolled workload that would not be protected, either because its pods get
+ * no proxy or because a Service bypasses the proxy.
+ */
 
 import type { AgentRuntime } from '../../../api/agent-runtime.ts';
 import type { Service } from '../../../api/kubernetes.ts';
@@ -19,7 +22,7 @@ export interface Enrolling {
   readonly requiredIn: Readonly<Record<string, string>> | undefined;
 }
 
-/** `workload` is undefined if it does not exist yet. */
+/** Warns if the workload's pods would get no proxy. `workload` is undefined if it does not exist yet. */
 export function missingProxyWarnings(
   { runtime, effective, requiredIn }: Enrolling,
   workload?: Workload,
@@ -28,14 +31,20 @@ export function missingProxyWarnings(
   return missingProxyParts({ spec: runtime.spec, templateLabels, gates: effective.gates, requiredIn }) ?? [];
 }
 
-/** Whether its pods get a proxy that Services have to lead to, unless their labels opt out. */
+/**
+ * Whether the pods get a proxy in `proxy-sidecar` mode, which captures no traffic, so that Services must target the
+ * proxy's port. Labels on the pod template that opt out are not considered here.
+ */
 export function hasExplicitProxy({ runtime, effective: { config, gates }, requiredIn }: Enrolling): boolean {
   const isEnabled = requiredIn === undefined || requiredIn[labels.enabled] === 'true';
   const off = injectionSwitch({ type: runtime.spec.type, templateLabels: {}, isEnabled, gates });
   return config.authBridge.mode === 'proxy-sidecar' && gates.envoyProxy && off === undefined;
 }
 
-/** `services` may include Services that do not select the workload. */
+/**
+ * Warns about Services that reach the application without passing its proxy. `services` may include Services that do
+ * not select the workload.
+ */
 export function bypassWarnings(
   enrolling: Enrolling,
   workload: Workload,

@@ -1,4 +1,7 @@
-/** The webhook that warns when a Service or a new workload would let callers in without a token. It refuses nothing. */
+/**
+ * The webhook that warns when a Service or a new workload would let callers in without a token. It never denies a
+ * request.
+ */
 
 import { kinds } from '../../../api/kinds.ts';
 import type { Service } from '../../../api/kubernetes.ts';
@@ -8,7 +11,10 @@ import { rowOf, workloadRows } from '../../../workload/kinds.ts';
 import { workloadOf } from '../../../workload/workload.ts';
 import { type ProtectionSources, serviceWarnings, workloadWarnings } from './gather.ts';
 
-/** The three objects can be applied in any order, and only the review of the last one sees them all. */
+/**
+ * An AgentRuntime, its workload and its Service can be applied in any order, and only the review of the last one sees
+ * all three. This webhook covers the cases where the workload or the Service comes last.
+ */
 export function createProtectionWebhook(sources: ProtectionSources): Webhook {
   const admitted = { kind: 'allow', reason: 'NotChecked', note: 'This webhook only warns.' } as const;
   return {
