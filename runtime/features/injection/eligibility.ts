@@ -1,4 +1,7 @@
-/** The decision whether a pod is injected at all: ordered steps, each with a reason a person can read. */
+/**
+ * Decides whether a pod is injected at all. The checks run in order, and each records a reason that can be shown to the
+ * user.
+ */
 
 import { labels } from '../../api/names.ts';
 import { neverInjected } from '../../api/system-namespaces.ts';
@@ -6,13 +9,13 @@ import type { Layers } from '../../config/layers.ts';
 import { type FeatureGates, gateDefaults } from '../../config/schema/feature-gates.ts';
 import { type DecisionStep, type InjectionReason, type Snapshot, unknownOwner } from './snapshot.ts';
 
-/** The steps taken. `settled` is set if one of them ruled out injection. */
+/** The checks that were run. `settled` is set if one of them ruled out injection. */
 export interface Eligibility {
   readonly steps: readonly DecisionStep[];
   readonly settled?: { readonly reason: InjectionReason; readonly note: string; readonly warning?: boolean };
 }
 
-/** The input of the first steps, which needs no API request. */
+/** The input of the first checks, which is available without a request to the API server. */
 export type Basics = Pick<Snapshot, 'operation' | 'pod' | 'layers' | 'namespace' | 'operatorNamespace'>;
 
 /** Why a step passed, or why it rules out injection. */
@@ -31,12 +34,15 @@ const basicChecks: readonly Check<Basics>[] = Object.freeze([
 
 const checks: readonly Check<Snapshot>[] = Object.freeze([...basicChecks, ['AgentRuntime', hasRuntime]]);
 
-/** The steps that need only the pod and the gates. If they rule out injection, nothing else is read, so no failed read can deny the pod. */
+/**
+ * Runs the checks that need only the pod and the feature gates. If they rule out injection, nothing else has to be
+ * read, so a failed read cannot deny the pod.
+ */
 export function basicEligibility(basics: Basics): Eligibility {
   return through(basicChecks, basics);
 }
 
-/** All steps up to the AgentRuntime gate. */
+/** Runs all checks, including whether an AgentRuntime targets the pod's workload. */
 export function eligibility(snapshot: Snapshot): Eligibility {
   return through(checks, snapshot);
 }
@@ -55,7 +61,7 @@ function through<S>(checks: readonly Check<S>[], subject: S): Eligibility {
   return { steps };
 }
 
-/** The merged gates. Unreadable layers are skipped here and handled in a later step. */
+/** Merges the feature gates. Unreadable layers are skipped here, and `judge.ts` handles them later. */
 function statedGates(layers: Layers): FeatureGates {
   return layers.gates.reduce<FeatureGates>((gates, { values }) => ({ ...gates, ...values }), gateDefaults);
 }
@@ -67,7 +73,7 @@ function isPod({ pod, operation }: Basics): Answer {
   return { pass: 'a Pod is being created' };
 }
 
-/** Repeats the webhook's namespace selector. */
+/** Excludes system namespaces. The webhook's namespace selector does the same, so this is a second safeguard. */
 function isForWorkloads({ namespace, operatorNamespace }: Basics): Answer {
   if (neverInjected(namespace, operatorNamespace) === undefined) {
     return { pass: `${namespace} is no system namespace` };

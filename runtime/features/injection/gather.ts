@@ -37,15 +37,17 @@ export interface Sources {
   /** Whether the API server is 1.29 or later. */
   readonly nativeSidecars: () => boolean;
   readonly operatorNamespace: string;
-  /** The operator's Service, if it is not the install's. */
+  /** The name of the operator's Service, if it is not the default. */
   readonly webhookService?: string;
   readonly quarantine: Watch<ConfigMap>;
 }
 
 /**
- * With a warm cache, only a pod that claims to be injected or belongs to a Job costs a request. A failed read throws, which
- * denies. Pods ruled out by labels or gates need no request, so the kill switch works without the API server, except
- * in a namespace with a closed agent.
+ * Collects the snapshot that `judge` decides on. A failed read throws, which denies the pod.
+ *
+ * With a warm cache, the API server is called only for a pod that claims to be injected or belongs to a Job. Pods that
+ * labels or feature gates rule out need no request, so the kill switch works even without the API server. The exception
+ * is a namespace with a quarantined agent, where the owner of every new pod is looked up.
  */
 export async function gather(request: AdmissionRequest<Pod>, sources: Sources): Promise<Snapshot> {
   const { reader, layers, nativeSidecars, operatorNamespace } = sources;
@@ -81,7 +83,8 @@ export async function gather(request: AdmissionRequest<Pod>, sources: Sources): 
     quarantine: quarantineReasonOf(reader, sources.quarantine, { namespace, runtime, workload: podOwner(owner) }),
     csiDriver: driver !== undefined && csiRefusal === undefined,
     csiRefusal,
-    // An install that does not watch the collector's namespace cannot know, and injects only for a collector that is named.
+    // An install that does not watch the collector's namespace cannot tell. It adds tracing variables only if
+    // `trace.endpoint` is set.
     hasDefaultCollector: known(() => reader.get(services, defaultCollector)) !== undefined,
     nativeSidecars: nativeSidecars(),
     operatorHost: operatorHost({ namespace: operatorNamespace, webhookService: sources.webhookService }),
@@ -95,8 +98,9 @@ function isRuledOut(basics: Basics, { reader, quarantine }: Sources): boolean {
 }
 
 /**
- * The Pod Security level and the range of users must not be guessed, so a cache miss is read live. OpenShift adds the range a moment
- * after the namespace is created, and before it admits a pod there.
+ * Reads the Namespace, from the API server if the cache lacks it or is out of date. Its Pod Security level and user ID
+ * range must not be guessed. OpenShift adds the range shortly after the namespace is created and before it admits any
+ * pod there, so a pod with an SCC annotation means that the range exists.
  */
 async function readNamespace({ metadata }: Pod, name: string, { reader, live }: Sources) {
   const cached = reader.get(namespaces, { name });
@@ -104,7 +108,10 @@ async function readNamespace({ metadata }: Pod, name: string, { reader, live }: 
   return cached === undefined || isBehind ? await live.get(kinds.namespace, { name }) : cached;
 }
 
-/** For a pod that claims to be injected, reads its template live. */
+/**
+ * Whether this webhook added the pod's injected containers earlier in the same request. To find out, it reads the pod's
+ * template from the API server.
+ */
 async function readOrigin(pod: Pod, owner: Owner, request: AdmissionRequest<Pod>, sources: Sources): Promise<boolean> {
   if (markerOf(pod).state !== 'claimed') return false;
   const { user, namespace, dryRun } = request;
@@ -119,7 +126,10 @@ export function runtimeOf(owner: Owner, runtimes: readonly AgentRuntime[]): Agen
   return firstRuntime(runtimes.filter(({ spec }) => matches(owner, spec.targetRef)));
 }
 
-/** A cache miss is confirmed by one live list. */
+/**
+ * Finds the AgentRuntime that targets the owner. If the cache has none, that is confirmed with one request to the API
+ * server.
+ */
 async function readRuntime(
   owner: Owner,
   namespace: string,
@@ -153,7 +163,7 @@ async function readBetween(
   }
 }
 
-/** The owner as messages name it. */
+/** Converts the owner to the kind and name that messages show. */
 export function podOwner(owner: Owner): PodOwner | undefined {
   return 'none' in owner ? undefined : { kind: owner.kind ?? unknownOwner, name: owner.name };
 }

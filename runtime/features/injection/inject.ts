@@ -1,4 +1,4 @@
-/** Adds the decided containers, volumes and annotations to a pod. */
+/** Builds the injected containers, volumes and annotations, and adds them to a pod. */
 
 import type { Container, EnvVar, Pod, PodSpec, ResourceRequirements, Volume } from '../../api/kubernetes.ts';
 import { annotations, containers } from '../../api/names.ts';
@@ -17,7 +17,7 @@ import type { Sidecar } from './containers/sidecar.ts';
 import { spiffeHelper } from './containers/spiffe-helper.ts';
 import { whyLeftAlone } from './containers/trace-variables.ts';
 
-/** In the order in which they start. */
+/** The builder of each container, in the order in which the containers start. */
 const builders: readonly (readonly [ContainerName, (build: BuilderInput) => Sidecar])[] = Object.freeze([
   [containers.proxyInit, proxyInit],
   [containers.envoyProxy, envoyProxy],
@@ -36,7 +36,7 @@ export interface Additions {
   readonly proxyPort: number | undefined;
   /** The application probes that the sidecar forwards. */
   readonly probing: Probing;
-  /** For application containers that configure no tracing themselves. */
+  /** The variables for application containers that do not configure tracing themselves. */
   readonly traceVariables: readonly EnvVar[];
   readonly pullSecrets: readonly string[];
   readonly podUser: number | undefined;
@@ -68,14 +68,15 @@ export function additions(build: BuilderInput, traceVariables: readonly EnvVar[]
 }
 
 /**
- * Our init containers go first, so that the traffic of the user's is captured too. Ordinary containers and volumes go last.
- * Unchanged subtrees are shared with `pod`. A volume that the user declares under one of our names is kept (see `svidDirectory`).
+ * Returns the pod with the additions. The injected init containers go first, so that traffic from the user's init
+ * containers is captured too. Ordinary containers and volumes go last. If the user has declared a volume with the name
+ * of an injected one, the user's is kept (see `svidDirectory`). The result shares unchanged subtrees with `pod`.
  */
 export function inject(pod: Pod, added: Additions): Pod {
   const { initContainers, containers: own, volumes, resources } = pod.spec;
   const declared = new Set((volumes ?? []).map(({ name }) => name));
   const missing = added.volumes.filter(({ name }) => !declared.has(name));
-  // An ordinary proxy container is not there yet while init containers run.
+  // Without native sidecars the proxy is not running yet during init containers, so they must not be pointed at it.
   const before = added.plain.length === 0 ? withProxyVariables(initContainers ?? [], added) : (initContainers ?? []);
   const probed = (all: readonly Container[]) => all.map((container) => probedBySidecar(container, added.probing));
   const traced = own.map((container) =>

@@ -1,4 +1,7 @@
-/** The injection decision: checks eligibility, configuration and conflicts, and builds the injected pod. */
+/**
+ * Makes the injection decision for one pod. It checks eligibility, configuration and conflicts, and builds the injected
+ * pod.
+ */
 
 import { annotations, spiffeId } from '../../api/names.ts';
 import {
@@ -25,7 +28,7 @@ import { scrapeWarnings } from './scrapes.ts';
 import { malformation } from './shape.ts';
 import { conflictFacts, type DecisionStep, type Judgement, type PodRefusal, type Snapshot } from './snapshot.ts';
 
-/** Pure. Never throws, whatever the pod, its labels or the layers contain. */
+/** A pure function that never throws, whatever the pod, its labels or the layers contain. */
 export function judge(snapshot: Snapshot): Judgement {
   const judged = judgeInjection(snapshot);
   const refusal = quarantineRefusal(snapshot, judged);
@@ -79,7 +82,10 @@ function judgeConfig(snapshot: Eligible, steps: readonly DecisionStep[], marker:
   return { ...judged, components, effective };
 }
 
-/** The template's hash matches the valid layers alone. The broken layer thus contributed nothing, and new pods are unaffected. */
+/**
+ * Whether the hash on the pod's template equals the hash of the valid layers alone. If so, a broken layer contributed
+ * nothing to this workload, and its new pods can be admitted.
+ */
 function isAsRolled({ pod, runtime, layers }: Eligible): boolean {
   return pod.metadata.annotations?.[annotations.configHash] === workloadHash(layers, runtime);
 }
@@ -130,7 +136,7 @@ function identityOf({ snapshot, pod, effective, components }: EligibleFacts): st
 
 function spiffeWarnings({ snapshot, pod, effective }: EligibleFacts): readonly string[] {
   if (!lacksCsiDriver(pod, effective, snapshot.csiDriver)) return [];
-  // SPIRE is optional.
+  // SPIRE is optional, so a missing driver gets a warning only if something asks for a SPIFFE identity.
   if (snapshot.csiRefusal === undefined && spiffeDemand(effective, pod.metadata.labels) === undefined) return [];
   const why = snapshot.csiRefusal ?? `the cluster has no CSI driver ${spiffeCsiDriver}`;
   return [`SpiffeUnavailable: the pod runs without a SPIFFE identity, ${why}`];

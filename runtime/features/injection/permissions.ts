@@ -1,4 +1,4 @@
-/** What the API server must allow the injection webhook, and why. */
+/** The RBAC permissions that the injection webhook needs, with the reason for each. */
 
 import { apiGroup } from '../../api/names.ts';
 import type { Permission } from '../../engine/types.ts';

@@ -20,12 +20,12 @@ import { traceVariables } from './containers/trace-variables.ts';
 import { type Additions, additions } from './inject.ts';
 import type { InjectionFacts, PodRefusal, Snapshot } from './snapshot.ts';
 
-/** A snapshot that has passed every gate. */
+/** The snapshot of a pod that has passed all checks in `eligibility.ts`. */
 export type Eligible = Snapshot & { readonly pod: Pod; readonly runtime: AgentRuntime };
 
 export type EligibleFacts = InjectionFacts & { readonly snapshot: Eligible };
 
-/** What would be added, or why it cannot be: no free port, a volume name that is taken. */
+/** Returns the additions, or a refusal if there is no free port or a volume name is already taken. */
 export function plannedAdditions(facts: EligibleFacts): Additions | PodRefusal {
   const { snapshot, pod, effective, components } = facts;
   const exclusions = portExclusions(pod.metadata.annotations);
@@ -48,7 +48,7 @@ export function plannedAdditions(facts: EligibleFacts): Additions | PodRefusal {
     exclusions: { outbound, inbound },
     probes: probedPaths(pod.spec),
     applicationProbes: components.containers[containers.proxyInit].inject ? applicationProbes(pod.spec, inbound) : [],
-    // An invalid path opens nothing, and the AgentCard reports it.
+    // An invalid card path is ignored here. The AgentCard's status reports it.
     cardPath: 'path' in card ? card.path : undefined,
     explicit: explicitProxyOf(facts),
     credentialsSecret: credentialsSecretName(snapshot.namespace, name),
@@ -88,8 +88,9 @@ function federatedClientId({ snapshot, pod, effective: { config }, components }:
 }
 
 /**
- * `proxy-init` moves a pod from OpenShift's restricted SCC to one that assigns no users. Containers that other webhooks add would
- * then run as their image's user, so the pod gets the one that the restricted SCC would have given them.
+ * Returns the `runAsUser` to set on the pod. On OpenShift, `proxy-init` moves a pod from the restricted SCC to one that
+ * assigns no user. Containers that other webhooks add would then run as their image's user, so the pod gets the user
+ * that the restricted SCC would have assigned.
  */
 function podUser({ pod, components }: InjectionFacts, ranges: IdRanges | undefined): number | undefined {
   const scc = pod.metadata.annotations?.[sccAnnotation] ?? '';

@@ -1,4 +1,7 @@
-/** A new pod of a closed agent is closed from its start, or refused. */
+/**
+ * Makes sure that a quarantine also holds for new pods. A new pod of a quarantined agent is denied unless its proxy
+ * will block traffic from the start.
+ */
 
 import type { Pod } from '../../api/kubernetes.ts';
 import { containers } from '../../api/names.ts';
@@ -7,7 +10,10 @@ import { containerOf } from '../../config/injection/components.ts';
 import { markerOf } from '../../config/injection/marker.ts';
 import type { Judgement, PodRefusal, Snapshot } from './snapshot.ts';
 
-/** Undefined if the agent is open, or `judged` can stand. */
+/**
+ * Returns a refusal if the pod would escape its agent's quarantine. Returns undefined if there is no quarantine, or if
+ * the decision in `judged` is safe.
+ */
 export function quarantineRefusal(snapshot: Snapshot, judged: Judgement): PodRefusal | undefined {
   const { quarantine, pod, isAddedAtAdmission } = snapshot;
   const { decision } = judged;
@@ -22,8 +28,9 @@ export function quarantineRefusal(snapshot: Snapshot, judged: Judgement): PodRef
 }
 
 /**
- * True in the second call for a pod whose origin is not known. The verification alone would pass any tag of the image, also that of
- * a release which does not know the variable.
+ * Whether the pod passed verification and has exactly the configured proxy image. This lets a pod through when the
+ * webhook is called a second time and cannot find the pod's template. Verification alone is not enough, because it
+ * accepts any image tag, including a release that ignores the quarantine variable.
  */
 function isAsBuiltNow(pod: Pod, { decision, effective }: Judgement): boolean {
   const isVerified = decision.reason === 'AlreadyInjected' && effective !== undefined;

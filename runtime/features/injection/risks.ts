@@ -9,7 +9,10 @@ import { portExclusions } from '../../config/injection/port-exclusions.ts';
 import { isHttps, portOf, probesOf } from './containers/probes.ts';
 import type { InjectionFacts } from './snapshot.ts';
 
-/** Each says which container or field, what follows, and what to do. Empty where nothing redirects the pod's traffic. */
+/**
+ * Returns warnings that each name the container or field, the consequence and the fix. There are none if the pod's
+ * traffic is not redirected.
+ */
 export function riskWarnings({ pod, components }: InjectionFacts): readonly string[] {
   if (!components.containers[containers.proxyInit].inject) return [];
   const own = allContainers(pod.spec).filter(({ name }) => !meshContainers.includes(name));
@@ -26,7 +29,10 @@ export function riskWarnings({ pod, components }: InjectionFacts): readonly stri
 const sharedProcesses =
   'shareProcessNamespace is true, so a container of the pod that is root or may trace reads the tokens and keys of the sidecar; leave it out';
 
-/** Only the kubelet can use an HTTPS port. For other callers the proxy terminates TLS and forwards plain HTTP. */
+/**
+ * Warns about ports with HTTPS probes. Only the kubelet can use such a port, because for other callers the proxy
+ * terminates TLS and forwards plain HTTP.
+ */
 function tlsProbes(container: Container, open: readonly number[]): readonly string[] {
   const ports = probesOf(container).flatMap((probe) =>
     probe.httpGet && isHttps(probe.httpGet) ? [portOf(probe.httpGet.port, container)] : [],
@@ -38,7 +44,10 @@ function tlsProbes(container: Container, open: readonly number[]): readonly stri
   );
 }
 
-/** The kubelet sends no token. Hooks have side effects, so unlike probes they are not exempt. */
+/**
+ * Warns about HTTP lifecycle hooks, which the kubelet sends without a token. Hooks have side effects, so unlike probes
+ * they are not exempt from the token check.
+ */
 function hooks(container: Container, open: readonly number[]): readonly string[] {
   return (['postStart', 'preStop'] as const).flatMap((hook) => {
     const asked = container.lifecycle?.[hook]?.httpGet;
@@ -70,7 +79,10 @@ function privilegeOf({ securityContext = {} }: Container, podUser: number | unde
   return runAsUser === 0 && !dropsAll ? 'runs as root and keeps the capabilities SETUID and NET_RAW' : undefined;
 }
 
-/** A mesh proxy that shares our uid is allowed, but its traffic is not redirected again. */
+/**
+ * Warns about a service mesh proxy that runs with the same uid as the sidecar. That is allowed, but its traffic is not
+ * redirected to the sidecar.
+ */
 export function meshWarnings({ snapshot, pod, effective, components }: InjectionFacts): readonly string[] {
   if (!components.containers[containers.proxyInit].inject) return [];
   const { user: uid } = sidecarIds(effective.config.proxy.uid, rangesFor(pod.spec, snapshot.idRanges));

@@ -1,4 +1,7 @@
-/** Removes the scheduling gate from a pod that gets its sidecars, or that is meant to run without them. A stray's pod gets it. */
+/**
+ * Manages the scheduling gate that keeps a pod from starting unprotected. The gate is removed from a pod that gets its
+ * sidecars or is meant to run without them. It is added to a pod whose workload is enrolled but has no AgentRuntime.
+ */
 
 import type { Pod } from '../../api/kubernetes.ts';
 import { protectionGate } from '../../api/names.ts';
@@ -8,7 +11,7 @@ import type { AdmissionDecision } from '../../engine/types.ts';
 import { gateRemoval, isGated } from '../../workload/scheduling-gate.ts';
 import type { InjectionReason, Snapshot } from './snapshot.ts';
 
-/** The reasons for which a pod gets no sidecars because somebody chose so. */
+/** The reasons that mean that a pod runs without sidecars on purpose. */
 const deliberate: readonly string[] = [
   'ToolsNotInjected',
   'OptedOut',
@@ -16,7 +19,10 @@ const deliberate: readonly string[] = [
   'NothingToInject',
 ] satisfies readonly InjectionReason[];
 
-/** Any other pod keeps the gate, so it never starts. The controller replaces it when its workload is enrolled. */
+/**
+ * Returns the decision with the gate removed or added. A pod that keeps the gate never starts, and the controller
+ * replaces it once its workload is enrolled.
+ */
 export function withGateDecided(decision: AdmissionDecision<Pod>, snapshot: Snapshot): AdmissionDecision<Pod> {
   const pod = decision.kind === 'mutate' ? decision.object : snapshot.pod;
   if (decision.kind === 'deny' || pod === undefined) return decision;
@@ -31,7 +37,9 @@ export function withGateDecided(decision: AdmissionDecision<Pod>, snapshot: Snap
   return { ...decision, warnings: [warning] };
 }
 
-/** Kubernetes allows no gate on a pod that names its node, so that one is refused. */
+/**
+ * Adds the gate to the pod. Kubernetes allows no gate on a pod that sets `nodeName`, so such a pod is denied instead.
+ */
 function heldBack(pod: Pod): AdmissionDecision<Pod> {
   const reason = 'NoAgentRuntime' satisfies InjectionReason;
   const note =

@@ -1,4 +1,6 @@
-/** Admission warnings about metrics that a pod's annotations offer to a scraper, and that the proxy keeps from it. */
+/**
+ * Warns at admission when a pod's annotations ask for its metrics to be scraped, but the proxy would block the scraper.
+ */
 
 import { annotations, containers } from '../../api/names.ts';
 import { allContainers } from '../../config/injection/components.ts';
@@ -7,7 +9,10 @@ import { matcherOf } from '../../config/schema/bypass-paths.ts';
 import { probedPaths } from './containers/probes.ts';
 import type { InjectionFacts } from './snapshot.ts';
 
-/** The annotations of each convention: the switch, the path, the port by number or name, and the one that asks for TLS. */
+/**
+ * The annotations of each monitoring system. Below its prefix, each has `scrape` and the listed annotations for the
+ * path, the port (by number or name) and TLS.
+ */
 const conventions = [
   { prefix: 'prometheus.io/', path: 'path', ports: ['port'], tls: 'scheme' },
   {
@@ -19,7 +24,10 @@ const conventions = [
   { prefix: 'metrics.dynatrace.com/', path: 'path', ports: ['port'], tls: 'secure' },
 ] as const;
 
-/** A scraper sends no token. An annotation opens nothing by itself, because open paths are open to everybody. */
+/**
+ * Scrapers send no token. The annotated path is not opened automatically, because it would then be open to every
+ * caller.
+ */
 export function scrapeWarnings({ pod, effective, components }: InjectionFacts): readonly string[] {
   if (!components.containers[containers.proxyInit].inject) return [];
   const { annotations: own = {} } = pod.metadata;
@@ -45,7 +53,7 @@ export function scrapeWarnings({ pod, effective, components }: InjectionFacts): 
   });
 }
 
-/** Without an annotation for it, every declared port is scraped. */
+/** Returns the ports that will be scraped. If no annotation names a port, all declared ports are scraped. */
 function scrapedPorts({ spec }: InjectionFacts['pod'], wanted: string | undefined): readonly number[] {
   if (wanted !== undefined && /^\d+$/.test(wanted)) return [Number(wanted)];
   return allContainers(spec)

@@ -1,4 +1,7 @@
-/** Type checks for the fields that injection reads, since no API server may have validated the object yet. */
+/**
+ * Checks the types of the fields that injection reads. The object may not have been validated yet, because mutating
+ * webhooks run before validation and the CLI reads manifests from files.
+ */
 
 import { Compile } from 'typebox/schema';
 import { isObject, member } from '../../encoding/json.ts';
@@ -13,7 +16,10 @@ const typeNames = {
 
 type Type = keyof typeof typeNames;
 
-/** A JSON schema. Unknown fields pass, and `null` stands for an absent field, as in Kubernetes. Messages name the first type. */
+/**
+ * A subset of JSON Schema. Unknown fields are allowed, and `null` means that a field is absent, as in Kubernetes. Error
+ * messages name only the first entry of `type`.
+ */
 interface Shape {
   readonly type: [Type, ...(Type | 'null')[]];
   readonly properties?: Record<string, Shape>;
@@ -127,7 +133,10 @@ export const metadataMalformation = checker(required(fields(objectMetadata)), 'm
 export const workloadMalformation = checker(workload);
 export const textsMalformation = checker(texts);
 
-/** Every admission runs the check, so it is compiled, on first use. */
+/**
+ * Returns a function that checks a value against the shape. The schema is compiled on first use, because the check runs
+ * for every admission request.
+ */
 function checker(shape: Shape, root = ''): (value: unknown, path?: string) => string | undefined {
   let validator: { Check(value: unknown): boolean } | undefined;
   return (value, path = root) => {

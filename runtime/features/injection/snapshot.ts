@@ -1,4 +1,7 @@
-/** What the injection decision knows and what it concludes: the values that pass between `gather`, `judge` and the command line. */
+/**
+ * The input (`Snapshot`) and output (`Judgement`) of the injection decision. Both the webhook and the CLI use these
+ * types.
+ */
 
 import type { AgentRuntime } from '../../api/agent-runtime.ts';
 import type { Pod } from '../../api/kubernetes.ts';
@@ -9,7 +12,7 @@ import type { Effective, Layers } from '../../config/layers.ts';
 import type { AdmissionDecision, AdmissionRequest } from '../../engine/types.ts';
 import { restrictingLevel } from '../../workload/pod-security.ts';
 
-/** The workload behind a pod, as far as the decision and its messages need it. */
+/** The workload that owns a pod. */
 export interface PodOwner {
   readonly kind: string;
   readonly name: string;
@@ -27,14 +30,17 @@ export interface Snapshot {
   readonly namespace: string;
   readonly namespaceLabels: Readonly<Record<string, string>>;
   readonly namespaceAnnotations?: Readonly<Record<string, string>> | undefined;
-  /** The users and groups that the namespace allots, if it does. */
+  /** The ranges of user and group IDs that the namespace assigns, as on OpenShift. */
   readonly idRanges?: IdRanges | undefined;
   readonly owner: PodOwner | undefined;
   /** The AgentRuntime that targets the pod's workload; the oldest when there are several. */
   readonly runtime: AgentRuntime | undefined;
-  /** There is no AgentRuntime, but the pod's workload is still enrolled, as in the middle of a restore. */
+  /**
+   * True if no AgentRuntime targets the pod's workload although the workload is still enrolled, for example during a
+   * restore.
+   */
   readonly isStray?: boolean;
-  /** Why the pod's workload is closed, if it is. */
+  /** The reason for the quarantine, if the pod's workload is quarantined. */
   readonly quarantine?: string | undefined;
   readonly layers: Layers;
   /** The SPIFFE CSI driver is installed, and the pod may mount it. */
@@ -43,16 +49,22 @@ export interface Snapshot {
   readonly csiRefusal?: string | undefined;
   /** The Service of the default `trace.endpoint` is known to exist. */
   readonly hasDefaultCollector?: boolean;
-  /** The API server knows init containers with `restartPolicy: Always` (1.29 and later). */
+  /** Whether the API server supports init containers with `restartPolicy: Always` (1.29 and later). */
   readonly nativeSidecars: boolean;
   readonly operatorNamespace: string;
-  /** Where the proxy reaches the operator (`operatorHost`). Undefined rebuilds a pod of a release in which it did not. */
+  /**
+   * The host at which the proxy reaches the operator. Undefined when rebuilding a pod of a release whose proxy did not
+   * connect to the operator.
+   */
   readonly operatorHost: string | undefined;
-  /** Our containers were added earlier in the same request: the pod's template has none of them. */
+  /**
+   * Whether the webhook added the injected containers earlier in the same request, so that they did not come from the
+   * pod's template.
+   */
   readonly isAddedAtAdmission: boolean;
 }
 
-/** One step of the decision, for people. */
+/** One step of the decision, as it is shown to the user. */
 export interface DecisionStep {
   readonly step: string;
   readonly passed: boolean;
@@ -78,7 +90,7 @@ export type InjectionReason =
   | 'Quarantined'
   | ConflictReason;
 
-/** A request refused: the reason and one sentence with the remedy. */
+/** Why a pod is denied. `note` is the message for the user, including the remedy. */
 export interface PodRefusal {
   readonly reason: InjectionReason;
   readonly note: string;
@@ -94,7 +106,7 @@ export interface Judgement {
   readonly effective?: Effective | undefined;
   /** The SPIFFE ID that the pod will have, derived as in the controller. Absent without SPIFFE. */
   readonly identity?: string | undefined;
-  /** For each application container, why it got no `OTEL_*` variables; undefined if it did. */
+  /** Maps each application container to the reason why it got no `OTEL_*` variables, or to undefined if it got them. */
   readonly untraced?: ReadonlyMap<string, string | undefined>;
 }
 
@@ -105,7 +117,7 @@ export interface InjectionFacts {
   readonly components: Components;
 }
 
-/** The input of the conflict rules, which pods share with templates. */
+/** Builds the input of the conflict checks, which are used for both pods and pod templates. */
 export function conflictFacts({ snapshot, pod, effective, components }: InjectionFacts): ConflictFacts {
   const { namespace, namespaceLabels, idRanges, csiDriver, csiRefusal } = snapshot;
   const where = { namespace, restrictingLevel: restrictingLevel(namespaceLabels, snapshot.runtime), idRanges };

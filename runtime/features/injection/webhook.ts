@@ -1,4 +1,7 @@
-/** The mutating webhook: gathers, judges, answers. */
+/**
+ * The mutating webhook that injects sidecars into new pods. `gather.ts` reads the cluster's state and `judge.ts` makes
+ * the decision.
+ */
 
 import { kinds } from '../../api/kinds.ts';
 import type { Pod } from '../../api/kubernetes.ts';
@@ -24,7 +27,9 @@ export const notAPod: AdmissionDecision<Pod> = Object.freeze({
   note: 'the request is not about a Pod',
 });
 
-/** Never writes, so `dryRun` needs no handling. A failed read throws, which denies. */
+/**
+ * The webhook has no side effects, so a dry run needs no special handling. A failed read throws, which denies the pod.
+ */
 export function createAuthBridgeWebhook(sources: Sources): Webhook<Pod> {
   const { name, path } = webhooks.inject;
   return {

@@ -18,7 +18,7 @@ import { decide, isEnrolled, isInherited, release } from './decide.ts';
 
 export interface IstioMeshOptions {
   readonly operatorNamespace: string;
-  /** Empty: all. */
+  /** The namespaces that this install watches. An empty list means all. */
   readonly watched: readonly string[];
   readonly metrics: Pick<Metrics, 'gauge'>;
 }
@@ -26,10 +26,11 @@ export interface IstioMeshOptions {
 /** Undefined for a namespace that this install must not change, or that is gone. */
 type Observed = { readonly namespace: ObjectMeta; readonly hasAgents: boolean } | undefined;
 
-/** The AgentRuntime controller reports the result, from the Namespace itself. */
+/** This controller writes no status. The AgentRuntime controller reads the Namespace and reports the result. */
 export function createIstioMeshController(options: IstioMeshOptions): Controller<KubeObject, Observed> {
   const { operatorNamespace, watched, metrics } = options;
-  // All installs share one field manager, so the labels of an unwatched namespace may be another's.
+  // All installs use the same field manager, so the labels on a namespace that is not watched may belong to another
+  // install.
   const isManaged = ({ name = '' }: ObjectMeta) =>
     neverInjected(name, operatorNamespace) === undefined && (watched.length === 0 || watched.includes(name));
   return {
@@ -49,12 +50,14 @@ async function observe(cached: ObjectMeta, { reader, live }: ObserveContext): Pr
   const { name = '' } = cached;
   const hasAgents = reader.list(agentRuntimes, { namespace: name }).length > 0;
   if (!hasAgents || !isInherited(cached)) return { namespace: cached, hasAgents };
-  // The cache keeps only some of the `managedFields`.
+  // Taking the labels over rewrites all `managedFields`, and the cache keeps only some of them.
   const whole = await live.get(kinds.namespace, { name });
   return whole && { namespace: whole.metadata, hasAgents };
 }
 
-/** Only the leader exposes it. */
+/**
+ * Registers the gauge of labelled namespaces. It has a value only on the leader, where the returned source is started.
+ */
 function namespacesGauge(metrics: IstioMeshOptions['metrics'], counts: (namespace: ObjectMeta) => boolean): Source {
   let reader: Reader | undefined;
   metrics.gauge({

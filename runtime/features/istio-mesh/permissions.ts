@@ -1,4 +1,6 @@
-/** What enrolment in Istio's ambient mesh needs, besides the watches of the AgentRuntime controller. */
+/**
+ * The RBAC permissions that the Istio mesh controller needs, in addition to the watches of the AgentRuntime controller.
+ */
 
 import { policies } from '../../api/names.ts';
 import type { Permission } from '../../engine/types.ts';

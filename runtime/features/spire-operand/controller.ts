@@ -1,4 +1,8 @@
-/** The SPIRE operand controller: the platform's configuration in, the objects of Zero Trust Workload Identity Manager out. */
+/**
+ * The controller that sets up SPIRE on OpenShift. There, Zero Trust Workload Identity Manager installs SPIRE from five
+ * custom resources, called operands: one parent and four children. This controller creates them from the platform's
+ * configuration and corrects drift.
+ */
 
 import { fieldManagers } from '../../api/names.ts';
 import type { ConfigWatches, PlatformReader } from '../../config/read.ts';
@@ -22,16 +26,19 @@ export interface SpireOperandOptions {
   readonly log: Pick<Log, 'info' | 'warn'>;
 }
 
-/** What this process remembers while one CRD exists. */
+/** State that is kept between reconciles. It is reset when the parent's CRD is recreated. */
 interface Memory {
   readonly uid: string | undefined;
   isAnnounced: boolean;
   hadParent: boolean;
-  /** The warnings that still hold, each of which was reported once. */
+  /** The warnings that were already reported and still apply, so that each is reported only once. */
   notes: readonly string[];
 }
 
-/** The only primary object is the parent's CRD, so a cluster without it costs one idle watch. An uninstall releases nothing. */
+/**
+ * The only object that is reconciled is the parent's CRD, so on a cluster without that CRD the controller costs one
+ * idle watch. Uninstalling the operator leaves the operands in place.
+ */
 export function createSpireOperandController(options: SpireOperandOptions): Controller<Definition, Observed> {
   const { settings, layers, watches, files, metrics, log } = options;
   const every = (reader: Reader) => reader.list(definitions.parent).map(keyOf);
@@ -61,7 +68,8 @@ export function createSpireOperandController(options: SpireOperandOptions): Cont
     },
     decide: (observed) => {
       const { plan, warnings } = decide(observed);
-      // The events of a plan are lost if its write fails.
+      // A plan with events also has a write, and its events are lost if that write fails. So warnings wait for a
+      // reconcile without a write.
       if (plan.events !== undefined) return plan;
       const events = warnings.filter(({ note }) => !memory.notes.includes(note));
       memory.notes = warnings.map(({ note }) => note);

@@ -1,4 +1,4 @@
-/** Decides the next write to the operands, and what stands in its way. */
+/** Decides the next write to the SPIRE operands, and reports anything that prevents the operator from managing them. */
 
 import { spiffeCsiDriver } from '../../config/injection/components.ts';
 import type { KubeEvent, Plan } from '../../engine/types.ts';
@@ -11,11 +11,12 @@ import { correction, creation } from './write.ts';
 
 export interface Decision {
   /**
-   * At most one write, whose watch brings about the next. So no child is written before the parent is seen to be ours, and a failed
-   * write costs no other write its event.
+   * Contains at most one write. The watch event for that write triggers the next reconcile. This way no child is
+   * written before the parent is known to be managed by this install, and a failed write cannot lose the event of
+   * another write.
    */
   readonly plan: Plan;
-  /** What holds until somebody acts. The same on each reconcile. */
+  /** Problems that last until an administrator acts. Every reconcile returns them again. */
   readonly warnings: readonly KubeEvent[];
 }
 

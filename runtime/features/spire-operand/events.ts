@@ -1,4 +1,7 @@
-/** The events of the SPIRE operand controller. Being about cluster-scoped objects, they are stored in the namespace `default`. */
+/**
+ * The Kubernetes events of the SPIRE operand controller. The operands are cluster-scoped, so their events are stored in
+ * the namespace `default`.
+ */
 
 import type { KubeEvent } from '../../engine/types.ts';
 import { type Operand, operandKinds, operandName, type Role } from './kinds.ts';

@@ -1,4 +1,7 @@
-/** The five kinds of OpenShift's Zero Trust Workload Identity Manager. A cluster has one object of each. */
+/**
+ * The five custom resources (operands) from which OpenShift's Zero Trust Workload Identity Manager installs SPIRE. A
+ * cluster has one object of each kind.
+ */
 
 import type { JsonRecord } from '../../encoding/json.ts';
 import type { Kind, KubeObject } from '../../engine/types.ts';
@@ -17,7 +20,10 @@ function kindOf(kind: string): Kind<Operand> {
   return Object.freeze({ apiVersion, kind, plural: `${kind.toLowerCase()}s`, namespaced: false });
 }
 
-/** In the order of their creation. The others inherit trust domain and cluster name from the parent. */
+/**
+ * The kinds by role, in the order in which they are created. The children inherit the trust domain and cluster name
+ * from the parent.
+ */
 export const operandKinds = {
   parent: kindOf('ZeroTrustWorkloadIdentityManager'),
   driver: kindOf('SpiffeCSIDriver'),

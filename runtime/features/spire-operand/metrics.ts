@@ -1,4 +1,7 @@
-/** The controller's gauge, computed from the cached operands. */
+/**
+ * The gauge `rossoctl_spire_operands`, which shows whether the operator manages each SPIRE operand. It is computed from
+ * the cache.
+ */
 
 import type { Metrics, Reader, Source } from '../../engine/types.ts';
 import { type Operand, operandKinds, roles } from './kinds.ts';
@@ -7,7 +10,6 @@ import { isAdopted, leftAlone, otherManager } from './ownership.ts';
 
 const states = ['managed', 'partial', 'unmanaged', 'missing'] as const;
 
-/** `rossoctl_spire_operands`. */
 export function operandGauge(metrics: Pick<Metrics, 'gauge'>, operatorNamespace: string): Source {
   let reader: Reader | undefined;
   metrics.gauge<'kind' | 'state'>({

@@ -1,4 +1,7 @@
-/** What the API server must allow the SPIRE operand controller, and why. Configuration and CSIDriver are read with others' rights. */
+/**
+ * The RBAC permissions that the SPIRE operand controller needs, with the reason for each. It also reads the
+ * configuration and the CSIDriver, which the permissions of other features cover.
+ */
 
 import type { Permission } from '../../engine/types.ts';
 import { definitionName, operandGroup, operandKinds, operandName, roles } from './kinds.ts';

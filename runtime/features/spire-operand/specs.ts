@@ -1,4 +1,4 @@
-/** The fields that the operator keeps in the `spec` of each operand. */
+/** Computes the desired `spec` of each SPIRE operand from the platform's configuration. */
 
 import path from 'node:path/posix';
 import { spiffeCsiDriver } from '../../config/injection/components.ts';
@@ -8,14 +8,17 @@ import { type Operand, type Role, roles } from './kinds.ts';
 import type { Observed, Operands } from './observed.ts';
 import { isAdopted, leftAlone, otherManager } from './ownership.ts';
 
-/** The trust domain in which this install expects its agents. Needs valid layers. */
+/** Returns the trust domain in which this install expects its agents. The layers must be valid. */
 export function configuredTrustDomain({ layers, trustDomain }: Observed): string {
   const { config, origins } = mergeLayers(layers);
   const isSet = origins.get('spiffe.trustDomain')?.layer !== 'default';
   return isSet || trustDomain === '' ? config.spiffe.trustDomain : trustDomain;
 }
 
-/** Needs valid layers. Children follow the trust domain of the live parent. */
+/**
+ * Returns the desired spec of each operand. If the parent exists, its trust domain is used, because it cannot be
+ * changed. The layers must be valid.
+ */
 export function configuredSpecs(observed: Observed, live: Operands): Readonly<Record<Role, JsonRecord>> {
   const actual = live.parent?.spec?.['trustDomain'];
   const trustDomain = typeof actual === 'string' ? actual : configuredTrustDomain(observed);
@@ -52,7 +55,10 @@ const pairs: readonly Readonly<Partial<Record<Role, string>>>[] = [
   { server: 'jwtIssuer', provider: 'jwtIssuer' },
 ];
 
-/** The values that an operand takes from another one, in which they are not ours to change. */
+/**
+ * Returns the values that an operand must copy from another operand. That is needed when the two must agree on a field
+ * (see `pairs`) and the operator does not manage that field in the other operand.
+ */
 export function followedValues(role: Role, live: Operands, operatorNamespace: string): JsonRecord {
   const theirs = (object: Operand | undefined, field: string | undefined): unknown => {
     if (object === undefined || field === undefined) return undefined;

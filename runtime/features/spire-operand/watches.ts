@@ -7,13 +7,15 @@ import { member } from '../../encoding/json.ts';
 import type { Reader, Watch } from '../../engine/types.ts';
 import { byRole, definitionName, type Operand, operandKinds, operandName, operandVersion, roles } from './kinds.ts';
 
-/** What the cache keeps of a CRD. */
+/** A CRD as it is cached. Its large schema is replaced by the few `facts` that the controller needs. */
 export interface Definition extends CustomResourceDefinition {
   readonly facts?: {
     readonly isEstablished: boolean;
     /** Whether objects of the version that we write have `spec.trustDomain`. The parent has it from release 1.0 on. */
     readonly hasTrustDomain: boolean;
-    /** Whether a validation rule guards `spec.bundleConfigMap`. The released CRDs make it immutable by one. */
+    /**
+     * Whether `spec.bundleConfigMap` has a validation rule. In the released CRDs, that rule makes the field immutable.
+     */
     readonly isBundleImmutable: boolean;
   };
 }
@@ -31,7 +33,10 @@ export const operands = byRole(
   (role): Watch<Operand> => ({ id: operandKinds[role].plural, kind: operandKinds[role], name: operandName }),
 );
 
-/** The watches besides that on the parent's CRD. A kind that is not served is never asked for. */
+/**
+ * Returns the watches that are needed in addition to the one on the parent's CRD. The operands are watched only once
+ * all their CRDs are served.
+ */
 export function neededWatches(reader: Reader): readonly Watch[] {
   if (reader.list(definitions.parent)[0]?.facts?.hasTrustDomain !== true) return [];
   const others = roles.filter((role) => role !== 'parent').map((role) => definitions[role]);

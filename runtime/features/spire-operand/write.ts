@@ -1,4 +1,4 @@
-/** The write that brings one operand in line: its creation, its adoption, or the correction of drift. */
+/** Plans the write that creates one SPIRE operand, adopts an existing one, or corrects its drift. */
 
 import { annotations, fieldManagers, labels, managedBy } from '../../api/names.ts';
 import { isEqualJson, isObject, type JsonRecord, member } from '../../encoding/json.ts';
@@ -10,7 +10,7 @@ import { isAdopted, leftAlone } from './ownership.ts';
 export interface Wanted {
   readonly role: Role;
   readonly spec: JsonRecord;
-  /** `spec` without the values that follow another operand. */
+  /** The spec as configured, before values are copied from other operands (see `followedValues`). */
   readonly configured: JsonRecord;
   readonly immutable: readonly string[];
   readonly operatorNamespace: string;
@@ -26,8 +26,11 @@ export function creation({ role, spec, operatorNamespace }: Wanted): Plan {
 }
 
 /**
- * Undefined if nothing is to be written. It is a merge patch, because server-side apply would remove a field that somebody takes over
- * from us. The resourceVersion keeps it from undoing a change that we have not seen.
+ * Returns the patch that adopts the operand or corrects its drift, or undefined if none is needed. On adoption, fields
+ * that already have other values are kept and listed in an annotation.
+ *
+ * It is a merge patch, because server-side apply would remove a field once the user takes it over. The resourceVersion
+ * keeps the patch from undoing a change that the cache has not seen yet.
  */
 export function correction(wanted: Wanted, live: Operand): Plan | undefined {
   const { role, spec, configured, immutable, operatorNamespace } = wanted;
@@ -69,13 +72,16 @@ function marks(operatorNamespace: string, theirs: readonly string[]) {
   };
 }
 
-/** Whether `live` has every leaf of `wanted`. */
+/** Whether `live` has every value of `wanted`. It may have additional fields. */
 function holds(live: unknown, wanted: unknown): boolean {
   if (!isObject(wanted)) return isEqualJson(live, wanted);
   return Object.entries(wanted).every(([key, value]) => holds(member(live, key), value));
 }
 
-/** Names no value: a datastore's connection string may hold a password. */
+/**
+ * Reports the fields that were kept on adoption. The event shows no values, because a datastore's connection string may
+ * contain a password.
+ */
 function differs(role: Role, live: Operand, theirs: readonly string[]): readonly KubeEvent[] {
   if (theirs.length === 0) return [];
   const note = `keeps its own ${paths(theirs)}. To hand a field over, remove it from the annotation ${annotations.leftAlone}.`;

@@ -1,4 +1,7 @@
-/** Determines whether our containers came from the pod's template or from an earlier invocation in the same request. */
+/**
+ * Determines where the injected containers of an incoming pod came from. They are either part of its template and must
+ * be verified, or this webhook added them earlier in the same request and Kubernetes is now calling it again.
+ */
 
 import { kinds, targetKinds } from '../../../api/kinds.ts';
 import type { Pod, PodTemplate } from '../../../api/kubernetes.ts';
@@ -18,8 +21,9 @@ const podControllers = Object.freeze([
 ]);
 
 /**
- * Locates the pod's template; undefined unless `user` is the pod's own controller. A StatefulSet may still create pods from an
- * older template, so the ControllerRevision named on the pod is used.
+ * Returns the kind and name of the object that holds the pod's template, or undefined unless `user` is the pod's own
+ * controller. A StatefulSet may still create pods from an older template, so the ControllerRevision named on the pod is
+ * used.
  */
 export function templateOf(pod: Pod, user: string): { readonly kind: Kind; readonly name: string } | undefined {
   const owner = declaredController(pod);
@@ -34,22 +38,26 @@ export function templateOf(pod: Pod, user: string): { readonly kind: Kind; reado
   return revision === undefined ? undefined : { kind: kinds.controllerRevision, name: revision };
 }
 
-/** The operator makes the pod of a dry run from the workload itself, whose uid is in the owner reference. */
+/**
+ * Like `templateOf`, for the operator's own dry runs. The operator builds such a pod directly from the workload's
+ * template, and puts the workload's uid in the owner reference.
+ */
 export function templateOfDryRun(owner: Owner): ReturnType<typeof templateOf> {
   if ('none' in owner) return undefined;
   const row = rowOf({ apiVersion: `${owner.group}/v1`, kind: owner.kind ?? '' });
   return row && { kind: row.watch.kind, name: owner.name };
 }
 
-/** An object that contains a pod template. A ControllerRevision contains its owner's. */
+/** An object that contains a pod template. A ControllerRevision has its StatefulSet's template under `data`. */
 type Holder = KubeObject & {
   readonly spec?: { readonly template?: PodTemplate };
   readonly data?: { readonly spec?: { readonly template?: PodTemplate } };
 };
 
 /**
- * True if the template has neither our marker nor our container names. The containers were then added at admission, and are ours
- * regardless of what other webhooks have changed since.
+ * Whether the injected containers were added during admission, which is the case if the template has neither the
+ * injection annotation nor any of their names. Such containers are trusted even if other webhooks have changed them
+ * since.
  */
 export function isAddedSince(pod: Pod, holder: KubeObject): boolean {
   const { uid, template } = held(holder as Holder);

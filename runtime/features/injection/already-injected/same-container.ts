@@ -1,4 +1,7 @@
-/** Compares a container with the one we would inject, in every property that protects the pod. */
+/**
+ * Compares a container in a pod with the one that the webhook would inject, in every property that matters for
+ * security.
+ */
 
 import type { Container, Volume } from '../../../api/kubernetes.ts';
 import { mayBeAbsentVariables, variableTable } from '../../../config/injection/sidecar-variables.ts';
@@ -8,17 +11,23 @@ import { truncated } from '../../../encoding/plain-text.ts';
 
 export interface ExpectedContainer {
   readonly container: Container;
-  /** The same container with references instead of literals, and before its client was registered. Both are accepted. */
+  /**
+   * Another accepted form of the container. It has ConfigMap references instead of literal values, and is built as if
+   * its OAuth client were not registered yet.
+   */
   readonly variant: Container;
   /** Accepted images. Tags are ignored, so containers of older releases pass. */
   readonly images: readonly string[];
 }
 
-/** Fields that we never set, and that change what the container does. */
+/** Fields that injection never sets and that would change what the container does. */
 const foreignFields = ['command', 'workingDir', 'envFrom', 'volumeDevices'] as const;
 const fixedFields = ['args', 'restartPolicy', 'securityContext'] as const;
 
-/** Names the first difference, if any. Resources, probes, pull policy and image tag may differ. */
+/**
+ * Describes the first difference, or returns undefined if there is none. Resources, probes, pull policy and image tag
+ * may differ.
+ */
 export function containerDifference(actual: Container, expected: ExpectedContainer): string | undefined {
   const { image, lifecycle } = actual;
   const { container, images } = expected;
@@ -32,7 +41,7 @@ export function containerDifference(actual: Container, expected: ExpectedContain
   return environment(actual, expected) ?? mounts(actual, expected);
 }
 
-/** Ignores defaults that the API server fills in. */
+/** Whether the volume equals the injected one, ignoring defaults that the API server fills in. */
 export function isOurVolume(actual: Volume | undefined, built: Volume): boolean {
   return actual !== undefined && isSame(withoutDefaults(actual), withoutDefaults(built));
 }
@@ -44,7 +53,10 @@ function withoutDefaults(volume: Volume): unknown {
   return defaultMode === undefined || defaultMode === 0o644 ? { ...volume, secret: rest } : volume;
 }
 
-/** Our variables must have our values. No other variable may be set that our containers read or that loads code. */
+/**
+ * Describes the first environment variable that differs. Injected variables must have the expected values. Additional
+ * variables are allowed, unless the sidecar reads them or they can load code.
+ */
 function environment({ env = [] }: Container, { container, variant }: ExpectedContainer): string | undefined {
   const built = [container, variant].map(
     (one) => new Map((one.env ?? []).map((variable) => [variable.name, variable])),
@@ -63,8 +75,9 @@ function environment({ env = [] }: Container, { container, variant }: ExpectedCo
 }
 
 /**
- * Templates that an older release printed may lack these variables. The sidecar then uses a safe default: a message has less detail,
- * TCP probes reach the proxy, preflights and the card's path need a token, and telemetry has its default settings.
+ * Whether the variable may be missing, as it is from templates that an older release printed. The sidecar then uses a
+ * safe default: messages have less detail, TCP probes reach the proxy, preflights and the card's path need a token, and
+ * telemetry has its default settings.
  */
 function mayBeAbsent(name: string): boolean {
   return (
@@ -73,7 +86,10 @@ function mayBeAbsent(name: string): boolean {
   );
 }
 
-/** Variables that our containers read. OpenTelemetry's, proxy and cloud identity variables are not restricted. */
+/**
+ * The variables that the injected containers read. Variables for OpenTelemetry, HTTP proxies and cloud identities are
+ * not restricted.
+ */
 const reservedVariables = new RegExp(
   `^(${[
     '(AUTHBRIDGE|MTLS|SPIFFE|KEYCLOAK|TARGET|POD|PROXY|IDP|JWKS|JWT|CLIENT|IPTABLES|PLAIN|TRACE|AUDIT|WORKLOAD)_.*',
@@ -105,7 +121,10 @@ function holds(actual: unknown, wanted: unknown): boolean {
   return names.every((name) => holds(rest[name], wanted[name]));
 }
 
-/** Requires our mounts. The only others allowed are identities that a cluster mounts into every container. */
+/**
+ * Describes the first mount that is missing or unexpected. Additional mounts are allowed only below `/run/secrets` and
+ * `/var/run/secrets`, where clusters mount identities into every container.
+ */
 function mounts({ volumeMounts = [] }: Container, { container }: ExpectedContainer): string | undefined {
   const known = container.volumeMounts ?? [];
   const missing = known.find((wanted) => !volumeMounts.some((mount) => isSame(mount, wanted)));
@@ -116,12 +135,12 @@ function mounts({ volumeMounts = [] }: Container, { container }: ExpectedContain
   return extra === undefined ? undefined : `mount ${extra.mountPath}`;
 }
 
-/** `ghcr.io/x/envoy` of `ghcr.io/x/envoy:1@sha256:…`. */
+/** Strips the tag and digest, so that `ghcr.io/x/envoy:1@sha256:…` becomes `ghcr.io/x/envoy`. */
 function repositoryOf(image: string): string {
   return image.replace(/@.*$/, '').replace(/:[^/:]*$/, '');
 }
 
-/** Absent is the same as empty. */
+/** Deep equality that treats an absent value and an empty one as equal. */
 function isSame(a: unknown, b: unknown): boolean {
   const textOf = (value: unknown) => (isSet(value) ? canonicalJson(plain(value)) : '');
   return textOf(a) === textOf(b);

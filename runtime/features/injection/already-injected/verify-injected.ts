@@ -1,4 +1,8 @@
-/** Verifies a pod that claims to be injected: rebuilds our containers and compares them with the pod's (decision 0015). */
+/**
+ * Verifies a pod that arrives with the injected containers already in it, for example from a template that the CLI
+ * printed. Anyone could fake such containers to avoid the proxy, so they are built again and compared with the pod's
+ * (decision 0015).
+ */
 
 import type { Container, Pod, PodSpec, Volume } from '../../../api/kubernetes.ts';
 import { annotations, containers, healthPort, install } from '../../../api/names.ts';
@@ -24,8 +28,9 @@ import { conflictFacts, type PodRefusal } from '../snapshot.ts';
 import { containerDifference, isOurVolume } from './same-container.ts';
 
 /**
- * Returns a refusal if the pod is not our output or could not be injected. Components disabled since may remain; all enabled ones
- * must be present. An image, user or value that only an older configuration explains is refused.
+ * Returns a refusal if the pod differs from what injection would produce, or could not be injected at all. Every
+ * enabled component must be present, while components that have since been disabled may remain. An image, user or value
+ * from an older configuration is refused.
  */
 export function verifyInjected(facts: EligibleFacts, names: readonly ContainerName[]): PodRefusal | undefined {
   const { pod, snapshot } = facts;
@@ -37,7 +42,8 @@ export function verifyInjected(facts: EligibleFacts, names: readonly ContainerNa
   const nativeSidecars = (pod.spec.initContainers ?? []).some(
     ({ name }) => isOurContainer(name) && name !== containers.proxyInit,
   );
-  // A template that was printed without its Namespace has the configured user.
+  // A template that was printed without its Namespace uses `proxy.uid` as it is, not as an offset into the namespace's
+  // ID range.
   const { uid } = effective.config.proxy;
   const hasConfiguredUser = ourContainers(pod).some(({ securityContext }) => securityContext?.runAsUser === uid);
   const idRanges = hasConfiguredUser && sidecarIds(uid, snapshot.idRanges).user !== uid ? undefined : snapshot.idRanges;
@@ -68,7 +74,10 @@ function forged(how: string): PodRefusal {
   return { reason: 'MarkerForged', note: forgedNote(how) };
 }
 
-/** Names an enabled component that the pod lacks. A proxy fetches the identity itself, so it replaces spiffe-helper. */
+/**
+ * Describes an enabled component that the pod lacks. The proxy fetches the SPIFFE identity itself, so a pod with a
+ * proxy needs no spiffe-helper.
+ */
 function missingComponent(components: Components, shown: Components, names: readonly ContainerName[]) {
   const missing = containerNames.find((name) => {
     const isReplaced = name === containers.spiffeHelper && names.includes(containers.envoyProxy);
@@ -95,8 +104,9 @@ function shownComponents(pod: Pod, names: readonly ContainerName[]): Components 
 }
 
 /**
- * A template that an older release printed names no operator, and one printed without `--operator-namespace` the default install. The
- * pods of either are restarted for changes. Any other address is not ours.
+ * Returns the operator host with which to rebuild the containers. A template printed by an older release has no
+ * operator address, and one printed without `--operator-namespace` has the address of the default install. Both are
+ * accepted, and such pods are restarted when settings change. Any other address must be this operator's.
  */
 function shownHost({ pod, snapshot }: EligibleFacts): string | undefined {
   const env = ourContainers(pod).flatMap((container) => container.env ?? []);
@@ -154,7 +164,10 @@ const imageSettings = {
   [containers.clientRegistration]: 'sidecar',
 } as const;
 
-/** Ours come first, so that no container of the application runs before its traffic is captured; a mesh's may precede them. */
+/**
+ * Checks that the injected init containers come first, so that no application container runs before its traffic is
+ * captured. Only a service mesh's containers may precede them.
+ */
 function orderDifference(all: readonly Container[], built: readonly Container[]): string | undefined {
   const actual = all.filter(({ name }) => !meshContainers.includes(name));
   const late = built.find(({ name }, at) => actual[at]?.name !== name);
@@ -179,7 +192,10 @@ function withoutEmptyVariables({ env = [], ...container }: Container): Container
   return { ...container, env: env.filter(({ value }) => value !== '') };
 }
 
-/** An application may declare the directory of certificates itself, to share it. */
+/**
+ * Describes the first injected volume that differs. The application may declare the SVID volume itself, in order to
+ * read the certificates.
+ */
 function ofVolumes(actual: readonly Volume[], built: readonly Volume[]): string | undefined {
   const other = built.find((volume) => {
     const found = actual.find(({ name }) => name === volume.name);

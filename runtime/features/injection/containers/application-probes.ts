@@ -1,4 +1,7 @@
-/** Reroutes probes that the proxy would answer itself or refuse. The kubelet probes the sidecar, which probes the application. */
+/**
+ * Rewrites the application's TCP and HTTPS probes, which cannot work through the proxy. The kubelet probes the sidecar
+ * instead, and the sidecar probes the application.
+ */
 
 import type { Container, PodSpec, Probe } from '../../../api/kubernetes.ts';
 import {
@@ -14,15 +17,15 @@ import { isHttps, pathOf, portOf } from './probes.ts';
 /** The probes that the sidecar forwards, and the port on which it accepts them. */
 export interface Probing {
   readonly healthPort: number;
-  /** The sidecar forwards only these queries. */
+  /** Each probe encoded as a URL query. The sidecar forwards only the probes in this list. */
   readonly queries: readonly string[];
 }
 
 const kinds = ['startupProbe', 'livenessProbe', 'readinessProbe'] as const;
 
 /**
- * The distinct TCP and HTTPS probes on captured ports, in order. The proxy's listener would accept a TCP probe even if the
- * application is down, and it cannot read an HTTPS probe.
+ * Returns the distinct TCP and HTTPS probes on captured ports, encoded as queries. These need forwarding because the
+ * proxy's listener would accept a TCP probe even if the application is down, and cannot read an HTTPS probe.
  */
 export function applicationProbes(spec: PodSpec, uncaptured: readonly number[]): readonly string[] {
   const all = allContainers(spec)
@@ -32,7 +35,10 @@ export function applicationProbes(spec: PodSpec, uncaptured: readonly number[]):
   return [...new Set(all.map(queryOf))].slice(0, maxApplicationProbes);
 }
 
-/** Points those probes at the sidecar and keeps their other fields. Returns the same object if there are none. */
+/**
+ * Points the forwarded probes at the sidecar and keeps their other fields. Returns the same container object if it has
+ * no such probes.
+ */
 export function probedBySidecar(container: Container, { healthPort, queries }: Probing): Container {
   return withProbes(container, (probe) => {
     const found = forwardable(probe, container);
@@ -65,7 +71,10 @@ function withProbes(container: Container, change: (probe: Probe) => Probe): Cont
   return changed.length === 0 ? container : { ...container, ...Object.fromEntries(changed) };
 }
 
-/** Undefined for other probe types, other hosts, and ports or paths that cannot be forwarded. */
+/**
+ * Returns the probe as the sidecar would perform it. Returns undefined for other probe types, for other hosts, and for
+ * ports or paths that cannot be forwarded.
+ */
 function forwardable(probe: Probe | undefined, container: Container): ApplicationProbe | undefined {
   const { tcpSocket, httpGet } = probe ?? {};
   const action = httpGet ?? tcpSocket;

@@ -1,4 +1,4 @@
-/** The input of the container builders, with every choice already made. */
+/** The input of the functions in this folder that build the injected containers. `planned-additions.ts` computes it. */
 
 import type { Components } from '../../../config/injection/components.ts';
 import type { SidecarIds } from '../../../config/injection/id-ranges.ts';
@@ -17,29 +17,37 @@ export interface BuilderInput {
     readonly type: 'agent' | 'tool';
   };
   readonly ids: SidecarIds;
-  /** The user for the pod's own containers, if they need one. */
+  /** The `runAsUser` to set on the pod, if its own containers need one (on OpenShift). */
   readonly podUser: number | undefined;
   readonly ports: Ports;
   readonly exclusions: { readonly outbound: readonly number[]; readonly inbound: readonly number[] };
   /** The kubelet's probes of the application containers. */
   readonly probes: readonly ProbedPath[];
-  /** The probes that the sidecar forwards, as queries. */
+  /** The probes that the sidecar forwards to the application, encoded as URL queries. */
   readonly applicationProbes: readonly string[];
-  /** Where the pod serves its card, if not at the well-known paths. */
+  /** The path at which the pod serves its agent card, if it is not a well-known path. */
   readonly cardPath?: string | undefined;
-  /** Undefined where the traffic is redirected. */
+  /** The settings for `proxy-sidecar` mode. Undefined if traffic is redirected by iptables. */
   readonly explicit: ExplicitProxySettings | undefined;
   /** Secret (and volume) with the workload's OAuth client credentials. */
   readonly credentialsSecret: string;
   /** The Keycloak client id, used if the pod registers itself. */
   readonly clientId: string;
-  /** The id of a client without a secret; undefined if the sidecar takes it from the Secret or the SVID. */
+  /**
+   * The ID of an OAuth client that has no secret. Undefined if the sidecar reads the ID from the Secret or the SVID.
+   */
   readonly federatedClientId?: string | undefined;
   readonly nativeSidecars: boolean;
-  /** The operator that the proxy takes settings from, and the pod's annotation for that. Absent in what older releases built. */
+  /**
+   * The operator host that streams live settings to the proxy, and the pod annotation that records this. Undefined when
+   * rebuilding a pod of a release that had no stream.
+   */
   readonly following?: { readonly host: string; readonly annotation: string } | undefined;
-  /** Why the pod starts closed, if it does. */
+  /** The reason for the quarantine, if the pod must start quarantined. */
   readonly quarantine?: string | undefined;
-  /** Configuration hash the pod is built from; absent: the pod's annotation stays as it is. */
+  /**
+   * The hash of the configuration that the pod is built from. If it is undefined, the pod's annotation is left
+   * unchanged.
+   */
   readonly configHash: string | undefined;
 }

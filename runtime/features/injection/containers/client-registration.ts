@@ -1,4 +1,7 @@
-/** The container that registers the workload as an OAuth client, where the operator does not do it. */
+/**
+ * Builds the `client-registration` container, which registers the workload as an OAuth client when
+ * `clientRegistration.mode` is `sidecar`.
+ */
 
 import { containers } from '../../../api/names.ts';
 import type { BuilderInput } from './builder-input.ts';
@@ -6,7 +9,7 @@ import { literals, sidecarEnv } from './env.ts';
 import { type Sidecar, sidecar, sidecarSecurity } from './sidecar.ts';
 import { adminCredentials, mountPaths, spiffeSocket, writtenCredentials } from './volumes.ts';
 
-/** Admin credentials reach this container alone, as files and never as environment. */
+/** Only this container gets the admin credentials. They are mounted as files and never put in its environment. */
 export function clientRegistration(build: BuilderInput): Sidecar {
   const { effective, components, clientId, nativeSidecars } = build;
   const { config } = effective;

@@ -1,4 +1,7 @@
-/** The environment of injected containers: literals, or references to the namespace's ConfigMap, chosen by the gate `perWorkloadConfigResolution`. */
+/**
+ * Builds the environment variables of the injected containers. Settings are references to the namespace's ConfigMap, or
+ * literal values if the feature gate `perWorkloadConfigResolution` is on.
+ */
 
 import type { EnvVar } from '../../../api/kubernetes.ts';
 import { configMaps } from '../../../api/names.ts';
@@ -7,8 +10,10 @@ import type { Effective } from '../../../config/layers.ts';
 import type { BuilderInput } from './builder-input.ts';
 
 /**
- * A reference to the ConfigMap that the controller keeps in the namespace, which the kubelet resolves when the container starts. It is
- * optional, so that no pod waits for it. What the AgentRuntime overrides is in no ConfigMap and therefore a literal (decision 0007).
+ * Returns the variable for one setting. By default it refers to the ConfigMap that the controller maintains in the
+ * namespace, which the kubelet reads when the container starts. The reference is optional, so that no pod waits for the
+ * ConfigMap. A value that the AgentRuntime overrides is not in that ConfigMap, so it is written as a literal (decision
+ * 0007).
  */
 function variableOf({ name, paths, value }: SidecarVariable, { config, gates, origins }: Effective, isPinned: boolean) {
   const isOverridden = paths(config).some((path) => origins.get(path)?.layer === 'agent-runtime');
@@ -16,7 +21,10 @@ function variableOf({ name, paths, value }: SidecarVariable, { config, gates, or
   return { name, valueFrom: { configMapKeyRef: { name: configMaps.authBridge.name, key: name, optional: true } } };
 }
 
-/** Identity, shape and settings, in this order. No value of a Secret is ever among them. The settings named in `pinned` are always literals. */
+/**
+ * Returns the variables that all sidecars share: the pod's identity, its modes and the settings. They never contain a
+ * Secret's value. The variables named in `pinned` are always literals.
+ */
 export function sidecarEnv({ effective, components }: BuilderInput, pinned: readonly string[] = []): readonly EnvVar[] {
   const { config } = effective;
   const spiffe = components.spiffe.inject;
@@ -44,15 +52,18 @@ function field(name: string, fieldPath: string): EnvVar {
   return { name, valueFrom: { fieldRef: { fieldPath } } };
 }
 
-/** A literal variable, or none for an empty value. Kubernetes expands `$(NAME)` in literals: a dollar sign is doubled to stay one. */
+/**
+ * Returns a literal variable, or undefined for an empty value. Dollar signs are doubled, because Kubernetes would
+ * otherwise expand `$(NAME)`.
+ */
 export function literal(name: string, value: string | number): EnvVar | undefined {
   const text = String(value);
   return text === '' ? undefined : { name, value: text.replaceAll('$', () => '$$') };
 }
 
 /**
- * Several literals. Empty ones are left out, except for a name that ends in `_PORT`: Kubernetes gives a container `NAME_PORT` for each
- * Service of the namespace unless the container sets that variable itself.
+ * Returns a literal variable for each value. Empty values are left out, unless the name ends in `_PORT`. Kubernetes
+ * sets `NAME_PORT` for each Service in the namespace, and only an explicit value prevents that.
  */
 export function literals(values: Readonly<Record<string, string | number>>): readonly EnvVar[] {
   return Object.entries(values)

@@ -1,4 +1,7 @@
-/** The proxy container: captured or explicit traffic, tokens, mutual TLS, and the pod's SPIFFE identity. */
+/**
+ * Builds the `envoy-proxy` container. It proxies the pod's traffic, checks and exchanges tokens, handles mutual TLS and
+ * fetches the pod's SPIFFE identity.
+ */
 
 import type { ContainerPort, EnvVar, Hook, Probe } from '../../../api/kubernetes.ts';
 import { containers, healthPort, proxyPortName } from '../../../api/names.ts';
@@ -36,7 +39,8 @@ export function envoyProxy(build: BuilderInput): Sidecar {
       terminationMessagePolicy: 'FallbackToLogsOnError',
       startupProbe: probe('/readyz', ports.health, { periodSeconds: 1, failureThreshold: 120 }),
       livenessProbe: probe('/healthz', ports.health, { periodSeconds: 10, failureThreshold: 3 }),
-      // A query, because the sidecars of earlier releases ignore it, and would answer another path with 404.
+      // This uses a query and not a path of its own, because older sidecars ignore a query but return 404 for an
+      // unknown path.
       readinessProbe: probe('/readyz?serving', ports.health, { periodSeconds: 5, failureThreshold: 3 }),
       ...(nativeSidecars ? { restartPolicy: 'Always', lifecycle: { preStop: podEnds } } : {}),
     },
@@ -78,7 +82,10 @@ function variablesOf(build: BuilderInput, ofClient: Readonly<Record<string, stri
 const argumentsOf = ({ quarantine }: BuilderInput): string[] =>
   quarantine ? [containers.envoyProxy, quarantineFlag] : [containers.envoyProxy];
 
-/** Where the proxy finds the proof of its OAuth client. A Secret that is left from `client-secret` is not mounted beside a token. */
+/**
+ * Returns the variables and mounts for the credentials of the proxy's OAuth client. With `service-account` only the
+ * token is mounted, even if a client Secret still exists.
+ */
 function oauthClient(build: BuilderInput): { variables: Record<string, string>; mounted: readonly Mounted[] } {
   const { config } = build.effective;
   if (!build.components.credentials.inject) return { variables: {}, mounted: [] };
@@ -93,8 +100,9 @@ function oauthClient(build: BuilderInput): { variables: Record<string, string>; 
 }
 
 /**
- * A client id and a token's audience hold for one realm and one kind of proof. The namespace's ConfigMap changes before pods are
- * replaced, and a container that restarts in between must not follow it.
+ * The variables that are written as literals when the client ID is fixed in the pod. A client ID and a token's audience
+ * are valid only for one realm and one authentication method. The namespace's ConfigMap changes before pods are
+ * replaced, and a container that restarts in between must not pick up the new values.
  */
 const clientSettings = ['CLIENT_AUTH', 'ISSUER', 'JWKS_URL', 'TOKEN_URL'];
 
@@ -104,7 +112,10 @@ const clientSettings = ['CLIENT_AUTH', 'ISSUER', 'JWKS_URL', 'TOKEN_URL'];
  */
 const podEnds: Hook = { exec: { command: ['node', '-e', "process.kill(1, 'SIGUSR2')"] } };
 
-/** Prefixed names: a Service that names a port of the application must never find ours. */
+/**
+ * The port names have a prefix, so that a Service that targets an application port by name never selects a port of the
+ * proxy.
+ */
 function declaredPorts(ports: Ports): readonly ContainerPort[] {
   const names = {
     outbound: 'rossoctl-out',

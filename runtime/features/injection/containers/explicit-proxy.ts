@@ -1,4 +1,7 @@
-/** Settings and warnings for the explicit proxy, which serves pods whose traffic is not redirected. */
+/**
+ * Settings and warnings for `proxy-sidecar` mode. In this mode no traffic is redirected, so the application must use
+ * the proxy explicitly, through `HTTP_PROXY`.
+ */
 
 import type { PodSpec } from '../../../api/kubernetes.ts';
 import { containers } from '../../../api/names.ts';
@@ -9,18 +12,24 @@ import { proxyDefeats } from './proxy-variables.ts';
 export interface ExplicitProxySettings {
   /** Where inbound calls are forwarded; undefined if the pod declares no TCP port. */
   readonly applicationPort: number | undefined;
-  /** False on the host network, where every process on the node could use a loopback proxy. */
+  /**
+   * Whether the proxy serves outbound calls. False on the host network, where every process on the node could use a
+   * proxy on the loopback address.
+   */
   readonly isOutbound: boolean;
 }
 
-/** Undefined where the traffic is redirected, or where there is no proxy. */
+/** Returns undefined if the pod's traffic is redirected, or if the pod has no proxy. */
 export function explicitProxyOf({ pod, effective, components }: InjectionFacts): ExplicitProxySettings | undefined {
   const isExplicit = effective.config.authBridge.mode === 'proxy-sidecar';
   if (!isExplicit || !components.containers[containers.envoyProxy].inject) return undefined;
   return { applicationPort: applicationPort(pod.spec), isOutbound: pod.spec.hostNetwork !== true };
 }
 
-/** The port named `a2a`, else `http`, else the first, as for fetching cards. */
+/**
+ * Returns the TCP port named `a2a`, or else the one named `http`, or else the first. Cards are fetched by the same
+ * rule.
+ */
 function applicationPort({ containers: own }: PodSpec): number | undefined {
   const declared = own
     .filter(({ name }) => !meshContainers.includes(name))

@@ -1,4 +1,4 @@
-/** Chooses the proxy's ports so that none is one the application uses. */
+/** Chooses the proxy's ports so that they do not collide with the application's. */
 
 import type { Container, PodSpec } from '../../../api/kubernetes.ts';
 import { allContainers } from '../../../config/injection/components.ts';
@@ -36,7 +36,10 @@ export function usedPorts(spec: PodSpec): ReadonlyMap<number, string> {
   return used;
 }
 
-/** Configured proxy ports that a container probes but none declares. The probe may be meant for the proxy, which moves to another port. */
+/**
+ * Returns the configured proxy ports that a container probes but no container declares. Such a probe may be meant for
+ * the proxy, but it makes the proxy move to another port.
+ */
 export function probesOfProxy(wanted: Ports, spec: PodSpec): readonly PortInUse[] {
   const own = allContainers(spec);
   const listening = new Set(own.flatMap(declaredPorts));
@@ -54,7 +57,7 @@ function declaredPorts({ ports, env }: Container): readonly number[] {
   return [...declared, ...named].filter(isPort);
 }
 
-/** A port given by name is among the declared ones. */
+/** Returns the numeric ports of the container's probes. Named ports are already covered by `declaredPorts`. */
 function probedPorts(container: Container): readonly number[] {
   const ports = probesOf(container).map(
     ({ httpGet, tcpSocket, grpc }) => httpGet?.port ?? tcpSocket?.port ?? grpc?.port,
@@ -66,22 +69,24 @@ function isPort(port: number): boolean {
   return port > 0 && port <= highestPort;
 }
 
-/** `$(NAME)` of a variable with a literal value, as the kubelet expands it; one level is enough for a port. */
+/**
+ * Expands `$(NAME)` references to literal variables, as the kubelet does. One level of expansion is enough for a port.
+ */
 function expanded(value: string | undefined, env: Container['env']): string | undefined {
   return value?.replaceAll(/\$\(([A-Za-z_][A-Za-z0-9_.-]*)\)/g, (reference: string, name: string) => {
     return env?.findLast((variable) => variable.name === name)?.value ?? reference;
   });
 }
 
-/** The port of `8080`, `:8080` or `0.0.0.0:8080`; 0 for anything else. */
+/** Parses the port from `8080`, `:8080` or `0.0.0.0:8080`. Returns 0 for anything else. */
 function portIn(value: string | undefined): number {
   const digits = /^(?:[^\s]*:)?(\d{1,5})$/.exec(value?.trim() ?? '')?.[1];
   return digits === undefined ? 0 : Number(digits);
 }
 
 /**
- * Distinct free ports: the configured one where it is free, else the next free one above it. A role whose configured port is free keeps it,
- * also when another role moves past it.
+ * Chooses a distinct free port for each role. Roles whose configured port is free keep it, and each remaining role gets
+ * the next free port above its configured one. Returns a `PortInUse` if there is no such port.
  */
 export function chosenPorts(wanted: Ports, used: ReadonlyMap<number, string>): Ports | PortInUse {
   const chosen = { ...wanted };

@@ -1,4 +1,7 @@
-/** The kubelet's probe requests to application containers. The proxy admits exactly these without a token. */
+/**
+ * Lists the requests with which the kubelet probes the application containers. The proxy lets these requests through
+ * without a token.
+ */
 
 import type { Container, PodSpec, Probe } from '../../../api/kubernetes.ts';
 import { allContainers } from '../../../config/injection/components.ts';
@@ -10,7 +13,7 @@ export interface ProbedPath {
 }
 
 const grpcHealth = '/grpc.health.v1.Health/Check';
-/** The sidecar accepts no more. Further paths have to be opened by hand. */
+/** The sidecar accepts at most this many paths. Further ones must be listed in `identity.bypassPaths`. */
 const most = 64;
 /** The sidecar does not start with a longer path. */
 const longest = 1_024;
@@ -41,7 +44,7 @@ function pathsOf({ httpGet, grpc }: Probe, container: Container): readonly Probe
 
 type HttpGet = NonNullable<Probe['httpGet']>;
 
-/** The kubelet ignores case. */
+/** The comparison ignores case, as the kubelet does. */
 export function isHttps({ scheme }: HttpGet): boolean {
   return scheme?.toUpperCase() === 'HTTPS';
 }

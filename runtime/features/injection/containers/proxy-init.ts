@@ -1,4 +1,4 @@
-/** The init container that redirects the pod's traffic into the proxy. */
+/** Builds the `proxy-init` container, which sets up the iptables rules that redirect the pod's traffic to the proxy. */
 
 import { containers } from '../../../api/names.ts';
 import type { BuilderInput } from './builder-input.ts';

@@ -15,16 +15,22 @@ const direct = [
 
 type Group = readonly [names: readonly string[], value: (proxy: string) => string];
 
-/** Spellings that different libraries read. If the user has set one of a group, none is added. */
+/**
+ * Groups of variables that mean the same to different libraries. If the user has set any variable of a group, the whole
+ * group is skipped.
+ */
 const groups: readonly Group[] = Object.freeze<Group[]>([
   [['HTTP_PROXY', 'http_proxy'], (proxy) => proxy],
   [['HTTPS_PROXY', 'https_proxy'], (proxy) => proxy],
   [['NO_PROXY', 'no_proxy'], () => direct],
-  // Without it Node's own clients do not read the others.
+  // Node's built-in HTTP clients ignore the other variables unless this one is set.
   [['NODE_USE_ENV_PROXY'], () => '1'],
 ]);
 
-/** Adds the missing variables. Mesh containers, and those with their own proxy or all the variables, are returned as they are. */
+/**
+ * Adds the proxy variables that the container lacks. Service mesh containers and containers that set `HTTP_PROXY`
+ * themselves are returned unchanged.
+ */
 export function throughProxy(container: Container, port: number): Container {
   if (meshContainers.includes(container.name) || ownOf(container, 'HTTP_PROXY') !== undefined) return container;
   const added = groups
@@ -50,7 +56,7 @@ export function proxyDefeats(container: Container): readonly string[] {
       ];
 }
 
-/** All hosts, or all of the cluster's Services. */
+/** Matches a `NO_PROXY` entry that covers all hosts, or all of the cluster's Services. */
 const everything = /^(?:\*|(?:\*?\.)?(?:svc|local|cluster\.local|svc\.cluster\.local))$/;
 
 const entriesOf = (list = ''): readonly string[] => list.split(/[\s,]+/);

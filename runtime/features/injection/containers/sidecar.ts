@@ -1,4 +1,7 @@
-/** What injected containers have in common: their volumes, and a security context that passes Pod Security "restricted". */
+/**
+ * The parts that all injected containers share: how volumes are attached, and their security contexts. All but
+ * `proxy-init` pass the "restricted" Pod Security level.
+ */
 
 import type { Container, SecurityContext } from '../../../api/kubernetes.ts';
 import type { SidecarIds } from '../../../config/injection/id-ranges.ts';
@@ -9,7 +12,7 @@ export interface Sidecar {
   readonly volumes: readonly Mounted['volume'][];
 }
 
-/** Joins a container with what is mounted into it. */
+/** Adds the mounts to the container, and returns it together with the volumes that the pod needs for them. */
 export function sidecar(container: Container, mounted: readonly Mounted[]): Sidecar {
   return {
     container: { ...container, volumeMounts: mounted.map(({ mount }) => mount) },

@@ -1,4 +1,4 @@
-/** The container that fetches the pod's SPIFFE identity where no proxy does. */
+/** Builds the `spiffe-helper` container, which fetches the SPIFFE identity of a pod that has no proxy. */
 
 import { containers, healthPort } from '../../../api/names.ts';
 import type { BuilderInput } from './builder-input.ts';
@@ -7,7 +7,7 @@ import { probe } from './envoy-proxy.ts';
 import { type Sidecar, sidecar, sidecarSecurity } from './sidecar.ts';
 import { mountPaths, spiffeSocket, svidDirectory } from './volumes.ts';
 
-/** No startup probe: a pod must not wait for an identity that is late. */
+/** The container has no startup probe, so that the application starts even if its identity is issued late. */
 export function spiffeHelper(build: BuilderInput): Sidecar {
   const { effective, ports, nativeSidecars } = build;
   const { config } = effective;

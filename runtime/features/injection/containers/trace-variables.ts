@@ -1,4 +1,7 @@
-/** The variables that point an application's own OpenTelemetry SDK at the collector, and which containers get them. */
+/**
+ * Builds the variables that point an application's own OpenTelemetry SDK at the collector, and decides which containers
+ * get them.
+ */
 
 import type { Container, EnvVar } from '../../../api/kubernetes.ts';
 import { containers } from '../../../api/names.ts';
@@ -10,9 +13,12 @@ import type { InjectionFacts } from '../snapshot.ts';
 import { literals } from './env.ts';
 
 /**
- * Empty if no container of the pod gets any. Settings in an image or in code cannot be seen here, so the choice must do them little
- * harm. There is no sampler, because it would also apply to an exporter of the application's own. The endpoint is that of traces
- * alone: at the general one, MLflow and others also start exporters for metrics, and fail if these are not installed.
+ * Returns the variables for the pod's application containers, or none if the pod is not traced.
+ *
+ * The application may configure tracing in its image or code, which the webhook cannot see, so the variables must
+ * interfere as little as possible. No sampler is set, because it would also apply to the application's own exporters.
+ * Only the endpoint for traces is set, because with the general endpoint MLflow and others also start metrics
+ * exporters, and fail if those are not installed.
  */
 export function traceVariables(facts: InjectionFacts): readonly EnvVar[] {
   const { namespace, runtime } = facts.snapshot;
@@ -33,12 +39,14 @@ export function traceVariables(facts: InjectionFacts): readonly EnvVar[] {
   });
 }
 
-/** An SDK takes the endpoint of traces as it is. Like the sidecar, we add the usual path unless there is one. */
+/**
+ * Adds `/v1/traces` to a URL that has no path, as the sidecar does. SDKs use the endpoint for traces exactly as given.
+ */
 function withTracesPath(url: string): string {
   return url.replace(/^(https?:\/\/[^/]+)\/?$/, '$1/v1/traces');
 }
 
-/** Why the container gets none of the variables; undefined if it gets them all. */
+/** Returns the reason why the container gets no tracing variables, or undefined if it gets them. */
 export function whyUntraced(facts: InjectionFacts, container: Container): string | undefined {
   return whyPodUntraced(facts) ?? whyLeftAlone(container);
 }
@@ -56,7 +64,10 @@ function whyPodUntraced(facts: InjectionFacts): string | undefined {
   return otherInjector(facts);
 }
 
-/** The OpenTelemetry Operator reads the pod's annotation, and that of the namespace if the pod has none. */
+/**
+ * Returns a reason if another tool is set up to instrument the pod. The OpenTelemetry Operator reads the pod's
+ * annotation, or the namespace's if the pod has none.
+ */
 function otherInjector({ pod: { metadata }, snapshot }: InjectionFacts): string | undefined {
   const own = Object.entries(metadata.annotations ?? {}).filter(([, value]) => value !== '');
   const [asked] =
@@ -73,7 +84,7 @@ function otherInjector({ pod: { metadata }, snapshot }: InjectionFacts): string 
 
 const datadogLabel = 'admission.datadoghq.com/enabled';
 
-/** How the names begin by which tracing libraries and their back ends are configured. */
+/** The prefixes of variables that show that a container configures tracing itself. */
 const ownSettings: readonly string[] = [
   // OpenTelemetry, and frameworks that have their own names for its settings.
   'OTEL_ OTLP_ QUARKUS_OTEL_ MANAGEMENT_OTLP_ MANAGEMENT_OPENTELEMETRY_ MANAGEMENT_TRACING_',
@@ -84,7 +95,9 @@ const ownSettings: readonly string[] = [
   'DD_ NEW_RELIC_ ELASTIC_APM_ ELASTIC_OTEL_ SENTRY_ HONEYCOMB_ APPLICATIONINSIGHTS_ INSTANA_ SPLUNK_ UPTRACE_ JAEGER_',
 ].flatMap((names) => names.split(' '));
 
-/** Why the container gets none of the variables even if its pod does. */
+/**
+ * Returns the reason why this container is skipped even though its pod is traced, or undefined if it is not skipped.
+ */
 export function whyLeftAlone({ name: container, env = [], envFrom = [] }: Container): string | undefined {
   if (meshContainers.includes(container)) return 'it belongs to a service mesh';
   const own = env.find(({ name }) => ownSettings.some((start) => name.toUpperCase().startsWith(start)));

@@ -1,4 +1,7 @@
-/** The volumes of what is injected and where they are mounted: every mount has its volume, every volume a mount. */
+/**
+ * The volumes of the injected containers. Each is defined together with its mount, so that a pod never gets one without
+ * the other.
+ */
 
 import path from 'node:path/posix';
 import type { Volume, VolumeMount } from '../../../api/kubernetes.ts';
@@ -26,11 +29,14 @@ export interface Mounted {
   readonly mount: VolumeMount;
 }
 
-/** Scratch space of proxy-init, whose root is read-only. */
+/** Scratch space for proxy-init, whose root filesystem is read-only. */
 export const runDirectory: Mounted = scratch(volumeNames.run, mountPaths.run, '1Mi');
 /** Scratch space of envoy-proxy. */
 export const workDirectory: Mounted = scratch(volumeNames.work, mountPaths.work, '16Mi');
-/** Where spiffe-helper writes certificates. An application reads them by declaring this very emptyDir itself and mounting it. */
+/**
+ * The directory to which spiffe-helper writes certificates. To read them, an application declares an emptyDir of the
+ * same name and mounts it.
+ */
 export const svidDirectory: Mounted = scratch(volumeNames.svid, mountPaths.svid, '4Mi');
 
 /** The Workload API socket. A missing host path is created, so that no pod waits for it. */
@@ -64,8 +70,9 @@ export function credentials({ effective, credentialsSecret }: BuilderInput): Mou
 export const idpTokenFile = `${mountPaths.idpToken}/token`;
 
 /**
- * The pod's ServiceAccount token for the identity provider, with the shortest lifetime that Kubernetes allows. The kubelet narrows the
- * mode only where it also hands the file to the pod's `fsGroup` or to the one user of all containers, so the sidecar can always read it.
+ * The pod's ServiceAccount token for the identity provider, with the shortest lifetime that Kubernetes allows. The
+ * sidecar can always read the file, because the kubelet restricts its mode only when it also assigns it to the pod's
+ * `fsGroup` or to the user that all containers share.
  */
 export function idpToken(config: PlatformConfig): Mounted {
   const name = volumeNames.idpToken;
@@ -76,7 +83,10 @@ export function idpToken(config: PlatformConfig): Mounted {
   };
 }
 
-/** The token by which the operator knows the pod, and the CA by which the pod knows the operator. No pod waits for the CA. */
+/**
+ * The token with which the sidecar authenticates to the operator, and the CA certificate with which it verifies the
+ * operator. The certificate is optional, so that no pod waits for it.
+ */
 export function operatorCredentials(host: string): Mounted {
   const { volume: name, directory, tokenFile, caFile, caKey } = operatorAccess;
   const sources = [
@@ -89,10 +99,10 @@ export function operatorCredentials(host: string): Mounted {
   };
 }
 
-/** The credentials as seen by client-registration, which writes them. */
+/** The writable directory in which client-registration stores the client credentials. */
 export const writtenCredentials: Mounted = scratch(volumeNames.credentials, mountPaths.credentials, '1Mi');
 
-/** Keycloak's admin credentials, for client-registration alone; undefined when the configuration names none. */
+/** Keycloak's admin credentials, which only client-registration mounts. Undefined if no Secret is configured. */
 export function adminCredentials({ adminCredentialsSecret }: PlatformConfig['identity']): Mounted | undefined {
   if (adminCredentialsSecret === '') return undefined;
   const name = volumeNames.adminCredentials;
@@ -102,7 +112,7 @@ export function adminCredentials({ adminCredentialsSecret }: PlatformConfig['ide
   };
 }
 
-/** In memory: keys and tokens never reach a disk. */
+/** Returns an in-memory emptyDir, so that keys and tokens are never written to disk. */
 function scratch(name: string, mountPath: string, sizeLimit: string): Mounted {
   return { volume: { name, emptyDir: { medium: 'Memory', sizeLimit } }, mount: { name, mountPath } };
 }
