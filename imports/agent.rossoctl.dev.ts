@@ -348,7 +348,7 @@ export interface AgentRuntimeSpec {
   readonly targetRef: AgentRuntimeSpecTargetRef;
 
   /**
-   * How traffic is captured: envoy-sidecar by iptables, proxy-sidecar as an explicit proxy without NET_ADMIN.
+   * How traffic reaches the sidecar. envoy-sidecar redirects it with iptables. proxy-sidecar acts as an explicit proxy and does not need NET_ADMIN.
    *
    * @schema AgentRuntimeSpec#authBridgeMode
    */
@@ -376,7 +376,7 @@ export interface AgentRuntimeSpec {
   readonly identity?: AgentRuntimeSpecIdentity;
 
   /**
-   * Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Unlike other fields, a change restarts the workload’s pods.
+   * Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Changing them restarts the workload’s pods.
    *
    * @schema AgentRuntimeSpec#sidecarResources
    */
@@ -469,7 +469,7 @@ export function toJson_AgentRuntimeSpecTargetRef(obj: AgentRuntimeSpecTargetRef 
 /* eslint-enable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
 
 /**
- * How traffic is captured: envoy-sidecar by iptables, proxy-sidecar as an explicit proxy without NET_ADMIN.
+ * How traffic reaches the sidecar. envoy-sidecar redirects it with iptables. proxy-sidecar acts as an explicit proxy and does not need NET_ADMIN.
  *
  * @schema AgentRuntimeSpecAuthBridgeMode
  */
@@ -510,35 +510,35 @@ export interface AgentRuntimeSpecIdentity {
   readonly spiffe?: AgentRuntimeSpecIdentitySpiffe;
 
   /**
-   * Token audiences accepted on inbound calls; any one suffices.
+   * The token audiences that are accepted on inbound calls. A token needs any one of them.
    *
    * @schema AgentRuntimeSpecIdentity#allowedAudiences
    */
   readonly allowedAudiences?: string[];
 
   /**
-   * Workloads that may get tokens for this one: globs NAMESPACE/WORKLOAD, where . is its own namespace. Empty: none.
+   * The workloads that may get tokens for this workload, as glob patterns NAMESPACE/WORKLOAD. A dot as the namespace means this workload’s own namespace. An empty list allows no workload.
    *
    * @schema AgentRuntimeSpecIdentity#callers
    */
   readonly callers?: string[];
 
   /**
-   * For how many minutes after a call the workload may go on calling others for that user, even if the user’s token expires. With 0, the default, it may do so until the token expires.
+   * How many minutes after a call the workload may keep calling others on behalf of that user, even if the user’s token expires. With 0, the default, it may do so only until the token expires.
    *
    * @schema AgentRuntimeSpecIdentity#taskMinutes
    */
   readonly taskMinutes?: number;
 
   /**
-   * Whether people may log in to this tool, for example from an editor. Every user of the realm can then call it, whatever callers says.
+   * Whether people may log in to this tool, for example from an editor. Every user of the realm can then call it, regardless of the field callers.
    *
    * @schema AgentRuntimeSpecIdentity#toolLogin
    */
   readonly toolLogin?: boolean;
 
   /**
-   * OAuth scopes that a 401 tells MCP clients to ask for. If empty, it names the scope that the operator has made for the workload, if there is one.
+   * The OAuth scopes that a 401 response tells MCP clients to request. If the list is empty, the response names the scope that the operator created for the workload, if there is one.
    *
    * @schema AgentRuntimeSpecIdentity#loginScopes
    */
@@ -581,20 +581,20 @@ export function toJson_AgentRuntimeSpecIdentity(obj: AgentRuntimeSpecIdentity | 
 /* eslint-enable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
 
 /**
- * Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Unlike other fields, a change restarts the workload’s pods.
+ * Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Changing them restarts the workload’s pods.
  *
  * @schema AgentRuntimeSpecSidecarResources
  */
 export interface AgentRuntimeSpecSidecarResources {
   /**
-   * What the scheduler reserves for the container. An inherited limit below a request is raised to it.
+   * The resources that the scheduler reserves for the container. If an inherited limit is lower, it is raised to match.
    *
    * @schema AgentRuntimeSpecSidecarResources#requests
    */
   readonly requests?: AgentRuntimeSpecSidecarResourcesRequests;
 
   /**
-   * The most that the container may use. An inherited request above a limit is lowered to it.
+   * The maximum resources that the container may use. If an inherited request is higher, it is lowered to match.
    *
    * @schema AgentRuntimeSpecSidecarResources#limits
    */
@@ -695,7 +695,7 @@ export function toJson_AgentRuntimeSpecIdentitySpiffe(obj: AgentRuntimeSpecIdent
  */
 export interface AgentRuntimeSpecIdentityClientRegistration {
   /**
-   * Kind of the identity provider. oidc: url is its issuer.
+   * The kind of identity provider: keycloak, or oidc for any other OpenID Connect provider. With oidc, url is the issuer.
    *
    * @schema AgentRuntimeSpecIdentityClientRegistration#provider
    */
@@ -725,7 +725,7 @@ export function toJson_AgentRuntimeSpecIdentityClientRegistration(obj: AgentRunt
 /* eslint-enable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
 
 /**
- * What the scheduler reserves for the container. An inherited limit below a request is raised to it.
+ * The resources that the scheduler reserves for the container. If an inherited limit is lower, it is raised to match.
  *
  * @schema AgentRuntimeSpecSidecarResourcesRequests
  */
@@ -761,7 +761,7 @@ export function toJson_AgentRuntimeSpecSidecarResourcesRequests(obj: AgentRuntim
 /* eslint-enable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
 
 /**
- * The most that the container may use. An inherited request above a limit is lowered to it.
+ * The maximum resources that the container may use. If an inherited request is higher, it is lowered to match.
  *
  * @schema AgentRuntimeSpecSidecarResourcesLimits
  */
@@ -823,7 +823,7 @@ export interface AgentRuntimeSpecTraceSampling {
   readonly type?: AgentRuntimeSpecTraceSamplingType;
 
   /**
-   * Share of traces kept, 0 to 1; used by probabilistic.
+   * The share of traces to keep, from 0 to 1. It applies only to the type probabilistic.
    *
    * @schema AgentRuntimeSpecTraceSampling#rate
    */
@@ -846,7 +846,7 @@ export function toJson_AgentRuntimeSpecTraceSampling(obj: AgentRuntimeSpecTraceS
 /* eslint-enable max-len, @stylistic/max-len, quote-props, @stylistic/quote-props */
 
 /**
- * Kind of the identity provider. oidc: url is its issuer.
+ * The kind of identity provider: keycloak, or oidc for any other OpenID Connect provider. With oidc, url is the issuer.
  *
  * @schema AgentRuntimeSpecIdentityClientRegistrationProvider
  */

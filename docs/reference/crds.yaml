@@ -107,7 +107,7 @@ spec:
                   enum:
                     - envoy-sidecar
                     - proxy-sidecar
-                  description: "How traffic is captured: envoy-sidecar by iptables, proxy-sidecar as an explicit proxy without NET_ADMIN."
+                  description: How traffic reaches the sidecar. envoy-sidecar redirects it with iptables. proxy-sidecar acts as an explicit proxy and does not need NET_ADMIN.
                 mtlsMode:
                   type: string
                   enum:
@@ -144,7 +144,7 @@ spec:
                         minLength: 1
                         maxLength: 1024
                       maxItems: 64
-                      description: Token audiences accepted on inbound calls; any one suffices.
+                      description: The token audiences that are accepted on inbound calls. A token needs any one of them.
                     callers:
                       type: array
                       items:
@@ -153,15 +153,15 @@ spec:
                         pattern: ^(\.|[-a-z0-9*]{1,63})/[-a-z0-9.*]{1,253}$
                         description: NAMESPACE/WORKLOAD, in which * stands for any characters and the namespace . for the workload’s own, for example team2/planner.
                       maxItems: 64
-                      description: "Workloads that may get tokens for this one: globs NAMESPACE/WORKLOAD, where . is its own namespace. Empty: none."
+                      description: The workloads that may get tokens for this workload, as glob patterns NAMESPACE/WORKLOAD. A dot as the namespace means this workload’s own namespace. An empty list allows no workload.
                     taskMinutes:
                       type: integer
                       minimum: 0
                       maximum: 1440
-                      description: For how many minutes after a call the workload may go on calling others for that user, even if the user’s token expires. With 0, the default, it may do so until the token expires.
+                      description: How many minutes after a call the workload may keep calling others on behalf of that user, even if the user’s token expires. With 0, the default, it may do so only until the token expires.
                     toolLogin:
                       type: boolean
-                      description: Whether people may log in to this tool, for example from an editor. Every user of the realm can then call it, whatever callers says.
+                      description: Whether people may log in to this tool, for example from an editor. Every user of the realm can then call it, regardless of the field callers.
                     loginScopes:
                       type: array
                       items:
@@ -170,7 +170,7 @@ spec:
                         pattern: ^[\x21\x23-\x5b\x5d-\x7e]+$
                         description: One OAuth scope, of printable ASCII without blanks, double quotes and backslashes, for example notes.use.
                       maxItems: 8
-                      description: OAuth scopes that a 401 tells MCP clients to ask for. If empty, it names the scope that the operator has made for the workload, if there is one.
+                      description: The OAuth scopes that a 401 response tells MCP clients to request. If the list is empty, the response names the scope that the operator created for the workload, if there is one.
                     openPostPaths:
                       type: array
                       items:
@@ -188,7 +188,7 @@ spec:
                           enum:
                             - keycloak
                             - oidc
-                          description: "Kind of the identity provider. oidc: url is its issuer."
+                          description: "The kind of identity provider: keycloak, or oidc for any other OpenID Connect provider. With oidc, url is the issuer."
                         keycloak:
                           type: object
                           properties:
@@ -229,7 +229,7 @@ spec:
                           maxLength: 32
                           pattern: ^[0-9]+(\.[0-9]+)?([munkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                           description: Memory as a Kubernetes quantity in a string, for example 256Mi.
-                      description: What the scheduler reserves for the container. An inherited limit below a request is raised to it.
+                      description: The resources that the scheduler reserves for the container. If an inherited limit is lower, it is raised to match.
                     limits:
                       type: object
                       properties:
@@ -243,8 +243,8 @@ spec:
                           maxLength: 32
                           pattern: ^[0-9]+(\.[0-9]+)?([munkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                           description: Memory as a Kubernetes quantity in a string, for example 256Mi.
-                      description: The most that the container may use. An inherited request above a limit is lowered to it.
-                  description: Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Unlike other fields, a change restarts the workload’s pods.
+                      description: The maximum resources that the container may use. If an inherited request is higher, it is lowered to match.
+                  description: Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Changing them restarts the workload’s pods.
                 trace:
                   type: object
                   properties:
@@ -274,7 +274,7 @@ spec:
                           type: number
                           minimum: 0
                           maximum: 1
-                          description: Share of traces kept, 0 to 1; used by probabilistic.
+                          description: The share of traces to keep, from 0 to 1. It applies only to the type probabilistic.
                       description: Which traces are kept.
                   description: Where the proxy sends traces, and how it samples them.
               description: The workload to enrol, and its overrides of platform settings. Unset fields take the namespace default, then the platform’s.
@@ -287,7 +287,7 @@ spec:
                     - Pending
                     - Active
                     - Error
-                  description: "Pending: waiting for the target or its rollout. Active: configured. Error: a person must act."
+                  description: Pending means that the operator is waiting for the target or its rollout. Active means that the workload is configured. Error means that you must fix something.
                 message:
                   type: string
                   maxLength: 32768
@@ -319,7 +319,7 @@ spec:
                           - "True"
                           - "False"
                           - Unknown
-                        description: Whether it holds.
+                        description: Whether the condition is true.
                       reason:
                         type: string
                         minLength: 1
@@ -348,7 +348,7 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Running pods of the target that carry the injected containers.
+                  description: The number of running pods of the target that have the injected containers.
                 linkedSkills:
                   type: array
                   items:
@@ -370,7 +370,7 @@ spec:
                     type: string
                     maxLength: 256
                   maxProperties: 64
-                  description: The settings of a new pod at that time, without the release’s defaults. Pods are restarted when both this and layersHash change. Neither is updated after a change of the layers that running pods took live.
+                  description: The settings that a new pod would have had when layersHash was recorded, without the release’s defaults. Pods are restarted when both fields change. Neither is updated for a change that running pods applied without a restart.
                 target:
                   type: object
                   required:
@@ -416,7 +416,7 @@ spec:
                     loginScope:
                       type: string
                       maxLength: 255
-                      description: OAuth scope that the registrar’s userClients and loginClients ask for to get a token for the workload.
+                      description: The OAuth scope that the clients in the registrar’s userClients and loginClients request to get a token for this workload.
                     clientFor:
                       type: string
                       maxLength: 64
@@ -587,12 +587,12 @@ spec:
                       type: string
                       maxLength: 256
                       description: Path at which the card was served.
-                  description: The agent in brief.
+                  description: A summary of the agent, taken from its card.
                 card:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-map-type: atomic
-                  description: "The card: as served, or, when signatures are verified, exactly what the signature covers. Absent when it is larger than 256 KiB."
+                  description: The card as the agent served it. If signatures are verified, it contains only the members that the signature covers. It is absent if the card is larger than 256 KiB.
                 cardHash:
                   type: string
                   maxLength: 64
@@ -600,7 +600,7 @@ spec:
                 lastSyncTime:
                   type: string
                   format: date-time
-                  description: When the card was last fetched, to the hour while nothing changes.
+                  description: When the card was last fetched. While the card does not change, this field is updated only once an hour.
                 observedGeneration:
                   type: integer
                   format: int64
@@ -658,7 +658,7 @@ spec:
                           - "True"
                           - "False"
                           - Unknown
-                        description: Whether it holds.
+                        description: Whether the condition is true.
                       reason:
                         type: string
                         minLength: 1
@@ -712,7 +712,7 @@ spec:
                     type: string
                     maxLength: 1024
                   maxItems: 64
-                  description: Members that were served but are not covered by the signature, as JSON pointers; they are not in card.
+                  description: JSON pointers to the members that were served but are not covered by the signature. They are left out of the field card.
                 trustBundleHash:
                   type: string
                   maxLength: 64
@@ -730,7 +730,7 @@ spec:
                     reason:
                       type: string
                       maxLength: 128
-                      description: Why, in one word.
+                      description: Machine-readable reason, in one word.
                     message:
                       type: string
                       maxLength: 4096
