@@ -15,13 +15,16 @@ export function serviceUrl({ name, namespace, port }: ServiceAddress): string {
   return `http://${namespace === undefined ? name : `${name}.${namespace}.svc`}:${port}`;
 }
 
-/** The settings that decide the form of a client ID. One that is undefined has its default. */
+/** The settings that determine the format of a client ID. An undefined setting takes its default. */
 export interface ClientIdSettings {
   readonly clientAuth?: PlatformConfig['identity']['clientAuth'] | undefined;
   readonly trustDomain?: string | undefined;
 }
 
-/** The ID under which the operator registers a workload. It is also the audience of tokens for that workload. */
+/**
+ * Returns the client ID under which the operator registers a workload. It is also the audience of tokens for that
+ * workload.
+ */
 export function clientIdOf(settings: ClientIdSettings, workload: ClientSubject): string {
   const { clientAuth = compiledDefaults.identity.clientAuth, trustDomain = compiledDefaults.spiffe.trustDomain } =
     settings;

@@ -1,4 +1,7 @@
-/** The `AgentCard` construct, which reports mistakes at synthesis instead of in the cluster. */
+/**
+ * The `AgentCard` construct. It creates an AgentCard resource for a workload and validates it at synthesis, before it
+ * reaches a cluster.
+ */
 
 import { Construct } from 'constructs';
 import { type AgentCardSpec, KubeAgentCard } from '../imports/agent.rossoctl.dev.ts';
@@ -28,7 +31,8 @@ export interface AgentCardProps extends AgentCardOverrides {
   readonly target: WorkloadTarget;
   /**
    * Name of the resource.
-   * @default the name of the card that the operator would generate, which this one then replaces: `weather-deployment-card`
+   * @default the name that the operator would generate, such as `weather-deployment-card`, so this card replaces the
+   * generated one
    */
   readonly name?: string;
   /**
@@ -72,7 +76,7 @@ export class AgentCard extends Construct {
     this.node.addValidation({ validate: () => [...this.#toolProblem(), ...protocolProblem(target)] });
   }
 
-  /** Only agents have cards. */
+  /** Reports a target that is enrolled as a tool, because only agents have cards. */
   #toolProblem(): readonly string[] {
     const [runtime] = sameTarget(this, subjectOf('AgentRuntime', this.namespace, this.targetRef));
     if (!(runtime instanceof AgentRuntime) || runtime.type !== 'tool') return [];

@@ -1,4 +1,7 @@
-/** A namespace for agents: the object itself, its injection label, its defaults and its account for the fleet page. */
+/**
+ * The `AgentNamespace` construct. It creates a Namespace for agents, and optionally its configuration defaults and the
+ * ServiceAccount with which a team opens the fleet page.
+ */
 
 import { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
@@ -27,7 +30,8 @@ export interface AgentNamespaceProps {
    */
   readonly defaults?: NamespaceConfig | undefined;
   /**
-   * Whether to create the account `rossoctl-fleet-viewer` and its Roles, by which a team sees this namespace on the fleet page.
+   * Whether to create the ServiceAccount `rossoctl-fleet-viewer` and its Roles, which let a team see this namespace on
+   * the fleet page.
    * @default the value of `create`
    */
   readonly fleetViewer?: boolean | undefined;

@@ -1,4 +1,4 @@
-/** Checks the props of `AgentPlatform`, and fills in what `images` and `keycloak` imply. */
+/** Validates the props of `AgentPlatform`, and fills in the settings that follow from `images` and `keycloak`. */
 
 import type { Construct } from 'constructs';
 import { install } from '../runtime/api/names.ts';

@@ -34,15 +34,20 @@ export interface ApiRequestProps {
   readonly flowSchema?: boolean;
 }
 
-/** The times of leader election. With 137, 107 and 26 the leader outlasts a minute without an API server. */
+/**
+ * The timing of leader election. With a lease of 137 seconds, a deadline of 107 and a retry period of 26, the leader
+ * survives a one-minute outage of the API server.
+ */
 export interface LeaderElectionProps {
   /**
-   * How long other replicas wait for a leader that does not renew the Lease. More than `renewDeadlineSeconds`.
+   * How long other replicas wait before they take over from a leader that has stopped renewing the Lease. It must be
+   * greater than `renewDeadlineSeconds`.
    * @default 15
    */
   readonly leaseDurationSeconds?: number;
   /**
-   * How long the leader goes on without a renewal before it stops its controllers. More than 1.2 times `retryPeriodSeconds`.
+   * How long the leader keeps trying to renew the Lease before it stops its controllers. It must be greater than 1.2
+   * times `retryPeriodSeconds`.
    * @default 10
    */
   readonly renewDeadlineSeconds?: number;
@@ -58,13 +63,14 @@ export interface AgentPlatformProps extends Scheduling {
   /** Image of the operator; may be left out if `images` is set. In production, pin it by digest: `registry/rossoctl@sha256:…`. */
   readonly image: string;
   /**
-   * The images of the operator and of the injected containers in one setting: a registry, or two references.
-   * @default `image`, and those of `config.images`
+   * Sets the images of the operator and of the injected containers together. Give either a registry or both image
+   * references.
+   * @default the images in `image` and `config.images`
    */
   readonly images?: PlatformImages;
   /**
-   * Installs Keycloak in the operator's namespace, prepares a realm and connects the platform to it. `true` is the form
-   * for development, with an embedded database on a volume.
+   * Installs Keycloak in the operator's namespace, prepares a realm and connects the platform to it. `true` installs a
+   * Keycloak for development, with an embedded database on a volume.
    * @default false: `config.identity` names your own identity provider
    */
   readonly keycloak?: KeycloakProps | boolean;
@@ -105,9 +111,9 @@ export interface AgentPlatformProps extends Scheduling {
    */
   readonly watch?: WatchScope;
   /**
-   * Names this install when a cluster has several, for example one per group of tenants. The name becomes part of the
-   * names of its cluster-wide objects, and the label `rossoctl.io/instance` on all its objects. Requires `namespaced`
-   * mode, a separate `namespace`, and watched namespaces that no other install watches.
+   * A name for this install, for clusters that have several, such as one per group of tenants. The name is added to the
+   * names of the install's cluster-wide objects, and all its objects get it as the label `rossoctl.io/instance`.
+   * Requires `namespaced` mode, a separate `namespace`, and watched namespaces that no other install watches.
    * @default none, for the only install of a cluster
    */
   readonly instance?: string;
@@ -119,8 +125,8 @@ export interface AgentPlatformProps extends Scheduling {
    */
   readonly crds?: 'install' | 'shared';
   /**
-   * ServiceAccounts of the operators that other apps install with `crds: shared`, so that they may record verdicts too.
-   * Operators in the same app are included automatically.
+   * ServiceAccounts of the operators that other apps install with `crds: shared`. Listing them allows them to label
+   * pods as verified. Operators in the same app are included automatically.
    * @default none
    */
   readonly operators?: readonly OperatorAccount[];
@@ -130,18 +136,18 @@ export interface AgentPlatformProps extends Scheduling {
    */
   readonly requireNamespaceLabel?: boolean;
   /**
-   * Label each namespace that has an AgentRuntime for Istio's ambient mode. That changes the traffic of all its pods,
-   * and lets the operator patch those two labels of every watched Namespace.
+   * Label each namespace that has an AgentRuntime for Istio's ambient mode. This affects the traffic of all pods in the
+   * namespace. It also gives the operator permission to patch the two Istio labels of every watched Namespace.
    * @default false
    */
   readonly istioAmbient?: boolean;
   /**
    * How the webhooks' certificate is issued. `cert-manager` requires cert-manager in the cluster.
-   * @default 'self-managed': the operator makes and rotates it
+   * @default 'self-managed': the operator issues and rotates it
    */
   readonly certificates?: CertificateSource;
   /**
-   * Replicas of the operator: all serve webhooks, one runs controllers.
+   * Number of operator replicas. All replicas serve the webhooks, and the leader also runs the controllers.
    * @default 2
    */
   readonly replicas?: number;
@@ -151,8 +157,8 @@ export interface AgentPlatformProps extends Scheduling {
    */
   readonly resources?: ResourceQuantities;
   /**
-   * PriorityClass of the operator's pods. The webhooks fail closed, so consider `system-cluster-critical`. A system class
-   * comes with the ResourceQuota that GKE requires for it.
+   * PriorityClass of the operator's pods. No agent pod can start while the operator is down, so consider
+   * `system-cluster-critical`. For a system class, the construct also creates the ResourceQuota that GKE requires.
    * @default none
    */
   readonly priorityClassName?: string;
@@ -162,18 +168,19 @@ export interface AgentPlatformProps extends Scheduling {
    */
   readonly nodeSelector?: Readonly<Record<string, string>>;
   /**
-   * How the operator's pods are spread, as in a pod's spec. A constraint without `labelSelector` counts these pods.
+   * How the operator's pods are spread, as in a pod's spec. A constraint without `labelSelector` selects the operator's
+   * pods.
    * @default over nodes and zones, where possible
    */
   readonly topologySpreadConstraints?: readonly object[];
   /**
-   * Port of the operator's pods on which the API server calls the webhooks. The firewall of a private GKE cluster
-   * lets 10250 through.
+   * Port of the operator's pods on which the API server calls the webhooks. On a private GKE cluster, use 10250, which
+   * the default firewall allows.
    * @default 9443
    */
   readonly webhookPort?: number;
   /**
-   * Port of `/metrics` on the operator's pods. The Service keeps 8080.
+   * Port of `/metrics` on the operator's pods. The Service's port is always 8080.
    * @default 8080
    */
   readonly metricsPort?: number;
@@ -183,13 +190,14 @@ export interface AgentPlatformProps extends Scheduling {
    */
   readonly healthPort?: number;
   /**
-   * Port of the operator's pods on which sidecars get their settings. The Service keeps 9444.
-   * @default 9444, or the next that no other prop takes
+   * Port of the operator's pods from which sidecars get their settings. The Service's port is always 9444.
+   * @default 9444, or the next free port if another prop uses 9444
    */
   readonly streamPort?: number;
   /**
-   * Run the operator on its node's network, for an API server that cannot reach pods: EKS with Calico or Cilium as an
-   * overlay. Each replica needs a node of its own with the four ports free, and the namespace allows privileged pods.
+   * Run the operator on the host network. Use this if the API server cannot reach pods, as on EKS with a Calico or
+   * Cilium overlay. Each replica needs its own node on which the four ports are free, and the namespace is labelled to
+   * allow privileged pods.
    * @default false
    */
   readonly hostNetwork?: boolean;
@@ -200,12 +208,12 @@ export interface AgentPlatformProps extends Scheduling {
   readonly logLevel?: 'debug' | 'info' | 'warn' | 'error';
   /**
    * The rate and priority of the operator's requests to the API server.
-   * @default the operator's own: 400 requests a second, 800 at once
+   * @default 400 requests per second, with bursts of 800
    */
   readonly apiRequests?: ApiRequestProps;
   /**
-   * The times of leader election. Lengthen them where the control plane has one replica.
-   * @default the times of Kubernetes' own controllers
+   * The timing of leader election. Use longer times if the control plane has a single replica.
+   * @default the same times as Kubernetes' own controllers
    */
   readonly leaderElection?: LeaderElectionProps;
   /**
@@ -215,7 +223,7 @@ export interface AgentPlatformProps extends Scheduling {
   readonly verification?: VerificationProps;
   /**
    * How agent cards are fetched.
-   * @default 64 at once, each given up after 10 seconds
+   * @default 64 concurrent fetches, with a timeout of 10 seconds
    */
   readonly cardFetches?: CardFetchProps;
   /**
@@ -225,35 +233,37 @@ export interface AgentPlatformProps extends Scheduling {
   readonly networkPolicies?: NetworkPolicyProps;
   /**
    * Dashboards for Grafana, and scraping and alerts for the Prometheus Operator.
-   * @default the dashboards alone
+   * @default only the dashboards
    */
   readonly monitoring?: MonitoringProps;
   /**
    * How the operator registers OAuth clients in the realms of `config.oauthClients.registrars`.
-   * @default 8 requests at once, a check every 10 minutes
+   * @default 8 concurrent requests, and a check every 10 minutes
    */
   readonly oauthClients?: OAuthClientProps;
   /**
-   * For OpenShift: a SecurityContextConstraints that admits `proxy-init` in the listed namespaces, and an admission policy
-   * that keeps its rights from every other container. Mode `proxy-sidecar` needs none.
+   * For OpenShift. Creates a SecurityContextConstraints that admits `proxy-init` in the listed namespaces, and an
+   * admission policy that denies the extra privileges to every other container. Mode `proxy-sidecar` does not need
+   * this.
    * @default none
    */
   readonly proxyInitScc?: ProxyInitSccProps;
   /**
-   * For OpenShift: `auto` sets up SPIRE where Zero Trust Workload Identity Manager is installed, and keeps it configured. With `false`
-   * the operator has no rights over SPIRE. Only one install of a cluster can manage it.
+   * For OpenShift. With `auto`, the operator sets up SPIRE and keeps it configured if Zero Trust Workload Identity
+   * Manager is installed. With `false`, the operator gets no permissions on SPIRE. Only one install in a cluster can
+   * manage SPIRE.
    * @default 'auto', but false in namespaced mode
    */
   readonly spireOperands?: 'auto' | false;
   /**
-   * The JWT issuer of the SPIRE that `spireOperands` sets up. Its host is that of the discovery provider's Route, where Keycloak reads
-   * SPIRE's keys.
+   * The JWT issuer of the SPIRE that `spireOperands` sets up. Its host name is also used for the Route of the discovery
+   * provider, from which Keycloak reads SPIRE's keys.
    * @default derived from the trust domain, as https://oidc-discovery-provider.TRUST-DOMAIN
    */
   readonly spireJwtIssuer?: string;
   /**
-   * The fleet page, which `rossoctl dashboard` opens and `why` and `doctor` ask. With `false` the operator serves none, and its Service,
-   * account and roles are left out.
+   * Settings of the fleet page. `rossoctl dashboard` opens the page, and `rossoctl why` and `rossoctl doctor` query it.
+   * With `false`, the operator does not serve the page, and its Service, ServiceAccount and roles are not created.
    * @default served, without links to traces
    */
   readonly fleet?: FleetProps | false;
@@ -272,8 +282,8 @@ export interface AgentPlatformProps extends Scheduling {
 /** Props of an `AgentPlatform` that takes the operator's image from `images`. */
 export interface AgentPlatformImagesProps extends Omit<AgentPlatformProps, 'image'> {
   /**
-   * Image of the operator, instead of the one that `images` names.
-   * @default that of `images`
+   * Image of the operator. It overrides the operator's image from `images`.
+   * @default the operator's image from `images`
    */
   readonly image?: string;
   /** The images of the operator and of the injected containers: a registry, or two references. */

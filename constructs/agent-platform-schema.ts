@@ -1,4 +1,6 @@
-/** The schemas of the props of `AgentPlatform`. They also validate an environment's settings. */
+/**
+ * The schemas of the props of `AgentPlatform`. They are also used to validate the platform settings in a stack file.
+ */
 
 import { type TSchema, Type } from 'typebox';
 import { HttpUrl } from '../runtime/api/agent-runtime.ts';
@@ -61,7 +63,7 @@ export const platformPropSchemas = {
   ...verificationSchemas,
 } as const satisfies Readonly<Record<keyof Omit<AgentPlatformProps, 'watch' | 'config' | 'featureGates'>, TSchema>>;
 
-/** All props. The separately validated ones only have to be objects here. */
+/** The schema of all props. It only checks that `watch`, `config` and `featureGates` are objects. */
 export const AgentPlatformSchema = Type.Object({
   ...platformPropSchemas,
   watch: optional(Type.Unsafe<unknown>({ type: 'object' })),
@@ -69,10 +71,10 @@ export const AgentPlatformSchema = Type.Object({
   featureGates: optional(Type.Unsafe<unknown>({ type: 'object' })),
 });
 
-/** The same for props that have `images`. */
+/** The schema to use when `images` is set, which makes `image` optional. */
 export const AgentPlatformImagesSchema = Type.Object({ ...AgentPlatformSchema.properties, image: optional(Image) });
 
-/** Checks where the operator's pods run and listen. Expects schema-valid props. */
+/** Validates the scheduling and the ports of the operator's pods. The props must already match the schema. */
 export function operatorPodViolations(props: Omit<Partial<AgentPlatformProps>, 'image'>): readonly Violation[] {
   const otherSystem = Object.entries(linuxNodes)
     .filter(([key, value]) => (props.nodeSelector?.[key] ?? value) !== value)

@@ -1,4 +1,7 @@
-/** The whole platform from one props object: namespace, CRDs, configuration, RBAC, operator, label policy and webhooks. */
+/**
+ * The `AgentPlatform` construct, which installs the operator with its namespace, CRDs, configuration, RBAC, admission
+ * policies and webhooks. The individual objects are built in `platform/` and `admission-policies/`.
+ */
 
 import type { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
@@ -58,15 +61,15 @@ export class AgentPlatform extends Construct {
   /** The operator's Deployment, for changes that no prop covers: `platform.deployment.addJsonPatch(…)`. */
   readonly deployment: ApiObject;
   /**
-   * The CustomResourceDefinitions and the verdict policy, if other installs rely on them. Keep them when you remove
-   * this install. Empty for the only install of a cluster.
+   * The objects that other installs rely on: the CustomResourceDefinitions and the policy `signature-label-protection`.
+   * Keep them when you remove this install. The list is empty for the only install of a cluster.
    */
   readonly shared: readonly Construct[];
   /** The `iss` claim of the tokens that agents accept. */
   readonly issuer: string;
   /** The identity provider's token endpoint, as pods reach it. */
   readonly tokenUrl: string;
-  /** The prop `config`, with what `images` and `keycloak` add to it. Defaults are not filled in. */
+  /** The prop `config`, plus the settings that follow from `images` and `keycloak`. Defaults are not filled in. */
   readonly config: PartialConfig;
   /** The prop `featureGates`. Defaults are not filled in. */
   readonly featureGates: Partial<FeatureGates>;
@@ -236,7 +239,7 @@ export class AgentPlatform extends Construct {
     new ProxyInitScc(this, 'proxy-init-scc', { ...proxyInitScc, instance, image: config?.images?.proxyInit });
   }
 
-  /** Every platform of the app, in the order of its constructs. */
+  /** Returns every platform in the app, in the order of the construct tree. */
   #all(): readonly AgentPlatform[] {
     return this.node.root.node.findAll().filter((other) => other instanceof AgentPlatform);
   }
@@ -274,8 +277,8 @@ function isOneOfSeveral({ instance, operators = [] }: AgentPlatformProps): boole
 }
 
 /**
- * The operator itself passes "restricted"; "baseline" is enforced so that other parts of the platform can live beside it.
- * Only "privileged" allows the host's network.
+ * Creates the operator's Namespace. The operator meets the Pod Security level "restricted", but only "baseline" is
+ * enforced so that other components can share the namespace. The host network requires "privileged".
  */
 function operatorNamespace(scope: Construct, name: string, { hostNetwork }: AgentPlatformProps): void {
   const [enforce, warn] = hostNetwork === true ? ['privileged', 'privileged'] : ['baseline', 'restricted'];
@@ -288,7 +291,7 @@ function operatorNamespace(scope: Construct, name: string, { hostNetwork }: Agen
   });
 }
 
-/** An empty list would reach the operator as "no list", which means every namespace. */
+/** Rejects namespaced mode with an empty list, which the operator would interpret as "watch every namespace". */
 function nothingWatched(watched: WatchedNamespaces): string[] {
   if (watched.kind === 'cluster' || watched.names.length > 0) return [];
   return ['namespaced mode without a namespace: list one in watch.namespaces or call watchNamespace'];

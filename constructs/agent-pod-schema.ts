@@ -1,4 +1,4 @@
-/** Validates the props of `Agent` and `Tool` that add to the pod: variables from keys, volumes and the piece of pod template. */
+/** Validates the props `env`, `volumes` and `podTemplate` of `Agent` and `Tool`. */
 
 import { Type } from 'typebox';
 import { oneOf, stringMap } from '../runtime/api/schema.ts';
@@ -66,11 +66,11 @@ export const PodTemplate = Type.Object({
       annotations: optional(stringMap({ maxProperties: 256, maxLength: 262144 })),
     }),
   ),
-  /** Open, because each Kubernetes release adds fields. The API server refuses the ones it does not know. */
+  /** Any field is accepted, because each Kubernetes release adds some. The API server rejects unknown fields. */
   spec: optional(Type.Unsafe<unknown>({ type: 'object' })),
 });
 
-/** Expects schema-valid props. */
+/** Checks the rules that the schemas cannot express. The props must already match the schemas. */
 export function podViolations(props: AgentProps): readonly Violation[] {
   const { env = {}, volumes = [], podTemplate = {}, drainSeconds } = props;
   const { metadata = {}, spec = {} } = podTemplate;
@@ -96,7 +96,10 @@ export function podViolations(props: AgentProps): readonly Violation[] {
   ];
 }
 
-/** The piece of pod template is merged last, so it could end open calls earlier than `drainSeconds` says. */
+/**
+ * Rejects a `podTemplate` that would cut open calls off before `drainSeconds` have passed. It could do so because it is
+ * merged last.
+ */
 function drainViolations(seconds: number, spec: Readonly<Record<string, unknown>>): readonly Violation[] {
   const grace = spec['terminationGracePeriodSeconds'];
   const own = listOf(spec['containers']).find((each) => recordOf(each)['name'] === containerName);
@@ -122,7 +125,7 @@ function oneSource(path: string, value: object, sources: readonly string[]): rea
   return [{ path, message: `has ${given.join(' and ') || 'no source'}; set exactly one of ${sources.join(', ')}` }];
 }
 
-/** The merge would silently keep only the later entry. */
+/** Reports entries that have the same value of `key`. The merge would silently keep only the last of them. */
 function repeated(path: string, entries: readonly unknown[], key: string): readonly Violation[] {
   const keys = entries.map((entry) => recordOf(entry)[key]);
   return keys.flatMap((value, index) => {
@@ -132,7 +135,10 @@ function repeated(path: string, entries: readonly unknown[], key: string): reado
   });
 }
 
-/** The lists that are merged by a key of their entries, which must therefore be there. */
+/**
+ * The lists of a pod spec that are merged by key, each with the field that is its key. Every entry must have that
+ * field.
+ */
 const keyedLists = [
   ...['containers', 'initContainers'].flatMap((list) => [
     [list, 'name'] as const,

@@ -31,13 +31,15 @@ export interface AgentProps extends Scheduling {
    */
   readonly imagePullSecrets?: readonly string[];
   /**
-   * Port the agent listens on; also the Service's port.
+   * Port on which the agent listens. It is also the Service's port.
    * @default 8080
    */
   readonly port?: number;
   /**
-   * Port of the pod that the Service leads to. In mode `proxy-sidecar`, only calls to the platform's `proxy.inboundPort` need a token.
-   * @default `port`; the proxy's port if `runtime`, the namespace's defaults or the app's platform set the mode `proxy-sidecar`
+   * Port of the pod to which the Service sends traffic. In mode `proxy-sidecar`, tokens are checked only on the
+   * platform's `proxy.inboundPort`.
+   * @default `port`; the proxy's port if `runtime`, the namespace's defaults or the app's platform set the mode
+   * `proxy-sidecar`
    */
   readonly targetPort?: number;
   /**
@@ -66,8 +68,9 @@ export interface AgentProps extends Scheduling {
    */
   readonly args?: readonly string[];
   /**
-   * Environment variables: each is text, or a key of a Secret or ConfigMap, such as `{ secret: 'openai', key: 'api-key' }`.
-   * `$(NAME)` in a text is replaced by the value of that variable. In a program, a value may also be an `EnvValue` of cdk8s-plus.
+   * Environment variables. Each value is a string, or a key of a Secret or ConfigMap, such as `{ secret: 'openai', key:
+   * 'api-key' }`. `$(NAME)` in a string is replaced by the value of that variable. In a program, a value may also be an
+   * `EnvValue` of cdk8s-plus.
    * @default none
    */
   readonly env?: Readonly<Record<string, string>> | (Readonly<Record<string, EnvValue>> & ReadableAsText) | PlusEnv;
@@ -82,8 +85,9 @@ export interface AgentProps extends Scheduling {
    */
   readonly envFromConfigMaps?: readonly string[];
   /**
-   * Whether Kubernetes gives the containers variables for each Service of the namespace. Set it to `false` unless the program reads
-   * them: a Service named `mcp` causes `MCP_PORT=tcp://10.96.0.7:8080`, on which a server that expects a number there fails.
+   * Whether Kubernetes sets environment variables for each Service in the namespace. Set it to `false` unless your
+   * program reads them, because they can collide with its own variables. For example, a Service named `mcp` sets
+   * `MCP_PORT=tcp://10.96.0.7:8080`, which breaks a server that expects a port number there.
    * @default Kubernetes' own: true
    */
   readonly enableServiceLinks?: boolean;
@@ -120,8 +124,9 @@ export interface AgentProps extends Scheduling {
    */
   readonly writableRoot?: boolean;
   /**
-   * An existing ServiceAccount. An agent's SPIFFE ID follows from its account, so two agents should not share one.
-   * @default one of the agent's own, without a mounted API token
+   * Name of an existing ServiceAccount. An agent's SPIFFE ID is derived from its account, so two agents should not
+   * share one.
+   * @default a new ServiceAccount for the agent, without a mounted API token
    */
   readonly serviceAccountName?: string;
   /**
@@ -135,18 +140,19 @@ export interface AgentProps extends Scheduling {
    */
   readonly priorityClassName?: string;
   /**
-   * A piece of pod template that is merged in after the other props. The agent's container is named `agent`.
+   * A partial pod template that is merged in after the other props. The agent's container is named `agent`.
    * @default none
    */
   readonly podTemplate?: PodTemplatePiece;
   /**
    * Overrides of the platform's configuration for this agent.
-   * @default none: namespace and platform decide
+   * @default none: the settings of the namespace and the platform apply
    */
   readonly runtime?: AgentRuntimeOverrides;
   /**
-   * Puts the scheduling gate `rossoctl.io/protection` in the pod template, so that no pod starts before the platform has
-   * decided on its sidecars. Set it to false for an operator that is older than this package, which would never remove the gate.
+   * Adds the scheduling gate `rossoctl.io/protection` to the pod template, so that no pod starts before the platform
+   * has decided which sidecars it needs. Set it to false if the operator is older than this package, because that
+   * operator may never remove the gate.
    * @default true
    */
   readonly schedulingGate?: boolean;
@@ -162,8 +168,8 @@ export interface AgentProps extends Scheduling {
 export interface AgentWorkloadProps
   extends Pick<AgentProps, 'targetPort' | 'protocols' | 'runtime' | 'schedulingGate' | 'card'> {
   /**
-   * A Deployment, StatefulSet or DaemonSet of this app that has its containers: a construct of cdk8s-plus, or an
-   * `ApiObject`. It gets the protocol labels, and a ServiceAccount if it names none.
+   * A Deployment, StatefulSet or DaemonSet in this app, as a cdk8s-plus construct or an `ApiObject`. Add its containers
+   * before you pass it. The workload gets the protocol labels, and a ServiceAccount if it has none.
    */
   readonly workload: WorkloadTarget;
   /**
@@ -177,34 +183,38 @@ export interface AgentWorkloadProps
    */
   readonly name?: string;
   /**
-   * Port the agent listens on; also the new Service's port.
+   * Port on which the agent listens. It is also the new Service's port.
    * @default the containers' only port, or the one named `a2a` or `http`
    */
   readonly port?: number;
 }
 
 /**
- * In an intersection, this leaves the check of written values as it is, and makes a value that is read `any`. Programs
- * from before `KeyReference` read each one as a string, and no sound type lets both kinds of program compile.
+ * Intersecting a map type with this type makes values that are read from the map `any`, while values that are written
+ * are still checked. This keeps programs compiling that read every value of `env` as a string. No sound type allows
+ * both that and writing a `KeyReference`.
  */
 // oxlint-disable-next-line typescript/no-explicit-any -- see above
 type ReadableAsText = Readonly<Record<string, any>>;
 
-/** Variables of which some are values of cdk8s-plus. */
+/** Environment variables whose values may also be `EnvValue`s of cdk8s-plus. */
 type PlusEnv = Readonly<Record<string, EnvValue | (PlusEnvValue & NoKeyReference)>> & ReadableAsText;
 
-/** All members of `PlusEnvValue` are optional, so without this a number or an incomplete `KeyReference` would pass for one. */
+/**
+ * Excludes numbers and incomplete `KeyReference`s. They would otherwise be accepted as a `PlusEnvValue`, whose members
+ * are all optional.
+ */
 type NoKeyReference = object & { readonly [Key in keyof KeyReference]?: never };
 
 /** An `EnvValue` of any release of cdk8s-plus, such as `secret.envValue('api-key')`. */
 export interface PlusEnvValue {
   /**
-   * The text.
+   * The literal value.
    * @default none
    */
   readonly value?: string;
   /**
-   * The source, in Kubernetes' own shape.
+   * The source of the value, like `valueFrom` in a container's `env`.
    * @default none
    */
   readonly valueFrom?: object;
@@ -225,7 +235,7 @@ export interface KeyReference {
    * @default none
    */
   readonly configMap?: string;
-  /** The key. */
+  /** The key whose value the variable gets. */
   readonly key: string;
   /**
    * Start without the variable if the key does not exist.
@@ -234,7 +244,7 @@ export interface KeyReference {
   readonly optional?: boolean;
 }
 
-/** A volume and its mount. It has one of `secret`, `configMap`, `persistentVolumeClaim` and `emptyDir`. */
+/** A volume and its mount. Set exactly one of `secret`, `configMap`, `persistentVolumeClaim` and `emptyDir`. */
 export interface AgentVolume {
   /** Name of the volume in the pod. */
   readonly name: string;
@@ -246,7 +256,7 @@ export interface AgentVolume {
    */
   readonly subPath?: string;
   /**
-   * Mount it read-only. Secrets and ConfigMaps always are.
+   * Mount the volume read-only. Secrets and ConfigMaps are always read-only.
    * @default false
    */
   readonly readOnly?: boolean;
@@ -272,7 +282,7 @@ export interface AgentVolume {
   readonly emptyDir?: Readonly<Record<string, string>>;
 }
 
-/** Part of a pod template, in Kubernetes' own shape. */
+/** A partial pod template, with the same fields as in Kubernetes. */
 export interface PodTemplatePiece {
   /**
    * `labels` and `annotations` of the pods.

@@ -1,4 +1,7 @@
-/** The `AgentRuntime` construct, which enrols a workload and reports mistakes at synthesis instead of in the cluster. */
+/**
+ * The `AgentRuntime` construct. It creates the resource that enrols a workload and validates it at synthesis, before it
+ * reaches a cluster.
+ */
 
 import { Construct } from 'constructs';
 import { Type } from 'typebox';
@@ -49,8 +52,9 @@ export interface AgentRuntimeProps extends AgentRuntimeOverrides {
    */
   readonly namespace?: string;
   /**
-   * Puts the scheduling gate `rossoctl.io/protection` in the pod template of a target in this app, so that no pod starts before the platform has
-   * decided on its sidecars. Set it to false for an operator that is older than this package, which would never remove the gate.
+   * Adds the scheduling gate `rossoctl.io/protection` to the target's pod template if the target is in this app, so
+   * that no pod starts before the platform has decided which sidecars it needs. Set it to false if the operator is
+   * older than this package, because that operator may never remove the gate.
    * @default true
    */
   readonly schedulingGate?: boolean;
@@ -130,7 +134,7 @@ const Schema = targetedSchema({
 
 const Reference = Type.Object({ name: ObjectName, namespace: Type.Optional(NamespaceName) });
 
-/** The API server treats `skills` as a set. */
+/** Reports duplicate skills. The API server would reject them, because the CRD declares `skills` as a set. */
 function repeatedSkills(props: unknown): readonly Violation[] {
   const { skills } = (props ?? {}) as Readonly<Record<string, unknown>>;
   if (!Array.isArray(skills)) return [];

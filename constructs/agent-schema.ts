@@ -65,13 +65,16 @@ export const AgentPropsSchema = Type.Object({
   ...schedulingSchemas,
   podTemplate: optional(PodTemplate),
   schedulingGate: optional(Type.Boolean()),
-  /** Checked by the AgentRuntime itself. */
+  /** The `AgentRuntime` construct validates the contents. */
   runtime: optional(Type.Unsafe<unknown>({ type: 'object' })),
-  /** Checked by the AgentCard if it is an object. */
+  /** The `AgentCard` construct validates the contents if this is an object. */
   card: optional(Type.Unsafe<unknown>({})),
 } as const satisfies Readonly<Record<keyof AgentProps, TSchema>>);
 
-/** A StatefulSet's pods have a label that holds its name plus an 11-character hash suffix. */
+/**
+ * The maximum length of a StatefulSet's name. Its pods get a label whose value is the name plus an 11-character suffix,
+ * and a label value has at most 63 characters.
+ */
 const longestStatefulSet = 52;
 
 export interface AgentContext {
@@ -103,7 +106,9 @@ export function agentViolations(props: NamedAgentProps, { type, hasOwnName }: Ag
 
 type Enrolment = Pick<AgentProps, 'protocols' | 'runtime' | 'card'>;
 
-/** The rules that also hold for a workload that is given. Expects schema-valid props. */
+/**
+ * Checks the rules that apply both with `image` and with the prop `workload`. The props must already match the schema.
+ */
 export function enrolmentViolations(props: Enrolment, type: AgentContext['type']): readonly Violation[] {
   return [...ownViolations(props), ...cardViolations(props, type)];
 }

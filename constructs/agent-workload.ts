@@ -1,4 +1,7 @@
-/** Builds an agent's plain Kubernetes objects, as a developer would write them, plus the protocol label. */
+/**
+ * Builds the Deployment or StatefulSet of an `Agent` or `Tool`, and the spec of its Service. These are ordinary
+ * Kubernetes objects with a protocol label. The operator adds the sidecars later.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { ApiObject, type ApiObjectMetadata, Lazy } from 'cdk8s';
@@ -25,13 +28,19 @@ const defaultPort = 8080;
 
 export const containerName = 'agent';
 
-/** Also the least, because requests keep arriving until every node knows that the pod is terminating. */
+/** This is also the minimum, because requests keep arriving until every node knows that the pod is terminating. */
 export const defaultDrainSeconds = 5;
 
-/** The time between SIGTERM and SIGKILL, as it is with the default sleep and Kubernetes' default grace period. */
+/**
+ * The time between SIGTERM and SIGKILL. It equals Kubernetes' default grace period of 30 seconds minus the default
+ * drain time.
+ */
 const exitSeconds = 25;
 
-/** Delays SIGTERM, on which many servers close their streams at once. */
+/**
+ * Returns a `preStop` hook that delays SIGTERM, because many servers close their open streams as soon as they get the
+ * signal.
+ */
 const lifecycleOf = (seconds = defaultDrainSeconds) => ({ preStop: { sleep: { seconds } } });
 
 interface PatchedPod {
@@ -60,7 +69,7 @@ export class AgentWorkload extends ApiObject {
     this.#pieces = pieces;
   }
 
-  /** Merges a piece of pod template at synthesis: after the props, and before JSON patches. */
+  /** Registers a partial pod template. It is merged at synthesis, after the props and before JSON patches. */
   merge(piece: () => Json): void {
     this.#pieces.push(piece);
   }
@@ -97,7 +106,7 @@ export function agentLabels(props: NamedAgentProps, shape: AgentShape): Labels {
   return { ...props.labels, ...agentSelector(props), ...protocolLabels(props, shape) };
 }
 
-/** The skills annotation, if skills are declared. The AgentRuntime reports invalid ones. */
+/** Returns the skills annotation if valid skills are declared. The `AgentRuntime` construct reports invalid skills. */
 export function agentAnnotations({ runtime }: Pick<AgentProps, 'runtime'>): Labels | undefined {
   const skills: unknown = runtime?.skills;
   if (!Array.isArray(skills) || !skills.every((skill) => typeof skill === 'string')) return undefined;
@@ -121,7 +130,10 @@ function podTemplate(props: NamedAgentProps, shape: AgentShape): Json {
   return [...(props.volumes ?? []).map(volumePiece), { ...props.podTemplate }].reduce(mergePodTemplate, own);
 }
 
-/** Merged, so that it can take the place of `/tmp`. */
+/**
+ * Returns a partial pod template with one volume and its mount. Because it is merged, it can replace the default mount
+ * at `/tmp`.
+ */
 function volumePiece({ name, mountPath, subPath, readOnly, ...source }: AgentVolume): Json {
   const { secret, configMap, persistentVolumeClaim: claimName, emptyDir } = source;
   const volume = {
@@ -135,7 +147,10 @@ function volumePiece({ name, mountPath, subPath, readOnly, ...source }: AgentVol
   return { spec: { volumes: [volume], containers: [{ name: containerName, volumeMounts }] } };
 }
 
-/** Passes Pod Security "restricted" and, without `user`, OpenShift's restricted-v2. */
+/**
+ * Returns a pod spec that meets the Pod Security level "restricted". If `user` is not set, it also meets OpenShift's
+ * `restricted-v2`.
+ */
 function podSpec(props: NamedAgentProps, shape: AgentShape): Json {
   const { user, drainSeconds } = props;
   return {
@@ -189,7 +204,10 @@ function container(props: NamedAgentProps, { portName }: AgentShape): Json {
   };
 }
 
-/** Kubernetes expands `$(NAME)` only after NAME is defined, and Pulumi sorts the keys of a stack's configuration. */
+/**
+ * Orders the variables so that each comes after the variables that it references. Kubernetes expands `$(NAME)` only if
+ * NAME is defined earlier, and the user's order may be lost because Pulumi sorts the keys of a stack's configuration.
+ */
 function referencedFirst(env: Readonly<Record<string, EnvValue>>): readonly (readonly [string, EnvValue])[] {
   const waiting = new Map(Object.entries(env));
   const take = (name: string): (readonly [string, EnvValue])[] => {

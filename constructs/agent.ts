@@ -79,7 +79,10 @@ abstract class EnrolledWorkload extends Construct {
     this.#clientId = clientIdReader(this, () => derivedClientId(this));
   }
 
-  /** The URL at which other pods call it, for example `http://weather.team1.svc:8080`. Without a namespace, the host is the Service's name alone. */
+  /**
+   * The URL at which other pods call the workload, for example `http://weather.team1.svc:8080`. If the construct has no
+   * namespace, the host is just the Service's name.
+   */
   get url(): string {
     const ports = valuesAt({ path: '', value: this.service.toJson() }, 'spec.ports.*').map(({ value }) =>
       recordOf(value),
@@ -92,9 +95,10 @@ abstract class EnrolledWorkload extends Construct {
   }
 
   /**
-   * Its OAuth client ID, which is also the audience of tokens for it. The form follows `identity.clientAuth` of the app's
-   * `AgentPlatform` or `ExternalPlatform` and of the namespace's defaults. If you read it before the platform is created, you get a
-   * placeholder that synthesis replaces in the app's objects. Synthesis fails if the app then has no platform.
+   * The workload's OAuth client ID, which is also the audience of tokens for the workload. Its format depends on
+   * `identity.clientAuth` in the app's `AgentPlatform` or `ExternalPlatform` and in the namespace's defaults. If you
+   * read it before the platform is created, you get a placeholder that synthesis replaces in the app's objects.
+   * Synthesis fails if the app still has no platform.
    */
   get clientId(): string {
     if (this.namespace !== undefined) return this.#clientId();
@@ -104,7 +108,7 @@ abstract class EnrolledWorkload extends Construct {
   }
 }
 
-/** Undefined while the app has no platform. */
+/** Computes the client ID. Returns undefined if the app has no platform yet. */
 function derivedClientId({ runtime, workload, namespace = '' }: EnrolledWorkload): string | undefined {
   const pods = enrolledPods(runtime, workload);
   if (pods.gates === undefined) return undefined;
@@ -147,7 +151,7 @@ function aroundWorkload(scope: EnrolledWorkload, type: EnrolledType, props: Agen
   for (const [label, value] of Object.entries(labels)) workload.metadata.addLabel(label, value);
   for (const [annotation, value] of Object.entries(agentAnnotations(props) ?? {}))
     workload.metadata.addAnnotation(annotation, value);
-  // The namespace's default account would give all such agents one SPIFFE ID.
+  // Create an account, because all agents that use the namespace's default account would share one SPIFFE ID.
   if (given.serviceAccountName === undefined) {
     workload.addDependency(newAccount(scope, key));
     workload.addJsonPatch(JsonPatch.add('/spec/template/spec/serviceAccountName', name));
@@ -168,9 +172,12 @@ function newService(scope: Construct, metadata: ApiObjectMetadata, spec: object)
 
 /**
  * An agent: an ordinary Deployment (or StatefulSet), its Service and ServiceAccount, and the AgentRuntime that enrols
- * it. The workload gets the protocol label `protocol.rossoctl.io/a2a`; the operator adds the type label, the
- * configuration hash and the sidecars. Object names and selectors use the agent's name, by default the construct's id.
- * With the prop `workload`, it makes the other objects for a workload of your own. Throws on a missing, unknown or invalid prop.
+ * it. The workload gets the protocol label `protocol.rossoctl.io/a2a`. The operator adds the type label, the
+ * configuration hash and the sidecars. Object names and selectors use the agent's name, which defaults to the
+ * construct's id.
+ *
+ * If you pass your own workload in the prop `workload`, the construct creates only the other objects. Throws on a
+ * missing, unknown or invalid prop.
  */
 export class Agent extends EnrolledWorkload {
   constructor(scope: Construct, id: string, props: AgentProps | AgentWorkloadProps) {

@@ -1,4 +1,7 @@
-/** Finds the settings that an app gives the workloads of a namespace, through its platform and its namespace defaults. */
+/**
+ * Works out at synthesis which settings apply to a workload, from the platform and the namespace defaults that the app
+ * declares.
+ */
 
 import type { IConstruct } from 'constructs';
 import { type FeatureGates, gateDefaults } from '../runtime/config/schema/feature-gates.ts';
@@ -8,14 +11,14 @@ import type { NamespaceDefaults } from './namespace-defaults.ts';
 import { defined } from './props/refusal.ts';
 import { registerSubject, sameTarget, subjectOf } from './same-target.ts';
 
-/** What a platform tells the workloads of its app. */
+/** The settings that an `AgentPlatform` or `ExternalPlatform` shares with the workloads in its app. */
 export interface PlatformDeclaration {
   readonly config?: PartialConfig | undefined;
   readonly featureGates?: Partial<FeatureGates> | undefined;
   /** The defaults of namespaces that are set outside this app. */
   readonly namespaceDefaults?: Readonly<Record<string, PartialConfig>> | undefined;
   readonly requireNamespaceLabel?: boolean | undefined;
-  /** The platform is installed elsewhere, so `config` may lack settings that it has. */
+  /** True if the platform is installed by another app. `config` may then be incomplete. */
   readonly isExternal?: boolean;
   watches(namespace: string): boolean;
 }
@@ -38,13 +41,13 @@ export interface AppSettings {
   readonly inboundPort: number;
   readonly clientAuth: PlatformConfig['identity']['clientAuth'];
   readonly trustDomain: string;
-  /** Undefined if the app does not say what the platform allows. */
+  /** The allowed range of the sidecars' resources. Undefined if the app does not declare it. */
   readonly sidecarBounds: PlatformConfig['sidecarResources'] | undefined;
 }
 
 /**
- * The settings in a namespace according to the constructs that the app has so far. `own` holds a workload's overrides. The
- * layers have not been validated yet, so they may have any shape.
+ * Returns the settings in effect in a namespace, based on the constructs that the app has so far. `own` holds the
+ * workload's overrides. None of the layers has been validated yet, so they may have any shape.
  */
 export function appSettings(scope: IConstruct, namespace: string | undefined, own: unknown): AppSettings {
   const platform = sameTarget(scope, platformSubject)

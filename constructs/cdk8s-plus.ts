@@ -1,4 +1,7 @@
-/** An agent's workload and Service as constructs of cdk8s-plus, in whichever release the project uses. */
+/**
+ * The entry point `rossoctl/cdk8s-plus`. It presents an agent's workload and Service as cdk8s-plus constructs, for
+ * whichever release of cdk8s-plus the project uses.
+ */
 
 import type * as Plus from 'cdk8s-plus-28';
 import type { Agent, Tool } from './agent.ts';
@@ -6,12 +9,15 @@ import { serviceClass, workloadClass } from './plus/classes.ts';
 import { type InstalledRelease, installedRelease } from './plus/installed.ts';
 import type { PlusClass, PlusClasses, PlusRelease, ServiceOf, WorkloadOf } from './plus/types.ts';
 
-/** By the release's `Deployment`, because each file that imports a release may get another object for the module. */
+/**
+ * Caches the classes for each release. The key is the release's `Deployment` class, because two files that import the
+ * same release may get different module objects.
+ */
 const built = new WeakMap<object, object>();
 
 /**
- * `PlusWorkload` and `PlusService` on the given release, for a project that has installed several:
- * `const { PlusService } = plusFor(kplus)`. A release gives the same classes at each call.
+ * Returns `PlusWorkload` and `PlusService` for the given release, for a project that has installed several: `const {
+ * PlusService } = plusFor(kplus)`. Repeated calls with the same release return the same classes.
  */
 export function plusFor<Release extends PlusRelease>(release: Release): PlusClasses<Release> {
   if (typeof release?.Deployment !== 'function')
@@ -34,12 +40,15 @@ const release = installedRelease() as InstalledRelease | undefined;
 const installed = release === undefined ? { PlusWorkload: Missing, PlusService: Missing } : plusFor(release);
 
 /**
- * The Deployment or StatefulSet of an `Agent` or `Tool`, for whatever takes a workload of cdk8s-plus. What you add to it
- * is merged into `agent.workload`; the defaults of cdk8s-plus are not.
+ * The Deployment or StatefulSet of an `Agent` or `Tool`, for use with any API that expects a cdk8s-plus workload. Your
+ * additions are merged into `agent.workload`. The defaults of cdk8s-plus are not.
  */
 export const PlusWorkload: PlusClass<PlusWorkload> = installed.PlusWorkload;
 export type PlusWorkload = WorkloadOf<InstalledRelease>;
 
-/** The Service of an `Agent` or `Tool`, for whatever takes a Service of cdk8s-plus. Its changes go to `agent.service`. */
+/**
+ * The Service of an `Agent` or `Tool`, for use with any API that expects a cdk8s-plus Service. Changes are applied to
+ * `agent.service`.
+ */
 export const PlusService: PlusClass<PlusService> = installed.PlusService;
 export type PlusService = ServiceOf<InstalledRelease>;

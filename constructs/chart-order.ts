@@ -1,19 +1,26 @@
-/** Lets one `kubectl apply -f` succeed where it would read a chart's file before the file that creates the chart's namespace. */
+/**
+ * Makes a single `kubectl apply -f` of the output folder work when one chart uses a namespace that another chart
+ * creates. kubectl reads files in alphabetical order, so it could otherwise apply objects before their namespace
+ * exists.
+ */
 
 import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ApiObject, App, Chart, Names, YamlOutputType } from 'cdk8s';
 import type { IConstruct } from 'constructs';
 
-/** kubectl reads the files of a folder in alphabetical order. Flux reads no JSON files, and would refuse an object that it finds twice. */
+/**
+ * The name sorts first, so kubectl reads this file first. The file is JSON because Flux ignores JSON files, and would
+ * reject a Namespace that it finds twice.
+ */
 const firstFile = '0-namespaces.json';
-/** Argo CD passes over a file that has this marker anywhere. Both tools create namespaces first by themselves. */
+/** Argo CD skips any file that contains this marker. Argo CD and Flux both create namespaces first without help. */
 const argoMarker = '+argocd:skip-file-rendering';
 
 /**
- * Makes `app.synth()` write a copy of such namespaces into a file that sorts first. A dependency between the charts would order them
- * too, but cdk8s then puts a number in front of every file name, and scripts that name the files would fail. The other outputs of an
- * app have their own order.
+ * Makes `app.synth()` also write the affected Namespaces to a file that sorts first. A dependency between the charts
+ * would fix the order too, but cdk8s would then number every file name, which breaks scripts that refer to the files.
+ * Only the output type with one file per chart needs this.
  */
 export function writeNamespacesFirst(scope: IConstruct): void {
   const app = scope.node.root;
@@ -29,7 +36,7 @@ export function writeNamespacesFirst(scope: IConstruct): void {
   };
 }
 
-/** The namespaces that a chart uses before their own chart's file is read. */
+/** Returns the Namespaces that are used by a chart whose file sorts before the file that defines them. */
 function lateNamespaces(app: App): readonly ApiObject[] {
   const constructs = app.node.findAll().filter((each) => each !== app);
   if (constructs.some(ordersCharts)) return [];

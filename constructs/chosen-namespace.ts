@@ -1,4 +1,7 @@
-/** Rejects an agent's resource in a namespace that the webhooks never match. */
+/**
+ * Rejects a construct that would put an agent's resources into a system namespace, where the webhooks never inject
+ * sidecars.
+ */
 
 import { Chart } from 'cdk8s';
 import type { IConstruct } from 'constructs';

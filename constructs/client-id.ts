@@ -1,4 +1,7 @@
-/** Gives a workload's client ID at any time, although the constructs that decide it may be created later. */
+/**
+ * Lets a program read a workload's `clientId` before it has created the platform that determines the ID. In that case
+ * the program gets a placeholder, which is replaced at synthesis.
+ */
 
 import { ApiObject, type App, type ResolutionContext } from 'cdk8s';
 import type { IConstruct } from 'constructs';
@@ -7,15 +10,18 @@ const noPlatform =
   "clientId depends on the platform's identity.clientAuth, but the app has no platform for this namespace. If another app installs " +
   "it, state its settings here, for example new ExternalPlatform(app, 'platform', { config: { identity: { clientAuth: 'service-account' } } })";
 
-/** For each app, its placeholders and the functions that give their values. */
+/** Maps the root of each app to its placeholders, and each placeholder to the function that computes its value. */
 const placeholders = new WeakMap<IConstruct, Map<string, () => string | undefined>>();
-/** A placeholder needs no quotes in YAML or JSON, and neither does a client ID, so it can be replaced inside such a text. */
+/**
+ * Neither a placeholder nor a client ID needs quoting in YAML or JSON, so it is safe to replace one inside an embedded
+ * document.
+ */
 const prefix = 'unresolved-client-id-';
 const placeholderPattern = new RegExp(`${prefix}c8[0-9a-f]{40}`, 'g');
 
 /**
- * Returns a function that reads the client ID. `derive` gives undefined while the app has no platform. The result is then a
- * placeholder, which synthesis replaces in all objects. Synthesis fails if a value that was read turns out to be wrong.
+ * Returns a getter for the client ID. As long as `derive` returns undefined because the app has no platform, the getter
+ * returns a placeholder, which synthesis replaces in all objects. Synthesis fails if the ID changes after it was read.
  */
 export function clientIdReader(workload: IConstruct, derive: () => string | undefined): () => string {
   const placeholder = `${prefix}${workload.node.addr}`;
@@ -53,13 +59,16 @@ function placeholdersOf(root: IConstruct): Map<string, () => string | undefined>
     if (replaced !== text) context.replaceValue(replaced);
   };
   (root as App).resolvers.push({ resolve });
-  // If a placeholder has no value, its workload reports that.
+  // A placeholder without a value is reported by its workload's validation, so do not report it twice.
   const allHaveValues = () => [...values.values()].every((derive) => derive() !== undefined);
   root.node.addValidation({ validate: () => (allHaveValues() ? leftOver(root) : []) });
   return values;
 }
 
-/** cdk8s applies JSON patches after it has resolved an object's values. */
+/**
+ * Reports objects that still contain a placeholder. This happens in keys, and in JSON patches, which cdk8s applies
+ * after it resolves values.
+ */
 function leftOver(root: IConstruct): string[] {
   return root.node
     .findAll()

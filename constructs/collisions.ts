@@ -7,7 +7,7 @@ import { grouped } from './group-by.ts';
 
 /** Apps that already have the validation. */
 const validatedApps = new WeakSet<IConstruct>();
-/** Further collisions are only counted. */
+/** The maximum number of messages. The remaining collisions are summarised in a count. */
 const maxListed = 5;
 
 /** Fails synthesis if any two objects in the construct's app have the same group, kind, namespace and name. */

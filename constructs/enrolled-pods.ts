@@ -8,7 +8,7 @@ import { type AppSettings, appSettings } from './app-settings.ts';
 import { type PlainObject, recordAt } from './pods-in-object.ts';
 import { templatePathOf } from './scheduling-gate.ts';
 
-/** What is needed of the construct `AgentRuntime`. */
+/** The members of the `AgentRuntime` construct that this file uses. */
 export interface RuntimeConstruct extends IConstruct {
   readonly namespace: string | undefined;
   readonly apiObject: ApiObject;
@@ -22,7 +22,10 @@ export interface EnrolledPods extends AppSettings {
   readonly optsOut: boolean;
 }
 
-/** Reads the objects and not the props, so that JSON patches count. */
+/**
+ * Collects the settings of a workload's pods. It reads the synthesized objects instead of the props, so that JSON
+ * patches are included.
+ */
 export function enrolledPods(runtime: RuntimeConstruct, workload: ApiObject | undefined): EnrolledPods {
   const { spec } = runtime.apiObject.toJson() as { readonly spec: AgentRuntimeSpec };
   const own = { authBridge: { mode: spec.authBridgeMode }, spiffe: spec.identity?.spiffe };
@@ -31,19 +34,21 @@ export function enrolledPods(runtime: RuntimeConstruct, workload: ApiObject | un
   return { ...appSettings(runtime, runtime.namespace, own), spec, template, optsOut };
 }
 
-/** Without a platform in the app, the default gates are assumed. */
+/** Returns true if the pods get the proxy. If the app has no platform, the default feature gates are assumed. */
 export function getsProxy({ spec, gates, optsOut }: EnrolledPods): boolean {
   if (gates === undefined) return !optsOut && spec.type === 'agent';
   return !optsOut && closedGate(spec.type, gates) === undefined;
 }
 
 /**
- * The port to which a Service must lead for callers to need a token; undefined if the application's own port is right. It is a
- * number, because Services resolve the port names of native sidecars only from Kubernetes 1.33 on.
+ * Returns the proxy's port if a Service must target it for tokens to be checked, or undefined if the Service can target
+ * the application's port. The port is a number because Services resolve the named ports of native sidecars only since
+ * Kubernetes 1.33.
  */
 export function proxyPortOf(pods: EnrolledPods): number | undefined {
   const { spec, mode, inboundPort, optsOut } = pods;
-  // An agent that names the mode itself is never led past the proxy, even while a gate is off.
+  // If an agent sets the mode itself, its Service always targets the proxy, even while a feature gate turns injection
+  // off.
   const insists = spec.type === 'agent' && spec.authBridgeMode !== undefined && !optsOut;
   return mode === 'proxy-sidecar' && (insists || getsProxy(pods)) ? inboundPort : undefined;
 }

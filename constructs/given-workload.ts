@@ -1,4 +1,4 @@
-/** Validates and reads a workload that is given to `Agent` or `Tool` in place of an image. */
+/** Validates and reads an existing workload that the user passes to `Agent` or `Tool` in the prop `workload`. */
 
 import { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
@@ -11,7 +11,7 @@ import { type PlainObject, recordAt, recordOf, textOf, valuesAt } from './pods-i
 import { ServiceName } from './props/prop-schemas.ts';
 import { propViolations } from './props/refusal.ts';
 
-/** What the other objects of an agent need to know of its workload. */
+/** The facts about the user's workload from which the Service, ServiceAccount and AgentRuntime are built. */
 export interface GivenWorkload {
   readonly object: ApiObject;
   readonly service: ApiObject | undefined;
@@ -75,7 +75,7 @@ function objectIn(value: unknown): ApiObject | undefined {
   return ApiObject.isApiObject(value) ? value : objectIn(value.node.defaultChild);
 }
 
-/** The only TCP port of the containers, or the one with a name that the operator prefers. */
+/** Returns the containers' only TCP port. If there are several, returns the port named `a2a`, or else `http`. */
 function portOf(pod: PlainObject): number | undefined {
   const ports = valuesAt({ path: '', value: pod }, 'containers.*.ports.*')
     .map(({ value }) => recordOf(value))

@@ -1,6 +1,6 @@
 /** A stand-in for `Map.groupBy`, because constructs must also run on Node 20. */
 
-/** Key → its values, both in the order of their first appearance. */
+/** Groups values by key. Both the groups and their values keep the order of the input. */
 export function grouped<K, T>(values: readonly T[], keyOf: (value: T) => K): ReadonlyMap<K, readonly [T, ...T[]]> {
   const groups = new Map<K, [T, ...T[]]>();
   for (const value of values) {

@@ -1,4 +1,4 @@
-/** The public API of the constructs: the platform, and what runs on it. */
+/** The package's main entry point. It exports the cdk8s constructs for the platform and for agents and tools. */
 
 export type { FeatureGates } from '../runtime/config/schema/feature-gates.ts';
 export type { PartialConfig } from '../runtime/config/schema/platform.ts';

@@ -1,11 +1,17 @@
-/** Merges a piece of pod template into another, as Kubernetes' strategic merge does, but without dropping entries of lists. */
+/**
+ * Merges a partial pod template into another template. It works like Kubernetes' strategic merge patch, except that
+ * lists without a merge key are appended to. Only `command` and `args` are replaced.
+ */
 
 import { isEqualJson, isObject } from '../runtime/encoding/json.ts';
 import { listOf, type PlainObject, recordOf } from './pods-in-object.ts';
 
 const byName = ({ name }: PlainObject) => name;
 
-/** Lists whose entries have an identity. An entry that `replaces` has alternative fields, which must not be mixed. */
+/**
+ * The lists whose entries are matched by a key. With `replaces`, a matching entry is replaced instead of merged,
+ * because its fields are alternatives, such as `value` and `valueFrom`.
+ */
 const keyedLists = new Map<string, { readonly keyOf: (entry: PlainObject) => unknown; readonly replaces?: true }>([
   ['containers', { keyOf: byName }],
   ['initContainers', { keyOf: byName }],
@@ -15,16 +21,18 @@ const keyedLists = new Map<string, { readonly keyOf: (entry: PlainObject) => unk
   ['volumeMounts', { keyOf: ({ mountPath }) => mountPath, replaces: true }],
 ]);
 
-/** A probe or a lifecycle hook has exactly one of these. */
+/** A probe or a lifecycle hook has exactly one of these fields, so setting one removes the others. */
 const handlers = ['exec', 'httpGet', 'tcpSocket', 'grpc', 'sleep'];
 
-/** Stack files have no null, so they remove with the directive. */
+/**
+ * Returns true if the value asks to delete a field. `$patch: delete` exists because stack files cannot express null.
+ */
 const removes = (value: unknown) => value === null || recordOf(value)['$patch'] === 'delete';
 
-/** An instance of a class, such as a lazy value, is left to cdk8s. */
+/** Excludes class instances, such as lazy values, which are passed on unchanged for cdk8s to resolve. */
 const isPlain = (value: unknown): value is PlainObject => isObject(value) && value.constructor === Object;
 
-/** `base` with `piece` merged in. Neither is changed. */
+/** Returns `base` with `piece` merged in. Neither argument is modified. */
 export function mergePodTemplate(base: PlainObject, piece: PlainObject): PlainObject {
   const hasHandler = handlers.some((key) => isObject(piece[key]) && !removes(piece[key]));
   const result = new Map(

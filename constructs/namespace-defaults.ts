@@ -1,4 +1,7 @@
-/** Defaults of one namespace: a ConfigMap that overrides the platform's configuration for every agent in it. */
+/**
+ * The `NamespaceDefaults` construct. It creates a ConfigMap that overrides the platform's configuration for every agent
+ * in one namespace.
+ */
 
 import { ApiObject, Chart } from 'cdk8s';
 import { Construct, type IConstruct } from 'constructs';
@@ -18,7 +21,7 @@ export type NamespaceConfig = Omit<PartialConfig, 'images' | 'proxy' | 'rollout'
 /** Props of `NamespaceDefaults`. */
 export interface NamespaceDefaultsProps {
   /**
-   * The namespace; it must exist or be made elsewhere.
+   * The namespace that the defaults apply to. This construct does not create it.
    * @default the chart's namespace
    */
   readonly namespace?: string;

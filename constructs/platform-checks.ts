@@ -1,4 +1,7 @@
-/** Finds constructs that the platform cannot serve: in its own namespace, in an unwatched one, or against its feature gates. */
+/**
+ * Checks the other constructs of an app against its `AgentPlatform`. It reports constructs that are in the operator's
+ * namespace or in an unwatched one, that need a disabled feature, or that run as the proxy's user.
+ */
 
 import type { IConstruct } from 'constructs';
 import type { FeatureGates } from '../runtime/config/schema/feature-gates.ts';
@@ -25,11 +28,14 @@ interface Demand {
   readonly what: string;
   /** Undefined if it is chosen when the manifest is applied. */
   readonly namespace: string | undefined;
-  /** The remedy if this is the operator's namespace. Absent if that is allowed. */
+  /** The advice to give if `namespace` is the operator's namespace. It is absent if the construct is allowed there. */
   readonly instead?: string;
 }
 
-/** One message per unserved construct. `all` lists the app's platforms; only the first reports unwatched namespaces. */
+/**
+ * Returns a message for each construct in a namespace that the platform cannot manage. `all` lists the app's platforms.
+ * Only the first of them reports unwatched namespaces, to avoid duplicates.
+ */
 export function unservedConstructs(platform: PlatformView, all: readonly PlatformView[]): readonly string[] {
   return platform.node.root.node.findAll().flatMap((construct) => {
     const { path } = construct.node;

@@ -1,4 +1,7 @@
-/** Finds the pods and pod templates in an object by its shape, regardless of its kind or construct class. */
+/**
+ * Finds the pods and pod templates in a synthesized object by their shape, regardless of its kind. It also has helpers
+ * that read untyped JSON safely.
+ */
 
 import { isObject } from '../runtime/encoding/json.ts';
 
@@ -13,7 +16,10 @@ export interface PodAt {
   readonly spec: PlainObject;
 }
 
-/** Where pod templates are: in workloads and whatever copies their shape (Rollout, Knative Service), in CronJobs, in PodTemplates. */
+/**
+ * The paths at which pod templates occur. The first is used by workloads and by similar custom resources (Rollout,
+ * Knative Service), the second by CronJobs, and the third by PodTemplates.
+ */
 const templates: readonly (readonly string[])[] = [
   ['spec', 'template'],
   ['spec', 'jobTemplate', 'spec', 'template'],
@@ -32,7 +38,7 @@ export function podsOf(object: PlainObject): readonly PodAt[] {
   ];
 }
 
-/** A template without containers is another kind of template. */
+/** Returns nothing for a template without containers, because that is not a pod template. */
 function podAt(place: readonly string[], template: unknown): readonly PodAt[] {
   const spec = recordAt(template, ['spec']);
   if (!Array.isArray(spec['containers'])) return [];

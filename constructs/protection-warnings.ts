@@ -1,4 +1,7 @@
-/** Warns at synthesis about an enrolled workload that asks for protection and would not get it. */
+/**
+ * Warns at synthesis if an enrolled workload would run without the proxy, or if a Service would let callers bypass the
+ * proxy.
+ */
 
 import { ApiObject } from 'cdk8s';
 import type { IConstruct } from 'constructs';
@@ -26,7 +29,7 @@ export function protectionWarnings(
 
 const synthesized = new WeakMap<object, readonly KubeObject[]>();
 
-/** The app's Services and Namespaces. They are synthesized once for all workloads. */
+/** Returns the app's Services and Namespaces as JSON. The result is cached per `pass`, so all workloads share it. */
 function surroundings({ node }: IConstruct, pass: object): readonly KubeObject[] {
   const objects =
     synthesized.get(pass) ??
@@ -39,7 +42,7 @@ function surroundings({ node }: IConstruct, pass: object): readonly KubeObject[]
   return objects;
 }
 
-/** Undefined if the namespace is created outside this app. */
+/** Returns the labels of the workload's Namespace, or undefined if this app does not create it. */
 function namespaceLabels(runtime: RuntimeConstruct, pass: object) {
   const found = surroundings(runtime, pass).find(
     ({ kind, metadata }) => kind === 'Namespace' && metadata.name === runtime.namespace,
@@ -49,7 +52,8 @@ function namespaceLabels(runtime: RuntimeConstruct, pass: object) {
 
 function bypassOf(runtime: RuntimeConstruct, pods: EnrolledPods, pass: object): string | undefined {
   const { template, mode, inboundPort, gates, optsOut } = pods;
-  // Whether a tool gets the proxy on an unknown platform does not matter: its Service leads to the application either way.
+  // If the app has no platform, assume that a tool gets the proxy too. Its Service reaches the application directly in
+  // either case.
   const mayGetProxy = gates === undefined ? !optsOut : getsProxy(pods);
   if (mode !== 'proxy-sidecar' || !mayGetProxy || listOf(recordAt(template, ['spec'])['containers']).length === 0)
     return undefined;
@@ -67,7 +71,10 @@ function bypassOf(runtime: RuntimeConstruct, pods: EnrolledPods, pass: object): 
   return messages.includes(undefined) ? undefined : messages[0];
 }
 
-/** On an unknown platform, a target port that the application does not declare may be the proxy's. */
+/**
+ * Returns the Services' target ports that the application does not declare. If the app has no platform, any of them
+ * could be the proxy's port.
+ */
 function undeclaredTargets({ spec }: PodShape, services: readonly Service[]): readonly number[] {
   const declared = spec.containers.flatMap(({ ports = [] }) => ports.map(({ containerPort }) => containerPort));
   return services

@@ -3,16 +3,18 @@
 import type { IConstruct } from 'constructs';
 import { groupOf, type TargetRef } from '../runtime/api/target-ref.ts';
 
-/** App root → subject → constructs in order of creation. */
+/** For the root of each app, maps a subject to the constructs that registered it, in order of creation. */
 const apps = new WeakMap<IConstruct, Map<string, IConstruct[]>>();
 
-/** The index key: the type of construct, its namespace and its target. */
+/**
+ * Returns a subject, which is the key of the index. It consists of the type of construct, its namespace and its target.
+ */
 export function subjectOf(what: string, namespace: string | undefined, target?: TargetRef): string {
   const { apiVersion = '', kind, name } = target ?? {};
   return JSON.stringify([what, namespace, groupOf(apiVersion), kind, name]);
 }
 
-/** Each construct that `sameTarget` should find calls this once. */
+/** Adds a construct to the index, so that `sameTarget` finds it. Call it once per construct. */
 export function registerSubject(construct: IConstruct, subject: string): void {
   const { root } = construct.node;
   const subjects = apps.get(root) ?? new Map<string, IConstruct[]>();
@@ -28,7 +30,7 @@ export function sameTarget(construct: IConstruct, subject: string): readonly ICo
   return all.filter((other) => other !== construct && isInApp(other));
 }
 
-/** The construct or an ancestor may have been removed with `tryRemoveChild`. */
+/** Returns false if the construct or one of its ancestors was removed with `tryRemoveChild`. */
 export function isInApp({ node }: IConstruct): boolean {
   return node.scopes.every((each, at, scopes) => at === 0 || scopes[at - 1]?.node.tryFindChild(each.node.id) === each);
 }

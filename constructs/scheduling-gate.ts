@@ -7,8 +7,9 @@ import { mergePatched } from '../runtime/encoding/merge-patch.ts';
 import { type PlainObject, recordAt, recordOf } from './pods-in-object.ts';
 
 /**
- * Adds the gate at synthesis, after the user's own patches and beside other gates. A JSON patch could do neither. A template that opts
- * out of injection gets none, because its pods never reach the webhook.
+ * Adds the gate by wrapping `toJson`, so that it runs after the user's patches and keeps any other gates. A JSON patch
+ * could do neither. A template that opts out of injection gets no gate, because its pods never reach the webhook that
+ * removes it.
  */
 export function addSchedulingGate(workload: ApiObject): void {
   const toJson = workload.toJson.bind(workload);

@@ -10,11 +10,14 @@ export interface SynthesisWarning {
   readonly message: string;
 }
 
-/** `pass` is the same object for all finders of one search, so it can be the key of a cache. */
+/**
+ * Returns the warnings about one construct. All finders get the same `pass` object during one search, so they can use
+ * it as a cache key.
+ */
 type Finder = (pass: object) => readonly string[];
 
 const finders = new WeakMap<IConstruct, readonly Finder[]>();
-/** For each app, the warnings that were already printed or taken. */
+/** For each app, the warnings that were already printed or returned by `takeWarnings`. */
 const reported = new WeakMap<IConstruct, Set<string>>();
 
 /**

@@ -11,8 +11,8 @@ import { refuse } from './props/refusal.ts';
 import { registerSubject, sameTarget, subjectOf } from './same-target.ts';
 
 /**
- * Any value with these three fields: a workload from any version of cdk8s-plus, an `ApiObject`, or a plain `{
- * apiVersion, kind, name }` for a workload that is defined elsewhere.
+ * The workload that a resource targets. It can be a workload from any version of cdk8s-plus, an `ApiObject`, or a plain
+ * `{ apiVersion, kind, name }` for a workload that is defined elsewhere.
  */
 export interface WorkloadTarget {
   /** For example `apps/v1`. */
@@ -31,14 +31,14 @@ function kindProblem({ apiVersion, kind }: WorkloadTarget): readonly string[] {
   return isSupported ? [] : [`target kind ${kind} (${apiVersion}) is not supported: use one of ${supported}`];
 }
 
-/** The object behind a target, when it is part of the app. */
+/** Returns the target's `ApiObject`, or undefined if the target is a plain reference. */
 export function objectOf(target: WorkloadTarget): ApiObject | undefined {
   if (!Construct.isConstruct(target)) return undefined;
   const construct: IConstruct = target;
   return ApiObject.isApiObject(construct) ? construct : ApiObject.of(construct);
 }
 
-/** The namespace that was asked for, else the target's. Throws if agents cannot run in the one that takes effect. */
+/** Returns the requested namespace, or else the target's. Throws if agents cannot run in the resulting namespace. */
 export function namespaceFor(resource: IConstruct, target: WorkloadTarget, asked?: string): string | undefined {
   const ofTarget = objectOf(target)?.metadata.namespace;
   refuse(resource, chosenNamespaceViolations(resource, asked, ofTarget));
@@ -92,7 +92,7 @@ export function protocolProblem(target: WorkloadTarget): readonly string[] {
   ];
 }
 
-/** Operator-owned labels and annotations written on a workload or its templates, each with what to do. */
+/** Reports each label or annotation on the workload or its templates that only the operator may set. */
 function reservedKeyProblems(workload: ApiObject): readonly string[] {
   const json: unknown = workload.toJson();
   return labelPlaces.flatMap(({ where, path }) => {

@@ -22,14 +22,20 @@ import {
   withSecretsMoved,
 } from './secret-env.ts';
 
-/** Arguments of `Agent` and `Tool`: the props of the constructs as inputs, and those below. */
+/**
+ * Arguments of `Agent` and `Tool`. They include the props of the cdk8s constructs, each of which may be a Pulumi input.
+ */
 export interface AgentArgs extends InputsOf<Omit<constructs.AgentProps, 'namespace' | 'env'>>, Treatment {
-  /** The platform that it runs on. If this program deploys the platform, the agent waits for it and uses its provider. */
+  /**
+   * The platform that the workload runs on. If this program deploys the platform, the agent waits for it and uses its
+   * provider.
+   */
   readonly platform: IPlatform;
   /** Namespace of all objects. It must exist, for example because the platform lists it. */
   readonly namespace: Input<string>;
   /**
-   * Environment variables: each is text, or a key of a Secret or ConfigMap. A Pulumi secret is treated as in `secretEnv`.
+   * Environment variables. Each value is a string, or a key of a Secret or ConfigMap. A Pulumi secret is moved to
+   * `secretEnv`.
    * @default none
    */
   readonly env?: WithInputs<Readonly<Record<string, constructs.EnvValue | undefined>>>;
@@ -45,15 +51,15 @@ type Kind = 'Agent' | 'Tool';
 interface PlainArgs extends constructs.AgentProps {
   readonly namespace: string;
   readonly secretEnv?: Readonly<Record<string, string>>;
-  /** Absent in the first check, which does not wait for the platform. */
+  /** Absent during the constructor's early validation, which does not wait for the platform. */
   readonly platform?: PlatformFacts;
 }
 
 /** What `Agent` and `Tool` have in common. */
 abstract class WorkloadComponent extends AppComponent {
-  /** The URL at which other pods call it. During an update it resolves when a call would work. */
+  /** The URL at which other pods call the workload. During an update, it resolves once a call would succeed. */
   readonly url: Output<string>;
-  /** Its OAuth client ID, which is also the audience of tokens for it. */
+  /** The workload's OAuth client ID, which is also the audience of tokens for the workload. */
   readonly clientId: Output<string>;
 
   protected constructor(kind: Kind, name: string, args: AgentArgs, opts: ComponentResourceOptions) {
@@ -92,7 +98,7 @@ function workloadApp(kind: Kind, id: string, args: PlainArgs) {
   const app = new App();
   if (platform !== undefined) new ExternalPlatform(app, 'Platform', externalPlatformProps(platform));
   const { env = {}, name = id } = given;
-  // The operator of an earlier release would leave the pods at the gate.
+  // An older operator does not remove the scheduling gate, so the pods would never start.
   const gate = platform?.removesGate === true ? {} : { schedulingGate: false };
   const props = {
     ...given,
@@ -112,12 +118,15 @@ function workloadApp(kind: Kind, id: string, args: PlainArgs) {
   return { app, outputs: { url: workload.url, clientId } };
 }
 
-/** An Output, such as that of an optional setting, may have no value. */
+/** Drops undefined variables. An Output, such as that of an optional setting, can resolve to undefined. */
 function definedIn(variables: object): object {
   return Object.fromEntries(Object.entries(variables).filter(([, value]) => value !== undefined));
 }
 
-/** The checks of a team's stack, with paths that begin at this component's arguments. */
+/**
+ * Runs the same checks against the platform as a team's stack file gets, and makes the error paths relative to this
+ * component's arguments.
+ */
 function platformViolations(kind: Kind, args: PlainArgs, platform: PlatformFacts): readonly Violation[] {
   const section = kind === 'Agent' ? 'agents' : 'tools';
   const settings = { platform: platform.environment, namespace: args.namespace, [section]: { own: args } };
@@ -128,8 +137,9 @@ function platformViolations(kind: Kind, args: PlainArgs, platform: PlatformFacts
 }
 
 /**
- * An agent: the objects of the construct `Agent`, each as a resource of its own. The objects are named after the
- * component unless `name` is set. The update waits until a call would work, and fails if the agent is broken.
+ * An agent. It registers each object of the cdk8s construct `Agent` as a separate Pulumi resource. The objects are
+ * named after the component unless `name` is set. The update waits until the agent can be called, and fails if the
+ * agent is broken.
  */
 export class Agent extends WorkloadComponent {
   constructor(name: string, args: AgentArgs, opts: ComponentResourceOptions = {}) {

@@ -1,4 +1,7 @@
-/** What `Platform`, `Agent` and `Tool` have in common: they synthesize an app once their inputs are known, and register its objects. */
+/**
+ * The base class of the components `Platform`, `Agent` and `Tool`. Each component waits for its inputs, synthesizes a
+ * cdk8s app from them, and registers the app's objects as Pulumi resources.
+ */
 
 import {
   all,
@@ -37,7 +40,7 @@ export interface Definition {
   readonly treatment: Treatment;
   /** The arguments without those of `treatment`. */
   readonly props: object;
-  /** Checks `props` at once. It is called only if they hold no Output. */
+  /** Validates `props` synchronously in the constructor. It is called only if they contain no Output or promise. */
   readonly check: Builder;
   /** The platform, if this program deploys it. */
   readonly after?: { readonly resource: Resource; readonly provider: ProviderResource | undefined } | undefined;
@@ -53,12 +56,15 @@ export function splitArgs<Args extends Treatment>(args: Args) {
   return { treatment: { providerVersion, adopt, await: waits, timeout }, props };
 }
 
-/** The error for invalid arguments, with one line for each. */
+/** Returns an error with one line for each violation. */
 export function invalid(violations: readonly Violation[]): Error {
   return new Error(violations.map(sentence).join('\n'));
 }
 
-/** Puts the component's name before each line of an error. Pulumi shows such an error without a stack trace. */
+/**
+ * Prefixes each line of an error with the component's name, in a form that Pulumi shows without a stack trace.
+ * Programming errors are returned unchanged.
+ */
 export function named({ kind, name }: Pick<Definition, 'kind' | 'name'>, error: unknown): unknown {
   const isBug = error instanceof TypeError || error instanceof RangeError;
   return isBug ? error : updateFailure(sentenceOf(error).replaceAll(/^(?=\S)/gm, `${kind} ${name}: `));
@@ -77,7 +83,8 @@ export abstract class AppComponent extends ServingComponent {
     } catch (error) {
       throw named(definition, error);
     }
-    // The objects get the inputs' plain values, so the component takes over their dependencies.
+    // The objects are built from the inputs' resolved values and lose their dependencies, so the component declares
+    // them instead.
     const ofInputs = output(pending).apply((): Resource[] => []);
     const dependent = mergeOptions(mergeOptions(opts, { dependsOn: ofInputs }), { dependsOn: after?.resource ?? [] });
     super(`rossoctl:pulumi:${kind}`, name, {}, withProvider(dependent, after?.provider, treatment.providerVersion));
@@ -94,7 +101,10 @@ export abstract class AppComponent extends ServingComponent {
     }
   }
 
-  /** Registers the objects. Returns a function that gives an output, which resolves when the app serves. */
+  /**
+   * Registers the objects. The returned function looks up one of the app's outputs, which resolves when the app is
+   * ready.
+   */
   protected deploy(deployment: Promise<Deployment>): <T>(key: string) => Output<T> {
     const done = deployment.then((each) => this.#register(each));
     this.completesWith(done);
@@ -105,7 +115,7 @@ export abstract class AppComponent extends ServingComponent {
   async #register({ synthesis, hasKeycloak, adjust = (_, plain) => plain }: Deployment) {
     const { objects, warnings, secrets } = synthesis;
     const { treatment } = this.#definition;
-    // A message about a resource that is not registered yet would hold back all later messages.
+    // Wait for the URN before logging. A message about an unregistered resource would block all later messages.
     await valueOf(this.urn);
     for (const line of warnings) await log.warn(line, this);
     warnWithoutUpsert(this, treatment.providerVersion);
@@ -126,7 +136,10 @@ export abstract class AppComponent extends ServingComponent {
     return { outputs, urns: resources.map(({ urn }) => urn) };
   }
 
-  /** An object that moves here from one of these keeps its state. Otherwise Pulumi would take it over and then delete it. */
+  /**
+   * Returns the URNs of the other component types with the same name, for use as aliases. An object that moves here
+   * from one of them then keeps its state. Without the alias, Pulumi would adopt the object and then delete it.
+   */
   #otherParents(): readonly Output<string>[] {
     const { kind, name } = this.#definition;
     const types = [...kinds.filter((each) => each !== kind).map((each) => `pulumi:${each}`), 'stacks:KubernetesApp'];

@@ -1,4 +1,4 @@
-/** The public API for Pulumi programs: the platform, and what runs on it, as components. */
+/** The entry point `rossoctl/pulumi`. It exports the Pulumi components for the platform and for agents and tools. */
 
 export type { Treatment } from '../stacks/kubernetes-objects.ts';
 export type { PlatformFacts } from '../stacks/platform-facts.ts';

@@ -11,9 +11,9 @@ export type WithInputs<T> =
 /** The members of `T` as inputs. */
 export type InputsOf<T> = { readonly [Key in keyof T]: WithInputs<T[Key]> };
 
-/** Takes the place of a value that is secret, or that a preview does not know. */
+/** Wraps an argument that needs special handling because it is secret, or because it is unknown during a preview. */
 export class Guarded {
-  /** Where it is in the arguments, as messages name it. */
+  /** The value's path in the arguments, for error messages. */
   readonly path: string;
   readonly isKnown: boolean;
   readonly isSecret: boolean;
@@ -29,14 +29,17 @@ export class Guarded {
 
 const isPending = (value: unknown) => Output.isInstance(value) || value instanceof Promise;
 
-/** The Outputs and promises in a value. */
+/** Returns all Outputs and promises in a value, at any depth. */
 export function pendingIn(value: unknown): readonly unknown[] {
   const found: unknown[] = [];
   mapLeaves(value, (leaf) => isPending(leaf) && found.push(leaf));
   return found;
 }
 
-/** A copy in which each Output and promise is replaced by its value, or by `Guarded` objects. */
+/**
+ * Returns a copy in which each Output and promise is replaced by its value. Secret and unknown values are wrapped in
+ * `Guarded`.
+ */
 export async function resolved(value: unknown): Promise<unknown> {
   const values = new Map(await Promise.all(pendingIn(value).map(async (each) => [each, await settled(each)] as const)));
   return mapLeaves(value, (leaf, path) => {
@@ -64,7 +67,10 @@ export function mapLeaves(value: unknown, change: (leaf: unknown, path: string) 
   return visit(value, root, []);
 }
 
-/** Does not compare with `Object.prototype`, because jest gives each test its own. */
+/**
+ * Returns true for a plain object. It does not compare with `Object.prototype`, because Jest gives each test its own
+ * copy of that.
+ */
 export function isPlain(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);

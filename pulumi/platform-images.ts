@@ -1,4 +1,7 @@
-/** The argument `images` of `Platform`: builds and sends the images of the operator and the sidecar, unless both are given. */
+/**
+ * Handles the argument `images` of `Platform`. It builds the operator's and the sidecar's images and pushes or loads
+ * them, unless the user gives both references.
+ */
 
 import { log, output, type Resource, runtime } from '@pulumi/pulumi';
 import { Type } from 'typebox';
@@ -10,7 +13,7 @@ import { withoutUndefined } from '../runtime/encoding/json.ts';
 import { invalid } from './component.ts';
 import { isPlain } from './inputs.ts';
 
-/** Either a destination for the images that the update builds, or the two images. */
+/** Either a destination for the images that the update builds, or references to two existing images. */
 export interface ImagesArgs extends ImageSettings {
   /**
    * Image of the operator.
@@ -32,7 +35,10 @@ export const ImagesSchema = Type.Object({
   sidecar: Type.Optional(Image),
 });
 
-/** The two references without building anything. An image that is still to be built gets a digest of zeros. */
+/**
+ * Returns both image references without building anything. An image that has yet to be built gets a placeholder digest
+ * of zeros.
+ */
 export function plannedImages({ registry, load, operator, sidecar }: ImagesArgs = {}): References {
   const planned = (name: string) =>
     (registry ?? load) === undefined
@@ -42,8 +48,8 @@ export function plannedImages({ registry, load, operator, sidecar }: ImagesArgs 
 }
 
 /**
- * Returns `images` with Outputs for the two references, if they have to be built. Those are unknown while the destination
- * is unknown.
+ * Starts the build if `images` has a destination, and returns both references as Outputs. Otherwise returns `images`
+ * unchanged. The Outputs are unknown as long as the destination is unknown.
  */
 export function builtImages(images: unknown, owner: Resource, named: (error: unknown) => unknown): unknown {
   if (images === undefined) return undefined;
@@ -66,13 +72,13 @@ async function publish(images: ImagesArgs, owner: Resource): Promise<References>
     const message = `building them needs Node 22.19 or newer, and Pulumi has found ${process.version} first on the PATH`;
     throw invalid([{ path: 'images', message }]);
   }
-  // Programs that build nothing need not load the builder.
+  // Import the builder here, so that programs that build nothing do not load it.
   const { publishImages } = await import('../images/publish.ts');
   const built = await publishImages({
     settings,
     platform: true,
     programs: {},
-    // Early releases of the SDK do not tell where Pulumi.yaml is.
+    // Older versions of the Pulumi SDK cannot report the folder of Pulumi.yaml.
     projectDir: runtime.getRootDirectory?.() || process.cwd(),
     push: !runtime.isDryRun(),
     report: (line) => void log.info(line, owner, undefined, true),

@@ -1,4 +1,4 @@
-/** What an agent knows of its platform, whether this program deploys it or another stack does. */
+/** Connects an agent component to its platform, which is deployed either by the same program or by another stack. */
 
 import { log, type Output, output, type ProviderResource, type Resource } from '@pulumi/pulumi';
 import type { PlatformFacts } from '../stacks/platform-facts.ts';
@@ -11,18 +11,24 @@ export interface IPlatform {
   readonly issuer: Output<string>;
   /** The identity provider's token endpoint, as pods reach it. */
   readonly tokenUrl: Output<string>;
-  /** What teams need to know of the platform. Export it as `platform`, so that `Platform.fromStack` finds it. */
+  /**
+   * The platform's settings that agent stacks depend on. Export this as `platform`, so that `Platform.fromStack` finds
+   * it.
+   */
   readonly facts: Output<PlatformFacts>;
 }
 
 export interface PlatformLink {
-  /** Resolves before the platform is ready. In a preview, single facts may be unknown Outputs. */
+  /** Resolves before the platform is ready. In a preview, individual facts may be unknown Outputs. */
   readonly facts: Promise<PlatformFacts>;
   /** Undefined for the platform of another stack. */
   readonly deployed?: { readonly resource: Resource; readonly provider: ProviderResource | undefined };
 }
 
-/** Not a member of the platform, because Pulumi would store it if a program exports the platform. */
+/**
+ * The link of each platform. It is kept outside the platform object, because Pulumi would store it in the state if a
+ * program exported the platform.
+ */
 export const links = new WeakMap<IPlatform, PlatformLink>();
 
 export function platformOfStack(stack: string): IPlatform {

@@ -1,4 +1,4 @@
-/** The Pulumi component `Platform`. */
+/** The Pulumi component `Platform`, which deploys the cdk8s construct `AgentPlatform` and the namespaces for agents. */
 
 import { type ComponentResourceOptions, getStack, type Output } from '@pulumi/pulumi';
 import { Type } from 'typebox';
@@ -22,13 +22,14 @@ import { marked } from './synthesis.ts';
 /** The settings of a platform: the props of `AgentPlatform`, and its namespaces as in a stack's file. */
 export interface PlatformProps extends Omit<AgentPlatformProps, 'image' | 'images' | 'watch'> {
   /**
-   * Where to send the images of the operator and the sidecar, which the update builds; or two images that exist.
-   * @default `image`, and those of `config.images`
+   * Where to push or load the operator's and the sidecar's images, which the update builds. Alternatively, references
+   * to two existing images.
+   * @default the images in `image` and `config.images`
    */
   readonly images?: ImagesArgs;
   /**
    * Image of the operator.
-   * @default that of `images`
+   * @default the operator's image from `images`
    */
   readonly image?: string;
   /**
@@ -42,7 +43,7 @@ export interface PlatformProps extends Omit<AgentPlatformProps, 'image' | 'image
    */
   readonly mode?: 'cluster' | 'namespaced';
   /**
-   * Refuse images that are not pinned by digest, also those of the agents.
+   * Reject images that are not pinned by digest, including the agents' images.
    * @default false
    */
   readonly requireImageDigest?: boolean;
@@ -52,18 +53,24 @@ export interface PlatformProps extends Omit<AgentPlatformProps, 'image' | 'image
 export interface PlatformArgs extends InputsOf<PlatformProps>, Treatment {}
 
 /**
- * The platform: the objects of `AgentPlatform` and of its namespaces, each as a resource of its own. With `images.registry`
- * or `images.load` it first builds the images that are missing; a preview sends none.
+ * The platform. It registers each object of `AgentPlatform` and of its namespaces as a separate Pulumi resource. With
+ * `images.registry` or `images.load`, it first builds the missing images. A preview does not push or load them.
  */
 export class Platform extends AppComponent implements IPlatform {
   /** The `iss` claim of the tokens that agents accept. */
   readonly issuer: Output<string>;
   /** The identity provider's token endpoint, as pods reach it. */
   readonly tokenUrl: Output<string>;
-  /** What teams need to know of the platform. Export it as `platform`, so that `Platform.fromStack` finds it. */
+  /**
+   * The platform's settings that agent stacks depend on. Export this as `platform`, so that `Platform.fromStack` finds
+   * it.
+   */
   readonly facts: Output<PlatformFacts>;
 
-  /** The platform that another stack deploys: `STACK` of this project, `PROJECT/STACK` or `ORGANIZATION/PROJECT/STACK`. */
+  /**
+   * References the platform that another stack deploys. Name the stack as `STACK` (in this project), `PROJECT/STACK` or
+   * `ORGANIZATION/PROJECT/STACK`.
+   */
   static fromStack(stack: string): IPlatform {
     return platformOfStack(stack);
   }
@@ -79,7 +86,8 @@ export class Platform extends AppComponent implements IPlatform {
     this.tokenUrl = outputOf('tokenUrl');
     this.facts = outputOf('facts');
     const facts = synthesis.then(({ outputs, outputMarks: { unknown } }) => {
-      // Agents read only facts that appear in no object or are names, so nothing has to stay secret for them.
+      // The facts need not be marked secret for agents. Agents read only facts that are names or that appear in no
+      // object.
       return (marked(outputs, { unknown, secret: [] }) as { readonly facts: PlatformFacts }).facts;
     });
     links.set(this, { facts, deployed: { resource: this, provider: this.getProvider(kubernetesType) } });

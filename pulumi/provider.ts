@@ -4,11 +4,14 @@ import { type ComponentResourceOptions, mergeOptions, ProviderResource, runtime,
 import { perRun } from '../stacks/per-run.ts';
 import { providerOptions } from '../stacks/provider-options.ts';
 
-/** Any type of the package `kubernetes`, to ask a resource for its provider. */
+/** The type to pass to `getProvider` to get a resource's Kubernetes provider. Any type of that package would do. */
 export const kubernetesType = 'kubernetes:core/v1:ConfigMap';
 const prefix = 'kubernetes:';
 
-/** Is configured like Pulumi's default provider, by the stack's `kubernetes:…` keys. */
+/**
+ * A Kubernetes provider with our options. Like Pulumi's default provider, it also reads the stack's `kubernetes:…`
+ * configuration.
+ */
 class ConfiguredProvider extends ProviderResource {
   constructor(version: string | undefined) {
     const own = Object.entries(providerOptions).map(([key, value]) => [key, String(value)]);
@@ -20,10 +23,13 @@ class ConfiguredProvider extends ProviderResource {
   }
 }
 
-/** All components share one provider, because each provider is a process. */
+/** All components share one provider per version, because each provider runs as a separate process. */
 const byVersion = perRun(() => new Map<string | undefined, ProviderResource>());
 
-/** Adds a provider to options that have none: `inherited`, or else one like the default provider. */
+/**
+ * Adds a Kubernetes provider to `opts` if they have none. It uses `inherited` if that is set, and otherwise the shared
+ * provider.
+ */
 export function withProvider(
   opts: ComponentResourceOptions,
   inherited: ProviderResource | undefined,
@@ -45,7 +51,10 @@ function configuredProvider(version: string | undefined): ProviderResource {
   return provider;
 }
 
-/** Such a stack wants an error, and not the shell's cluster, for a resource without a provider. */
+/**
+ * Returns true if the stack disables default providers. A missing provider must then cause an error, instead of a
+ * deployment to the current kubeconfig context.
+ */
 function areDefaultsDisabled(): boolean {
   const disabled = JSON.parse(runtime.allConfig()['pulumi:disable-default-providers'] ?? '[]') as readonly string[];
   return disabled.includes('kubernetes') || disabled.includes('*');

@@ -20,10 +20,16 @@ export interface WithVariables {
   readonly secretEnv?: unknown;
 }
 
-/** The annotation of the pod template that holds the Secret's UID. It tells nothing about the values, whereas a hash could be guessed. */
+/**
+ * The pod template annotation that holds the Secret's UID. A UID reveals nothing about the values, whereas a hash could
+ * be brute-forced.
+ */
 export const secretAnnotation = 'pulumi.rossoctl.io/secret-uid';
 
-/** Moves each secret value of `env` to `secretEnv`. One that is in both stays, and is refused later. */
+/**
+ * Moves each secret value from `env` to `secretEnv`. A variable that is in both stays in `env`, and
+ * `secretEnvViolations` rejects it later.
+ */
 export function withSecretsMoved<Args extends WithVariables>(args: Args): Args {
   const { env, secretEnv = {} } = args;
   if (!isPlain(env) || !isPlain(secretEnv)) return args;
@@ -38,7 +44,10 @@ export function withSecretsMoved<Args extends WithVariables>(args: Args): Args {
   };
 }
 
-/** A secret anywhere else that a program reads it would be in the workload, where everybody who may view that sees it. */
+/**
+ * Rejects secrets in `command`, `args` and the `env` of `podTemplate`. Anyone who can view the workload could read them
+ * there.
+ */
 export function exposedSecrets(args: unknown): readonly Violation[] {
   const message =
     'is a secret Output, and would be readable in the workload; put it in secretEnv, and write $(NAME) here';
@@ -50,7 +59,7 @@ export function exposedSecrets(args: unknown): readonly Violation[] {
   return found;
 }
 
-/** No message shows a value. */
+/** Validates `secretEnv`. The messages never include a value. */
 export function secretEnvViolations({ env, secretEnv = {} }: WithVariables): readonly Violation[] {
   if (!isPlain(secretEnv))
     return [{ path: 'secretEnv', message: 'must be a section with a text or an Output for each variable' }];
@@ -70,12 +79,12 @@ export function secretEnvViolations({ env, secretEnv = {} }: WithVariables): rea
 const givenIn = (variables: Variables) => Object.entries(variables).filter(([, value]) => value !== undefined);
 const secretNameOf = (agent: string) => `${agent}-secret-env`;
 
-/** The entries of `env` that read the Secret. */
+/** Returns the entries of `env` that reference the Secret's keys. */
 export function secretReferences(agent: string, secretEnv: Variables): Readonly<Record<string, KeyReference>> {
   return Object.fromEntries(givenIn(secretEnv).map(([key]) => [key, { secret: secretNameOf(agent), key }]));
 }
 
-/** Expects variables without violations. */
+/** Adds the Secret to the agent's construct, unless there are no variables. `secretEnv` must already be validated. */
 export function addSecret(agent: Agent | Tool, secretEnv: Variables): void {
   const data = givenIn(secretEnv).map(([key, value]) => [key, Buffer.from(value as string).toString('base64')]);
   if (data.length === 0) return;
@@ -84,7 +93,10 @@ export function addSecret(agent: Agent | Tool, secretEnv: Variables): void {
   agent.workload.addDependency(new ApiObject(agent, 'secret-env', object));
 }
 
-/** A changed Secret is replaced, so that it gets a new UID. Running pods have read their variables already. */
+/**
+ * Restarts the pods when the Secret changes, because a running pod does not reread its variables. Pulumi replaces a
+ * changed Secret, which gives it a new UID, and the UID is copied into the pod template.
+ */
 export const rollWithSecret: NonNullable<ObjectsOptions['adjust']> = ({ manifest, after }, plain, made) => {
   const { inputs, options } = plain;
   if (manifest.kind === 'Secret') {
@@ -99,8 +111,8 @@ export const rollWithSecret: NonNullable<ObjectsOptions['adjust']> = ({ manifest
 };
 
 /**
- * Not an Output of the Secret: Pulumi would conclude that the workload cannot exist without it, and delete the workload
- * along with the Secret that it replaces.
+ * Returns the Secret's UID as a promise. If it were an Output of the Secret, Pulumi would treat the workload as
+ * dependent on it, and would delete the workload whenever it replaces the Secret.
  */
 async function uidOf({ id, metadata }: ObjectResource): Promise<unknown> {
   const [ownId, { isKnown, value }] = await Promise.all([settled(id), settled(metadata)]);

@@ -1,6 +1,7 @@
 /**
- * Synthesizes an app from arguments that hold secret or unknown values. It does so again with other values in their place:
- * each field that then differs is secret or unknown too (decision 0035).
+ * Synthesizes a cdk8s app from arguments that may contain secret or unknown values, which cdk8s cannot track. To find
+ * the fields that depend on those values, it synthesizes the app again with stand-ins and compares the results. Each
+ * field that differs is marked secret or unknown (decision 0035).
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -17,19 +18,19 @@ export type Builder = (args: never) => { readonly app: App; readonly outputs: ob
 
 type Path = readonly (string | number)[];
 
-/** The fields of an object, or of the outputs, that follow from guarded values. */
+/** The paths of the fields that depend on an unknown or a secret value, in an object or in the outputs. */
 export interface Marks {
   readonly unknown: readonly Path[];
   readonly secret: readonly Path[];
 }
 
 export interface Synthesis {
-  /** With stand-ins for unknown values. */
+  /** The synthesized objects and their marks. Unknown values appear as stand-ins. */
   readonly objects: ReadonlyMap<Placed, Marks>;
   readonly outputs: object;
   readonly outputMarks: Marks;
   readonly warnings: readonly string[];
-  /** The secret values that are text. */
+  /** The secret strings that are longer than three characters. */
   readonly secrets: readonly string[];
 }
 
@@ -39,13 +40,13 @@ interface Variant {
   readonly warnings: readonly string[];
 }
 
-/** `args` may hold `Guarded` objects. No error or warning shows a secret. */
+/** `args` may contain `Guarded` values. Errors and warnings never include a secret. */
 export function synthesize(args: unknown, build: Builder): Synthesis {
   const guarded: Guarded[] = [];
   mapLeaves(args, (leaf) => leaf instanceof Guarded && guarded.push(leaf));
   const standIns = new StandIns(guarded);
   const secrets = guarded.filter((each) => each.isKnown);
-  /** `revealed` get their real values, and all others a stand-in. */
+  /** Synthesizes the app with the real values of `revealed` and with stand-ins for all other guarded values. */
   const variant = (revealed: readonly Guarded[], letter: 'a' | 'b'): Variant => {
     const fill = (leaf: Guarded) => (revealed.includes(leaf) ? leaf.value : standIns.textOf(leaf, letter));
     const { app, outputs } = build(mapLeaves(args, (leaf) => (leaf instanceof Guarded ? fill(leaf) : leaf)) as never);
@@ -71,7 +72,10 @@ export function synthesize(args: unknown, build: Builder): Synthesis {
 
 const namesOf = ({ placed }: Variant) => placed.map(({ manifest }) => `${typeOf(manifest)} ${nameOf(manifest)}`);
 
-/** A stand-in is refused where only certain values are allowed, such as a number. It must not name an object either. */
+/**
+ * Calls `make`, and explains the error if an argument cannot be replaced by a stand-in. That is the case if only
+ * certain values are valid, such as numbers, or if the argument becomes part of an object's name.
+ */
 function withStandIns(make: () => Variant, standIns: StandIns): Variant {
   let made: Variant;
   try {
@@ -95,7 +99,10 @@ function shapeError(values: readonly Guarded[]): Error {
   return new Error(lines.join('\n'));
 }
 
-/** The construct's message would quote the value. */
+/**
+ * Calls `make` with the real secrets. If that fails, it reports only the paths of the invalid secrets, because the
+ * construct's own error would quote their values.
+ */
 function withSecrets(make: (revealed: readonly Guarded[]) => Variant, secrets: readonly Guarded[]): Variant {
   const attempt = (revealed: readonly Guarded[]) => {
     try {
@@ -122,13 +129,16 @@ function differences(one: unknown, other: unknown, path: Path = []): readonly Pa
   return isDeepStrictEqual(one, other) ? [] : [path];
 }
 
-/** A copy in which the marked fields are unknown or secret Outputs. */
+/** Returns a copy in which the marked fields are unknown or secret Outputs. */
 export function marked<T>(value: T, marks: Marks): T {
   const withUnknowns = marks.unknown.reduce<unknown>((all, path) => changed(all, path, () => output(unknown)), value);
   return marks.secret.reduce((all, path) => changed(all, path, secret), withUnknowns) as T;
 }
 
-/** A copy with one field changed. Missing objects on the way are made; an Output on the way is changed as a whole. */
+/**
+ * Returns a copy with `change` applied to the field at the path. Missing parent objects are created. If a parent is an
+ * Output, `change` is applied to that whole Output.
+ */
 export function changed(value: unknown, [key, ...rest]: Path, change: (old: unknown) => unknown): unknown {
   if (key === undefined) return change(value);
   if (Array.isArray(value)) return value.map((item, at) => (at === key ? changed(item, rest, change) : item));

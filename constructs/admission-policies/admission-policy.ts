@@ -1,4 +1,7 @@
-/** A ValidatingAdmissionPolicy with the binding that enforces it. */
+/**
+ * The base class of the platform's admission policies. It creates a ValidatingAdmissionPolicy and the binding that
+ * enforces it.
+ */
 
 import { Construct } from 'constructs';
 import { platformObject } from '../platform/platform-objects.ts';
@@ -25,7 +28,10 @@ export abstract class AdmissionPolicy extends Construct {
   }
 }
 
-/** The part of a policy's spec that matches one kind of request in the watched namespaces, and refuses it if the policy fails. */
+/**
+ * Returns the part of a policy's spec that applies `rule` in the watched namespaces. If the policy cannot be evaluated,
+ * the request is denied.
+ */
 export function matchingWatched(watched: WatchedNamespaces, rule: ResourceRule) {
   return {
     failurePolicy: 'Fail',

@@ -6,13 +6,16 @@ import { AdmissionPolicy, matchingWatched } from './admission-policy.ts';
 import { isNoneOf } from './cel.ts';
 import type { InstallPolicyProps } from './label-protection.ts';
 
-/** A user who may delete admission policy bindings could lift this policy anyway. */
+/** Administrators are exempt, because a user who may delete policy bindings could turn this policy off anyway. */
 const isAdministrator =
   'authorizer.group("admissionregistration.k8s.io").resource("validatingadmissionpolicybindings").check("delete").allowed()';
 
 /**
- * `agent-card-status-protection`, one for each install, in the namespaces that it watches. It holds while the operator is down, too.
- * The operator still trusts no status: one may predate the policy, and a new image may run under older manifests.
+ * The policy `agent-card-status-protection`. Each install has one for its watched namespaces, and it is enforced even
+ * while the operator is down.
+ *
+ * The operator still does not trust a stored status. The status may be older than the policy, and a new image may run
+ * with older manifests that lack the policy.
  */
 export class CardStatusProtection extends AdmissionPolicy {
   constructor(scope: Construct, id: string, { watched, instance, namespace, serviceAccountName }: InstallPolicyProps) {

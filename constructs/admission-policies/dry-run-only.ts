@@ -1,4 +1,7 @@
-/** The admission policy that limits the operator's rights on pods as RBAC cannot: it creates only dry runs and deletes only gated pods. */
+/**
+ * The admission policy that narrows the operator's permissions on pods in a way that RBAC cannot express. The operator
+ * may create pods only as dry runs, and may delete only pods that wait at its scheduling gate.
+ */
 
 import type { Construct } from 'constructs';
 import { labels, nameOfInstance, policies, protectionGate } from '../../runtime/api/names.ts';
@@ -6,7 +9,7 @@ import { AdmissionPolicy, matchingWatched } from './admission-policy.ts';
 import { celString, hasKey, isNoneOf } from './cel.ts';
 import type { InstallPolicyProps } from './label-protection.ts';
 
-/** `agent-pod-dry-run-only`, one for each install, in the namespaces where its operator has that right. */
+/** The policy `agent-pod-dry-run-only`. Each install has one for its watched namespaces. */
 export class DryRunOnly extends AdmissionPolicy {
   constructor(scope: Construct, id: string, { watched, instance, namespace, serviceAccountName }: InstallPolicyProps) {
     super(scope, id, {
@@ -28,7 +31,8 @@ export class DryRunOnly extends AdmissionPolicy {
             message: 'the operator may create pods only as dry runs',
             reason: 'Forbidden',
           },
-          // `signature-label-protection` exempts the operator, but will refuse the real pod.
+          // `signature-label-protection` would deny the real pod, but it exempts the operator. This rule makes the
+          // operator's dry run fail too.
           {
             expression: `request.operation == "DELETE" || !${hasKey(['metadata', 'labels'], labels.signatureVerified)}`,
             message: `no pod may be created with the label ${labels.signatureVerified}: remove it from the pod template`,

@@ -1,18 +1,18 @@
-/** The resources and fields that the label policies cover. */
+/** Lists the resources that the label policies cover, and the fields of those resources in which a label can appear. */
 
 import { targetResources } from '../../runtime/api/kinds.ts';
 
-/** One place in an object that can hold the label. */
+/** A field of an object that contains labels. */
 export interface LabelPlace {
-  /** Name of the policy's variable. */
+  /** Name of the CEL variable that holds the label's value in this field. */
   readonly id: string;
-  /** For people: "pod template". */
+  /** How error messages refer to the field, for example "pod template". */
   readonly where: string;
   /** Path of the label map. */
   readonly path: readonly string[];
 }
 
-/** Every place, for every protected kind; an object has some of them. */
+/** The label fields of all protected kinds. Any one object has only some of them. */
 export const labelPlaces: readonly LabelPlace[] = [
   { id: 'own', where: 'metadata', path: ['metadata', 'labels'] },
   { id: 'template', where: 'pod template', path: ['spec', 'template', 'metadata', 'labels'] },
@@ -24,13 +24,13 @@ export const labelPlaces: readonly LabelPlace[] = [
   },
 ];
 
-/** The annotations of every template that pods are made from; an object has one of them. */
+/** The paths of a pod template's annotations. The first is for most workloads and the second is for CronJobs. */
 export const podAnnotationPaths: readonly (readonly string[])[] = [
   ['spec', 'template', 'metadata', 'annotations'],
   ['spec', 'jobTemplate', 'spec', 'template', 'metadata', 'annotations'],
 ];
 
-/** Resources of one group, with every subresource through which a label can come in. */
+/** The resources of one API group, including every subresource through which a label can be written. */
 export interface ProtectedResources {
   readonly apiGroup: string;
   readonly resources: readonly string[];
@@ -39,8 +39,9 @@ export interface ProtectedResources {
 const withStatus = (resources: readonly string[]) => resources.flatMap((resource) => [resource, `${resource}/status`]);
 
 /**
- * Every resource that makes pods from a template: what an AgentRuntime can target, and what could be used to get around that.
- * Also through their `status`: some of them take metadata from a write to it.
+ * Every resource that creates pods from a template. These are the kinds that an AgentRuntime can target, plus
+ * ReplicaSets and ReplicationControllers, which could otherwise be used to bypass the policy. The `status` subresources
+ * are included because some of them accept metadata changes.
  */
 export const workloadResources: readonly ProtectedResources[] = [
   ...targetResources().map(({ apiGroup, resources }) => ({
@@ -51,8 +52,9 @@ export const workloadResources: readonly ProtectedResources[] = [
 ];
 
 /**
- * Pods themselves. A binding counts: newer API servers copy labels of it onto the pod. The other subresources drop labels
- * (test/policy-cluster/signature-protection.test.ts).
+ * Pods and the subresources that can change a pod's labels. Bindings are included because newer API servers copy labels
+ * from a binding to its pod. The other subresources ignore labels, as test/policy-cluster/signature-protection.test.ts
+ * shows.
  */
 export const podResources: ProtectedResources = {
   apiGroup: '',

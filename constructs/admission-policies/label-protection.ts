@@ -1,4 +1,7 @@
-/** The admission policy that keeps `rossoctl.io/type` true: enrolment is an AgentRuntime, never a label set by hand. */
+/**
+ * The admission policy that stops users from setting the label `rossoctl.io/type` by hand. Users enrol a workload by
+ * creating an AgentRuntime, and the operator then sets the label.
+ */
 
 import type { Construct } from 'constructs';
 import { agentTypes } from '../../runtime/api/agent-runtime.ts';
@@ -13,11 +16,14 @@ import { OperatorLabelPolicy } from './operator-label.ts';
 /** Props of a policy that each install has for its own namespaces. */
 export interface InstallPolicyProps extends OperatorAccount {
   readonly watched: WatchedNamespaces;
-  /** Which of several installs it is. */
+  /** The install's instance name, if the cluster has several installs. */
   readonly instance: string | undefined;
 }
 
-/** Kubernetes' own controllers that copy a template this policy has already checked: what they create, from what, under which user name. */
+/**
+ * The built-in controllers that copy a template which this policy has already checked. Each row gives the kind that the
+ * controller creates, the kind that it copies from, and its user name.
+ */
 const copiers = [
   {
     resource: 'replicasets',
@@ -28,13 +34,15 @@ const copiers = [
   { resource: 'jobs', kind: 'Job', from: 'CronJob', account: 'system:serviceaccount:kube-system:cronjob-controller' },
 ] as const;
 type Copier = (typeof copiers)[number];
-/** Their user name where the controller manager runs all controllers under one account. */
+/** The user name of these controllers in clusters where the controller manager runs them all under one account. */
 const controllerManager = 'system:kube-controller-manager';
 
 /**
- * ValidatingAdmissionPolicy `agent-label-protection` (with the instance behind it where there is one) and its binding, on every kind that makes pods from a template.
- * Pods are not covered: controllers copy the label onto them, and a pod without a matching AgentRuntime gets nothing from the
- * webhook (docs/decisions, "Which kinds the label policy covers").
+ * The policy `agent-label-protection`, suffixed with the instance name if there is one. It covers every kind that
+ * creates pods from a template.
+ *
+ * Pods are not covered, because controllers copy the label onto them, and the webhook injects nothing into a pod that
+ * has no matching AgentRuntime. See "Which kinds the label policy covers" in docs/decisions.
  */
 export class LabelProtection extends OperatorLabelPolicy {
   constructor(scope: Construct, id: string, { watched, instance, ...account }: InstallPolicyProps) {
@@ -60,9 +68,13 @@ function isCopier({ resource, account }: Copier): string {
 }
 
 /**
- * Whether the object holds a complete enrolment, as an export or backup does: the type in metadata and pod template (a CronJob's Job has
- * it only in the template) and the operator's hash. The enrolment webhook has already checked it; if that was down, the controller does
- * (docs/decisions, "Workloads are enrolled as they are created"). The output of `rossoctl inject` is a preview and does not count.
+ * CEL variables that recognise a workload which is already fully enrolled, such as one restored from an export or a
+ * backup. Any user may create such a workload. It has the operator's configuration hash, and the same type label in its
+ * metadata and its pod template. (A CronJob's Job has the label only in its template.) The output of `rossoctl inject`
+ * is only a preview and does not qualify.
+ *
+ * This is safe because the enrolment webhook has already checked the workload. If the webhook was down, the controller
+ * checks it later. See "Workloads are enrolled as they are created" in docs/decisions.
  */
 const wholeVariables = [
   { name: 'hash', expression: onTemplates(annotations.configHash) },
@@ -84,7 +96,7 @@ function onTemplates(annotation: string): string {
 
 const targets = `[${targetKinds.map(({ kind }) => celString(kind)).join(', ')}]`;
 
-/** The workload that the object was copied from, where its owner references name one: pods belong to that. */
+/** The Deployment or CronJob that owns the object, if there is one. That owner is the workload to enrol. */
 const originsVariable = {
   name: 'origins',
   expression: `dyn(object).?metadata.?ownerReferences.orValue([]).filter(owner, ${copiers.map(isOrigin).join(' || ')})`,
@@ -94,7 +106,10 @@ function isOrigin({ kind, from }: Copier): string {
   return `request.kind.kind == ${celString(kind)} && owner.kind == ${celString(from)}`;
 }
 
-/** What an AgentRuntime has to name instead: not every kind that makes pods can be enrolled itself. */
+/**
+ * The part of the error message that says which workload an AgentRuntime should target. It is not always the denied
+ * object, because some kinds, such as ReplicaSet, cannot be enrolled.
+ */
 const targetVariable = {
   name: 'target',
   expression: [
@@ -107,7 +122,7 @@ const targetVariable = {
   ].join(''),
 };
 
-/** Names the value, the place and what to do instead; a value that is no type is not repeated as one. */
+/** Returns the CEL expression for the error message, which names the label's value, its field and the fix. */
 function messageAt({ id, where }: LabelPlace): string {
   const asked = `string(variables.${id}[0])`;
   const first = [
@@ -122,7 +137,9 @@ function messageAt({ id, where }: LabelPlace): string {
   return `variables.${id}Before == [] ? ${first} : ${changed}`;
 }
 
-/** The type that was asked for, or all there are. */
+/**
+ * Returns a CEL expression for the type to suggest: the requested type if it is valid, and otherwise all valid types.
+ */
 function type(asked: string): string {
   const known = agentTypes.map(celString).join(', ');
   return `(${asked} in [${known}] ? ${asked} : ${celString(`${agentTypes.join(' or ')} (there is no other type)`)})`;

@@ -1,4 +1,4 @@
-/** An admission policy that keeps one label for the operator's account: the shape that all such policies share. */
+/** The base class of the admission policies that allow only the operator to set a particular label. */
 
 import { Lazy } from 'cdk8s';
 import type { Construct } from 'constructs';
@@ -7,7 +7,7 @@ import { AdmissionPolicy } from './admission-policy.ts';
 import { hasKey, isNoneOf, valueAt } from './cel.ts';
 import { type LabelPlace, labelPlaces, type ProtectedResources } from './label-places.ts';
 
-/** What differs between the label policies. */
+/** The settings of one label policy. */
 export interface OperatorLabel {
   /** Name of the policy and its binding. */
   readonly name: string;
@@ -15,23 +15,30 @@ export interface OperatorLabel {
   readonly resources: readonly ProtectedResources[];
   /** A label selector of namespaces; `{}` for all. */
   readonly namespaceSelector: unknown;
-  /** Further operators that may set the label. Called at synthesis, when all are known. */
+  /**
+   * Returns the accounts of other operators that may set the label. It is called at synthesis, when all operators are
+   * known.
+   */
   readonly otherOperators?: () => readonly OperatorAccount[];
-  /** Who else may set it, as further match conditions. */
+  /** Additional match conditions. A request that fails one of them is exempt from the policy. */
   readonly exceptions?: readonly { readonly name: string; readonly expression: string }[];
-  /** A CEL expression for when any user may add the label. Default: never. */
+  /** A CEL condition under which any user may add the label. By default no user may. */
   readonly mayAdd?: string;
-  /** More variables of the policy. */
+  /** Additional CEL variables. */
   readonly variables?: readonly { readonly name: string; readonly expression: string }[];
-  /** The fallback when the message expression fails. */
+  /** The error message to use if the expression from `messageAt` cannot be evaluated. */
   readonly message: string;
-  /** A CEL expression of the sentence that names value, place and remedy; it may use the variables `<id>`, `<id>Before` and its own. */
+  /**
+   * Returns a CEL expression for the error message about one label field. It may use the entries of `variables`, and
+   * the variables `<id>` and `<id>Before`, which hold the label's new and old value.
+   */
   messageAt(place: LabelPlace): string;
 }
 
 /**
- * A ValidatingAdmissionPolicy and its binding. Allowed: a value that does not change, removal, the operator's own account (or those of several), and what `mayAdd` says.
- * Everything else is refused, in metadata and templates, by whatever verb writes it (create, update, patch, server-side apply, status).
+ * Denies any request that adds or changes the label in an object's metadata or templates, whether by create, update,
+ * patch, server-side apply or a status write. Keeping or removing the label is allowed. Operators are exempt, and other
+ * users may add the label when `mayAdd` is true.
  */
 export abstract class OperatorLabelPolicy extends AdmissionPolicy {
   protected constructor(scope: Construct, id: string, account: OperatorAccount, label: OperatorLabel) {

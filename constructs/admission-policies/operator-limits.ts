@@ -1,4 +1,7 @@
-/** The admission policy that limits the operator's writes to its own Secrets and to Istio's labels of a Namespace, which RBAC cannot do. */
+/**
+ * The admission policy that narrows the operator's write permissions in a way that RBAC cannot express. The operator
+ * may write only its own Secrets, and may change only the Istio labels of a Namespace.
+ */
 
 import type { Construct } from 'constructs';
 import { ambientLabels } from '../../runtime/api/istio.ts';
@@ -11,21 +14,22 @@ import { celString, isNoneOf, mapAt } from './cel.ts';
 
 interface OperatorLimitsProps extends OperatorAccount {
   readonly instance: string | undefined;
-  /** Everything that the account is granted. */
+  /** All permissions of the operator's account. */
   readonly permissions: readonly Permission[];
 }
 
 /**
- * `operator-limits`, for every install whose permissions need it. It holds in all namespaces.
+ * Creates the policy `operator-limits` if the install's permissions need it. The policy applies in all namespaces.
  *
- * It cannot keep `patch` on Secrets from reading them: the API server answers a patch whose result does not decode with that
- * result, before any admission. `create`, `update` and `delete` have no such answer.
+ * The policy cannot stop an account with `patch` on Secrets from reading them. If a patched object cannot be decoded,
+ * the API server returns it in the error, before admission runs. `create`, `update` and `delete` do not leak a Secret
+ * in this way.
  */
 export function operatorLimits(scope: Construct, props: OperatorLimitsProps): readonly Construct[] {
   return props.permissions.some(needsLimits) ? [new OperatorLimits(scope, 'operator-limits', props)] : [];
 }
 
-/** Any write of a Namespace or a Secret, except what every install has for its certificate. */
+/** Returns true if the permission allows writing a Namespace, or a Secret other than the webhook certificate. */
 function needsLimits({ apiGroup, resources, verbs, resourceNames, scope }: Permission): boolean {
   const writes = apiGroup === '' ? verbs.filter((verb) => !['get', 'list', 'watch'].includes(verb)) : [];
   if (resources.includes('namespaces')) return writes.length > 0;
@@ -91,7 +95,10 @@ function secretRules(own: string): readonly Rule[] {
   ];
 }
 
-/** What else an update can change. An owner that does not exist would have the Namespace deleted. */
+/**
+ * The other fields that an update of a Namespace could change. They matter because, for example, a reference to an
+ * owner that does not exist would make the garbage collector delete the Namespace.
+ */
 const fixedFields = [
   'metadata.?annotations',
   'metadata.?finalizers',

@@ -6,18 +6,18 @@ import type { OperatorAccount } from '../platform/installs.ts';
 import { type LabelPlace, podResources, workloadResources } from './label-places.ts';
 import { OperatorLabelPolicy } from './operator-label.ts';
 
-/** Props of `SignatureProtection`. */
 export interface SignatureProtectionProps extends OperatorAccount {
   /** Accounts of the cluster's other operators. */
   readonly others: () => readonly OperatorAccount[];
 }
 
 /**
- * ValidatingAdmissionPolicy `signature-label-protection` and its binding, on pods and every kind that makes them from a template.
+ * The policy `signature-label-protection`. It covers pods and every kind that creates pods from a template. Kubernetes'
+ * controllers need no exemption, because no template can carry the label for them to copy.
  *
- * No controller is excepted: no template can carry the label, so none has anything to copy. It holds in every namespace, whichever
- * the operator watches, because network policies believe the label wherever a pod runs (docs/decisions, "What namespaced mode
- * still grants cluster-wide"). So a cluster has one, and it names the operators of all its installs.
+ * The policy applies in all namespaces, including unwatched ones, because NetworkPolicies trust the label wherever a
+ * pod runs. A cluster therefore has a single such policy, which lists the operators of all installs. See "What
+ * namespaced mode still grants cluster-wide" in docs/decisions.
  */
 export class SignatureProtection extends OperatorLabelPolicy {
   constructor(scope: Construct, id: string, { others, ...account }: SignatureProtectionProps) {
@@ -33,7 +33,7 @@ export class SignatureProtection extends OperatorLabelPolicy {
   }
 }
 
-/** Names the value, the place and what to do instead. */
+/** Returns the CEL expression for the error message, which names the label's value, its field and the fix. */
 function messageAt({ id, where }: LabelPlace): string {
   const label = `"the label ${labels.signatureVerified}=" + string(variables.${id}[0])`;
   return `${label} + " on the ${where} may not be set by hand: leave it out, the operator sets it on pods whose signature it has verified"`;

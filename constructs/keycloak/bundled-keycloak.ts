@@ -1,4 +1,7 @@
-/** The objects of the bundled Keycloak, and of the account with which `rossoctl call` gets its tokens. */
+/**
+ * Creates the Kubernetes objects of the bundled Keycloak, and the ServiceAccount with which `rossoctl call` gets its
+ * tokens.
+ */
 
 import { Construct } from 'constructs';
 import { bundledKeycloak, keycloakPodLabels, realmStatus } from '../../runtime/api/bundled-keycloak.ts';
@@ -18,22 +21,30 @@ const rule = (resource: string, resourceNames: readonly string[], verbs: readonl
   verbs,
 });
 
-/** `create` is limited to one name, which works because the pod creates these objects by server-side apply. */
+/**
+ * The permissions of Keycloak's pod. `create` can be limited to a resource name because the pod uses server-side apply.
+ */
 const podRules = [
   rule('secrets', [adminSecret], ['get', 'create', 'patch']),
   rule('configmaps', [realmStatus.name], ['create', 'patch']),
-  // To prove by a login that Keycloak accepts the cluster's tokens.
+  // The pod logs in with a token of its own account to check that Keycloak accepts the cluster's tokens.
   rule('serviceaccounts/token', [name], ['create']),
 ];
 
-/** For people who use `rossoctl call`. The Role is bound to nobody, and the caller's account has no rights in the cluster. */
+/**
+ * The permissions that a user of `rossoctl call` needs. An administrator has to bind this Role. The caller's
+ * ServiceAccount itself has no permissions in the cluster.
+ */
 const callerRules = [
   rule('serviceaccounts/token', [caller], ['create']),
   rule('configmaps', [configMaps.platform.name, configMaps.gates.name, realmStatus.name], ['get']),
   rule('deployments', [name], ['get'], 'apps'),
 ];
 
-/** Nothing here depends on the operator, and the Deployment does not depend on its claim, which may be bound only once a pod needs it. */
+/**
+ * These objects do not depend on the operator. The Deployment does not depend on its PersistentVolumeClaim either,
+ * because some storage classes bind a claim only when a pod uses it.
+ */
 export class BundledKeycloak extends Construct {
   readonly #keycloak: KeycloakSettings;
 

@@ -1,4 +1,7 @@
-/** Keycloak's pod: a step that generates the administrator's Secret, the server, and a container that keeps the realm prepared. */
+/**
+ * Builds the pod of the bundled Keycloak. An init container generates the administrator's Secret, the main container
+ * runs the server, and a third container keeps the realm configured.
+ */
 
 import { bundledKeycloak, keycloakPodLabels, type RealmSetup, setupRole } from '../../runtime/api/bundled-keycloak.ts';
 import { linuxNodes } from '../platform/operator-pod.ts';
@@ -13,7 +16,7 @@ import {
 } from './server-container.ts';
 import type { KeycloakSettings } from './settings.ts';
 
-/** What Keycloak's pod takes from the operator's. */
+/** The settings that Keycloak's pod shares with the operator's pod. */
 export interface OperatorFacts extends Pick<Scheduling, 'nodeSelector' | 'tolerations'> {
   readonly image: string;
   readonly imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never';
@@ -22,7 +25,10 @@ export interface OperatorFacts extends Pick<Scheduling, 'nodeSelector' | 'tolera
   readonly serviceAccountName: string;
 }
 
-/** Passes Pod Security "restricted". Keycloak uses the pod's token to read the cluster's signing keys. */
+/**
+ * Returns a pod spec that meets the Pod Security level "restricted". The ServiceAccount token stays mounted, because
+ * Keycloak uses it to read the cluster's signing keys.
+ */
 export function keycloakPodSpec(keycloak: KeycloakSettings, operator: OperatorFacts): Json {
   const { imagePullSecrets = [], nodeSelector, tolerations, priorityClassName } = operator;
   const fsGroup = keycloak.form === 'development' && (keycloak.storage?.fsGroup ?? 1000);

@@ -41,7 +41,10 @@ export interface KeycloakDatabase {
   readonly caSecret?: string;
 }
 
-/** The bundled Keycloak. With `database`, `hostname` and `tlsSecret` it is for production; without them, for development. */
+/**
+ * Settings of the bundled Keycloak. Set `database`, `hostname` and `tlsSecret` for production. Without them, Keycloak
+ * is set up for development.
+ */
 export interface KeycloakProps {
   /**
    * Image of Keycloak 26.6 or newer: the official one, a mirror of it, or one that is built from it.
@@ -59,7 +62,8 @@ export interface KeycloakProps {
    */
   readonly database?: KeycloakDatabase;
   /**
-   * The name under which people reach Keycloak, with a port unless that is 443. Tokens name it as their issuer.
+   * The host name at which users reach Keycloak, followed by the port unless that is 443. It appears in the issuer of
+   * tokens.
    * @default none: only the Service, over plain HTTP
    */
   readonly hostname?: string;
@@ -69,13 +73,14 @@ export interface KeycloakProps {
    */
   readonly tlsSecret?: string;
   /**
-   * The private CA that signed that certificate, in PEM.
+   * The certificate of the private CA that signed the certificate in `tlsSecret`, in PEM format.
    * @default none: a public CA signed it
    */
   readonly ca?: string;
   /**
-   * How the operator and the sidecars reach a production Keycloak. With `service`, the certificate must also name
-   * `rossoctl-keycloak.NAMESPACE.svc`. With `hostname`, that name must lead to Keycloak from inside the cluster.
+   * How the operator and the sidecars reach a production Keycloak. With `service`, the certificate must also be valid
+   * for `rossoctl-keycloak.NAMESPACE.svc`. With `hostname`, pods in the cluster must be able to reach Keycloak at that
+   * name.
    * @default 'hostname'
    */
   readonly reachedBy?: 'hostname' | 'service';
@@ -100,7 +105,8 @@ export interface KeycloakProps {
    */
   readonly caller?: boolean;
   /**
-   * Further options of the server by their names, such as `proxy-headers`. They appear in the manifest, so they must hold no secret.
+   * Additional server options by name, such as `proxy-headers`. They appear in the manifest, so they must not contain
+   * secrets.
    * @default none
    */
   readonly options?: Readonly<Record<string, string>>;

@@ -1,4 +1,7 @@
-/** Refuses props of the bundled Keycloak that do not fit together, and settings that name another identity provider. */
+/**
+ * Validates the prop `keycloak`. It rejects options that conflict with each other, and settings in `config` that point
+ * to a different identity provider.
+ */
 
 import { realmUrl } from '../../runtime/config/providers.ts';
 import { authoritiesProblem } from '../../runtime/config/schema/authorities.ts';
@@ -9,7 +12,10 @@ import { below } from '../props/refusal.ts';
 import { resourceViolations } from '../props/resource-quantities.ts';
 import { isRegistrarOf, type KeycloakOwner, type KeycloakSettings, keycloakOf } from './settings.ts';
 
-/** Expects schema-valid props, as they were given. */
+/**
+ * Takes the props as the user passed them, before `effectiveProps` adds to `config`. They must already match the
+ * schema.
+ */
 export function keycloakViolations(props: KeycloakOwner): readonly Violation[] {
   const keycloak = keycloakOf(props);
   if (keycloak === undefined) return [];
@@ -79,7 +85,8 @@ function optionViolations({ options = {}, database }: KeycloakSettings): readonl
 
 function identityViolations(config: PartialConfig, { url, publicUrl, realm }: KeycloakSettings): readonly Violation[] {
   const endpoints = `${realmUrl({ url, realm })}/protocol/openid-connect`;
-  // The values that mean the bundled Keycloak. An empty one stands for the derived default.
+  // The values of each setting that are compatible with the bundled Keycloak. An empty string selects the derived
+  // default.
   const allowed: Readonly<Record<string, readonly string[]>> = {
     'identity.provider': ['keycloak'],
     'identity.url': [url],

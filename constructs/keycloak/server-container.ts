@@ -1,4 +1,4 @@
-/** The container that runs Keycloak's official image, and its volumes. */
+/** Builds the container that runs Keycloak's official image, and the volumes that it mounts. */
 
 import { adminSecretKeys, bundledKeycloak, embeddedDatabaseDir } from '../../runtime/api/bundled-keycloak.ts';
 import type { ResourceQuantities } from '../props/resource-quantities.ts';
@@ -18,7 +18,10 @@ export const databaseMount = { name: 'database', mountPath: embeddedDatabaseDir 
 const tlsMount = { name: 'tls', mountPath: '/etc/keycloak/tls', readOnly: true } as const;
 const databaseCaMount = { name: 'database-ca', mountPath: '/etc/keycloak/database', readOnly: true } as const;
 
-/** The image is not built for a database or for health checks. It builds itself at each start, so its root must be writable. */
+/**
+ * The root file system stays writable. The official image is not prebuilt for a database or for health checks, so
+ * Keycloak rebuilds itself at every start.
+ */
 export function serverContainer(keycloak: KeycloakSettings): Json {
   const isProduction = keycloak.form === 'production';
   const started = { path: '/health/started', port: 'management' };
@@ -43,7 +46,7 @@ export function serverContainer(keycloak: KeycloakSettings): Json {
     resources: keycloak.resources ?? defaultResources,
     securityContext: restrictedContainer,
     volumeMounts: volumesOf(keycloak).map(({ mount }) => mount),
-    // Creating or migrating the tables must not be cut short.
+    // Allow 30 minutes, so that creating or migrating the database tables is not interrupted.
     startupProbe: { httpGet: started, periodSeconds: 1, timeoutSeconds: 10, failureThreshold: 1800 },
     readinessProbe: {
       httpGet: { ...started, path: '/health/ready' },
@@ -51,7 +54,8 @@ export function serverContainer(keycloak: KeycloakSettings): Json {
       timeoutSeconds: 10,
       failureThreshold: 5,
     },
-    // The container beside it answers, because Keycloak's own checks pass when its tables are gone.
+    // The `realm` container serves this probe, because Keycloak's own health checks still pass after its tables are
+    // lost.
     livenessProbe: {
       httpGet: { path: '/keycloak-alive', port: ports.realmHealth },
       periodSeconds: 5,
@@ -67,7 +71,7 @@ export function servedPort({ form }: KeycloakSettings): { readonly name: string;
     : { name: 'http', containerPort: ports.http };
 }
 
-/** These trade peak throughput for a shorter start. */
+/** JVM options that trade peak throughput for a faster start. */
 const quickStart = '-XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:MetaspaceSize=192m';
 
 function serverOptions({ form, publicUrl, database, options }: KeycloakSettings): Readonly<Record<string, string>> {
@@ -77,7 +81,8 @@ function serverOptions({ form, publicUrl, database, options }: KeycloakSettings)
     'http-management-scheme': 'http',
   };
   if (form === 'development') {
-    // The realm of the agents fixes its own issuer. Without a host name, the admin console works through a port-forward.
+    // No host name is set, so the admin console works through a port-forward. The agents' realm has its own fixed
+    // issuer.
     return {
       ...common,
       db: 'dev-file',
@@ -91,7 +96,8 @@ function serverOptions({ form, publicUrl, database, options }: KeycloakSettings)
   return {
     ...common,
     db: 'postgres',
-    // Only with metrics does the readiness check cover the database, which tells an outage from lost tables.
+    // The readiness check covers the database only if metrics are on. That is how a database outage is told apart from
+    // lost tables.
     'metrics-enabled': 'true',
     ...(database?.caSecret !== undefined && { 'db-url-properties': verified }),
     hostname: publicUrl,
@@ -120,7 +126,7 @@ export function volumesOf({ form, tlsSecret, database }: KeycloakSettings): read
   });
   if (form === 'development')
     return [entry(databaseMount, { persistentVolumeClaim: { claimName: bundledKeycloak.name } })];
-  // Only the certificate: the Secret may hold the CA's key too.
+  // Mount only the certificate, because the Secret may also contain the CA's private key.
   const databaseCa = { secretName: database?.caSecret, items: [{ key: 'ca.crt', path: 'ca.crt' }] };
   return [
     entry(tlsMount, { secret: { secretName: tlsSecret } }),
@@ -132,7 +138,7 @@ function fromSecret(name: string, secret: string, key: string): Json {
   return { name, valueFrom: { secretKeyRef: { name: secret, key } } };
 }
 
-/** The kubelet would expand `$(NAME)`. */
+/** Escapes `$` so that the kubelet does not expand `$(NAME)` in the value of an environment variable. */
 export function literal(value: string): string {
   return value.replaceAll('$', '$$$$');
 }

@@ -1,4 +1,7 @@
-/** The prop `keycloak` with its defaults filled in, and the configuration that connects the platform to that Keycloak. */
+/**
+ * Fills in the defaults of the prop `keycloak`, and derives the platform configuration that points the operator and the
+ * sidecars at that Keycloak.
+ */
 
 import { bundledKeycloak, callerPodLabels, keycloakPodLabels } from '../../runtime/api/bundled-keycloak.ts';
 import { install, namespaceNameLabel } from '../../runtime/api/names.ts';
@@ -79,8 +82,8 @@ function withAuthority(others: string, ca: string): string {
 }
 
 /**
- * A registrar that the user lists for the same realm is kept, with its further clients. The caller is a login client,
- * so each of its tokens is good only for the agent that it was asked for.
+ * Adds a registrar for the bundled realm, unless the user has already listed one. The caller is registered as a login
+ * client, so each of its tokens is valid only for the agent that it was requested for.
  */
 function withRegistrar(listed: readonly RegistrarText[], { url, realm, caller }: KeycloakSettings): RegistrarText[] {
   const isOwn = (row: RegistrarText): boolean => isRegistrarOf(row, { url, realm });
@@ -90,7 +93,10 @@ function withRegistrar(listed: readonly RegistrarText[], { url, realm, caller }:
   );
 }
 
-/** Lets verified agents reach Keycloak, and admits the pod of `rossoctl call` from the agent's own namespace. */
+/**
+ * Adds the NetworkPolicy peers that let verified agents reach Keycloak, and that let the pod of `rossoctl call` reach
+ * an agent from the agent's own namespace.
+ */
 export function configWithKeycloakPeers(config: PartialConfig, { namespace, caller }: KeycloakSettings): PartialConfig {
   const { networkPolicy = {} } = config;
   const server = {
@@ -108,12 +114,15 @@ export function configWithKeycloakPeers(config: PartialConfig, { namespace, call
   };
 }
 
-/** A value that is no list is left for the validation of `config` to report. */
+/**
+ * Appends `item` unless the list already has it. A value that is not a list is returned unchanged, so that the
+ * validation of `config` reports it.
+ */
 function including<T>(list: T[] = [], item: T): T[] {
   return !Array.isArray(list) || list.some((each) => isEqualJson(each, item)) ? list : [...list, item];
 }
 
-/** Accepts a row that has not been validated yet. */
+/** Returns true if the registrar is for this realm. The row may not have been validated yet. */
 export function isRegistrarOf(row: RegistrarText, realm: Pick<KeycloakSettings, 'url' | 'realm'>): boolean {
   return typeof row?.url === 'string' && realmKey(row) === realmKey(realm);
 }

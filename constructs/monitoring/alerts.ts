@@ -1,4 +1,7 @@
-/** The alerts, one row each. `$install` stands for the operator's namespace. Each has an entry in docs/runbook.md. */
+/**
+ * The Prometheus alerts for the operator and the sidecars. `rules.ts` replaces `$install` with the operator's
+ * namespace. Every alert has an entry in docs/runbook.md.
+ */
 
 import { monitoringNames, sidecarFailures } from '../../runtime/api/monitoring.ts';
 
@@ -8,11 +11,14 @@ export interface Alert {
   readonly expr: string;
   readonly for: string;
   readonly severity: 'critical' | 'warning' | 'info';
-  /** A template of Prometheus. */
+  /** A Prometheus template. */
   readonly summary: string;
-  /** The first thing to do. */
+  /** The first step for the person who receives the alert. */
   readonly action: string;
-  /** For an alert of the operator: `expr` gives the label `namespace` of an agent, which is kept. */
+  /**
+   * Marks an operator alert whose `expr` returns an agent's `namespace` label. Other operator alerts get the operator's
+   * namespace.
+   */
   readonly isOfAgent?: true;
 }
 
@@ -54,7 +60,7 @@ export const operatorAlerts: readonly Alert[] = [
   },
   {
     name: 'CertificateNotRenewed',
-    // It is renewed 30 days before its end.
+    // The operator renews the certificate 30 days before it expires.
     expr: `min(rossoctl_webhook_certificate_expiry_seconds{${own}}) < 20 * 86400`,
     for: '1h',
     severity: 'warning',
@@ -97,7 +103,7 @@ export const operatorAlerts: readonly Alert[] = [
   },
   {
     name: 'RolloutStuck',
-    // A rollout gives up its turn after ten minutes by default, so a queue that works moves within fifteen.
+    // By default a rollout loses its slot after ten minutes, so a healthy queue changes within fifteen.
     expr: `sum(rossoctl_rollout_waiting{${own}} > 0 and changes(rossoctl_rollout_waiting{${own}}[15m]) == 0)`,
     for: '15m',
     severity: 'warning',
@@ -124,14 +130,17 @@ export const operatorAlerts: readonly Alert[] = [
 
 const sidecarsUp = `up{${own},job="${monitoringNames.sidecars}"}`;
 
-/** 1 for each pod, with its agent. A sidecar of an older release names none, and then the pod's name stands in. */
+/**
+ * A recording rule that maps each pod to its agent, with the value 1. Older sidecars do not report an agent, so the
+ * pod's name is used instead.
+ */
 export const podAgent = {
   record: 'pod:rossoctl_agent:info',
-  // A pod that claims two agents would make every join fail, also those of other teams.
+  // `topk` keeps one series per pod. A pod that reported two agents would otherwise break every join, for all teams.
   expr: `topk by (namespace, pod) (1, max by (install, namespace, pod, agent) (rossoctl_sidecar_info{${own}} or on (namespace, pod) label_replace(${sidecarsUp}, "agent", "$1", "pod", "(.*)")))`,
 } as const;
 
-/** One alert for an agent, however many pods it has. */
+/** Aggregates a per-pod expression by agent, so that an agent raises one alert however many pods it has. */
 function byAgent(aggregation: 'sum' | 'min' | 'max' | 'count', pods: string, ...more: readonly string[]): string {
   const labels = ['namespace', 'agent', ...more].join(', ');
   return `${aggregation} by (${labels}) (${pods} * on (namespace, pod) group_left (agent) ${podAgent.record}{${own}})`;
@@ -166,7 +175,7 @@ export const sidecarAlerts: readonly Alert[] = [
   },
   {
     name: 'CallsFailHere',
-    // A range below `for`, so that a failure of a minute wakes nobody.
+    // The range is shorter than `for`, so that a one-minute failure does not fire the alert.
     expr: `${byAgent('sum', rate('rossoctl_sidecar_decisions_total', `decision="refuse",reason=~"${failures}"`, '3m'), 'direction', 'reason')} > 0`,
     for: '5m',
     severity: 'critical',
@@ -231,7 +240,7 @@ export const sidecarAlerts: readonly Alert[] = [
   },
   {
     name: 'SpansLost',
-    // After failed exports a sidecar tries again every five minutes.
+    // The range is long because a sidecar retries only every five minutes after failed exports.
     expr: `${byAgent('sum', rate('rossoctl_sidecar_spans_total', 'result=~"dropped|failed"', '10m'), 'result')} > 0`,
     for: '15m',
     severity: 'info',

@@ -1,4 +1,7 @@
-/** The prop `monitoring`, and its objects: dashboards for Grafana, and PodMonitors and alerts for the Prometheus Operator. */
+/**
+ * Defines the prop `monitoring` of `AgentPlatform` and creates its objects: Grafana dashboards, and PodMonitors and
+ * alerts for the Prometheus Operator.
+ */
 
 import { Construct } from 'constructs';
 import { Type } from 'typebox';
@@ -31,17 +34,19 @@ export interface MonitoringProps {
    */
   readonly prometheusOperator?: boolean;
   /**
-   * Labels of these three objects, by which your Prometheus selects them. kube-prometheus-stack wants `release: ITS-RELEASE-NAME`.
+   * Labels for the PodMonitors and the PrometheusRule, by which your Prometheus selects them. kube-prometheus-stack
+   * requires `release: ITS-RELEASE-NAME`.
    * @default none
    */
   readonly labels?: Readonly<Record<string, string>>;
   /**
-   * Who may reach the sidecars' metrics under `networkPolicies.enforce`. Written to the platform's ConfigMap as `networkPolicy.scrapers`.
+   * The peers that may scrape the sidecars' metrics when `networkPolicies.enforce` is on. They are written to the
+   * platform's ConfigMap as `networkPolicy.scrapers`.
    * @default none
    */
   readonly scrapers?: readonly Peer[];
   /**
-   * Where you publish `docs/runbook.md`. Each alert links to its entry there, as `runbook_url`.
+   * The URL at which you publish `docs/runbook.md`. Each alert gets a `runbook_url` that links to its entry.
    * @default no links
    */
   readonly runbookUrl?: string;
@@ -76,7 +81,7 @@ export function monitoringViolations({ monitoring = {}, config }: Monitored): re
   ];
 }
 
-/** The platform's configuration, with the scrapers. */
+/** Returns the platform's configuration with `monitoring.scrapers` copied to `networkPolicy.scrapers`. */
 export function configWithScrapers({
   monitoring: { scrapers = [] } = {},
   config,
@@ -105,7 +110,7 @@ export class MonitoringObjects extends Construct {
         name: `rossoctl-dashboard-${name}`,
         labels: { grafana_dashboard: '1' },
         annotations: { grafana_folder: 'rossoctl' },
-        // Grafana's sidecar writes the keys of all ConfigMaps to one folder.
+        // The key must be unique, because Grafana's sidecar writes the keys of all ConfigMaps as files into one folder.
         content: { data: { [`rossoctl-${name}.json`]: JSON.stringify(dashboard) } },
       });
     }

@@ -1,10 +1,16 @@
-/** What Prometheus scrapes of one install, as the specs of two PodMonitors. `monitoring/scrape.yaml` is made from them. */
+/**
+ * The specs of the two PodMonitors that scrape an install's operator and sidecars. `monitoring/scrape.yaml` is
+ * generated from them.
+ */
 
 import { agentTypes } from '../../runtime/api/agent-runtime.ts';
 import { monitoringNames } from '../../runtime/api/monitoring.ts';
 import { healthPort, labels, operatorPodLabels } from '../../runtime/api/names.ts';
 
-/** `action` is stated, because the API server would default it and GitOps tools would show a difference. */
+/**
+ * `action` is required here. The API server would otherwise fill in a default, which GitOps tools would report as
+ * drift.
+ */
 export interface Relabeling {
   readonly action: 'replace' | 'keep' | 'drop';
   readonly sourceLabels?: readonly string[];
@@ -32,7 +38,10 @@ export interface PodMonitorSpec {
   ];
 }
 
-/** `install` is the operator's namespace. Its labels win over the target's: some of its series name the namespace of an agent. */
+/**
+ * `install` is the operator's namespace. `honorLabels` is set because some of the operator's series carry an agent's
+ * `namespace` label, which Prometheus must not overwrite.
+ */
 export function operatorMonitor(install: string): PodMonitorSpec {
   return {
     namespaceSelector: { matchNames: [install] },
@@ -45,7 +54,10 @@ export function operatorMonitor(install: string): PodMonitorSpec {
   };
 }
 
-/** `watched` is empty for all namespaces. By pod, because Prometheus finds native sidecars behind a Service only since release 3. */
+/**
+ * An empty `watched` list selects all namespaces. Sidecars are scraped by pod, because Prometheus finds native sidecars
+ * behind a Service only since version 3.
+ */
 export function sidecarsMonitor(install: string, watched: readonly string[]): PodMonitorSpec {
   return {
     namespaceSelector: watched.length === 0 ? { any: true } : { matchNames: watched },
@@ -68,7 +80,10 @@ function named(job: string, install: string): readonly Relabeling[] {
   }));
 }
 
-/** There is a sidecar in every pod, so each series counts. The first rule also keeps a tenant's pod from posing as the operator. */
+/**
+ * Drops series that are not needed, because every series is multiplied by the number of pods. The first rule also stops
+ * a tenant's pod from reporting the operator's metrics.
+ */
 const fewerSeries: readonly Relabeling[] = [
   {
     action: 'keep',

@@ -1,9 +1,14 @@
-/** The alerts of one install as rule groups, which a rule file and a PrometheusRule write alike. */
+/**
+ * Turns the alerts into Prometheus rule groups for one install. A rule file and a PrometheusRule use the same format.
+ */
 
 import { monitoringNames } from '../../runtime/api/monitoring.ts';
 import { type Alert, operatorAlerts, podAgent, sidecarAlerts } from './alerts.ts';
 
-/** `install` is the operator's namespace. Every series is chosen by it, so one install never hides the fault of another. */
+/**
+ * `install` is the operator's namespace. Every expression filters on it, so a healthy install never hides a fault in
+ * another.
+ */
 export function ruleGroups(install: string, runbookUrl?: string) {
   const filled = (text: string) => text.replaceAll('$install', install);
   const ruleOf = ({ name, expr, severity, summary, action, ...row }: Alert, more: { readonly namespace?: string }) => {
@@ -17,7 +22,8 @@ export function ruleGroups(install: string, runbookUrl?: string) {
       annotations: { summary, action: filled(action), ...link },
     };
   };
-  // An AlertmanagerConfig gets only the alerts whose label `namespace` is its own. A rule's label would replace that of an agent.
+  // An AlertmanagerConfig receives only alerts whose `namespace` label is its own namespace, so operator alerts need
+  // that label. Alerts about an agent already have it, and a label on the rule would overwrite it.
   const operatorRules = operatorAlerts.map((alert) => ruleOf(alert, alert.isOfAgent ? {} : { namespace: install }));
   const recorded = { ...podAgent, expr: filled(podAgent.expr) };
   return [

@@ -15,14 +15,20 @@ export abstract class OrganisationRule implements IMixin {
     return true;
   }
 
-  /** Checks the construct and all below it at synthesis. Applying a rule twice changes nothing. */
+  /**
+   * Registers a check of the construct and all its descendants at synthesis. Applying a rule twice has no further
+   * effect.
+   */
   applyTo(construct: IConstruct): void {
     if (this.#applied.has(construct)) return;
     this.#applied.add(construct);
     construct.node.addValidation({ validate: () => this.#violations(construct) });
   }
 
-  /** Only the nearest scope with this rule reports a construct, so that it is reported once. */
+  /**
+   * If nested scopes have the same rule, only the innermost scope reports a construct, so that each violation appears
+   * once.
+   */
   #violations(construct: IConstruct): string[] {
     return construct.node
       .findAll()

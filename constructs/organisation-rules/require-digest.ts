@@ -1,4 +1,7 @@
-/** The mixin `RequireDigest`: every image is pinned by digest, so that what was reviewed is what runs. */
+/**
+ * The `RequireDigest` mixin, which requires every image to be pinned by digest so that the cluster runs exactly the
+ * reviewed image.
+ */
 
 import { ApiObject } from 'cdk8s';
 import type { IConstruct } from 'constructs';

@@ -1,4 +1,7 @@
-/** The Pod Security Standard "restricted" as tables of fields: its own rules and those of "baseline", which it contains. */
+/**
+ * The rules of the Pod Security Standard "restricted", including those of "baseline", as tables of fields.
+ * `restricted-pods.ts` checks pods against them.
+ */
 
 import { listOf, recordOf } from '../pods-in-object.ts';
 
@@ -7,12 +10,12 @@ export interface LimitedField {
   readonly rule: string;
   /** Whether the field belongs to the pod, to each container, or to both. */
   readonly of: 'pod' | 'container' | 'both';
-  /** Below the pod's spec or the container; `*` stands for each item of a list. */
+  /** The field's path, relative to the pod's spec or to the container. `*` stands for each item of a list. */
   readonly path: string;
   readonly allowed: (value: unknown) => boolean;
-  /** Default: leave it out. */
+  /** The advice in the error message. The default is "leave it out". */
   readonly remedy?: string;
-  /** The minor version of Kubernetes from which the rule holds. */
+  /** The first minor version of Kubernetes in which the rule applies. */
   readonly since?: number;
 }
 
@@ -25,7 +28,7 @@ const leaveOut = 'leave it out';
 const handlers = ['livenessProbe', 'readinessProbe', 'startupProbe', 'lifecycle.postStart', 'lifecycle.preStop'];
 const hosts = handlers.flatMap((handler) => [`${handler}.httpGet.host`, `${handler}.tcpSocket.host`]);
 
-/** The minor version of Kubernetes → the values that it begins to allow. */
+/** Maps a minor version of Kubernetes to the values that are allowed from that version on. */
 type ByVersion = Readonly<Record<number, readonly string[]>>;
 const upTo = (minor: number, values: ByVersion) =>
   Object.entries(values).flatMap(([since, added]) => (Number(since) <= minor ? added : []));
@@ -66,7 +69,7 @@ const runtimeProfiles = only('RuntimeDefault', 'Localhost');
 const runtimeProfile = 'write RuntimeDefault or Localhost';
 const context = (field: string) => `securityContext.${field}`;
 
-/** The fields as Kubernetes 1.`minor` limits them. */
+/** Returns the restricted fields and their allowed values in Kubernetes 1.`minor`. */
 export const limitedFields = (minor: number): readonly LimitedField[] => [
   ...['hostNetwork', 'hostPID', 'hostIPC'].map(
     (path): LimitedField => ({ rule: 'Host Namespaces', of: 'pod', path, allowed: only(false) }),

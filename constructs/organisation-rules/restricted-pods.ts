@@ -1,4 +1,6 @@
-/** The mixin `RestrictedPods`: every pod passes the Pod Security Standard "restricted", checked before a cluster does. */
+/**
+ * The `RestrictedPods` mixin, which checks at synthesis that every pod meets the Pod Security Standard "restricted".
+ */
 
 import { ApiObject } from 'cdk8s';
 import type { IConstruct } from 'constructs';
@@ -20,7 +22,8 @@ import { type LimitedField, limitedFields, type NeededField, neededFields } from
 /** Props of `RestrictedPods`. */
 export interface RestrictedPodsProps {
   /**
-   * Version of the standard, from 1.30: the cluster's, or that in the namespace's label `pod-security.kubernetes.io/enforce-version`.
+   * The Kubernetes version of the standard, 1.30 or later. Use the cluster's version, or the version in the namespace's
+   * label `pod-security.kubernetes.io/enforce-version`.
    * @default '1.34'
    */
   readonly version?: string;
@@ -98,7 +101,7 @@ function limitedBreaches(row: LimitedField, pod: PodAt): readonly Breach[] {
     .map(({ path, value }) => ({ rule, path, message: `${JSON.stringify(value)} is not allowed: ${remedy}` }));
 }
 
-/** Checks the annotations that preceded the AppArmor fields. */
+/** Checks the AppArmor annotations, which are the older alternative to the field `appArmorProfile`. */
 function annotationBreaches({ path, annotations }: PodAt): readonly Breach[] {
   return Object.entries(annotations)
     .filter(([key, value]) => {

@@ -1,4 +1,7 @@
-/** A role that lists permissions with their reasons, and its binding to the operator's account. */
+/**
+ * Creates a Role or ClusterRole from a list of permissions and binds it to the operator's ServiceAccount. An annotation
+ * on the role gives the reason for each permission.
+ */
 
 import type { Construct } from 'constructs';
 import type { Permission } from '../../runtime/engine/types.ts';

@@ -1,4 +1,8 @@
-/** Copies an app's AgentRuntimes and AgentCards into a ConfigMap of its platform, so that one `kubectl apply` is enough. */
+/**
+ * Copies an app's AgentRuntimes and AgentCards into a ConfigMap, which "carries" them to the operator. On a new
+ * cluster, `kubectl apply` rejects these resources because their CRDs do not exist yet. The operator then creates them
+ * from the copy, so a single apply is enough.
+ */
 
 import { type ApiObject, Lazy } from 'cdk8s';
 import { Construct, type IConstruct } from 'constructs';
@@ -12,7 +16,10 @@ import { addBoundRole } from './bound-role.ts';
 import { platformObject } from './platform-objects.ts';
 import type { WatchedNamespaces } from './watched-namespaces.ts';
 
-/** The label `app.kubernetes.io/component` of the ConfigMap and its roles. Outputs for tools that retry or keep an order leave them out. */
+/**
+ * The label `app.kubernetes.io/component` of the ConfigMap and its roles. It is used to omit them from the output for
+ * tools that retry or apply objects in order, which do not need the copy.
+ */
 export const carrierComponent = 'carried-resources';
 
 interface CarriedResourcesProps {
@@ -38,19 +45,22 @@ function appOf({ node: { root } }: IConstruct) {
   return app;
 }
 
-/** Lets the platform that watches the resource's namespace carry it, if the app has such a platform. */
+/** Registers a resource to be copied by the platform that watches its namespace, if the app has such a platform. */
 export function offerToPlatform(resource: ApiObject, workload: ApiObject | undefined): void {
   const { carriers, offers } = appOf(resource);
   offers.push({ resource, workload });
   for (const carrier of carriers) carrier.serve(resource.metadata.namespace);
 }
 
-/** Client-side `kubectl apply` copies an object into an annotation, which holds 256 KiB. */
+/**
+ * The maximum size of the copy. Client-side `kubectl apply` stores the whole object in an annotation, and annotations
+ * are limited to 256 KiB.
+ */
 const mostBytes = 128 * 1024;
 
 /**
- * On an empty cluster kubectl refuses the custom resources, because their definitions do not exist yet. The operator then creates them
- * from this copy. An app without such resources gets neither the ConfigMap nor the roles.
+ * Creates the ConfigMap and the roles that allow the operator to create the resources in it. Neither is created for an
+ * app without AgentRuntimes or AgentCards.
  */
 export class CarriedResources extends Construct {
   readonly #props: CarriedResourcesProps;
@@ -58,18 +68,19 @@ export class CarriedResources extends Construct {
   constructor(scope: Construct, id: string, props: CarriedResourcesProps) {
     super(scope, id);
     this.#props = props;
-    // The operator can create a missing AgentRuntime, but no workload that was applied before its namespace.
+    // The operator can create a missing AgentRuntime, but not a workload that was rejected because its namespace did
+    // not exist yet.
     if (appOf(this).carriers.length === 0) writeNamespacesFirst(scope);
     appOf(this).carriers.push(this);
     this.update();
   }
 
-  /** Call it when the platform watches a further namespace. */
+  /** Covers all resources that are registered so far. Call it after the platform starts to watch another namespace. */
   update(): void {
     for (const { resource } of appOf(this).offers) this.serve(resource.metadata.namespace);
   }
 
-  /** Adds what is still needed to carry resources of this namespace. */
+  /** Creates the ConfigMap and the roles for this namespace, unless they exist or the namespace is not watched. */
   serve(namespace: string | undefined): void {
     if (!this.#watches(namespace)) return;
     const { namespace: own, watched } = this.#props;
@@ -88,7 +99,9 @@ export class CarriedResources extends Construct {
     return namespace !== undefined && (watched.kind === 'cluster' || watched.names.includes(namespace));
   }
 
-  /** A copy that is too large is left empty, and the app then needs a second apply. */
+  /**
+   * Returns the ConfigMap's data. If the resources are too large, none is included, and the app needs a second apply.
+   */
   #data(): Readonly<Record<string, string>> {
     const resources = appOf(this)
       .offers.filter(({ resource }) => this.#watches(resource.metadata.namespace) && isInApp(resource))
@@ -102,7 +115,7 @@ export class CarriedResources extends Construct {
       : data;
   }
 
-  /** A role and its binding, in `namespace` or else cluster-wide. */
+  /** Creates a role and its binding in `namespace`, or cluster-wide if `namespace` is undefined. */
   #grant(scope: 'own' | 'watched', namespace: string | undefined): void {
     const id = `${scope}-${namespace ?? 'cluster'}`;
     if (this.node.tryFindChild(`${id}-role`) !== undefined) return;

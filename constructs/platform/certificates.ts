@@ -1,4 +1,7 @@
-/** The webhook certificate when cert-manager makes it: issuer, certificate, and how the webhook registrations get their CA. */
+/**
+ * Creates the cert-manager Issuers and Certificates for the webhooks. It is used only with `certificates:
+ * 'cert-manager'`.
+ */
 
 import { Construct } from 'constructs';
 import { install } from '../../runtime/api/names.ts';
@@ -18,7 +21,7 @@ const longestName = 64;
  * the API server trusts both the old and the new certificate. The CA keeps its key, so its own renewal is seamless too.
  */
 export class CertManagerCertificate extends Construct {
-  /** Asks cert-manager to write the CA into a webhook registration. */
+  /** The annotation that makes cert-manager write the CA into a webhook configuration. */
   readonly injectCaAnnotations: Readonly<Record<string, string>>;
 
   constructor(scope: Construct, id: string, namespace: string) {

@@ -17,7 +17,7 @@ export interface OperatorDeploymentProps extends OperatorPodProps {
 
 const component = 'operator';
 
-/** Two replicas by default: webhooks are served by every one of them, controllers run on the holder of the Lease. */
+/** Every replica serves the webhooks. Only the leader runs the controllers. */
 export class OperatorDeployment extends Construct {
   readonly deployment: ApiObject;
 
@@ -58,8 +58,9 @@ export class OperatorDeployment extends Construct {
         },
       },
     });
-    // Only the holder of the Lease listens for sidecars, and kube-proxy may always choose another replica. A holder that is not ready
-    // or is terminating still serves its streams, so it stays in DNS.
+    // This headless Service lets a sidecar try each replica. Only the leader accepts streams, and kube-proxy might keep
+    // choosing another replica. Unready addresses are published because a leader that is unready or terminating still
+    // serves its streams.
     platformObject(this, 'replicas', {
       apiVersion: 'v1',
       kind: 'Service',
@@ -97,7 +98,7 @@ function deploymentSpec(
   props: OperatorDeploymentProps,
   labels: Readonly<Record<string, string>>,
 ): Readonly<Record<string, unknown>> {
-  // On the host's network a new pod may find no node with free ports until an old one has gone.
+  // On the host network, stop an old pod first. Otherwise there may be no node with free ports for the new pod.
   const rollingUpdate = props.hostNetwork ? { maxUnavailable: 1, maxSurge: 0 } : { maxUnavailable: 0, maxSurge: 1 };
   return {
     replicas: props.replicas,

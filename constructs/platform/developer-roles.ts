@@ -1,4 +1,7 @@
-/** What developers may do with AgentRuntimes and AgentCards: added to Kubernetes' own `view`, `edit` and `admin` roles. */
+/**
+ * Gives developers access to AgentRuntimes and AgentCards, through ClusterRoles that aggregate into Kubernetes' `view`,
+ * `edit` and `admin` roles.
+ */
 
 import { Construct } from 'constructs';
 import { kinds } from '../../runtime/api/kinds.ts';
@@ -19,7 +22,10 @@ const roles = [
   },
 ] as const;
 
-/** `view` may read the same in the logs of pods. */
+/**
+ * The role that also allows reading an agent's activity. This reveals nothing new, because `view` can read the same
+ * data in the pods' logs.
+ */
 const activityRole = 'rossoctl-agentruntime-viewer';
 
 /** Two aggregated ClusterRoles per resource. A user with `edit` in a namespace may enrol workloads and manage cards there. */

@@ -1,11 +1,14 @@
-/** The platform's props as `images` and `keycloak` complete them, and the identity provider that results. */
+/**
+ * Expands the shorthand props `images` and `keycloak` of `AgentPlatform` into `image` and `config`, and derives the
+ * identity provider's URLs from the result.
+ */
 
 import { defaultIssuer, providerOf, realmUrl } from '../../runtime/config/providers.ts';
 import { compiledDefaults, type PartialConfig, type PlatformConfig } from '../../runtime/config/schema/platform.ts';
 import { configWithKeycloak, configWithKeycloakPeers, type KeycloakOwner, keycloakOf } from '../keycloak/settings.ts';
 import { configWithSidecar, imagesOf, type PlatformImages } from './images.ts';
 
-/** The props that imply others, and those that they imply. */
+/** The shorthand props, and the props that they read or fill in. */
 export interface ImplyingProps extends KeycloakOwner {
   readonly image?: string | undefined;
   readonly images?: PlatformImages | undefined;
@@ -13,8 +16,8 @@ export interface ImplyingProps extends KeycloakOwner {
 }
 
 /**
- * Fills in `image` and `config`; neither prop implies a feature gate. Without the two props nothing changes, and
- * neither does a second application. Expects schema-valid props.
+ * Fills in `image` and `config` from `images` and `keycloak`. Feature gates are never changed. Calling it again on its
+ * result changes nothing. The props must already match the schema.
  */
 export function effectiveProps<Props extends ImplyingProps>(
   props: Props,
@@ -43,7 +46,7 @@ export interface PlatformIdentity {
   readonly clientAuth: PlatformConfig['identity']['clientAuth'];
 }
 
-/** Takes the props as given, or the effective ones. */
+/** Accepts either the user's props or the result of `effectiveProps`. */
 export function identityOf(props: ImplyingProps): PlatformIdentity {
   const { identity = {}, tokenExchange = {} } = effectiveProps(props).config ?? {};
   const defaults = compiledDefaults.identity;

@@ -1,4 +1,7 @@
-/** The way to the fleet page: its Service, the account that sees every agent, and the Roles for people. */
+/**
+ * Creates the objects through which users reach the fleet page: its Service, the viewer ServiceAccounts, and the Roles
+ * that an administrator can grant.
+ */
 
 import { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
@@ -12,7 +15,8 @@ import type { WatchedNamespaces } from './watched-namespaces.ts';
 /** The settings of the fleet page. */
 export interface FleetProps {
   /**
-   * Where the page links a trace, with `{traceId}` for its id, for example `https://jaeger.example/trace/{traceId}`.
+   * The URL to which the page links each trace. `{traceId}` is replaced by the trace's ID, for example
+   * `https://jaeger.example/trace/{traceId}`.
    * @default none: no links
    */
   readonly traceUrl?: string;
@@ -39,7 +43,7 @@ export interface FleetAccessProps {
 const rbac = 'rbac.authorization.k8s.io';
 const component = 'fleet';
 
-/** The rule of those who may get a token of the viewer account in a namespace. */
+/** Allows requesting a token for the viewer ServiceAccount in the Role's namespace. */
 const tokenRule = {
   apiGroups: [''],
   resources: ['serviceaccounts/token'],
@@ -47,10 +51,13 @@ const tokenRule = {
   verbs: ['create'],
 } as const;
 
-/** Only GET passes, so the webhooks on the same port are out of reach. */
+/** Allows only GET through the API server's proxy, so users cannot call the webhooks, which share the port. */
 const proxyRule = { apiGroups: [''], resources: ['services/proxy'], resourceNames: [fleetProxyName], verbs: ['get'] };
 
-/** The Roles for people are bound to nobody. In namespaced mode the account has its rights in the watched namespaces alone. */
+/**
+ * The Roles for users are not bound, so an administrator has to grant them. In namespaced mode, the viewer account has
+ * permissions only in the watched namespaces.
+ */
 export class FleetAccess extends Construct {
   readonly #props: FleetAccessProps;
 
@@ -75,7 +82,9 @@ export class FleetAccess extends Construct {
     else for (const namespace of props.watched.names) this.addNamespace(namespace);
   }
 
-  /** Idempotent; namespaced mode only. */
+  /**
+   * Lets the viewer account see one more namespace. It is for namespaced mode only, and repeated calls have no effect.
+   */
   addNamespace(namespace: string): void {
     if (this.node.tryFindChild(`viewer-${namespace}-role`) === undefined) this.#grant(`viewer-${namespace}`, namespace);
   }
@@ -88,7 +97,10 @@ export class FleetAccess extends Construct {
   }
 }
 
-/** A team's account, which sees the agents of its namespace, and the Role of those who may use it. It is of no install in particular. */
+/**
+ * Creates a viewer ServiceAccount that sees only the agents in `namespace`, and the Role that allows using that
+ * account. These objects do not belong to any particular install.
+ */
 export function teamViewer(scope: Construct, namespace: string): void {
   const objects = {
     account: viewerAccount(namespace),
@@ -111,7 +123,7 @@ function viewerAccount(namespace: string) {
   return { apiVersion: 'v1', kind: 'ServiceAccount', name: fleet.viewer, namespace, content };
 }
 
-/** Without a namespace: in the whole cluster. */
+/** Returns a role and a binding for the viewer account. They are cluster-wide if `namespace` is undefined. */
 function viewerGrant(name: string, namespace: string | undefined, accountNamespace: string) {
   const kind = namespace === undefined ? 'ClusterRole' : 'Role';
   const common = { apiVersion: `${rbac}/v1`, name, namespace };

@@ -1,4 +1,7 @@
-/** The prop `images`: one setting for the operator's image and the image of the injected containers. */
+/**
+ * The prop `images` of `AgentPlatform`, which sets the operator's image and the image of the injected containers
+ * together.
+ */
 
 import { Type } from 'typebox';
 import { release } from '../../runtime/api/release.ts';
@@ -39,7 +42,7 @@ export const PlatformImagesSchema = Type.Object({
   sidecar: Type.Optional(Image),
 });
 
-/** The two references; each is undefined if nothing names it. */
+/** Returns both image references. A reference is undefined if neither it nor `registry` is set. */
 export function imagesOf({ registry, operator, sidecar }: PlatformImages = {}): {
   readonly operator: string | undefined;
   readonly sidecar: string | undefined;
@@ -49,13 +52,16 @@ export function imagesOf({ registry, operator, sidecar }: PlatformImages = {}): 
   return { operator: operator ?? inRegistry('rossoctl'), sidecar: sidecar ?? inRegistry('rossoctl-sidecar') };
 }
 
-/** Sets the image of each injected container for which `config` names none. */
+/** Sets `image` for each injected container that has no image in `config`. */
 export function configWithSidecar(config: PartialConfig, image: string): PartialConfig {
   const { envoyProxy = image, proxyInit = image, sidecar = image } = config.images ?? {};
   return { ...config, images: { ...config.images, envoyProxy, proxyInit, sidecar } };
 }
 
-/** Warns if injected pods would pull the built-in image, which nobody has published. Takes the effective settings. */
+/**
+ * Warns if injected pods would pull the default image, which is not published. `config` must already include the images
+ * from the prop `images`.
+ */
 export function unpublishedImageWarnings(config: PartialConfig, gates: Partial<FeatureGates>): readonly string[] {
   if (gates.globalEnabled === false || gates.envoyProxy === false) return [];
   const used =

@@ -40,7 +40,9 @@ export interface InstallProps {
   readonly serviceAccountName?: string | undefined;
 }
 
-/** Checks combinations of props. `namespaced` is the advice on how to switch to namespaced mode. */
+/**
+ * Checks combinations of these props. `namespaced` is the text that tells the user how to switch to namespaced mode.
+ */
 export function installViolations(
   { instance, crds, operators, serviceAccountName }: InstallProps,
   kind: 'cluster' | 'namespaced',
@@ -58,7 +60,10 @@ export function installViolations(
   return [...account, { path: 'operators', message }];
 }
 
-/** ClusterRole names derive from the account or from the instance, so an account must not look like an instance's. */
+/**
+ * Rejects a ServiceAccount name that looks like the default account of a named instance. ClusterRole names are derived
+ * from the account or the instance, so the roles of the two installs would collide.
+ */
 function accountOfInstance(name = ''): readonly Violation[] {
   const prefix = `${names.serviceAccount}-`;
   if (!name.startsWith(prefix)) return [];
@@ -67,7 +72,7 @@ function accountOfInstance(name = ''): readonly Violation[] {
   return [{ path: 'serviceAccountName', message }];
 }
 
-/** Each entry needs both fields, also when the caller is not type-checked. */
+/** Reports entries of `operators` that lack a field, which can happen if the caller is not type-checked. */
 function unnamed(operators: readonly Partial<OperatorAccount>[]): readonly Violation[] {
   return operators.flatMap((operator, index) =>
     (['namespace', 'serviceAccountName'] as const)
@@ -89,7 +94,7 @@ export interface Install extends OperatorAccount {
   readonly spireOperands: 'auto' | false | undefined;
 }
 
-/** Why two installs of an app cannot be in one cluster; each sentence ends with the remedy. */
+/** Returns the reasons why two installs cannot share a cluster. Each message ends with the fix. */
 export function installConflicts(own: Install, other: Install): readonly string[] {
   const it = `the AgentPlatform at ${other.path}`;
   if ([own, other].some(({ watched }) => watched.kind === 'cluster')) {

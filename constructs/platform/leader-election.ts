@@ -1,4 +1,4 @@
-/** The prop `leaderElection`: its schema, its rule across fields, and the operator's flags for it. */
+/** Validates the prop `leaderElection` of `AgentPlatform` and converts it to the operator's flags. */
 
 import { Type } from 'typebox';
 import {

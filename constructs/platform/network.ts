@@ -1,4 +1,4 @@
-/** The ports of the operator's pods, and whether they are the node's. */
+/** Defaults and validation for the ports of the operator's pods and for the prop `hostNetwork`. */
 
 import { Type } from 'typebox';
 import { streamPort } from '../../runtime/api/sidecar-stream.ts';
@@ -21,7 +21,10 @@ type NetworkProps = Pick<AgentPlatformProps, keyof typeof networkSchemas | 'netw
 /** Container ports by name. The prop of each is its name followed by `Port`. */
 export type Ports = Readonly<Record<'webhook' | 'metrics' | 'health' | 'stream', number>>;
 
-/** The defaults are the operator's own. That of the stream gives way to the other ports, which could be set before it existed. */
+/**
+ * Returns the ports with the operator's defaults filled in. If another port is set to the stream's default, the stream
+ * moves to the next free port, so that existing installs which use that number stay valid.
+ */
 export function portsOf(props: NetworkProps): Ports {
   const { webhookPort: webhook = 9443, metricsPort: metrics = 8080, healthPort: health = 8081 } = props;
   let free = streamPort;
@@ -32,7 +35,9 @@ export function portsOf(props: NetworkProps): Ports {
 /** The ports of the kubelet and of kube-proxy. */
 const nodePorts = [10248, 10249, 10250, 10256];
 
-/** Expects schema-valid props. */
+/**
+ * Reports port conflicts and settings that do not work on the host network. The props must already match the schema.
+ */
 export function networkViolations(props: NetworkProps): readonly Violation[] {
   const ports = Object.entries(portsOf(props));
   const given = ports.filter(([name]) => `${name}Port` in props);

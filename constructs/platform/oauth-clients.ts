@@ -1,4 +1,7 @@
-/** The prop `oauthClients`: its schema, the operator's flags for it, and the rights that the configured registrars need. */
+/**
+ * Defines the prop `oauthClients` of `AgentPlatform`. It also derives the operator's flags for client registration, and
+ * the facts that determine which permissions registration needs.
+ */
 
 import { Type } from 'typebox';
 import { install, nameOfInstance } from '../../runtime/api/names.ts';
@@ -21,7 +24,7 @@ export interface OAuthClientProps {
    */
   readonly resyncMinutes?: number;
   /**
-   * How long a client outlives its AgentRuntime at least.
+   * The minimum time for which a client is kept after its AgentRuntime is deleted.
    * @default 10
    */
   readonly removalMinutes?: number;
@@ -31,7 +34,8 @@ export interface OAuthClientProps {
    */
   readonly writeSecrets?: boolean;
   /**
-   * The name of this install on its clients. Set it to the attribute `rossoctl.owner` of existing clients when you replace a cluster.
+   * The name with which this install marks the clients that it owns. When you replace a cluster, set it to the
+   * attribute `rossoctl.owner` of the existing clients.
    * @default the uid of namespace kube-system, a slash, and `instance`
    */
   readonly owner?: string;

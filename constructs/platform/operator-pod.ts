@@ -1,4 +1,7 @@
-/** The operator's pod: one container that passes Pod Security "restricted" and OpenShift's `restricted-v2`. */
+/**
+ * Builds the operator's pod spec. Its single container meets the Pod Security level "restricted" and OpenShift's
+ * `restricted-v2`.
+ */
 
 import { install, operatorPodLabels } from '../../runtime/api/names.ts';
 import { release } from '../../runtime/api/release.ts';
@@ -23,14 +26,16 @@ export interface OperatorPodProps {
   readonly ports: Ports;
   readonly hostNetwork: boolean;
   readonly fleet?: FleetProps | false | undefined;
-  /** Flags of the operator, `name → value`; an undefined one has the operator's own default. */
+  /** The operator's flags by name. An undefined flag is omitted, so the operator uses its default. */
   readonly flags: Readonly<Record<string, string | number | undefined>>;
 }
 
 /**
- * Measured: the operator idles near 100 MB, stays under 200 MB with 16,000 objects in its cache, and takes 243 MiB with 1,000 signed
- * cards. The limit leaves room for the streams of 2,000 pods. The CPU request is the operator's share of a busy node: with 50m a new
- * leader could not list and reconcile everything and still renew its Lease in time.
+ * These values are based on measurements. The operator uses about 100 MB when idle, less than 200 MB with 16,000 cached
+ * objects, and 243 MiB with 1,000 signed cards. The limit leaves room for the streams of 2,000 pods.
+ *
+ * The CPU request is all that the operator gets on a busy node. With 50m, a new leader could not list and reconcile
+ * everything and still renew its Lease in time.
  */
 export const defaultResources: ResourceQuantities = {
   requests: { cpu: '200m', memory: '128Mi' },
@@ -48,9 +53,12 @@ const defaultSpread = ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'].
 }));
 
 /**
- * The only volume. The configuration is watched, not mounted: a mount would be a second layer that the kubelet updates
- * up to a minute later, at a different time on each replica, so one change would take effect twice. The files
- * belong to root, and the pod's only container must read them as any user.
+ * The certificate from cert-manager. Its files are world-readable because they belong to root and the container may run
+ * as any user.
+ *
+ * This is the pod's only volume. The operator watches its configuration instead of mounting it, because the kubelet
+ * updates a mount up to a minute late and at a different time on each replica. With both sources, one change would take
+ * effect twice.
  */
 const certificateVolume = {
   name: 'certificate',
@@ -60,7 +68,6 @@ const certificateMount = { name: certificateVolume.name, mountPath: '/etc/rossoc
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** Pod spec without what only a Deployment decides. */
 export function operatorPodSpec(props: OperatorPodProps): Json {
   const pullSecrets = props.imagePullSecrets.map((name) => ({ name }));
   const { topologySpreadConstraints = defaultSpread, nodeSelector } = props.scheduling;
@@ -75,7 +82,7 @@ export function operatorPodSpec(props: OperatorPodProps): Json {
     ...schedulingSpec({ ...props.scheduling, topologySpreadConstraints }, operatorPodLabels),
     nodeSelector: { ...nodeSelector, ...linuxNodes },
     ...(props.hostNetwork ? { hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' } : {}),
-    // No user and no group: OpenShift assigns them from the namespace's range, and elsewhere the image's apply.
+    // No user or group is set. OpenShift assigns them from the namespace's range, and other clusters use the image's.
     securityContext: { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } },
     containers: [container(props)],
     ...(props.certificates === 'cert-manager' ? { volumes: [certificateVolume] } : {}),
@@ -103,7 +110,10 @@ function container(props: OperatorPodProps): Json {
   };
 }
 
-/** On the host's network a declared port keeps the pod off nodes where it is taken. The operator can work without the stream's. */
+/**
+ * On the host network, the scheduler avoids nodes where a declared port is in use. The stream's port is not declared
+ * there, because the operator can run without it.
+ */
 function containerPorts({ ports, hostNetwork }: OperatorPodProps): readonly Json[] {
   return Object.entries(ports)
     .filter(([name]) => !(hostNetwork && name === 'stream'))
@@ -125,7 +135,7 @@ function environment({ watched, ports, fleet = {} }: OperatorPodProps): readonly
   return [
     field('POD_NAMESPACE', 'metadata.namespace'),
     field('POD_NAME', 'metadata.name'),
-    // An older image ignores an unknown variable, but would reject an unknown flag.
+    // This is a variable because an older image ignores unknown variables but rejects unknown flags.
     { name: 'ROSSOCTL_MANIFESTS_RELEASE', value: release },
     ...(ports.stream === streamPort ? [] : [{ name: 'ROSSOCTL_STREAM_PORT', value: String(ports.stream) }]),
     ...(watched.kind === 'cluster' ? [] : [{ name: 'NAMESPACES2WATCH', value: list }]),
@@ -135,7 +145,7 @@ function environment({ watched, ports, fleet = {} }: OperatorPodProps): readonly
   ];
 }
 
-/** The kubelet would expand `$(NAME)`. */
+/** Escapes `$` in the URL, so that the kubelet does not expand `$(NAME)`. */
 function traceUrl({ traceUrl: url }: FleetProps): readonly Json[] {
   return url === undefined ? [] : [{ name: 'ROSSOCTL_TRACE_URL', value: url.replaceAll('$', '$$$$') }];
 }

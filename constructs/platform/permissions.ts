@@ -1,4 +1,4 @@
-/** The permissions of the operator that these props install. */
+/** Works out which permissions the operator needs from the props of `AgentPlatform`. */
 
 import { install } from '../../runtime/api/names.ts';
 import type { Permission } from '../../runtime/engine/types.ts';
@@ -7,7 +7,7 @@ import type { AgentPlatformProps } from '../agent-platform-props.ts';
 import { registrationUse } from './oauth-clients.ts';
 import { trustBundleOf } from './verification.ts';
 
-/** The rights of an optional feature are granted only if the install uses it. */
+/** The permissions of an optional feature are included only if the install uses that feature. */
 export function allPermissions(props: Partial<AgentPlatformProps>): readonly Permission[] {
   const { deploymentName = install.deployment, instance, certificates = 'self-managed', verification = {} } = props;
   return permissionsFor({

@@ -1,4 +1,4 @@
-/** The platform's configuration and feature gates as the two ConfigMaps the operator reads and reloads. */
+/** Writes the platform's configuration and feature gates to the two ConfigMaps that the operator watches. */
 
 import { Construct } from 'constructs';
 import { configMaps } from '../../runtime/api/names.ts';
@@ -11,17 +11,20 @@ import { platformObject } from './platform-objects.ts';
 export interface PlatformConfigMapsProps {
   /** The operator's namespace. */
   readonly namespace: string;
-  /** Values that differ from the compiled defaults. Absent: no ConfigMap, so that someone else can own it. */
+  /**
+   * Values that differ from the compiled defaults. If this is absent, no ConfigMap is created, so another tool can
+   * manage it.
+   */
   readonly config?: PartialConfig | undefined;
-  /** Gates that differ from their defaults. Absent: no ConfigMap. */
+  /** Gates that differ from their defaults. If this is absent, no ConfigMap is created. */
   readonly featureGates?: Partial<FeatureGates> | undefined;
 }
 
 const component = 'configuration';
 
 /**
- * Synthesis fails on a value that the operator would reject. Only explicit values are written; one that equals its
- * default still counts in the configuration hash.
+ * Synthesis fails on a value that the operator would reject. Only explicit values are written. An explicit value
+ * affects the configuration hash even if it equals its default.
  */
 export class PlatformConfigMaps extends Construct {
   constructor(scope: Construct, id: string, props: PlatformConfigMapsProps) {

@@ -18,7 +18,7 @@ function platformLabels(component: string): Readonly<Record<string, string>> {
 
 const instanceContext = 'rossoctl:instance';
 
-/** Labels every object that is made below `scope` from now on with the instance of its install. */
+/** Adds the instance label to every platform object that is later created below `scope`. */
 export function labelInstance(scope: Construct, instance: string): void {
   scope.node.setContext(instanceContext, instance);
 }
@@ -34,7 +34,7 @@ export interface PlatformObject {
   readonly apiVersion: string;
   readonly kind: string;
   readonly name: string;
-  /** Absent: cluster-scoped. */
+  /** Omit it for a cluster-scoped object. */
   readonly namespace?: string | undefined;
   readonly component: string;
   readonly labels?: Readonly<Record<string, string>>;

@@ -1,4 +1,7 @@
-/** Converts declared permissions to RBAC rules: merged, sorted, and never wider than declared. */
+/**
+ * Converts the permissions that features declare into RBAC rules. The rules are merged and sorted, and never grant more
+ * than was declared.
+ */
 
 import type { Permission } from '../../runtime/engine/types.ts';
 import { grouped } from '../group-by.ts';

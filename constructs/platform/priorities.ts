@@ -1,11 +1,17 @@
-/** The objects that give the operator precedence: for its pods on nodes, and for its Lease at the API server. */
+/**
+ * Creates the objects that protect the operator on a busy cluster: a ResourceQuota for its PriorityClass, and a
+ * FlowSchema for its Lease renewals.
+ */
 
 import type { Construct } from 'constructs';
 import { install, nameOfInstance } from '../../runtime/api/names.ts';
 import type { OperatorAccount } from './installs.ts';
 import { platformObject } from './platform-objects.ts';
 
-/** GKE admits pods of a system PriorityClass only where a quota covers that class. This one limits nothing in practice. */
+/**
+ * Creates the ResourceQuota without which GKE rejects pods of a system PriorityClass. The quota is too high to limit
+ * anything in practice.
+ */
 export function priorityQuota(scope: Construct, namespace: string, priorityClassName: string | undefined): void {
   if (priorityClassName?.startsWith('system-') !== true) return;
   const ofClass = { scopeName: 'PriorityClass', operator: 'In', values: [priorityClassName] };

@@ -1,4 +1,7 @@
-/** Lets OpenShift admit `proxy-init`, and gives the other containers of its pod nothing more than `restricted-v2` does. */
+/**
+ * Creates the SecurityContextConstraints (SCC) with which OpenShift admits the `proxy-init` container. An admission
+ * policy holds the pod's other containers to the limits of `restricted-v2`.
+ */
 
 import { Construct } from 'constructs';
 import { Type } from 'typebox';
@@ -61,7 +64,10 @@ export class ProxyInitScc extends Construct {
 
 const resource = 'securitycontextconstraints';
 
-/** `restricted-v2` with any user and two more capabilities. It has no priority, so every pod that fits that one still gets it. */
+/**
+ * The same as `restricted-v2`, except that it allows any user and two more capabilities. It has no priority, so
+ * OpenShift still chooses `restricted-v2` for every pod that meets it.
+ */
 const constraints = {
   runAsUser: { type: 'RunAsAny' },
   allowedCapabilities: ['NET_ADMIN', 'NET_BIND_SERVICE', 'NET_RAW'],
@@ -96,7 +102,11 @@ class OnlyProxyInit extends AdmissionPolicy {
   }
 }
 
-/** OpenShift notes the SCC on the pod, but not when a debug container is added to a pod of a stricter one. */
+/**
+ * Returns a CEL condition that is true if this SCC admitted the request. OpenShift records the SCC in a pod annotation.
+ * It does not update the annotation when a debug container is added to a pod with a stricter SCC, so that case is
+ * detected from permissions.
+ */
 function isAdmittedBy(name: string): string {
   const noted = `(${valueAt('object', ['metadata', 'annotations'], sccAnnotation)} + [""])[0]`;
   const mayUse = (who: string, scc: string) =>
@@ -116,7 +126,8 @@ function variables(image: string) {
     range: `namespaceObject.metadata.annotations["${userRangeAnnotation}"]`,
     ends: 'variables.range.findAll("[0-9]+").map(digits, int(digits))',
     last: 'variables.range.contains("/") ? variables.ends[0] + variables.ends[1] - 1 : variables.ends[1]',
-    // Unchanged containers are not judged again, so running pods outlast a change of the image.
+    // Unchanged containers are not checked again, so running pods can still be updated after the configured image
+    // changes.
     before: `oldObject == null ? [] : ${containersOf('oldObject')}`,
     others: `(${containersOf('object')}).filter(c, !(c in variables.before) && !(${isProxyInit(image)}))`,
     withCapabilities:
@@ -125,7 +136,11 @@ function variables(image: string) {
   }).map(([name, expression]) => ({ name, expression }));
 }
 
-/** CEL: nothing in the container `c` changes which program runs. Clouds add their identity to every container. */
+/**
+ * Returns a CEL condition that is true if container `c` is the real `proxy-init`, with no field that could make it run
+ * another program. AWS and Azure variables and token mounts are allowed, because those clouds add them to every
+ * container.
+ */
 function isProxyInit(image: string): string {
   const fields = `name image imagePullPolicy args env resources securityContext volumeMounts terminationMessagePath terminationMessagePolicy`;
   const anyTag = `^${repositoryOf(image).replaceAll(/[.[\]]/g, '\\$&')}([:@][^/]+)?$`;

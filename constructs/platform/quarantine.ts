@@ -1,12 +1,12 @@
-/** The list of closed agents, and the Role for those who may edit it. */
+/** Creates the ConfigMap that lists quarantined agents, and the Role that allows editing it. */
 
 import { Construct } from 'constructs';
 import { configMaps, install } from '../../runtime/api/names.ts';
 import { platformObject } from './platform-objects.ts';
 
 /**
- * The ConfigMap has no `data`, so no tool that applies it owns a key or removes one. The Role is bound to nobody: who is on call is
- * not known here.
+ * The ConfigMap is created without `data`, so a tool that applies it never owns or removes a key. The Role is not
+ * bound, so an administrator has to grant it to the people on call.
  */
 export class QuarantineList extends Construct {
   constructor(scope: Construct, id: string, namespace: string) {
@@ -27,7 +27,7 @@ export class QuarantineList extends Construct {
       content: {
         rules: [
           { apiGroups: [''], resources: ['configmaps'], resourceNames: [name], verbs: ['get', 'patch'] },
-          // With these the commands see whether an operator is at work.
+          // The quarantine commands read these two objects to check that an operator is running.
           { apiGroups: ['coordination.k8s.io'], resources: ['leases'], resourceNames: [install.lease], verbs: ['get'] },
           { apiGroups: ['apps'], resources: ['deployments'], resourceNames: [install.deployment], verbs: ['get'] },
         ],

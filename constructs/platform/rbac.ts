@@ -1,4 +1,4 @@
-/** What the operator may do, rendered only from the permissions that the features declare beside their code. */
+/** Creates the operator's roles and bindings from the permissions that each feature declares next to its code. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { Construct } from 'constructs';
@@ -18,16 +18,14 @@ export interface OperatorRbacProps {
 }
 
 /**
- * Roles and bindings of the operator's account: what is not used is not granted.
+ * A permission's scope determines which role it goes into:
  *
- * | permission's scope | cluster mode              | namespaced mode                         |
- * |--------------------|---------------------------|-----------------------------------------|
- * | `watched`          | ClusterRole, bound        | one Role and binding a watched namespace |
- * | `own`              | Role in its own namespace | the same                                |
- * | `cluster`          | ClusterRole, bound        | the same                                |
- * | a namespace        | Role in that namespace    | the same                                |
+ * - `watched`: a ClusterRole in cluster mode, or a Role in each watched namespace in namespaced mode.
+ * - `own`: a Role in the operator's namespace.
+ * - `cluster`: a ClusterRole.
+ * - A named namespace: a Role in that namespace.
  *
- * A scope nobody asks for leaves no object. Throws on wildcards.
+ * No role is created for a scope without permissions. Throws on wildcards.
  */
 export class OperatorRbac extends Construct {
   readonly #props: OperatorRbacProps;
@@ -42,14 +40,19 @@ export class OperatorRbac extends Construct {
     else for (const namespace of props.watched.names) this.addNamespace(namespace);
   }
 
-  /** Grants the `watched` permissions in one more namespace. Idempotent; namespaced mode only. */
+  /**
+   * Grants the `watched` permissions in one more namespace. It is for namespaced mode only, and repeated calls have no
+   * effect.
+   */
   addNamespace(namespace: string): void {
     if (this.node.tryFindChild(`watched-${namespace}-role`) === undefined) {
       this.#grant('watched', 'manager', namespace);
     }
   }
 
-  /** A role with every permission of one scope, and its binding; in `namespace`, or cluster-wide without one. */
+  /**
+   * Creates and binds a role with all permissions of one scope. The role is cluster-wide if `namespace` is undefined.
+   */
   #grant(scope: Permission['scope'], word: string, namespace?: string): void {
     const { serviceAccountName, prefix, permissions, namespace: ownNamespace } = this.#props;
     const wanted = permissions.filter((permission) => isDeepStrictEqual(permission.scope, scope));

@@ -1,4 +1,7 @@
-/** The props for fetching and verifying agent cards and for enforcing verdicts with NetworkPolicies. */
+/**
+ * Defines and validates the props `verification`, `cardFetches` and `networkPolicies` of `AgentPlatform`, and converts
+ * them to the operator's flags. A verdict is the result of verifying the signature of an agent's card.
+ */
 
 import { Type } from 'typebox';
 import { type BindingScope, bindingScopes } from '../../runtime/api/agent-card.ts';
@@ -40,8 +43,8 @@ export interface VerificationProps {
    */
   readonly audit?: boolean;
   /**
-   * The accepted forms of the signed payload: `all` for those of all known signers, `jcs` for only RFC 8785 over the
-   * card as served.
+   * Which encodings of the signed payload are accepted. `all` accepts those of all known signers. `jcs` accepts only
+   * the RFC 8785 canonical form of the card as it is served.
    * @default 'all'
    */
   readonly profiles?: 'all' | 'jcs';
@@ -180,7 +183,7 @@ export function trustBundleOf({ trustBundle = {} }: VerificationProps): {
   return { namespace: trustBundle.namespace ?? 'spire', name: trustBundle.name ?? 'spire-bundle' };
 }
 
-/** Flags of the operator; a prop that is absent leaves the operator's own default. */
+/** Returns the operator's flags. An absent prop produces no flag, so the operator uses its default. */
 export function verificationFlags(props: CardProps): Readonly<Record<string, string | number>> {
   const { verification = {}, cardFetches = {}, networkPolicies = {} } = props;
   const { name, namespace, key } = verification.trustBundle ?? {};

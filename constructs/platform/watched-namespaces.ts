@@ -1,4 +1,4 @@
-/** Which namespaces an install watches: all of them, or a list that may grow until synthesis. */
+/** Tracks which namespaces an install watches. That is either all of them, or a list that can grow until synthesis. */
 
 import { Lazy } from 'cdk8s';
 import { Type } from 'typebox';
@@ -17,7 +17,7 @@ export type WatchScope =
       readonly kind: 'cluster';
     }
   | {
-      /** Only those in `namespaces` are watched. */
+      /** Only the namespaces in `namespaces` are watched. */
       readonly kind: 'namespaced';
       /** Names of the watched namespaces. */
       readonly namespaces: readonly string[];
@@ -66,7 +66,7 @@ export class WatchedNamespaces {
     for (const name of scope.namespaces) this.add(name);
   }
 
-  /** Adds a namespace of namespaced mode; adding one twice changes nothing. */
+  /** Adds a namespace in namespaced mode. Adding it again has no effect. */
   add(name: string): void {
     this.#names.add(name);
   }
@@ -81,7 +81,7 @@ export class WatchedNamespaces {
     return Lazy.any({ produce: () => make(this.names) }) as T;
   }
 
-  /** Match expressions that limit a namespace selector to what is watched; none in cluster mode. */
+  /** Returns the match expressions that limit a namespace selector to `names`. There are none in cluster mode. */
   matchExpressions(names: readonly string[]): readonly Readonly<Record<string, unknown>>[] {
     return this.kind === 'cluster' ? [] : [{ key: namespaceNameLabel, operator: 'In', values: names }];
   }

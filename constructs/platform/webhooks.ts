@@ -19,9 +19,8 @@ import { podAnnotationPaths } from '../admission-policies/label-places.ts';
 import { platformObject } from './platform-objects.ts';
 import type { WatchedNamespaces } from './watched-namespaces.ts';
 
-/** Props of `OperatorWebhooks`. */
 export interface OperatorWebhooksProps {
-  /** The operator's namespace: where the webhook Service is, and never matched. */
+  /** The operator's namespace, which contains the webhook Service. Pods in it are never injected. */
   readonly namespace: string;
   /** The operator's account, whose own requests the enrolment webhook skips. */
   readonly serviceAccountName: string;
@@ -50,10 +49,10 @@ const component = 'webhooks';
 const withoutAksSelectors = { 'admissions.enforcer/disabled': 'true' };
 
 /**
- * `rossoctl-injector` and `rossoctl-validator`, suffixed with the instance if there is one. They fail closed, so their
- * selectors are narrow: only pods labelled as agent or tool, and never in a system namespace or the operator's.
- * `failOpen` marks the entries that fail open. The manifests omit `caBundle`, so applying them keeps the
- * operator's value.
+ * Creates `rossoctl-injector` and `rossoctl-validator`, suffixed with the instance name if there is one. Webhooks fail
+ * closed unless they include `failOpen`, so their selectors are narrow. The injector matches only pods labelled as
+ * agent or tool, outside the system namespaces and the operator's namespace. The manifests omit `caBundle`, so applying
+ * them keeps the value that the operator wrote.
  */
 export class OperatorWebhooks extends Construct {
   constructor(scope: Construct, id: string, props: OperatorWebhooksProps) {
@@ -117,7 +116,10 @@ function validator({ namespace, watched }: OperatorWebhooksProps, hook: Hook, { 
 /** If the operator does not answer quickly, the request proceeds without it. */
 const failOpen = { failurePolicy: 'Ignore', timeoutSeconds: 3 };
 
-/** Matches every new workload, because an AgentRuntime may target any of them, updates of enrolled workloads, and new AgentRuntimes. */
+/**
+ * The enrolment webhook. It matches new AgentRuntimes, updates of enrolled workloads, and every new workload, because
+ * an AgentRuntime may target any of them.
+ */
 function enroller(props: OperatorWebhooksProps): Json {
   const workloads = targetResources().map(({ apiGroup, resources }) => rule(apiGroup, resources, ['CREATE', 'UPDATE']));
   return {
@@ -134,14 +136,17 @@ function enroller(props: OperatorWebhooksProps): Json {
   };
 }
 
-/** A CronJob's Job inherits the template, and its pods count as the CronJob's. */
+/**
+ * True for a Job that a CronJob created. Such a Job inherits the CronJob's template, so it needs no enrolment of its
+ * own.
+ */
 const isRun =
   'request.kind.kind == "Job" && object.metadata.?ownerReferences.orValue([]).exists(owner, owner.kind == "CronJob")';
-/** The old or the new template has the operator's hash. */
+/** True if the old or the new pod template has the operator's configuration hash. */
 const isEnrolled = podAnnotationPaths
   .flatMap((path) => (['object', 'oldObject'] as const).map((side) => hasKey(path, annotations.configHash, side)))
   .join(' || ');
-/** The labels or a template changed. Changes to replicas or status are irrelevant. */
+/** True if the labels or a template changed. Changes to replicas or status do not matter. */
 const isChanged = ['metadata.?labels', 'spec.?template', 'spec.?jobTemplate']
   .map((path) => `object.${path} != oldObject.${path}`)
   .join(' || ');
@@ -167,7 +172,10 @@ function deletionWarning({ namespace, watched }: OperatorWebhooksProps): Json {
   };
 }
 
-/** Warns about a Service that leads past the proxy, and about a new enrolled workload that would not be protected. */
+/**
+ * The webhook that warns about a Service which bypasses the proxy, and about a new enrolled workload that would not be
+ * protected.
+ */
 function protectionWarning({ namespace, watched }: OperatorWebhooksProps): Json {
   const never = { key: namespaceNameLabel, operator: 'NotIn', values: [...systemNamespaces, namespace] };
   const isNewRoute = 'has(object.spec.selector) && (request.operation == "CREATE" || object.spec != oldObject.spec)';

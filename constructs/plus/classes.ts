@@ -1,4 +1,7 @@
-/** Builds `PlusWorkload` and `PlusService` on a given release of cdk8s-plus. Release 28 only lends its types to this file. */
+/**
+ * Builds the classes `PlusWorkload` and `PlusService` for a given release of cdk8s-plus. This file imports release 28
+ * only for its types.
+ */
 
 import { ApiObject, JsonPatch } from 'cdk8s';
 import type * as Plus from 'cdk8s-plus-28';
@@ -20,7 +23,7 @@ type Port = Omit<Plus.ContainerPort, 'number'> & { readonly containerPort: numbe
 
 const specOf = (object: ApiObject) => (object.toJson() as { readonly spec: Spec }).spec;
 
-/** Takes the object that cdk8s-plus has made out of the app, and puts the agent's in its place. */
+/** Replaces the `ApiObject` that cdk8s-plus created with the agent's object. Returns the removed object. */
 function replaceObject(resource: Plus.Resource, object: ApiObject): ApiObject {
   const unused = ApiObject.of(resource);
   resource.node.tryRemoveChild(unused.node.id);
@@ -33,7 +36,7 @@ export const workloadClass = (kplus: typeof Plus): PlusClass<Plus.Deployment> =>
     static of(agent: Agent | Tool): PlusWorkload {
       const known = agent.node.tryFindChild('plus-workload');
       if (known instanceof PlusWorkload) return known;
-      // `instanceof` is true of every ApiObject.
+      // Test for the method, because cdk8s makes `instanceof` true for every ApiObject.
       if ('merge' in agent.workload) return new PlusWorkload(agent, agent.workload as AgentWorkload);
       throw new Error(`[${agent.node.path}] was given its workload: use that construct`);
     }
@@ -85,7 +88,9 @@ export const workloadClass = (kplus: typeof Plus): PlusClass<Plus.Deployment> =>
 const only = (object: PlainObject, keys: readonly string[]) =>
   Object.fromEntries(keys.map((key) => [key, object[key]]));
 
-/** The parts of a template that the methods of cdk8s-plus can add to. */
+/**
+ * Extracts the parts of a pod template that cdk8s-plus methods can add to, and leaves out the defaults of cdk8s-plus.
+ */
 function additionsIn(kplus: typeof Plus, template: PlainObject): PlainObject {
   const { [kplus.Pod.ADDRESS_LABEL]: _, ...labels } = recordAt(template, ['metadata', 'labels']);
   const spec = recordAt(template, ['spec']);
@@ -116,7 +121,7 @@ export const serviceClass = (kplus: typeof Plus): PlusClass<Plus.Service> =>
       for (const { port } of ports) super.bind(port);
     }
 
-    /** Adds a port. It needs a name, because the Service has one already. */
+    /** Adds a port. The port needs a name, because Kubernetes requires names when a Service has several ports. */
     override bind(port: number, options: Plus.ServiceBindOptions = {}): void {
       if (options.name === undefined) throw new Error(`[${this.node.path}] port ${port} needs a name: set name`);
       super.bind(port, options);

@@ -1,15 +1,16 @@
-/** Finds the release of cdk8s-plus that the project has installed, for the program and for the compiler. */
+/** Finds the installed release of cdk8s-plus, both at run time and for the type checker. */
 
 import { createRequire } from 'node:module';
 import type { PlusRelease } from './types.ts';
 
 /**
- * The first of these that is installed counts. Release 28 leads, because programs that were written when no other worked must keep it.
- * Release 33 is last, because cdk8s-cli installs it beside the one that the project chose.
+ * The supported releases in order of preference. Release 28 comes first, so that programs written when it was the only
+ * supported release keep using it. Release 33 comes last, because cdk8s-cli installs it in addition to the project's
+ * own choice.
  */
 export const plusPackages: readonly string[] = [28, 37, 36, 35, 34, 32, 31, 30, 29, 33].map((n) => `cdk8s-plus-${n}`);
 
-/** Undefined if there is none. */
+/** Loads the first installed release in `plusPackages`. Returns undefined if none is installed. */
 export function installedRelease(): PlusRelease | undefined {
   const load = createRequire(import.meta.url);
   const name = plusPackages.find((each) => {
@@ -46,7 +47,9 @@ type Plus36 = typeof import('cdk8s-plus-36');
 /** @ts-ignore It may not be installed. */
 type Plus37 = typeof import('cdk8s-plus-37');
 
-/** The compiler takes a module that is not installed as `any`, of which every string is a key. */
+/**
+ * Selects the first installed module. TypeScript types a missing module as `any`, which `string extends keyof` detects.
+ */
 type FirstInstalled<Modules> = Modules extends [infer First, ...infer Rest]
   ? string extends keyof First
     ? FirstInstalled<Rest>

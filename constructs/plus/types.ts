@@ -9,10 +9,13 @@ export interface PlusRelease {
   readonly Service: { readonly prototype: object };
 }
 
-/** A class whose instances come only from `of`. */
+/** A class that is instantiated through its static method `of`. */
 export interface PlusClass<Instance> extends Function {
   readonly prototype: Instance;
-  /** The same construct at each call. `PlusWorkload.of` throws if the agent was given its workload. */
+  /**
+   * Returns the same construct every time for a given agent. `PlusWorkload.of` throws if the agent was created with the
+   * prop `workload`.
+   */
   of(agent: Agent | Tool): Instance;
 }
 

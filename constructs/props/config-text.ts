@@ -11,8 +11,9 @@ import { yamlText } from '../../runtime/encoding/yaml-text.ts';
 import { defined, refuse } from './refusal.ts';
 
 /**
- * The text of `config.yaml`. Invalid values become validation errors of `owner`. The platform layer is also
- * cross-checked with the compiled defaults; a namespace layer can only be cross-checked in the cluster.
+ * Returns the text of `config.yaml`. Invalid values become validation errors of `owner`. For the platform's
+ * configuration, rules that span several settings are checked too. For a namespace, those rules can be checked only in
+ * the cluster.
  */
 export function configText(owner: Construct, values: PartialConfig, source: LayerSource): string {
   const text = yamlOf(owner, values);
@@ -26,7 +27,7 @@ function configProblems(text: string, source: LayerSource): string[] {
   return source.layer === 'platform' ? crossCheck([parsed]).problems.map(({ message }) => message) : [];
 }
 
-/** Text of `feature-gates.yaml`, checked the same way. */
+/** Returns the text of `feature-gates.yaml`. Invalid gates become validation errors of `owner`. */
 export function gatesText(owner: Construct, values: Partial<FeatureGates>, source: LayerSource): string {
   const text = yamlOf(owner, values);
   owner.node.addValidation({

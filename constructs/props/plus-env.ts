@@ -8,13 +8,13 @@ export interface PlainEnv {
   /** The prop without values of cdk8s-plus. It is not validated yet. */
   readonly env: AgentProps['env'];
   /**
-   * The variables that come from a field or a resource of the pod, as entries of a container's `env`. The prop has no form for those,
-   * so it holds an empty text in their place, which keeps their position for `$(NAME)`.
+   * The variables that read a field or a resource of the pod, as entries of a container's `env`. The prop cannot
+   * express them, so `env` has an empty string for each. That preserves their order for `$(NAME)` references.
    */
   readonly fromPod: readonly PlainObject[];
 }
 
-/** Anything that is not a value of cdk8s-plus stays as it is, for the schema to judge. */
+/** Converts the cdk8s-plus values in `env`. Other values are left unchanged for the schema to validate. */
 export function plainEnv(env: AgentProps['env']): PlainEnv {
   if (!isObject(env)) return { env, fromPod: [] };
   const entries = Object.entries<unknown>(env);

@@ -1,4 +1,4 @@
-/** Schemas for names and images, shared by construct props and environment settings. */
+/** Schemas for names, labels and images, shared by construct props and stack files. */
 
 import { Type } from 'typebox';
 import { oneOf } from '../../runtime/api/schema.ts';

@@ -1,4 +1,7 @@
-/** Reports invalid props in one error that names the construct, each prop and its remedy. */
+/**
+ * Validates props against a schema, and reports all violations in one error that names the construct, each prop and the
+ * fix.
+ */
 
 import { Chart } from 'cdk8s';
 import { Construct, type IConstruct } from 'constructs';
@@ -32,7 +35,7 @@ export function below(section: string, violations: readonly Violation[]): readon
   return violations.map(({ path, message }) => ({ path: path === '' ? section : `${section}.${path}`, message }));
 }
 
-/** `prop: what is wrong with it; what is allowed`. */
+/** Formats a violation as `PATH: MESSAGE`. */
 export function sentence({ path, message }: Violation): string {
   return path === '' ? message : `${path}: ${message}`;
 }
@@ -55,7 +58,10 @@ export function propViolations(schema: TObject, props: unknown): readonly Violat
 const isAnOutput =
   'is a Pulumi Output, but a cdk8s app holds only plain values; use the components Platform, Agent and Tool of rossoctl/pulumi, which accept Outputs';
 
-/** Finds Outputs by the member that Pulumi itself tests, so that the constructs need not import Pulumi. */
+/**
+ * Reports Pulumi Outputs at any depth. It detects them by the marker property that Pulumi uses, so the constructs need
+ * not import Pulumi.
+ */
 function outputViolations(value: unknown, path = '', above: readonly unknown[] = []): readonly Violation[] {
   if (typeof value !== 'object' || value === null || above.includes(value)) return [];
   if (Object.hasOwn(value, '__pulumiOutput')) return [{ path, message: isAnOutput }];

@@ -10,7 +10,7 @@ import { keyViolations, resourceNames } from './map-keys.ts';
 export interface ResourceQuantities {
   /** Resources reserved for the container, for example `{ cpu: '100m', memory: '128Mi' }`. */
   readonly requests: Readonly<Record<string, string>>;
-  /** The most that the container may use of each resource. */
+  /** The maximum amount of each resource that the container may use. */
   readonly limits: Readonly<Record<string, string>>;
 }
 

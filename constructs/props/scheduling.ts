@@ -1,4 +1,7 @@
-/** The props that decide on which nodes pods run, in Kubernetes' own shape: their types, schemas and rules. */
+/**
+ * The types, schemas and validation of the props that control on which nodes pods run. The operator and agents share
+ * them.
+ */
 
 import { type TSchema, Type } from 'typebox';
 import { oneOf } from '../../runtime/api/schema.ts';
@@ -26,7 +29,8 @@ export interface Scheduling {
    */
   readonly affinity?: Readonly<Record<string, object>>;
   /**
-   * How the pods are spread over zones or nodes, as in a pod's spec. A constraint without `labelSelector` counts these pods.
+   * How the pods are spread over zones or nodes, as in a pod's spec. A constraint without `labelSelector` selects the
+   * workload's own pods.
    * @default none
    */
   readonly topologySpreadConstraints?: readonly object[];
@@ -141,7 +145,7 @@ export const schedulingSchemas = {
   ),
 } as const satisfies Readonly<Record<keyof Scheduling, TSchema>>;
 
-/** What the API server would refuse although the schemas allow it. Expects schema-valid props. */
+/** Reports values that the schemas allow but the API server would reject. The props must already match the schemas. */
 export function schedulingViolations(props: Scheduling): readonly Violation[] {
   return [
     ...missingViolations(Type.Object(schedulingSchemas), props),
@@ -160,7 +164,10 @@ function tolerationViolations({ key, operator, value, effect, tolerationSeconds 
   return rows.filter(([isWrong]) => isWrong).map(([, field, message]) => ({ path: `${at}.${field}`, message }));
 }
 
-/** The fields of a pod's spec. A spread constraint without a selector would count no pod, so it gets `matchLabels`. */
+/**
+ * Returns the scheduling fields of a pod spec. A spread constraint without a selector would match no pods, so it gets
+ * `matchLabels`.
+ */
 export function schedulingSpec(props: Scheduling, matchLabels: Readonly<Record<string, string>>) {
   const { nodeSelector, tolerations, affinity, topologySpreadConstraints: spread } = props;
   const topologySpreadConstraints = spread?.map((each: { readonly labelSelector?: object }) => ({

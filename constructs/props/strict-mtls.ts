@@ -1,4 +1,7 @@
-/** Detects strict mutual TLS on a platform whose feature gates disable identities, which would reject every affected pod. */
+/**
+ * Detects strict mutual TLS on a platform whose feature gates turn SPIFFE identities off. The webhook would reject
+ * every affected pod.
+ */
 
 import { type FeatureGates, gateDefaults } from '../../runtime/config/schema/feature-gates.ts';
 import type { PartialConfig } from '../../runtime/config/schema/platform.ts';
@@ -7,13 +10,13 @@ import { defined } from './refusal.ts';
 
 type Gates = Partial<FeatureGates>;
 
-/** Whether pods of this type get a proxy and no identity for it. */
+/** Returns true if pods of this type get the proxy but no SPIFFE identity. */
 export function lacksIdentity(gates: Gates = {}, type: 'agent' | 'tool' = 'agent'): boolean {
   const { globalEnabled, envoyProxy, injectTools, spiffeHelper } = { ...gateDefaults, ...(defined(gates) as Gates) };
   return globalEnabled && envoyProxy && !spiffeHelper && (type === 'agent' || injectTools);
 }
 
-/** The error message. `permissive` is how to select permissive mode in the caller's props. */
+/** Returns the error message. `permissive` is the setting with which the user can select permissive mode. */
 export function strictProblem(permissive: string): string {
   return `strict needs an identity, which no pod gets with featureGates.spiffeHelper: false, so every pod would be refused: set spiffeHelper: true, or ${permissive}`;
 }

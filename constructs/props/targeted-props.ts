@@ -7,7 +7,10 @@ import type { Violation } from '../../runtime/config/violation.ts';
 import { NamespaceName, ObjectName } from './prop-schemas.ts';
 import { below, propViolations } from './refusal.ts';
 
-/** The resource's spec with `target` in place of `targetRef`, plus `name` and `namespace`. */
+/**
+ * Returns the schema of the construct's props: the resource's spec with `target` instead of `targetRef`, plus `name`
+ * and `namespace`.
+ */
 export function targetedSchema({ properties }: { readonly properties: Readonly<Record<string, TSchema>> }): TObject {
   const { targetRef: _, ...specSchemas } = properties;
   return Type.Object({
