@@ -1,4 +1,7 @@
-/** Assembles images in the store: a layer from each base, the image's own layer, and its SBOM, for each architecture. */
+/**
+ * Assembles images in the local cache. For each architecture, an image has one layer from each of its base images, one
+ * layer with its own files, and one with its SBOM.
+ */
 
 import { type BaseName, bases, officialName } from './bases/official.ts';
 import { type Part, parts } from './bases/parts.ts';
@@ -20,7 +23,7 @@ import { sbomDocument, sbomPath } from './sbom.ts';
 import type { Architecture } from './settings.ts';
 import type { Layer } from './store.ts';
 
-/** An image for one architecture. The store has every blob that it names. */
+/** An image for one architecture. All of its blobs are in the cache. */
 export interface BuiltManifest extends Manifest {
   readonly descriptor: Descriptor;
 }
@@ -37,7 +40,7 @@ export class Builder {
   readonly #digests: Record<string, Digest>;
   readonly #sources: Partial<Record<BaseName, BaseSource>> = {};
 
-  /** A base that is not among the `locked` ones is looked up by its tag. */
+  /** `locked` has the base digests from the lock file. Any other base is resolved by its tag. */
   constructor(locked: Lock['bases'], options: PullOptions) {
     this.#digests = { ...locked };
     this.#options = options;
@@ -60,7 +63,8 @@ export class Builder {
       'io.rossoctl.sbom': `/${sbomPath}`,
     };
     const own = await store.layer(image.layer);
-    // Waiting for all leaves no work running behind a failure, and the failure that is reported is always the same one.
+    // Wait for all builds and then check them in order. That way none keeps running after a failure, and the reported
+    // error does not depend on timing.
     const started = architectures.map((architecture) => this.#manifest(image, architecture, own, labels));
     await Promise.allSettled(started);
     const manifests: BuiltManifest[] = [];

@@ -1,4 +1,7 @@
-/** What each image holds above its bases, and how its containers start: the operator, the sidecar, and a user's Node program. */
+/**
+ * Defines the files and the container configuration of each kind of image: the operator, the sidecar, and a user's Node
+ * program. The layers that come from base images are defined in `bases/parts.ts`.
+ */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -15,7 +18,7 @@ export interface Contents {
   readonly name: string;
   /** The release of rossoctl, for its own images. */
   readonly version?: string;
-  /** The bases that the layers above Node's are taken from, lowest first. */
+  /** The base images other than Node that contribute a layer, lowest first. */
   readonly moreBases: readonly Exclude<BaseName, 'node'>[];
   readonly entries: readonly ImageEntry[];
   readonly config: ImageConfig;
@@ -53,7 +56,7 @@ export function ownContents(program: OwnProgramName, { file, packages }: OwnProg
   const { name, description, moreBases, nodeFlags, user } = ownRecipes[program];
   const { root, version } = ownPackage();
   const notices = packages.map((each) => `# ${each.name} ${each.version}\n\n${each.licenceText.trim()}\n`);
-  // Git may have converted the line ends.
+  // Git may have converted the line endings, which would change the image's digest.
   const licence = readFileSync(path.join(root, 'LICENSE'), 'utf8').replaceAll('\r\n', '\n');
   return {
     name,
@@ -84,7 +87,7 @@ interface ReleaseManifest {
   readonly gitHead?: string;
 }
 
-/** The source and the revision are known only if whoever released the package has written them into its manifest. */
+/** The labels for the source and the revision are set only if the release has written them into package.json. */
 function releaseLabels(root: string): Annotations {
   const manifest = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')) as ReleaseManifest;
   const { version, license, repository, gitHead } = manifest;
@@ -97,7 +100,10 @@ function releaseLabels(root: string): Annotations {
   };
 }
 
-/** Nothing here names the release of rossoctl, so that an upgrade with the same Node leaves the agents' images as they are. */
+/**
+ * A user's image does not mention the release of rossoctl, so an upgrade that keeps the version of Node does not change
+ * it.
+ */
 export function programContents(name: string, { entries, program, packages }: ProgramFiles): Contents {
   const user = 1000;
   return {

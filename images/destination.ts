@@ -1,4 +1,7 @@
-/** Checks the image settings, and derives from them where images go and how they are named there. */
+/**
+ * Validates the image settings and turns them into a destination, which says where images are sent and how they are
+ * named.
+ */
 
 import { type Digest, hexOf } from './format/oci.ts';
 import { ImageError } from './image-error.ts';
@@ -13,28 +16,31 @@ import {
 } from './settings.ts';
 
 export interface Destination {
-  /** What the name of every repository begins with. */
+  /** The prefix of every repository name, such as `registry.example/team`. */
   readonly prefix: string;
-  /** Absent for a registry. */
+  /** The local cluster to load the images into. Absent for a registry. */
   readonly local?: { readonly tool: LocalCluster; readonly cluster: string | undefined };
   readonly architectures: readonly Architecture[];
   readonly mirror: string | undefined;
 }
 
-/** No public registry can have this name, so a node that lacks a loaded image cannot pull a stranger's in its place. */
+/**
+ * No public registry can have this name, so a node that lacks a loaded image cannot pull someone else's image in its
+ * place.
+ */
 const loadedPrefix = 'rossoctl.local';
 
 export function destinationOf(settings: ImageSettings): Destination {
   const problems = imageSettingsViolations(settings).map(({ path, message }) => `images.${path}: ${message}`);
   if (problems.length > 0) throw new ImageError(problems.join('\n'));
   const { registry = loadedPrefix, load, cluster, mirror = mirrorOfEnvironment() } = settings;
-  // The nodes of a local cluster have the processor of this machine.
+  // The nodes of a local cluster have the same architecture as this machine.
   const byDefault = load === undefined ? architectures : [process.arch === 'arm64' ? 'arm64' : 'amd64'];
   const wanted: readonly string[] = settings.architectures ?? byDefault;
   return {
     prefix: registry,
     local: load && { tool: load, cluster },
-    // In a fixed order, so that the way in which they are listed does not change a digest.
+    // Use a fixed order, so that the order in the settings does not affect the digest.
     architectures: architectures.filter((each) => wanted.includes(each)),
     mirror,
   };
@@ -55,10 +61,13 @@ export function placeIn({ prefix }: Destination, name: string): Place {
   );
 }
 
-/** A tag that only this content ever has. */
+/** Returns a tag derived from the digest, so that different content never gets the same tag. */
 export const contentTag = (digest: Digest): string => `build-${hexOf(digest).slice(0, 20)}`;
 
-/** A loaded image was never in a registry, so a node does not know it by a digest. */
+/**
+ * Returns the reference for pod specs. A loaded image is referenced by tag, because nodes know only pulled images by
+ * digest.
+ */
 export function referenceOf({ prefix, local }: Destination, name: string, digest: Digest): string {
   return local === undefined ? `${prefix}/${name}@${digest}` : `${prefix}/${name}:${contentTag(digest)}`;
 }

@@ -17,7 +17,7 @@ import type { Store } from './store.ts';
 interface Tool {
   readonly load: readonly string[];
   readonly clusterFlag: string;
-  /** The command with which its user sees the clusters. */
+  /** The command that lists the tool's clusters, for error messages. */
   readonly list: string;
 }
 
@@ -41,7 +41,10 @@ export class LocalDelivery implements Delivery {
     this.#store = store;
   }
 
-  /** The cluster may have been created anew, and the tools have no common way to ask what it holds. */
+  /**
+   * Always false, so images are loaded every time. The cluster may have been recreated, and the tools have no common
+   * way to list its images.
+   */
   has(): Promise<boolean> {
     return Promise.resolve(false);
   }

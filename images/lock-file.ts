@@ -1,4 +1,7 @@
-/** The lock file in a user's project: the digests of the base images, and of the images that were last pushed. */
+/**
+ * Reads and writes `rossoctl-images.lock.json` in a user's project. The file pins the base images, and records the
+ * images that were last pushed so that `rossoctl synth` can refer to them without a network.
+ */
 
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -18,9 +21,12 @@ export interface LockedImage {
 }
 
 export interface Lock {
-  /** By the official name of the base. */
+  /** The digest of each base image, by its official name. */
   readonly bases: Readonly<Record<string, Digest>>;
-  /** By the repository, the architectures and the program's path, so that the stacks of a project can share the file. */
+  /**
+   * The pushed images. The key has the repository, the architectures and the program's path, so that stacks can share
+   * the file.
+   */
   readonly images: Readonly<Record<string, LockedImage>>;
 }
 
@@ -55,7 +61,7 @@ function isRecordOf(value: unknown, isValid: (member: unknown) => boolean): valu
   return typeof value === 'object' && value !== null && Object.values(value).every(isValid);
 }
 
-/** Adds to what the file holds now, since a run for another stack may have written it meanwhile. */
+/** Reads the file again before adding entries, because a run for another stack may have changed it in the meantime. */
 export function updateLock(projectDir: string, added: Partial<Lock>): void {
   const before = readLock(projectDir);
   const text = textOf({ bases: { ...before.bases, ...added.bases }, images: { ...before.images, ...added.images } });

@@ -23,7 +23,9 @@ export interface OwnProgram {
   readonly packages: readonly BundledPackage[];
 }
 
-/** The two files of a program in a folder that `scripts/bundle.ts` has written. */
+/**
+ * Returns the paths of a program's bundle and of its package list, in a folder that `scripts/bundle.ts` has written.
+ */
 export function programPaths(folder: string, name: OwnProgramName): { readonly file: string; readonly list: string } {
   return { file: path.join(folder, `${name}.mjs`), list: path.join(folder, `${name}.packages.json`) };
 }
@@ -41,26 +43,31 @@ export async function ownPrograms(): Promise<Readonly<Record<OwnProgramName, Own
   return { operator: read('operator'), sidecar: read('sidecar') };
 }
 
-/** Everything in a checkout that can reach the bundles. The operator's holds pages of the manual. */
+/**
+ * The files of a checkout that can affect the bundles. The docs count because the operator embeds pages of the manual.
+ */
 const sources = [
   '{runtime,imports,docs,images,scripts}/**/*.*',
   '{package,tsconfig}.json',
   'node_modules/.package-lock.json',
 ];
 
-/** Bundling takes seconds, and both `image` and `synth` ask for it. So the bundles are kept until a source changes. */
+/**
+ * Rebuilds the bundles only if a source has changed, because bundling takes seconds and both `image` and `synth` need
+ * them.
+ */
 async function bundleUnlessCurrent(root: string, folder: string): Promise<void> {
   const stampOf = (file: string): readonly unknown[] => {
     const stat = statSync(path.resolve(root, file), { throwIfNoEntry: false });
     return [file, stat?.size, stat?.ctimeMs];
   };
-  // Taken before the build, so that a file which is saved meanwhile leads to another build.
+  // Record the sources before the build, so that a file saved during the build triggers another one.
   const before = globSync(sources, { cwd: root }).sort().map(stampOf);
   const bundles = ownProgramNames.flatMap((name) => Object.values(programPaths(folder, name)));
   const stamp = (): string => digestOf(JSON.stringify([before, bundles.map(stampOf)]));
   const record = path.join(folder, 'made-from');
   if (existsSync(record) && readFileSync(record, 'utf8') === stamp()) return;
-  // The script runs as a process of its own, so that the package need not contain it.
+  // Run the script as a separate process instead of importing it, because the published package does not contain it.
   await promisify(execFile)(process.execPath, [path.join(root, 'scripts', 'bundle.ts'), '--into', folder]);
   writeWhole(record, stamp());
 }

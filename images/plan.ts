@@ -1,4 +1,4 @@
-/** Lists the images that a project wants, with what each is built from. This needs no network. */
+/** Lists the images that a project needs and the inputs of each. Planning does not use the network. */
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -14,8 +14,8 @@ import { ProgramError, programFiles } from './program-files.ts';
 import type { Place } from './registry/place.ts';
 
 /**
- * Raise this when a change of the builder gives other bytes for the same sources. Caches and lock files would otherwise
- * keep the old result. A test with fixed digests fails as a reminder.
+ * Raise this when a change to the builder produces different bytes from the same sources. Otherwise caches and lock
+ * files would keep the old result. A test with fixed digests fails as a reminder.
  */
 export const builderRevision = 1;
 
@@ -27,12 +27,12 @@ export interface PlannedImage {
   readonly place: Place;
   /** Its key in the lock file. */
   readonly key: string;
-  /** What its user should know before running it. */
+  /** Warnings to print when the image is built. */
   readonly warnings: readonly string[];
 }
 
 export interface Project {
-  /** Whether the operator and the sidecar are wanted. */
+  /** Whether to build the operator and the sidecar. */
   readonly platform: boolean;
   /** Node programs by the name of their image, each as the absolute path of a file or a folder. */
   readonly programs: Readonly<Record<string, string>>;
@@ -77,7 +77,9 @@ export async function planImages(project: Project, destination: Destination): Pr
 
 export const basesOf = ({ contents }: PlannedImage): readonly BaseName[] => ['node', ...contents.moreBases];
 
-/** A digest of everything that decides the image's bytes. */
+/**
+ * Returns a digest of all inputs that determine the image's bytes. The lock file uses it to detect an outdated image.
+ */
 export function sourcesOf(image: PlannedImage, { architectures }: Destination, locked: Lock['bases']): Digest {
   const { name, config, components } = image.contents;
   const from = basesOf(image).map((base) => [officialName(bases[base]), locked[officialName(bases[base])]]);

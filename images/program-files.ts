@@ -1,4 +1,7 @@
-/** What `node PROGRAM` needs to run elsewhere: the program, the files that it imports, and the installed packages that these name. */
+/**
+ * Collects the files that go into the image of a user's Node program: the program, the files that it imports, and the
+ * installed packages that they depend on. Nothing is bundled or compiled.
+ */
 
 import { existsSync, globSync, lstatSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { createRequire, isBuiltin, stripTypeScriptTypes } from 'node:module';
@@ -11,13 +14,13 @@ import { ImageError } from './image-error.ts';
 import { lockFileName } from './lock-file.ts';
 import { type NpmManifest, type NpmPackage, npmPackageOf } from './sbom.ts';
 
-/** The program cannot be packed as it is; the message says why, and what to do. */
+/** The program cannot be packed into an image. The message says why and what to do. */
 export class ProgramError extends ImageError {}
 
 export interface ProgramFiles {
-  /** Everything below `app`, laid out as it is here. */
+  /** The files below `/app`, in the same layout as on this machine. */
   readonly entries: readonly ImageEntry[];
-  /** The file that Node is to run, absolute in the image. */
+  /** The absolute path in the image of the file that Node runs. */
   readonly program: string;
   /** The installed packages among the entries. */
   readonly packages: readonly NpmPackage[];
@@ -86,7 +89,10 @@ interface Imported {
   readonly packages: readonly Wanted[];
 }
 
-/** esbuild finds the imports, but they are resolved by Node's rules, so that the packed program runs. */
+/**
+ * Follows the program's imports. esbuild parses the files, but imports are resolved by Node's rules, because Node will
+ * run them.
+ */
 async function imported(main: string): Promise<Imported> {
   const files = new Set([main]);
   const packages: Wanted[] = [];
@@ -163,7 +169,7 @@ const packageName = (name: string): string =>
     .slice(0, name.startsWith('@') ? 2 : 1)
     .join('/');
 
-/** Folders of the packages and of all that these depend on, each as it was found in a `node_modules`. */
+/** Returns the `node_modules` folders of the packages and of their transitive dependencies. Links are not resolved. */
 function installedFolders(...wanted: readonly (readonly Wanted[])[]): ReadonlySet<string> {
   const found = new Set<string>();
   const queue = wanted.flat();
@@ -214,7 +220,10 @@ function ancestors(folder: string): readonly string[] {
   return above === folder ? [folder] : [folder, ...ancestors(above)];
 }
 
-/** Lists files recursively, except node_modules, dotfiles, which may hold secrets, and the lock file, which each build changes. */
+/**
+ * Lists files recursively. It skips node_modules, dotfiles (which may hold secrets) and the lock file (which builds
+ * change).
+ */
 function filesIn(folder: string): readonly string[] {
   const exclude = ({ name }: { readonly name: string }): boolean =>
     name === 'node_modules' || name.startsWith('.') || name === lockFileName;

@@ -1,4 +1,7 @@
-/** Builds the images of a project, and pushes them to its registry or loads them into its local cluster. */
+/**
+ * The entry point of the image builder. It builds the images of a project without a container engine, and pushes them
+ * to a registry or loads them into a local cluster.
+ */
 
 import { Builder } from './builder.ts';
 import { type Destination, destinationOf, referenceOf } from './destination.ts';
@@ -26,14 +29,16 @@ export interface PublishOptions extends WantedImages {
   readonly report: (line: string) => void;
 }
 
-/** References by digest. With `load` they have a tag that is derived from the content instead. */
+/** The images' references, by digest. With `load`, they have a tag derived from the content instead. */
 export interface PublishedImages {
   readonly operator?: string;
   readonly sidecar?: string;
   readonly programs: Readonly<Record<string, string>>;
 }
 
-/** Builds what is missing. Throws `ImageError` for a failure that the user can correct. */
+/**
+ * Builds and delivers the images that are not up to date. Throws `ImageError` for a failure that the user can correct.
+ */
 export async function publishImages(options: PublishOptions): Promise<PublishedImages> {
   const { projectDir, report } = options;
   const destination = destinationOf(options.settings);
@@ -50,7 +55,7 @@ export async function publishImages(options: PublishOptions): Promise<PublishedI
     else await delivery?.check(image);
   }
 
-  // Everything is built before anything is delivered, so that an unsuitable base leaves the destination as it was.
+  // Build all images before delivering any, so that a failed build leaves the destination unchanged.
   const builder = new Builder(lock.bases, { mirror: destination.mirror, store, report });
   const made = [];
   for (const image of images.filter((each) => !digests.has(each))) {
@@ -75,7 +80,10 @@ export async function publishImages(options: PublishOptions): Promise<PublishedI
   return referencesOf(digests, destination);
 }
 
-/** The result of the last `publishImages` that pushed, from the lock file and without a network. */
+/**
+ * Returns the references of the last push from the lock file, without a network. Throws `ImageError` if one is missing
+ * or outdated.
+ */
 export async function recordedImages(wanted: WantedImages): Promise<PublishedImages> {
   const destination = destinationOf(wanted.settings);
   const lock = readLock(wanted.projectDir);

@@ -9,7 +9,7 @@ import { Repository } from './registry/repository.ts';
 import { PassingError } from './registry/transport.ts';
 import type { Store } from './store.ts';
 
-/** The way to a registry or into a local cluster. */
+/** Sends built images to their destination, which is a registry or a local cluster. */
 export interface Delivery {
   /** Whether the destination has the image already, so that it need not be built. Changes nothing. */
   has(image: PlannedImage, digest: Digest): Promise<boolean>;
@@ -45,7 +45,8 @@ export class RegistryDelivery implements Delivery {
   async deliver(image: PlannedImage, { index, manifests }: BuiltImage): Promise<void> {
     const repository = this.#repositoryOf(image);
     const document = this.#store.get(index);
-    // The tag keeps the image from a registry's clean-up of untagged ones. It is written last, so it proves a whole push.
+    // The tag protects the image from a registry's garbage collection of untagged images. It is written last, so its
+    // presence proves that an earlier push was complete.
     const tag = contentTag(index.digest);
     const isThere = (await digestAt(repository, tag)) === index.digest;
     for (const { config, layers, descriptor } of manifests) {
@@ -69,7 +70,10 @@ export class RegistryDelivery implements Delivery {
     return repository.putBlob(blob, content, this.#holders.get(blob.digest));
   }
 
-  /** A registry with immutable tags refuses to move one, which does no harm to a deployment by digest. */
+  /**
+   * Points the tag at the index. If a registry with immutable tags refuses, this only warns, because stacks deploy by
+   * digest.
+   */
   async #moveTag(repository: Repository, tag: string, index: Buffer): Promise<void> {
     const before = await digestAt(repository, tag);
     if (before === digestOf(index)) return;
@@ -89,7 +93,10 @@ export class RegistryDelivery implements Delivery {
   }
 }
 
-/** The tag that `images: { registry }` of the constructs refers to. A tag cannot hold the `+` of build metadata. */
+/**
+ * Returns the version tag, which the constructs use with `images: { registry }`. A tag cannot contain the `+` of build
+ * metadata.
+ */
 function releaseTags({ contents: { version } }: PlannedImage): readonly string[] {
   return version === undefined ? [] : [version.replace('+', '_')];
 }

@@ -11,7 +11,7 @@ export interface Component {
   readonly version?: string | undefined;
   /** The package URL, by which scanners look up vulnerabilities. */
   readonly purl: string;
-  /** As the component states it; usually an SPDX identifier or expression. */
+  /** The licence that the component declares, which is usually an SPDX identifier or expression. */
   readonly licence?: string | undefined;
   readonly sha256?: string;
 }

@@ -45,7 +45,7 @@ export const ImageSettingsSchema = Type.Object({
   mirror: text('A registry that holds copies of the base images; default: the variable ROSSOCTL_IMAGE_MIRROR.'),
 });
 
-/** What the schema cannot say. The paths are relative to the section. */
+/** Checks the rules that the schema cannot express. The paths are relative to the section `images`. */
 export function imageSettingsViolations(settings: ImageSettings): readonly Violation[] {
   const { registry, load, cluster, mirror, architectures: chosen = [] } = settings;
   const tools = localClusters.join(', ');
@@ -82,9 +82,9 @@ function architecturesProblem(chosen: readonly Architecture[], isLoaded: boolean
   return isLoaded && new Set(chosen).size > 1 ? 'must name one architecture with load, that of the nodes' : undefined;
 }
 
-/** Why a text cannot be put in front of the names of images, if it cannot. */
+/** Returns an error message unless `prefix` is a registry host with an optional path. */
 export function prefixProblem(prefix: string): string | undefined {
-  // Without a host, a name such as "registry" would silently mean a stranger's account on Docker Hub.
+  // Without a host, a name such as "registry" would silently refer to someone else's account on Docker Hub.
   const hasHost = /^(localhost(\/|$)|[^/]*[.:])/.test(prefix);
   if (hasHost && placeOf(`${prefix}/image`) !== undefined) return undefined;
   return (

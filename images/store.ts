@@ -1,4 +1,7 @@
-/** The builder's cache on disk: blobs by their digest, and the results of slow steps by their inputs. It may be deleted at any time. */
+/**
+ * The image builder's cache on disk. It stores blobs by their digest, and the results of slow steps by their inputs.
+ * The cache can be deleted at any time.
+ */
 
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -34,7 +37,7 @@ export class Store {
     return descriptor;
   }
 
-  /** The blob, or undefined if it is absent. A damaged one is removed, and counts as absent. */
+  /** Returns the blob, or undefined if it is absent. A corrupt blob is removed and counts as absent. */
   find(digest: Digest): Buffer | undefined {
     const file = this.#blobFile(digest);
     if (!existsSync(file)) return undefined;
@@ -47,7 +50,7 @@ export class Store {
     return undefined;
   }
 
-  /** A blob that an earlier step has stored. */
+  /** Returns a blob that an earlier step has stored. Throws `ImageError` if it has since been removed or corrupted. */
   get({ digest }: Descriptor): Buffer {
     const content = this.find(digest);
     if (content !== undefined) return content;
@@ -72,7 +75,7 @@ export class Store {
       const known = JSON.parse(readFileSync(file, 'utf8')) as T;
       if (this.#intact.has(known.blob.digest) || this.find(known.blob.digest) !== undefined) return known;
     } catch {
-      // What is absent or damaged is made again.
+      // The cached result is missing or corrupt, so compute it again.
     }
     const result = await make();
     this.#write(file, JSON.stringify(result));
@@ -94,7 +97,7 @@ export class Store {
   }
 }
 
-/** Writes a file so that neither another process nor the run after an interrupted one sees a part of it. */
+/** Writes a file atomically, so that no other process and no later run can see a partly written file. */
 export function writeWhole(file: string, content: Uint8Array | string): void {
   const partial = path.join(path.dirname(file), `.${randomUUID()}.partial`);
   try {

@@ -53,7 +53,10 @@ function hint(environment: string, known: readonly string[], file: string): stri
   return close === undefined ? `there are ${known.join(', ')}` : `did you mean ${close}?`;
 }
 
-/** Reads the facts of the platform that an agents layer names; undefined for a platform layer. Throws `SettingsError`. */
+/**
+ * Reads the facts of the platform that a team's environment refers to. Returns undefined if the environment has its own
+ * platform. Throws `SettingsError`.
+ */
 export function readPlatformFacts(of: Settings, project: Project = checkoutProject()): PlatformFacts | undefined {
   if ('platform' in of) return undefined;
   const { platform: environment } = of.agents;

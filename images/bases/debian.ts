@@ -1,4 +1,7 @@
-/** Carries over the Debian packages' records and licences for the files that are taken from a base image. */
+/**
+ * Copies the dpkg records and licences of the Debian packages whose files we take from a base image, for scanners and
+ * the SBOM.
+ */
 
 import type { ImageEntry } from '../format/layer.ts';
 import type { Component } from '../sbom.ts';
@@ -33,7 +36,7 @@ export function debianPackages(
   for (const name of [...new Set(names)].sort()) {
     const record = records.find((each) => field(each, 'Package') === name) ?? '';
     const version = field(record, 'Version');
-    // GCC's libraries share the folder of documents of the package gcc-NN-base.
+    // GCC's libraries share the documentation folder of the package gcc-NN-base.
     const copyright = [name, `${field(record, 'Source')}-base`]
       .map((folder) => files.read(`usr/share/doc/${folder}/copyright`))
       .find((content) => content !== undefined);

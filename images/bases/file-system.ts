@@ -1,4 +1,6 @@
-/** The files of an image as a container would see them, held in memory. Nothing is unpacked to disk. */
+/**
+ * Merges the layers of a base image in memory, so that the builder can read its files as a container would see them.
+ */
 
 import { posix } from 'node:path';
 import { relativePath, type TarMember, untar } from '../format/untar.ts';
@@ -15,7 +17,7 @@ export class FileSystem {
     for (const layer of layers) {
       const members = untar(layer);
       const isWhiteout = ({ path }: TarMember): boolean => posix.basename(path).startsWith(whiteout);
-      // A whiteout hides files of lower layers only, wherever it stands in its own layer.
+      // A whiteout hides only files of lower layers, so apply all whiteouts before adding this layer's files.
       for (const { path } of members.filter(isWhiteout)) this.#hide(path);
       for (const member of members) if (!isWhiteout(member)) this.#add(member);
     }
@@ -52,7 +54,10 @@ export class FileSystem {
     return real;
   }
 
-  /** The folders above a member may be symbolic links of a lower layer, such as `lib` in Debian. */
+  /**
+   * Resolves links in the parent folders only. A lower layer may have made one of them a link, as Debian does with
+   * `lib`.
+   */
   #placeOf(path: string): string {
     return relativePath(`${this.realPath(posix.dirname(path))}/${posix.basename(path)}`);
   }

@@ -43,7 +43,7 @@ export class Libraries {
     return content;
   }
 
-  /** Whether each library that the file names is at hand. */
+  /** Whether every library that the file needs directly is in this base image or in a lower layer. */
   canSatisfy(path: string): boolean {
     const { files } = this.#image;
     const elf = readElf(files.read(path) ?? Buffer.alloc(0));
@@ -69,7 +69,8 @@ export class Libraries {
   }
 
   #satisfy(neededBy: string, { interpreter, needs }: Elf): void {
-    // Some libraries name a loader so that they can be run too. The loader is then there already.
+    // Some libraries name a loader, so that they can also be run as programs. By then the loader has already been
+    // added.
     if (interpreter !== undefined) this.add(posix.basename(interpreter), neededBy, interpreter);
     for (const [name, versions] of needs) {
       const defined = this.add(name, neededBy);

@@ -1,4 +1,6 @@
-/** The official images that Node, Envoy and iptables are taken from, and what is known about them in advance. */
+/**
+ * Lists the official images that Node, Envoy and iptables are taken from, with their versions and Envoy's checksums.
+ */
 
 import type { Architecture } from '../settings.ts';
 
@@ -30,5 +32,5 @@ export const bases = {
 
 export type BaseName = keyof typeof bases;
 
-/** The name under which the lock file and the SBOM know a base, whichever mirror has served it. */
+/** Returns the name of a base in the lock file and the SBOM. It is the same whichever mirror served the image. */
 export const officialName = ({ host, name, tag }: Base): string => `${host}/${name}:${tag}`;

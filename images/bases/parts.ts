@@ -1,4 +1,4 @@
-/** Chooses the files that are taken from each base image, and checks what the images assume about them. */
+/** Selects the files to copy from each base image into a layer, and checks that they are the expected versions. */
 
 import { posix } from 'node:path';
 import type { ImageEntry } from '../format/layer.ts';
@@ -89,7 +89,7 @@ export const neededExtensions = [
   'libip6t_REJECT.so',
 ];
 
-/** The names under which the sidecar runs a back end's program. */
+/** Returns the links by which the sidecar runs a back end's multi-call binary, such as `iptables-nft-restore`. */
 export function iptablesLinks(backend: 'nft' | 'legacy'): readonly ImageEntry[] {
   return ['iptables', 'ip6tables'].flatMap((family) =>
     ['', '-save', '-restore'].map((verb) => ({

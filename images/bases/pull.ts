@@ -48,7 +48,7 @@ export class BaseSource {
     this.#name = `${repository}:${base.tag}`;
   }
 
-  /** The digest that the tag has now. */
+  /** Returns the digest that the base's tag currently points to. */
   resolve(): Promise<Digest> {
     return this.#explained(async () => {
       this.#options.report(`Looking up ${this.#name}`);
@@ -70,7 +70,10 @@ export class BaseSource {
     });
   }
 
-  /** A mirror may hold a single manifest in place of the index. Its architecture is then checked in its programs. */
+  /**
+   * A mirror may have a single manifest in place of the index. A wrong architecture is then detected later, from the
+   * ELF headers.
+   */
   async #manifest(digest: Digest, architecture: Architecture): Promise<Manifest> {
     const content = await this.#cached(digest, () => this.#repository.manifest(digest));
     const { manifests, config, layers } = this.#parsed(content) as Partial<Index & Manifest>;
@@ -89,7 +92,7 @@ export class BaseSource {
   }
 
   async #cached(digest: Digest, download: () => Promise<Buffer | undefined>): Promise<Buffer> {
-    // The digest comes from the registry, and becomes a file name and a part of a URL.
+    // Validate the digest, because it comes from the registry and is used in a file name and a URL.
     if (!digestPattern.test(digest))
       throw new ImageError(`It refers to ${JSON.stringify(digest)}, which is no SHA-256 digest.`);
     const known = this.#options.store.find(digest);
@@ -126,7 +129,7 @@ export class BaseSource {
   }
 }
 
-/** Registries label layers in several ways, so the first bytes decide. */
+/** Detects the compression from the first bytes, because registries use several media types for layers. */
 function uncompressed(layer: Buffer): Promise<Buffer> {
   const start = layer.toString('hex', 0, 4);
   const options = { chunkSize: 2 ** 22 };

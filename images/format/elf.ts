@@ -1,4 +1,7 @@
-/** Reads what a 64-bit Linux program or library needs from the dynamic loader, which is what `ldd` would ask the loader itself. */
+/**
+ * Parses a 64-bit ELF file to find its dynamic loader and the shared libraries that it needs. Unlike `ldd`, this runs
+ * nothing, so it works for any architecture and on any machine.
+ */
 
 import type { Architecture } from '../settings.ts';
 

@@ -29,7 +29,7 @@ export interface PlainLayer {
   readonly diffId: Digest;
 }
 
-/** Entries are sorted by path, and of two entries with one path the later one counts. */
+/** Sorts the entries by path. If two have the same path, the later one wins. */
 export function plainLayer(entries: readonly ImageEntry[]): PlainLayer {
   const chunks = tar(layerEntries(entries));
   return { chunks, diffId: digestOf(...chunks) };

@@ -57,7 +57,7 @@ export interface ImageConfig {
   readonly ExposedPorts?: Readonly<Record<string, Readonly<Record<string, never>>>>;
 }
 
-/** The time of a build would change the digest, so every image has this one. */
+/** Every image has this fixed creation time, because the real time would change the digest. */
 const created = '1970-01-01T00:00:00Z';
 
 export function configDocument(architecture: Architecture, config: ImageConfig, diffIds: readonly Digest[]): Buffer {

@@ -1,4 +1,4 @@
-/** Encodes a tar archive (POSIX ustar, with pax records for long names) that depends on nothing but its entries. */
+/** Encodes a reproducible tar archive, in the POSIX ustar format with pax records for long names. */
 
 interface Owned {
   /** Relative, without a trailing slash. */
@@ -10,7 +10,7 @@ interface Owned {
   readonly gid?: number;
 }
 
-/** Bytes in pieces, so that an image of some hundred megabytes is never copied. */
+/** Bytes as a list of chunks, which avoids copying an image of several hundred megabytes. */
 type Chunks = readonly Uint8Array[];
 
 /** One member of the archive. */
@@ -23,7 +23,7 @@ const blockBytes = 512;
 const nameBytes = 100;
 const typeFlags = { file: '0', symlink: '2', directory: '5', pax: 'x' } as const;
 
-/** The archive's bytes: the entries in the given order, all times zero, owners as numbers only. */
+/** Encodes the entries in the given order, with all timestamps zero and with numeric owners only. */
 export function tar(entries: readonly TarEntry[]): Chunks {
   return [...entries.flatMap(encodeEntry), Buffer.alloc(2 * blockBytes)];
 }

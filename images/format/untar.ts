@@ -22,7 +22,7 @@ const types: Readonly<Record<string, TarMember['type']>> = {
 /** The members in the archive's order. Throws if the archive is damaged. */
 export function untar(archive: Buffer): readonly TarMember[] {
   const members: TarMember[] = [];
-  // What an extension header has said about the member that follows it.
+  // The overrides that extension headers have set for the next member.
   let next: Readonly<Record<string, string>> = {};
   for (let at = 0; at + blockBytes <= archive.length && archive[at] !== 0; ) {
     const header = archive.subarray(at, at + blockBytes);

@@ -1,4 +1,7 @@
-/** Answers a registry's challenge, with a password or with a token from the registry's token service. */
+/**
+ * Responds to a registry's `WWW-Authenticate` challenge, with a password or with a token from the registry's token
+ * service.
+ */
 
 import { ImageError } from '../image-error.ts';
 import type { Login } from './logins.ts';
@@ -6,8 +9,8 @@ import { isLoopback } from './place.ts';
 import { type HttpAnswer, type HttpRequest, PassingError, send } from './transport.ts';
 
 /**
- * Returns the value of the `Authorization` header for the request that got `refusal`, or undefined if the login is not
- * enough to get one. `scope` is what the caller will need of its repository.
+ * Returns the `Authorization` header with which to retry the request that got the 401 response `refusal`. Returns
+ * undefined if the login is not enough to get one. `scope` is the access that the caller needs to its repository.
  */
 export async function authorizationFor(refusal: HttpAnswer, login: Login, scope: string): Promise<string | undefined> {
   const challenge = refusal.header('www-authenticate') ?? '';
@@ -19,7 +22,7 @@ export async function authorizationFor(refusal: HttpAnswer, login: Login, scope:
     ]),
   );
   const realm = tokenService(refusal.url, parameters.get('realm') ?? '');
-  // A mount also needs the right to read the other repository, which the challenge names.
+  // Mounting a blob also needs permission to read the source repository. The challenge lists that scope.
   const resource = (text: string): string => text.slice(0, text.lastIndexOf(':'));
   const others = (parameters.get('scope') ?? '')
     .split(' ')
@@ -37,7 +40,7 @@ function basic(login: Login): string | undefined {
   return `Basic ${Buffer.from(`${login.user}:${login.password}`).toString('base64')}`;
 }
 
-/** A login that travels encrypted to the registry must not travel unencrypted to its token service. */
+/** Parses the URL of the token service. It must use HTTPS if the registry does, unless both run on this machine. */
 function tokenService(registry: URL, realm: string): URL {
   const url = URL.parse(realm);
   const mayBePlain = registry.protocol === 'http:' || (isLoopback(registry.host) && isLoopback(url?.host ?? ''));

@@ -12,7 +12,10 @@ export type Login =
   | { readonly kind: 'password'; readonly user: string; readonly password: string }
   /** An OAuth refresh token, which Docker calls an identity token. Azure's registries issue them. */
   | { readonly kind: 'token'; readonly token: string }
-  /** Public images need no login, so an obstacle is mentioned only if the registry turns out to want one. */
+  /**
+   * No login was found. `obstacle` says why, and is shown only if the registry requires a login, since public images
+   * need none.
+   */
   | { readonly kind: 'none'; readonly obstacle?: string };
 
 interface LoginFile {
@@ -35,7 +38,7 @@ interface HelperAnswer {
 
 export const dockerFolder = (): string => process.env['DOCKER_CONFIG'] || path.join(homedir(), '.docker');
 
-/** The first file that has a login for the host decides. */
+/** Returns the login from the first file that has one for the host. */
 export function loginOf(host: string): Login {
   const { REGISTRY_AUTH_FILE, XDG_RUNTIME_DIR, XDG_CONFIG_HOME } = process.env;
   const files = [
@@ -90,7 +93,7 @@ function askHelper(helper: string, host: string): Login {
     const { Username: user = '', Secret: secret } = given;
     return user === '<token>' ? { kind: 'token', token: secret } : { kind: 'password', user, password: secret };
   }
-  // After a success, standard output may hold a secret.
+  // Quote the helper's output only if it failed. After a success, the output may contain a secret.
   const said = status === 0 ? '' : `${stdout ?? ''} ${stderr ?? ''}`.trim().slice(0, 200);
   return { kind: 'none', obstacle: `${program} gave no login${said === '' ? '' : ` (${said})`}` };
 }

@@ -32,7 +32,10 @@ export function placeOf(repository: string): Place | undefined {
 /** Whether the host, with or without a port, is this machine. */
 export const isLoopback = (host: string): boolean => /^(([^:]+\.)?localhost|127(\.\d+){3}|\[::1\])(:\d+)?$/.test(host);
 
-/** Where the registry's API is. Plain HTTP is used for this machine and for the hosts in `ROSSOCTL_PLAIN_HTTP`. */
+/**
+ * Returns the origin of the registry's API. Plain HTTP is used for this machine and for the hosts in
+ * `ROSSOCTL_PLAIN_HTTP`.
+ */
 export function originOf(host: string): string {
   if (host === dockerHub) return 'https://registry-1.docker.io';
   const listed = (process.env['ROSSOCTL_PLAIN_HTTP'] ?? '').split(',').map((each) => each.trim());

@@ -1,4 +1,6 @@
-/** Explains an answer of a registry that is not the one that was expected. */
+/**
+ * Turns an unexpected response from a registry into an error with advice for the user, and decides whether to retry.
+ */
 
 import { ImageError } from '../image-error.ts';
 import type { Login } from './logins.ts';

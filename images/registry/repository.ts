@@ -12,7 +12,7 @@ const accept = [mediaTypes.index, mediaTypes.manifest, mediaTypes.dockerIndex, m
 
 type Extras = Pick<HttpRequest, 'headers' | 'body'>;
 
-/** Every method repeats its work after a passing failure, and throws `ImageError` after any other. */
+/** Every method retries after a transient failure, and throws `ImageError` if it cannot succeed. */
 export class Repository {
   readonly place: Place;
   readonly #purpose: Purpose;
@@ -32,7 +32,8 @@ export class Repository {
   manifest(reference: string): Promise<Buffer | undefined> {
     return this.#retrying(async () => {
       const answer = await this.#call('GET', `manifests/${reference}`, { headers: { accept } });
-      // Some registries refuse a question about a repository that does not exist yet. The push itself will tell.
+      // Some registries return 401 or 403 for a repository that does not exist yet. If access is really denied, the
+      // push reports it.
       if ((this.#purpose === 'push' ? [401, 403, 404] : [404]).includes(answer.status)) return undefined;
       const { body } = this.#expect(answer, 200);
       return digestPattern.test(reference) ? this.#verified(body, reference) : body;
@@ -66,7 +67,7 @@ export class Repository {
       const mount = query === undefined ? undefined : await this.#call('POST', `blobs/uploads/?${query}`);
       if (mount?.status === 201) return;
       const upload = this.#uploadUrl(mount?.status === 202 ? mount : await this.#call('POST', 'blobs/uploads/'));
-      // The query may be signed, so it is extended and not encoded again.
+      // The query may be signed, so append to it without encoding it again.
       upload.search += `${upload.search === '' ? '' : '&'}digest=${encodeURIComponent(digest)}`;
       const headers = { 'content-type': 'application/octet-stream' };
       this.#expect(await this.#call('PUT', upload, { headers, body: content() }), 201, 200, 204);
@@ -98,7 +99,7 @@ export class Repository {
     const location = this.#expect(answer, 202).header('location');
     const url = location === undefined ? null : URL.parse(location, answer.url.href);
     if (url === null) throw new ImageError(`${this.place.host} did not say where to upload. Is it an image registry?`);
-    // A registry behind a proxy that ends TLS may believe that its own address is a plain one.
+    // A registry behind a proxy that terminates TLS may give its own address with `http:`.
     if (url.host === answer.url.host) url.protocol = answer.url.protocol;
     if (url.protocol === 'https:' || url.protocol === answer.url.protocol) return url;
     throw new ImageError(
@@ -119,7 +120,7 @@ export class Repository {
     this.#login ??= loginOf(this.place.host);
     const scope = `repository:${this.place.name}:${this.#purpose === 'push' ? 'pull,push' : 'pull'}`;
     let authorization = await authorizationFor(answer, this.#login, scope);
-    // An expired login should not keep its owner from public images.
+    // Fall back to anonymous access, so that an expired login does not prevent pulling public images.
     if (this.#purpose === 'pull' && this.#login.kind !== 'none')
       authorization ??= await authorizationFor(answer, { kind: 'none' }, scope);
     if (authorization === undefined) return answer;

@@ -1,4 +1,7 @@
-/** Sends HTTP requests to registries, follows their redirects, and explains the failures of the network and of TLS. */
+/**
+ * Sends HTTP requests to registries, with redirects and retries. It turns network and TLS failures into errors with
+ * advice.
+ */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -15,7 +18,7 @@ export interface HttpRequest {
   readonly url: URL;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array | string;
-  /** Sent to the origin of `url` only, and never to another one that a redirect leads to. */
+  /** Sent only to the origin of `url`. It is dropped on a redirect to another origin. */
   readonly authorization?: string | undefined;
 }
 
@@ -27,7 +30,7 @@ export interface HttpAnswer {
   readonly body: Buffer;
 }
 
-/** A failure that may not happen again, such as a broken connection or a busy server. */
+/** A failure that is worth retrying, such as a broken connection or a busy server. */
 export class PassingError extends ImageError {
   /** How long the server asks its clients to wait. */
   readonly waitMs: number;
@@ -41,7 +44,7 @@ export class PassingError extends ImageError {
 const attempts = 4;
 const longestWaitMs = 30_000;
 
-/** Repeats `work` after a `PassingError`, with a growing pause. */
+/** Retries `work` after a `PassingError`, with exponential backoff. */
 export async function retrying<T>(work: () => Promise<T>, report: (line: string) => void): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -97,7 +100,7 @@ async function sendOnce({ method, url, headers, body, authorization }: HttpReque
 
 const dispatchers = new Map<string, Promise<Dispatcher>>();
 
-/** Honours `HTTPS_PROXY` and `NO_PROXY`. Like container engines, it never asks a proxy for this machine. */
+/** Honours `HTTPS_PROXY` and `NO_PROXY`. As in container engines, loopback addresses never go through a proxy. */
 function dispatcherFor(host: string): Promise<Dispatcher> {
   const make = async (): Promise<Dispatcher> => {
     const { Agent, EnvHttpProxyAgent } = await import('undici');
@@ -122,7 +125,7 @@ function dockerAuthorities(host: string): readonly string[] {
 
 const checkName = 'Check the name, and set HTTPS_PROXY if this machine needs a proxy.';
 
-/** What to do about a failure that another attempt would not mend, by Node's code for it. */
+/** Advice for the failures that a retry would not fix, by Node's error code. */
 const advice: readonly (readonly [RegExp, (host: string) => string])[] = [
   [
     /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/,
