@@ -13,7 +13,7 @@ import {
   type RegistrationUse,
   permissions as registrationPermissions,
 } from './features/client-registration/permissions.ts';
-import { authBridgePermissions } from './features/injection/permissions.ts';
+import { injectionPermissions } from './features/injection/permissions.ts';
 import { permissions as istioMeshPermissions } from './features/istio-mesh/permissions.ts';
 import { permissions as networkPolicyPermissions } from './features/network-policy/permissions.ts';
 import { permissions as controlPermissions } from './features/sidecar-stream/permissions.ts';
@@ -65,7 +65,7 @@ export function permissionsFor(uses: Uses): readonly Permission[] {
     ...spireOperandPermissions(uses),
     ...(uses.enrolsIstioAmbient ? istioMeshPermissions : []),
     ...validationPermissions,
-    ...authBridgePermissions,
+    ...injectionPermissions,
     ...controlPermissions,
     ...(uses.servesFleet ? fleetPermissions : []),
   ];

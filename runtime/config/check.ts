@@ -34,7 +34,7 @@ interface Node {
 export function violationsOf(schema: TSchema, value: unknown): readonly Violation[] {
   const root = schema as Node;
   if (!isObject(value)) return [{ path: '', message: `the document must be ${allowed(root)}` }];
-  return check(root, value, '', (key) => elsewhere(root, key));
+  return check(root, value, '', (key) => findMisplacedKey(root, key));
 }
 
 type Hint = (key: string) => string | undefined;
@@ -43,11 +43,11 @@ function check(node: Node, value: unknown, path: string, hint: Hint): readonly V
   const chosen = node.anyOf?.find(({ type }) => (type === 'object') === isObject(value));
   if (chosen !== undefined) return check(chosen, value, path, hint);
   if (node.type === 'object') {
-    if (!isObject(value)) return [{ path, message: `${named(value)}; must be ${allowed(node)}` }];
+    if (!isObject(value)) return [{ path, message: `${describeValue(value)}; must be ${allowed(node)}` }];
     return checkObject(node, value, path, hint);
   }
   if (node.type === 'array') {
-    if (!Array.isArray(value)) return [{ path, message: `${named(value)}; must be ${allowed(node)}` }];
+    if (!Array.isArray(value)) return [{ path, message: `${describeValue(value)}; must be ${allowed(node)}` }];
     return checkList(node, value, path, hint);
   }
   return checkScalar(node, value, path);
@@ -92,7 +92,7 @@ function checkScalar(node: Node, value: unknown, path: string): readonly Violati
  * Says what the value must be. If it failed a pattern, the schema's description is shown, because it has an example.
  */
 function expected(node: Node, keyword: string): string {
-  return keyword === 'pattern' ? `must be text${described(node)}` : `must be ${allowed(node)}`;
+  return keyword === 'pattern' ? `must be text${descriptionSuffix(node)}` : `must be ${allowed(node)}`;
 }
 
 /**
@@ -124,14 +124,14 @@ function wrongType(node: Node, value: unknown): string {
     (isNumeric(node) && typeof value === 'string' && /^-?\d+(\.\d+)?$/.test(value));
   if (unquoted) return `${shown(value)} is a string; write ${value} without quotes`;
   if (typeof value === 'bigint' && isNumeric(node)) return `${value}n is a bigint; write ${value} without n`;
-  return `${named(value)}; must be ${allowed(node)}`;
+  return `${describeValue(value)}; must be ${allowed(node)}`;
 }
 
 function isNumeric({ type }: Node): boolean {
   return type === 'integer' || type === 'number';
 }
 
-function named(value: unknown): string {
+function describeValue(value: unknown): string {
   if (typeof value === 'function') return 'is a function';
   if (typeof value === 'number' && !Number.isFinite(value)) return `${value} is no finite number`;
   if (value === undefined) return 'is empty';
@@ -156,7 +156,7 @@ function allowed(node: Node): string {
         ? 'a section'
         : `a section with ${shortenedList(Object.keys(node.properties))}`;
     default:
-      return `text of ${node.minLength ?? 0} to ${node.maxLength ?? 'any number of'} characters${described(node)}`;
+      return `text of ${node.minLength ?? 0} to ${node.maxLength ?? 'any number of'} characters${descriptionSuffix(node)}`;
   }
 }
 
@@ -165,7 +165,7 @@ function range({ minimum, maximum }: Node): string {
 }
 
 /** Returns the schema's description as the end of a sentence, or its pattern if it has no description. */
-function described({ description, pattern }: Node): string {
+function descriptionSuffix({ description, pattern }: Node): string {
   if (description !== undefined) return `: ${description.replace(/\.$/, '')}`;
   return pattern === undefined ? '' : ` matching ${pattern}`;
 }
@@ -176,7 +176,7 @@ function shortenedList(names: readonly string[]): string {
 }
 
 /** Returns the correct path for a key that was written in the wrong section, if exactly one setting has that name. */
-function elsewhere(node: Node, key: string): string | undefined {
+function findMisplacedKey(node: Node, key: string): string | undefined {
   const found = pathsOf(node, key, '');
   return found.length === 1 ? found[0] : undefined;
 }

@@ -14,7 +14,7 @@ import { isProblem, parseConfig, parseGates } from './parse-layer.ts';
 import { type PartialConfig, platformOnly } from './schema/platform.ts';
 
 /** The ConfigMaps that store the last good configuration. */
-export interface Stored {
+export interface StoredConfigMaps {
   /**
    * The copy of the platform layers. It is in the operator's namespace, which tenants cannot write to. Undefined if it
    * is missing or unreadable.
@@ -35,7 +35,7 @@ function keyOf({ where }: LayerSource): string {
   return where.replaceAll(/[^-._A-Za-z0-9]+/g, '-').slice(-253);
 }
 
-function isOfPlatform({ source }: { readonly source: LayerSource }): boolean {
+function isPlatformLayer({ source }: { readonly source: LayerSource }): boolean {
   return source.layer !== 'namespace';
 }
 
@@ -47,8 +47,10 @@ export function platformData(
   { config, gates, problems }: Layers,
   before: Readonly<Record<string, string>> = {},
 ): Readonly<Record<string, string>> {
-  const used = [...config, ...gates].filter(isOfPlatform).map(({ source, values }) => [keyOf(source), values] as const);
-  const stored = problems.filter(isOfPlatform).map(({ source }) => [keyOf(source), before[keyOf(source)]] as const);
+  const used = [...config, ...gates]
+    .filter(isPlatformLayer)
+    .map(({ source, values }) => [keyOf(source), values] as const);
+  const stored = problems.filter(isPlatformLayer).map(({ source }) => [keyOf(source), before[keyOf(source)]] as const);
   return Object.fromEntries([
     ...stored.filter((entry): entry is [string, string] => entry[1] !== undefined),
     ...used.map(([key, values]) => [key, canonicalJson(values)] as const),
@@ -65,7 +67,7 @@ export function namespaceText({ config }: Layers): string {
 
 /** Returns the namespace's own defaults as JSON. */
 export function defaultsText({ config }: Layers): string {
-  return canonicalJson(config.find((layer) => !isOfPlatform(layer))?.values ?? {});
+  return canonicalJson(config.find((layer) => !isPlatformLayer(layer))?.values ?? {});
 }
 
 /**
@@ -78,7 +80,12 @@ export function defaultsText({ config }: Layers): string {
  *
  * The namespace's stored copy is validated like namespace defaults, so a tenant gains nothing by editing it.
  */
-export function lastGoodLayers(found: FoundSources, now: Layers, remembered: Parsers, stored: Stored): Layers {
+export function lastGoodLayers(
+  found: FoundSources,
+  now: Layers,
+  remembered: Parsers,
+  stored: StoredConfigMaps,
+): Layers {
   const layers = assembled(found, withStored(remembered, stored.platform?.data));
   const whole = withNamespace(layers, stored.namespace);
   const used = [...layers.config, ...layers.gates, ...whole.config];
@@ -87,17 +94,17 @@ export function lastGoodLayers(found: FoundSources, now: Layers, remembered: Par
 }
 
 /** Replaces unusable namespace defaults with the stored copy. Returns `layers` unchanged if that is not possible. */
-function withNamespace(layers: Layers, stored: Stored['namespace']): Layers {
+function withNamespace(layers: Layers, stored: StoredConfigMaps['namespace']): Layers {
   const [problem] = layers.problems;
-  if (problem === undefined || layers.problems.some(isOfPlatform)) return layers;
-  const below = layers.config.filter(isOfPlatform);
+  if (problem === undefined || layers.problems.some(isPlatformLayer)) return layers;
+  const below = layers.config.filter(isPlatformLayer);
   const without = { ...layers, config: below, problems: [] };
   if (stored === 'none') return without;
   const text = stored?.data?.[configMaps.authBridge.lastGood];
   if (text === namespaceText(without)) return without;
   const config =
-    stacked(below, stored?.data?.[configMaps.authBridge.lastGoodDefaults], problem.source) ??
-    stacked(below.map(platformOnlyPart), text, problem.source);
+    withStoredLayer(below, stored?.data?.[configMaps.authBridge.lastGoodDefaults], problem.source) ??
+    withStoredLayer(below.map(platformOnlyPart), text, problem.source);
   return config === undefined ? layers : { ...layers, config, problems: [] };
 }
 
@@ -105,7 +112,11 @@ function withNamespace(layers: Layers, stored: Stored['namespace']): Layers {
  * Adds the stored text as the top layer. Returns undefined if the text is missing or invalid, or conflicts with the
  * layers below.
  */
-function stacked(below: Layers['config'], text: string | undefined, source: LayerSource): Layers['config'] | undefined {
+function withStoredLayer(
+  below: Layers['config'],
+  text: string | undefined,
+  source: LayerSource,
+): Layers['config'] | undefined {
   const own = text === undefined ? undefined : parseConfig(text, source);
   if (own === undefined || isProblem(own)) return undefined;
   return crossCheck([...below, own]).problems.length > 0 ? undefined : [...below, own];
@@ -140,7 +151,7 @@ function withStored(parsers: Parsers, data: Readonly<Record<string, string>> | u
       const found = parsers.gates(text);
       return isProblem(found) ? storedOr(found, text, parseGates) : found;
     },
-    together: (namespace, config) => parsers.together(namespace, config),
+    crossCheck: (namespace, config) => parsers.crossCheck(namespace, config),
   };
 }
 

@@ -53,14 +53,14 @@ export interface Parsers {
   config(text: ConfigSourceText): Layer<PartialConfig> | LayerProblem;
   gates(text: ConfigSourceText): Layer<Partial<FeatureGates>> | LayerProblem;
   /** Checks the layers of one namespace for settings that conflict. */
-  together(namespace: string, config: readonly Layer<PartialConfig>[]): CrossChecked;
+  crossCheck(namespace: string, config: readonly Layer<PartialConfig>[]): CrossChecked;
 }
 
 /** The uncached parsers. A ConfigMap without the expected key is a problem, since it was meant to set something. */
 export const parsers: Parsers = {
   config: (text) => parsed(text, parseConfig),
   gates: (text) => parsed(text, parseGates),
-  together: (_, config) => crossCheck(config),
+  crossCheck: (_, config) => crossCheck(config),
 };
 
 /** Returns the layers of a namespace. Unusable layers are listed in `problems`. Never throws. */
@@ -87,7 +87,7 @@ export function assembled(found: FoundSources, parse: Parsers = parsers): Layers
     (text) => parse.gates(text),
   );
   const read = config.flatMap((layer) => (isProblem(layer) ? [] : [layer]));
-  const agreeing = parse.together(found.namespace, read);
+  const agreeing = parse.crossCheck(found.namespace, read);
   const pasted = read.flatMap(({ source, values }) => pastedValues(values).map((line) => `${source.where}: ${line}`));
   return Object.freeze({
     config: agreeing.config,

@@ -20,7 +20,7 @@ export interface ParseCache {
    * Returns a counter that increases whenever a last good layer changes. Results derived from `lastGood` are stale once
    * it has increased.
    */
-  goodCount(): number;
+  lastGoodRevision(): number;
 }
 
 interface Entry<V> {
@@ -38,13 +38,13 @@ export function createParseCache(limit: number): ParseCache {
   };
   const config = cachedParser<PartialConfig>((text) => parsers.config(text), limit, changed);
   const gates = cachedParser<Partial<FeatureGates>>((text) => parsers.gates(text), limit, changed);
-  const together = cachedCrossCheck(limit);
+  const crossCheck = cachedCrossCheck(limit);
   const parsersFor = (which: 'now' | 'good'): Parsers => ({
     config: (text) => config(text)[which],
     gates: (text) => gates(text)[which],
-    together: (namespace, layers) => together(namespace, layers)[which],
+    crossCheck: (namespace, layers) => crossCheck(namespace, layers)[which],
   });
-  return { current: parsersFor('now'), lastGood: parsersFor('good'), goodCount: () => count };
+  return { current: parsersFor('now'), lastGood: parsersFor('good'), lastGoodRevision: () => count };
 }
 
 function cachedParser<V>(
@@ -75,7 +75,7 @@ function cachedParser<V>(
 function cachedCrossCheck(limit: number) {
   const agreed = createLru<CrossChecked>(limit);
   return (namespace: string, layers: readonly Layer<PartialConfig>[]): { now: CrossChecked; good: CrossChecked } => {
-    const now = parsers.together(namespace, layers);
+    const now = parsers.crossCheck(namespace, layers);
     if (now.problems.length === 0) {
       agreed.set(namespace, now);
       return { now, good: now };
@@ -83,7 +83,7 @@ function cachedCrossCheck(limit: number) {
     const known = agreed.get(namespace);
     if (known === undefined || sourcesOf(known.config) !== sourcesOf(layers)) return { now, good: now };
     const mixed = layers.map((layer, at) => (now.config.includes(layer) ? layer : (known.config[at] ?? layer)));
-    const checked = parsers.together(namespace, mixed);
+    const checked = parsers.crossCheck(namespace, mixed);
     if (checked.problems.length > 0) return { now, good: known };
     agreed.set(namespace, checked);
     return { now, good: checked };

@@ -5,8 +5,8 @@ import type { LayerProblem, LayerSource } from './layers.ts';
 import type { Violation } from './violation.ts';
 
 /** A message lists this many violations and only counts the rest. */
-const spelledOut = 3;
-const longestShown = 80;
+const maxListed = 3;
+const maxShownLength = 80;
 
 /**
  * Combines the violations of a layer into one problem, whose path and line are those of the first violation in the
@@ -15,7 +15,7 @@ const longestShown = 80;
 export function problemOf(source: LayerSource, violations: readonly Violation[]): LayerProblem {
   const inOrder = [...violations].sort((a, b) => (a.line ?? 0) - (b.line ?? 0));
   const [first] = inOrder;
-  const sentences = inOrder.slice(0, spelledOut).map(sentence);
+  const sentences = inOrder.slice(0, maxListed).map(sentence);
   const more = inOrder.length - sentences.length;
   return Object.freeze({
     source,
@@ -35,11 +35,11 @@ function sentence({ path, line, message }: Violation): string {
  * Formats a value for a message as truncated JSON, with credentials in URLs masked. The value need not be valid JSON.
  */
 export function shown(value: unknown): string {
-  return shortened(masked(written(value)));
+  return shortened(masked(stringify(value)));
 }
 
 /** Like `JSON.stringify`, but also handles NaN, bigints, functions and cycles. */
-function written(value: unknown): string {
+function stringify(value: unknown): string {
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value === 'number') return String(value);
   if (typeof value === 'function') return 'a function';
@@ -57,7 +57,7 @@ export function masked(text: string): string {
 
 /** Makes text from a user safe for a message by truncating it and replacing control characters. */
 export function shortened(text: string): string {
-  return truncated(text, longestShown)
+  return truncated(text, maxShownLength)
     .toWellFormed()
     .replace(/\p{Cc}/gu, '\u{FFFD}');
 }

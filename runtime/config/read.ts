@@ -10,7 +10,7 @@ import { known } from '../api/readable.ts';
 import { withoutUndefined } from '../encoding/json.ts';
 import { createLru } from '../encoding/lru.ts';
 import type { Live, Reader, Watch } from '../engine/types.ts';
-import { lastGoodLayers, type Stored } from './last-good.ts';
+import { lastGoodLayers, type StoredConfigMaps } from './last-good.ts';
 import type { Layers } from './layers.ts';
 import { assembled, type FileText, type FoundSources, type Parsers } from './namespace-layers.ts';
 import { createParseCache } from './parse-cache.ts';
@@ -22,7 +22,7 @@ export interface ConfigWatches {
   readonly gates: Watch<ConfigMap>;
   readonly defaults: Watch<ConfigMap>;
   /** The stored last good platform layers. */
-  readonly kept: Watch<ConfigMap>;
+  readonly lastGood: Watch<ConfigMap>;
   /**
    * The list of quarantined agents. The RBAC roles of an earlier release may not allow this watch, and nothing may wait
    * for it to sync in that case.
@@ -71,7 +71,7 @@ export interface LayerReaderOptions {
 }
 
 /** The capacity of each cache. Evicted entries are parsed or assembled again. */
-const limit = 16_384;
+const cacheSize = 16_384;
 
 /**
  * Creates the watches on the configuration. Call it once for each install, because the cache identifies a watch by
@@ -91,7 +91,7 @@ export function configWatches(operatorNamespace: string): ConfigWatches {
       name: operatorNamespace,
       metadataOnly: true,
     }),
-    kept: Object.freeze({
+    lastGood: Object.freeze({
       id: 'last-good-configmap',
       name: configMaps.lastGood.name,
       kind,
@@ -105,7 +105,7 @@ export function configWatches(operatorNamespace: string): ConfigWatches {
  * not be stored in the cluster yet.
  */
 export function createLayerReader(options: LayerReaderOptions): PlatformReader {
-  const parsers = createParseCache(limit);
+  const parsers = createParseCache(cacheSize);
   const current = assembler(parsers.current);
   const lastGood = new WeakMap<Layers, LastGood>();
   return {
@@ -115,12 +115,12 @@ export function createLayerReader(options: LayerReaderOptions): PlatformReader {
       const found = find(options, reader, namespace);
       const now = current(found);
       if (now.problems.length === 0) return now;
-      const kept = storedIn(options, reader, namespace);
+      const stored = storedIn(options, reader, namespace);
       const known = lastGood.get(now);
-      const goodCount = parsers.goodCount();
-      if (known?.goodCount === goodCount && isSameStored(known.kept, kept)) return known.layers;
-      const layers = lastGoodLayers(found, now, parsers.lastGood, kept);
-      lastGood.set(now, { kept, goodCount, layers });
+      const lastGoodRevision = parsers.lastGoodRevision();
+      if (known?.lastGoodRevision === lastGoodRevision && isSameStored(known.stored, stored)) return known.layers;
+      const layers = lastGoodLayers(found, now, parsers.lastGood, stored);
+      lastGood.set(now, { stored, lastGoodRevision, layers });
       return layers;
     },
   };
@@ -128,12 +128,12 @@ export function createLayerReader(options: LayerReaderOptions): PlatformReader {
 
 /** A cached fallback with the inputs that invalidate it. */
 interface LastGood {
-  readonly kept: Stored;
-  readonly goodCount: number;
+  readonly stored: StoredConfigMaps;
+  readonly lastGoodRevision: number;
   readonly layers: Layers;
 }
 
-function isSameStored(a: Stored, b: Stored): boolean {
+function isSameStored(a: StoredConfigMaps, b: StoredConfigMaps): boolean {
   const isSameNamespace =
     typeof a.namespace === 'object' && typeof b.namespace === 'object'
       ? isSameVersion(a.namespace, b.namespace)
@@ -141,10 +141,14 @@ function isSameStored(a: Stored, b: Stored): boolean {
   return isSameNamespace && isSameVersion(a.platform, b.platform);
 }
 
-function storedIn({ watches, operatorNamespace }: LayerReaderOptions, reader: Reader, namespace: string): Stored {
+function storedIn(
+  { watches, operatorNamespace }: LayerReaderOptions,
+  reader: Reader,
+  namespace: string,
+): StoredConfigMaps {
   const { lastGood, authBridge } = configMaps;
   return {
-    platform: known(() => reader.get(watches.kept, { namespace: operatorNamespace, name: lastGood.name })),
+    platform: known(() => reader.get(watches.lastGood, { namespace: operatorNamespace, name: lastGood.name })),
     namespace: known(() => reader.get(authBridgeConfigMaps, { namespace, name: authBridge.name }) ?? 'none'),
   };
 }
@@ -170,7 +174,7 @@ function findPlatform(options: LayerReaderOptions, reader: Reader): FoundSources
  * Returns a function that builds the layers of a namespace, and reuses the previous result if no source has changed.
  */
 function assembler(parsers: Parsers): (found: FoundSources) => Layers {
-  const byNamespace = createLru<{ readonly found: FoundSources; readonly layers: Layers }>(limit);
+  const byNamespace = createLru<{ readonly found: FoundSources; readonly layers: Layers }>(cacheSize);
   return (found) => {
     const known = byNamespace.get(found.namespace);
     if (known !== undefined && isSame(known.found, found)) return known.layers;

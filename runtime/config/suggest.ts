@@ -1,17 +1,17 @@
 /** Suggests the known name that a mistyped name was probably meant to be, for "did you mean" messages. */
 
 /** Longer names get no suggestion. They are unlikely to be typos, and the comparison takes quadratic time. */
-const longestCompared = 64;
+const maxNameLength = 64;
 
 /**
  * Returns the closest name in `known`, ignoring case. Names of up to five characters may differ by one edit, and longer
  * names by two.
  */
 export function suggestion(name: string, known: readonly string[]): string | undefined {
-  if (name.length > longestCompared) return undefined;
+  if (name.length > maxNameLength) return undefined;
   const limit = Math.min(2, Math.max(1, Math.floor(name.length / 3)));
   const ranked = known
-    .filter((candidate) => !isContrary(name.toLowerCase(), candidate.toLowerCase()))
+    .filter((candidate) => !isOpposite(name.toLowerCase(), candidate.toLowerCase()))
     .map((candidate) => ({ candidate, distance: distance(name.toLowerCase(), candidate.toLowerCase()) }))
     .filter((entry) => entry.distance <= limit)
     .sort((a, b) => a.distance - b.distance || (a.candidate < b.candidate ? -1 : 1));
@@ -19,7 +19,7 @@ export function suggestion(name: string, known: readonly string[]): string | und
 }
 
 /** Prefixes that form opposites. A word's opposite is never suggested. */
-const contraries = [
+const oppositePrefixes = [
   ['', 'un'],
   ['', 'no-'],
   ['en', 'dis'],
@@ -27,10 +27,10 @@ const contraries = [
   ['in', 'e'],
 ] as const;
 
-function isContrary(a: string, b: string): boolean {
+function isOpposite(a: string, b: string): boolean {
   const turns = (from: string, to: string, one: string, other: string) =>
     one.startsWith(from) && other === `${to}${one.slice(from.length)}`;
-  return contraries.some(([yes, no]) => turns(yes, no, a, b) || turns(yes, no, b, a));
+  return oppositePrefixes.some(([yes, no]) => turns(yes, no, a, b) || turns(yes, no, b, a));
 }
 
 /**

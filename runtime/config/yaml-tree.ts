@@ -27,7 +27,7 @@ const tooDeep = `nested more than ${maxDepth} levels deep`;
 const maxNodes = 5_000;
 const tooMany = `the document has more than ${maxNodes} values, aliases included`;
 /** Parsing time grows with the number of YAML indicator characters, so they are limited up front. */
-const maxSigns = 4 * maxNodes;
+const maxIndicators = 4 * maxNodes;
 /** The tags of the core schema, which are harmless. */
 const coreTags = /^tag:yaml\.org,2002:(str|int|float|bool|null|map|seq)$/;
 
@@ -60,7 +60,7 @@ export function readYaml(saved: string): YamlTree | readonly Violation[] {
   const walk: Walk = { lines, lineByPath: new Map(), anchors: new Map(), violations: [], budget: maxNodes };
   const root = document.contents;
   const isEmpty = root === null || (isScalar(root) && root.value === null);
-  const value = isEmpty ? undefined : plain(root, '', walk, 0);
+  const value = isEmpty ? undefined : toJsonValue(root, '', walk, 0);
   if (walk.violations.length > 0) return walk.violations;
   return { value, lineOf: (path) => nearestLine(walk.lineByPath, path) };
 }
@@ -97,8 +97,8 @@ function tooLarge(text: string): string | undefined {
     open += bracket === '[' || bracket === '{' ? 1 : -1;
     if (open > 4 * maxDepth) return tooDeep;
   }
-  const signs = text.match(/[-?:,&*!][ \t\n]|[[\]{}\n]/g)?.length ?? 0;
-  return signs > maxSigns ? tooMany : undefined;
+  const indicators = text.match(/[-?:,&*!][ \t\n]|[[\]{}\n]/g)?.length ?? 0;
+  return indicators > maxIndicators ? tooMany : undefined;
 }
 
 function parsed(text: string, lineCounter: LineCounter) {
@@ -111,14 +111,14 @@ function parsed(text: string, lineCounter: LineCounter) {
   }
 }
 
-function plain(node: Node, path: string, walk: Walk, depth: number): unknown {
+function toJsonValue(node: Node, path: string, walk: Walk, depth: number): unknown {
   if (!walk.lineByPath.has(path)) walk.lineByPath.set(path, lineAt(node, walk));
   const target = isAlias(node) ? walk.anchors.get(node.source) : node;
   const message = target === undefined ? 'an alias without its anchor' : refusal(target, walk, depth);
   if (target === undefined || message !== undefined) return refuse(walk, path, message ?? '');
   if (target === node && node.anchor !== undefined) walk.anchors.set(node.anchor, node);
-  if (isSeq<Node>(target)) return target.items.map((item, i) => plain(item, `${path}[${i}]`, walk, depth + 1));
-  if (isMap<Node, Node | null>(target)) return plainMap(target.items, path, walk, depth);
+  if (isSeq<Node>(target)) return target.items.map((item, i) => toJsonValue(item, `${path}[${i}]`, walk, depth + 1));
+  if (isMap<Node, Node | null>(target)) return toJsonObject(target.items, path, walk, depth);
   return (target as Scalar).value;
 }
 
@@ -149,7 +149,7 @@ function lineAt(node: Node, walk: Walk): number {
 
 type Pairs = readonly { readonly key: Node; readonly value: Node | null }[];
 
-function plainMap(pairs: Pairs, path: string, walk: Walk, depth: number): unknown {
+function toJsonObject(pairs: Pairs, path: string, walk: Walk, depth: number): unknown {
   const result: Record<string, unknown> = {};
   for (const { key, value } of pairs) {
     if (walk.budget < 0) break;
@@ -172,7 +172,7 @@ function plainMap(pairs: Pairs, path: string, walk: Walk, depth: number): unknow
     }
     walk.lineByPath.set(below, line);
     result[name] =
-      value === null ? refuse(walk, below, scalarRefusal(null) ?? '') : plain(value, below, walk, depth + 1);
+      value === null ? refuse(walk, below, scalarRefusal(null) ?? '') : toJsonValue(value, below, walk, depth + 1);
   }
   return result;
 }

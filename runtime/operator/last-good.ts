@@ -38,13 +38,13 @@ export function createLastGoodController({ layers, watches, files, operatorNames
     name: 'last-good-configuration',
     fieldManager: fieldManagers.configuration,
     primary: watches.ownNamespace,
-    triggers: [watches.platform, watches.gates, watches.kept].map(ofConfigMap),
+    triggers: [watches.platform, watches.gates, watches.lastGood].map(ofConfigMap),
     sources: fileSources(files, () => own),
     wakeOn: 'spec',
     observe: async (_, { reader }) => ({
       namespace: operatorNamespace,
       layers: layers.readPlatform(reader),
-      kept: reader.get(watches.kept, { namespace: operatorNamespace, name }),
+      kept: reader.get(watches.lastGood, { namespace: operatorNamespace, name }),
     }),
     decide,
   };
@@ -69,7 +69,7 @@ function decide({ namespace, layers, kept }: Observed): Plan {
 export function upgradeObstacle(options: Omit<Options, 'files'>, reader: Reader): string | undefined {
   const { layers, watches, operatorNamespace } = options;
   const read = readable(() => {
-    if (reader.get(watches.kept, { namespace: operatorNamespace, name }) !== undefined) return [];
+    if (reader.get(watches.lastGood, { namespace: operatorNamespace, name }) !== undefined) return [];
     const namespaces = new Set(reader.list(agentRuntimes).map(({ metadata }) => metadata.namespace ?? ''));
     return [...namespaces].flatMap((namespace) => layers.lastGood(reader, namespace).problems);
   });

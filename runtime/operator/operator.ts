@@ -19,7 +19,7 @@ import type { Manager } from '../engine/controller/manager.ts';
 import type { Log, Watch, Webhook } from '../engine/types.ts';
 import { createEnrolmentWebhook } from '../features/agent-runtime/admission/webhook.ts';
 import { injectorWatch } from '../features/agent-runtime/operator-ca.ts';
-import { authBridgeReads, createAuthBridgeWebhook } from '../features/injection/webhook.ts';
+import { createInjectionWebhook, injectionWatches } from '../features/injection/webhook.ts';
 import { createProtectionWebhook } from '../features/validation/protection/webhook.ts';
 import { createAgentCardValidator, createAgentRuntimeValidator } from '../features/validation/webhook.ts';
 import { createReports } from '../fleet/reports/controller.ts';
@@ -114,12 +114,12 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   manager.addControllers(controllerFactory({ ...shared, injector, webhookProblem: webhookCheck.problem }));
   manager.addController(webhookCheck.controller);
 
-  const needed = [...authBridgeReads, watches.platform, watches.gates, watches.defaults] as readonly Watch[];
+  const needed = [...injectionWatches, watches.platform, watches.gates, watches.defaults] as readonly Watch[];
   /**
    * These watches provide the last valid configuration, the quarantine list and the default collector. The roles of an
    * older release may forbid them, and that must not block the admission of pods.
    */
-  const kept = [watches.kept, authBridgeConfigMaps, watches.quarantine, services] as readonly Watch[];
+  const kept = [watches.lastGood, authBridgeConfigMaps, watches.quarantine, services] as readonly Watch[];
   reportOpenShift(cache, settings.namespace, log);
   for (const watch of [...needed, ...kept]) cache.start(watch);
   health.ready('webhook-cache', () => unsynced(cache, [...needed, ...kept.filter((watch) => !cache.isRefused(watch))]));
@@ -159,7 +159,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
     port: settings.webhookPort,
     certificate: await certificates.certificate,
     webhooks: [
-      createAuthBridgeWebhook({
+      createInjectionWebhook({
         ...admitting,
         nativeSidecars: () => version.nativeSidecars,
         operatorNamespace: settings.namespace,

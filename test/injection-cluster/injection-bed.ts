@@ -11,7 +11,7 @@ import { createAdmission } from '../../runtime/engine/admission/admission.ts';
 import { serveWebhooks } from '../../runtime/engine/admission/server.ts';
 import { liveReader } from '../../runtime/engine/client/client.ts';
 import type { AdmissionDecision, AdmissionRequest, KubeObject, Watch, Webhook } from '../../runtime/engine/types.ts';
-import { authBridgeReads, createAuthBridgeWebhook } from '../../runtime/features/injection/webhook.ts';
+import { createInjectionWebhook, injectionWatches } from '../../runtime/features/injection/webhook.ts';
 import { createHealth } from '../../runtime/process/health.ts';
 import { csiDrivers, services } from '../../runtime/workload/watches.ts';
 import { borrowControlPlane } from '../lab/control-plane.ts';
@@ -81,10 +81,10 @@ async function serve(bed: Bed) {
   const { client, clock, log, metrics } = bed;
   const cache = bed.newCache();
   const watches = configWatches(install.namespace);
-  const needed = [...authBridgeReads, watches.platform, watches.gates, watches.defaults, services] as readonly Watch[];
+  const needed = [...injectionWatches, watches.platform, watches.gates, watches.defaults, services] as readonly Watch[];
   await Promise.all(needed.map((watch) => cache.synced(watch)));
   await eventually(() => cache.list(csiDrivers).length > 0);
-  const ours = createAuthBridgeWebhook({
+  const ours = createInjectionWebhook({
     reader: cache,
     live: liveReader(client),
     layers: createLayerReader({ watches, operatorNamespace: install.namespace, configFile: noFile, gatesFile: noFile }),

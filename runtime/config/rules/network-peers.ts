@@ -26,23 +26,23 @@ export function peerViolations({ networkPolicy }: PartialConfig): readonly Viola
 
 /** Checks one list of peers. */
 export function peersViolations(peers: readonly PeerOnPorts[], path: string): readonly Violation[] {
-  return peers.flatMap((peer, i) => ofPeer(peer, `${path}[${i}]`));
+  return peers.flatMap((peer, i) => checkPeer(peer, `${path}[${i}]`));
 }
 
-function ofPeer(peer: PeerOnPorts, path: string): readonly Violation[] {
+function checkPeer(peer: PeerOnPorts, path: string): readonly Violation[] {
   const { namespaceSelector = {}, podSelector = {}, ipBlock, ports } = peer;
   return [
-    ...ofShape(peer, path),
-    ...ofSelector(namespaceSelector, `${path}.namespaceSelector`),
-    ...ofSelector(podSelector, `${path}.podSelector`),
-    ...(ipBlock ? ofBlock(ipBlock, `${path}.ipBlock`) : []),
-    ...(ports ?? []).flatMap((port, i) => ofPort(port, `${path}.ports[${i}]`)),
+    ...checkShape(peer, path),
+    ...checkSelector(namespaceSelector, `${path}.namespaceSelector`),
+    ...checkSelector(podSelector, `${path}.podSelector`),
+    ...(ipBlock ? checkBlock(ipBlock, `${path}.ipBlock`) : []),
+    ...(ports ?? []).flatMap((port, i) => checkPort(port, `${path}.ports[${i}]`)),
     ...(ports?.length === 0 ? [violation(`${path}.ports`, 'is empty; remove it for all ports')] : []),
   ];
 }
 
 /** Checks that the peer says explicitly whom it allows, so that a forgotten field never opens access. */
-function ofShape({ namespaceSelector, podSelector, ipBlock }: PeerOnPorts, path: string): readonly Violation[] {
+function checkShape({ namespaceSelector, podSelector, ipBlock }: PeerOnPorts, path: string): readonly Violation[] {
   const hasSelector = namespaceSelector !== undefined || podSelector !== undefined;
   if (!hasSelector && ipBlock === undefined) {
     return [violation(path, 'names nobody; write podSelector, namespaceSelector or ipBlock')];
@@ -60,16 +60,16 @@ function isEmpty({ matchLabels = {}, matchExpressions = [] }: Selector): boolean
   return Object.keys(matchLabels).length + matchExpressions.length === 0;
 }
 
-function ofSelector({ matchLabels = {}, matchExpressions = [] }: Selector, path: string): readonly Violation[] {
+function checkSelector({ matchLabels = {}, matchExpressions = [] }: Selector, path: string): readonly Violation[] {
   return [
     ...Object.keys(matchLabels)
       .filter((key) => !new RegExp(labelKeyPattern).test(key))
       .map((key) => violation(`${path}.matchLabels`, `${shown(key)} cannot be a label’s key`)),
-    ...matchExpressions.flatMap((each, i) => ofExpression(each, `${path}.matchExpressions[${i}]`)),
+    ...matchExpressions.flatMap((each, i) => checkExpression(each, `${path}.matchExpressions[${i}]`)),
   ];
 }
 
-function ofExpression({ key, operator, values = [] }: LabelCondition, path: string): readonly Violation[] {
+function checkExpression({ key, operator, values = [] }: LabelCondition, path: string): readonly Violation[] {
   const missing = Object.entries({ key, operator }).filter(([, value]) => value === undefined);
   if (missing.length > 0) return missing.map(([name]) => violation(path, `has no ${name}`));
   const hasValues = values.length > 0;
@@ -78,19 +78,22 @@ function ofExpression({ key, operator, values = [] }: LabelCondition, path: stri
   return [violation(path, `${operator} takes ${takesValues ? 'at least one entry in values' : 'no values'}`)];
 }
 
-function ofBlock({ cidr, except: holes = [] }: AddressRange, path: string): readonly Violation[] {
+function checkBlock({ cidr, except: exceptions = [] }: AddressRange, path: string): readonly Violation[] {
   if (typeof cidr !== 'string') return [violation(path, 'has no cidr')];
   const outer = parseCidr(cidr);
-  return [...ofRange(cidr, `${path}.cidr`), ...holes.flatMap((hole, i) => ofHole(hole, outer, `${path}.except[${i}]`))];
+  return [
+    ...checkRange(cidr, `${path}.cidr`),
+    ...exceptions.flatMap((exception, i) => checkException(exception, outer, `${path}.except[${i}]`)),
+  ];
 }
 
-function ofHole(text: string, outer: Cidr | undefined, path: string): readonly Violation[] {
+function checkException(text: string, outer: Cidr | undefined, path: string): readonly Violation[] {
   const inner = parseCidr(text);
-  if (inner === undefined || outer === undefined || isStrictlyWithin(inner, outer)) return ofRange(text, path);
+  if (inner === undefined || outer === undefined || isStrictlyWithin(inner, outer)) return checkRange(text, path);
   return [violation(path, `${shown(text)} is no part of cidr`)];
 }
 
-function ofRange(text: string, path: string): readonly Violation[] {
+function checkRange(text: string, path: string): readonly Violation[] {
   const cidr = parseCidr(text);
   if (cidr === undefined) return [violation(path, `${shown(text)} is no range of addresses such as 10.0.0.0/8`)];
   if (isCanonical(cidr)) return [];
@@ -98,7 +101,7 @@ function ofRange(text: string, path: string): readonly Violation[] {
   return [violation(path, `${shown(text)} has bits beyond its prefix; write ${whole}`)];
 }
 
-function ofPort({ port, endPort }: PeerPort, path: string): readonly Violation[] {
+function checkPort({ port, endPort }: PeerPort, path: string): readonly Violation[] {
   if (port !== undefined && !isPort(port)) {
     return [violation(`${path}.port`, `${shown(port)} is no port; write a number from 1 to 65535, or its name`)];
   }

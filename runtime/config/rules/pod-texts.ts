@@ -12,7 +12,7 @@ export function podViolations(config: PartialConfig): readonly Violation[] {
 }
 
 /** Linux cannot start a program with an environment variable larger than 128 KiB, including the variable's name. */
-const mostBytes = 128 * 1024 - 32;
+const maxVariableBytes = 128 * 1024 - 32;
 
 /**
  * Rejects values that are too large for an environment variable. Running sidecars would accept such a value, but the
@@ -25,7 +25,7 @@ function oversized({ identity, tokenExchange }: PartialConfig): readonly Violati
     'tokenExchange.routes': JSON.stringify(tokenExchange?.routes ?? []),
   };
   return Object.entries(texts)
-    .filter(([, text]) => Buffer.byteLength(text) > mostBytes)
+    .filter(([, text]) => Buffer.byteLength(text) > maxVariableBytes)
     .map(([path]) => ({ path, message: 'does not fit the 128 KiB of an environment variable; shorten it' }));
 }
 

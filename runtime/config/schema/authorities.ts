@@ -2,7 +2,7 @@
 
 import { X509Certificate } from 'node:crypto';
 
-const most = 64;
+const maxCertificates = 64;
 const block = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]*?-----END \1-----/g;
 
 /**
@@ -17,7 +17,7 @@ export function authoritiesProblem(pem: string): string | undefined {
   if (blocks.length === 0) return 'holds no certificate: write PEM, from -----BEGIN CERTIFICATE----- on';
   if (pem.replaceAll(block, '').includes('-----'))
     return 'holds a certificate that is cut off: a BEGIN or END is missing';
-  if (blocks.length > most) return `holds ${blocks.length} certificates; ${most} may be`;
+  if (blocks.length > maxCertificates) return `holds ${blocks.length} certificates; ${maxCertificates} may be`;
   const broken = blocks.findIndex(([text]) => !isCertificate(text));
   return broken === -1 ? undefined : `certificate ${broken + 1} cannot be read`;
 }

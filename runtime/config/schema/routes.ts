@@ -87,13 +87,16 @@ function violations(row: RouteText, index: number): readonly Violation[] {
   const host = at('host', hostProblem(row.host));
   if (action !== 'exchange') {
     const without = action === 'deny' ? ([...exchangeKeys, 'mtls'] as const) : exchangeKeys;
-    const idle = without.filter((key) => row[key] !== undefined);
-    return [...host, ...idle.flatMap((key) => at(key, `has no effect with the action ${action}; remove it`))];
+    const unused = without.filter((key) => row[key] !== undefined);
+    return [...host, ...unused.flatMap((key) => at(key, `has no effect with the action ${action}; remove it`))];
   }
-  const isAimless = audience === undefined && scopes.length === 0;
+  const lacksAudienceAndScopes = audience === undefined && scopes.length === 0;
   return [
     ...host,
-    ...at('audience', isAimless ? 'is missing: an exchange needs an audience, scopes, or both' : undefined),
+    ...at(
+      'audience',
+      lacksAudienceAndScopes ? 'is missing: an exchange needs an audience, scopes, or both' : undefined,
+    ),
     ...at('tokenUrl', tokenUrl === undefined ? undefined : urlProblem(tokenUrl)),
   ];
 }

@@ -19,10 +19,10 @@ export interface Eligibility {
 export type Basics = Pick<Snapshot, 'operation' | 'pod' | 'layers' | 'namespace' | 'operatorNamespace'>;
 
 /** Why a step passed, or why it rules out injection. */
-type Answer =
+type CheckResult =
   | { readonly pass: string }
   | { readonly stop: InjectionReason; readonly note: string; readonly warning?: boolean };
-type Check<S> = readonly [step: string, check: (subject: S) => Answer];
+type Check<S> = readonly [step: string, check: (subject: S) => CheckResult];
 
 const basicChecks: readonly Check<Basics>[] = Object.freeze([
   ['pod', isPod],
@@ -39,24 +39,24 @@ const checks: readonly Check<Snapshot>[] = Object.freeze([...basicChecks, ['Agen
  * read, so a failed read cannot deny the pod.
  */
 export function basicEligibility(basics: Basics): Eligibility {
-  return through(basicChecks, basics);
+  return runChecks(basicChecks, basics);
 }
 
 /** Runs all checks, including whether an AgentRuntime targets the pod's workload. */
 export function eligibility(snapshot: Snapshot): Eligibility {
-  return through(checks, snapshot);
+  return runChecks(checks, snapshot);
 }
 
-function through<S>(checks: readonly Check<S>[], subject: S): Eligibility {
+function runChecks<S>(checks: readonly Check<S>[], subject: S): Eligibility {
   const steps: DecisionStep[] = [];
   for (const [step, check] of checks) {
-    const answer = check(subject);
-    if ('pass' in answer) {
-      steps.push({ step, passed: true, reason: answer.pass });
+    const result = check(subject);
+    if ('pass' in result) {
+      steps.push({ step, passed: true, reason: result.pass });
       continue;
     }
-    const { stop: reason, ...rest } = answer;
-    return { steps: [...steps, { step, passed: false, reason: answer.note }], settled: { reason, ...rest } };
+    const { stop: reason, ...rest } = result;
+    return { steps: [...steps, { step, passed: false, reason: result.note }], settled: { reason, ...rest } };
   }
   return { steps };
 }
@@ -66,7 +66,7 @@ function statedGates(layers: Layers): FeatureGates {
   return layers.gates.reduce<FeatureGates>((gates, { values }) => ({ ...gates, ...values }), gateDefaults);
 }
 
-function isPod({ pod, operation }: Basics): Answer {
+function isPod({ pod, operation }: Basics): CheckResult {
   if (operation !== 'CREATE')
     return { stop: 'NotACreate', note: `the request is ${operation}; only CREATE is injected` };
   if (pod?.kind !== 'Pod' || pod.apiVersion !== 'v1') return { stop: 'NotAPod', note: 'the object is not a v1 Pod' };
@@ -74,7 +74,7 @@ function isPod({ pod, operation }: Basics): Answer {
 }
 
 /** Excludes system namespaces. The webhook's namespace selector does the same, so this is a second safeguard. */
-function isForWorkloads({ namespace, operatorNamespace }: Basics): Answer {
+function isForWorkloads({ namespace, operatorNamespace }: Basics): CheckResult {
   if (neverInjected(namespace, operatorNamespace) === undefined) {
     return { pass: `${namespace} is no system namespace` };
   }
@@ -84,7 +84,7 @@ function isForWorkloads({ namespace, operatorNamespace }: Basics): Answer {
   };
 }
 
-function isLabelled({ pod, layers }: Basics): Answer {
+function isLabelled({ pod, layers }: Basics): CheckResult {
   const type = pod?.metadata.labels?.[labels.type];
   if (type === undefined) return { stop: 'NotLabelled', note: `the pod has no label ${labels.type}` };
   if (type === 'agent') return { pass: `label ${labels.type} is agent` };
@@ -97,17 +97,17 @@ function isLabelled({ pod, layers }: Basics): Answer {
   return { stop: 'ToolsNotInjected', note: `label ${labels.type} is tool and feature gate injectTools is off` };
 }
 
-function isNotOptedOut({ pod }: Basics): Answer {
+function isNotOptedOut({ pod }: Basics): CheckResult {
   if (pod?.metadata.labels?.[labels.inject] !== 'disabled') return { pass: `no label ${labels.inject}: disabled` };
   return { stop: 'OptedOut', note: `label ${labels.inject} is disabled: the pod's owner has opted out` };
 }
 
-function isOn({ layers }: Basics): Answer {
+function isOn({ layers }: Basics): CheckResult {
   if (statedGates(layers).globalEnabled) return { pass: 'feature gate globalEnabled is on' };
   return { stop: 'InjectionOff', note: 'feature gate globalEnabled is off: nothing is injected anywhere' };
 }
 
-function hasRuntime({ runtime, owner, namespace }: Snapshot): Answer {
+function hasRuntime({ runtime, owner, namespace }: Snapshot): CheckResult {
   if (runtime !== undefined) {
     const { kind, name } = runtime.spec.targetRef;
     return { pass: `AgentRuntime ${namespace}/${runtime.metadata.name} targets ${kind} ${name}` };

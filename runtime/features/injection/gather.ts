@@ -25,7 +25,7 @@ import {
   services,
   targetIndex,
 } from '../../workload/watches.ts';
-import { isAddedSince, templateOf, templateOfDryRun } from './already-injected/reinvocation.ts';
+import { templateOf, templateOfDryRun, wasAddedAtAdmission } from './already-injected/reinvocation.ts';
 import { type Basics, basicEligibility } from './eligibility.ts';
 import { malformation } from './shape.ts';
 import { type PodOwner, type Snapshot, unknownOwner } from './snapshot.ts';
@@ -66,8 +66,8 @@ export async function gather(request: AdmissionRequest<Pod>, sources: Sources): 
   }
   // `ownerOf` is pure, so the ReplicaSet or Job between the pod and its workload is read first.
   const controller = declaredController(pod);
-  const between = controller && (await readBetween(controller, namespace, sources));
-  const owner = ownerOf(pod, () => between ?? 'unknown');
+  const intermediate = controller && (await readIntermediateOwner(controller, namespace, sources));
+  const owner = ownerOf(pod, () => intermediate ?? 'unknown');
   const runtime = await readRuntime(owner, namespace, sources);
   const found = await readNamespace(pod, namespace, sources);
   const driver = reader.get(csiDrivers, { name: spiffeCsiDriver });
@@ -88,13 +88,13 @@ export async function gather(request: AdmissionRequest<Pod>, sources: Sources): 
     hasDefaultCollector: known(() => reader.get(services, defaultCollector)) !== undefined,
     nativeSidecars: nativeSidecars(),
     operatorHost: operatorHost({ namespace: operatorNamespace, webhookService: sources.webhookService }),
-    isAddedAtAdmission: await readOrigin(pod, owner, request, sources),
+    isAddedAtAdmission: await readIsAddedAtAdmission(pod, owner, request, sources),
   };
 }
 
 function isRuledOut(basics: Basics, { reader, quarantine }: Sources): boolean {
-  const mayBeClosed = basics.operation === 'CREATE' && closesAnyIn(reader, quarantine, basics.namespace);
-  return !mayBeClosed && basicEligibility(basics).settled !== undefined;
+  const mayBeQuarantined = basics.operation === 'CREATE' && closesAnyIn(reader, quarantine, basics.namespace);
+  return !mayBeQuarantined && basicEligibility(basics).settled !== undefined;
 }
 
 /**
@@ -112,13 +112,18 @@ async function readNamespace({ metadata }: Pod, name: string, { reader, live }: 
  * Whether this webhook added the pod's injected containers earlier in the same request. To find out, it reads the pod's
  * template from the API server.
  */
-async function readOrigin(pod: Pod, owner: Owner, request: AdmissionRequest<Pod>, sources: Sources): Promise<boolean> {
+async function readIsAddedAtAdmission(
+  pod: Pod,
+  owner: Owner,
+  request: AdmissionRequest<Pod>,
+  sources: Sources,
+): Promise<boolean> {
   if (markerOf(pod).state !== 'claimed') return false;
   const { user, namespace, dryRun } = request;
   const isOurDryRun = dryRun && user.startsWith(`system:serviceaccount:${sources.operatorNamespace}:`);
   const template = isOurDryRun ? templateOfDryRun(owner) : templateOf(pod, user);
   const found = template && (await sources.live.get(template.kind, { namespace, name: template.name }));
-  return found !== undefined && isAddedSince(pod, found);
+  return found !== undefined && wasAddedAtAdmission(pod, found);
 }
 
 /** The AgentRuntime with the highest precedence among those that target the owner. */
@@ -145,7 +150,7 @@ async function readRuntime(
   return cached ?? runtimeOf(owner, await live.list(kinds.agentRuntime, { namespace }));
 }
 
-async function readBetween(
+async function readIntermediateOwner(
   owner: OwnerReference,
   namespace: string,
   { reader, live }: Sources,

@@ -15,7 +15,7 @@ import { proxyInit } from './containers/proxy-init.ts';
 import { throughProxy } from './containers/proxy-variables.ts';
 import type { Sidecar } from './containers/sidecar.ts';
 import { spiffeHelper } from './containers/spiffe-helper.ts';
-import { whyLeftAlone } from './containers/trace-variables.ts';
+import { whyContainerUntraced } from './containers/trace-variables.ts';
 
 /** The builder of each container, in the order in which the containers start. */
 const builders: readonly (readonly [ContainerName, (build: BuilderInput) => Sidecar])[] = Object.freeze([
@@ -80,7 +80,7 @@ export function inject(pod: Pod, added: Additions): Pod {
   const before = added.plain.length === 0 ? withProxyVariables(initContainers ?? [], added) : (initContainers ?? []);
   const probed = (all: readonly Container[]) => all.map((container) => probedBySidecar(container, added.probing));
   const traced = own.map((container) =>
-    added.traceVariables.length > 0 && whyLeftAlone(container) === undefined
+    added.traceVariables.length > 0 && whyContainerUntraced(container) === undefined
       ? { ...container, env: [...(container.env ?? []), ...added.traceVariables] }
       : container,
   );

@@ -69,7 +69,7 @@ function alreadyInjected(names: readonly string[], steps: readonly DecisionStep[
 
 function judgeConfig(snapshot: Eligible, steps: readonly DecisionStep[], marker: Marker): Judgement {
   const effective = runtimeConfig(snapshot.layers, snapshot.runtime);
-  const problems = isAsRolled(snapshot) ? [] : snapshot.layers.problems;
+  const problems = matchesValidLayers(snapshot) ? [] : snapshot.layers.problems;
   if (problems.length > 0 || 'message' in effective) {
     const all = 'message' in effective ? [...problems, effective] : problems;
     const note = all.map(({ message }) => message).join('; ');
@@ -86,7 +86,7 @@ function judgeConfig(snapshot: Eligible, steps: readonly DecisionStep[], marker:
  * Whether the hash on the pod's template equals the hash of the valid layers alone. If so, a broken layer contributed
  * nothing to this workload, and its new pods can be admitted.
  */
-function isAsRolled({ pod, runtime, layers }: Eligible): boolean {
+function matchesValidLayers({ pod, runtime, layers }: Eligible): boolean {
   return pod.metadata.annotations?.[annotations.configHash] === workloadHash(layers, runtime);
 }
 

@@ -4,7 +4,7 @@ import { apiGroup } from '../../api/names.ts';
 import type { Permission } from '../../engine/types.ts';
 
 /** The webhook only reads. Access to ConfigMaps is granted with the configuration watches. */
-export const authBridgePermissions: readonly Permission[] = Object.freeze([
+export const injectionPermissions: readonly Permission[] = Object.freeze([
   {
     apiGroup,
     resources: ['agentruntimes'],

@@ -18,8 +18,9 @@ export function quarantineRefusal(snapshot: Snapshot, judged: Judgement): PodRef
   const { quarantine, pod, isAddedAtAdmission } = snapshot;
   const { decision } = judged;
   if (quarantine === undefined || pod === undefined || decision.reason === 'InvalidPod') return undefined;
-  const isPrinted = markerOf(pod).state === 'claimed' && !isAddedAtAdmission && !isAsBuiltNow(pod, judged);
-  const why = isPrinted ? 'its template has the injected containers already' : gapAfter(decision, pod);
+  const isFromTemplate =
+    markerOf(pod).state === 'claimed' && !isAddedAtAdmission && !isVerifiedWithCurrentImage(pod, judged);
+  const why = isFromTemplate ? 'its template has the injected containers already' : gapAfter(decision, pod);
   if (why === undefined) return undefined;
   return {
     reason: 'Quarantined',
@@ -32,7 +33,7 @@ export function quarantineRefusal(snapshot: Snapshot, judged: Judgement): PodRef
  * webhook is called a second time and cannot find the pod's template. Verification alone is not enough, because it
  * accepts any image tag, including a release that ignores the quarantine variable.
  */
-function isAsBuiltNow(pod: Pod, { decision, effective }: Judgement): boolean {
+function isVerifiedWithCurrentImage(pod: Pod, { decision, effective }: Judgement): boolean {
   const isVerified = decision.reason === 'AlreadyInjected' && effective !== undefined;
   return isVerified && containerOf(pod, containers.envoyProxy)?.image === effective.config.images.envoyProxy;
 }

@@ -26,7 +26,8 @@ const deliberate: readonly string[] = [
 export function withGateDecided(decision: AdmissionDecision<Pod>, snapshot: Snapshot): AdmissionDecision<Pod> {
   const pod = decision.kind === 'mutate' ? decision.object : snapshot.pod;
   if (decision.kind === 'deny' || pod === undefined) return decision;
-  if (!isGated(pod.spec)) return snapshot.isStray && decision.reason === 'NoAgentRuntime' ? heldBack(pod) : decision;
+  if (!isGated(pod.spec))
+    return snapshot.isStray && decision.reason === 'NoAgentRuntime' ? withGateAdded(pod) : decision;
   const isProtected =
     decision.kind === 'mutate' || (decision.reason === 'AlreadyInjected' && snapshot.runtime !== undefined);
   if (isProtected || deliberate.includes(decision.reason)) {
@@ -40,7 +41,7 @@ export function withGateDecided(decision: AdmissionDecision<Pod>, snapshot: Snap
 /**
  * Adds the gate to the pod. Kubernetes allows no gate on a pod that sets `nodeName`, so such a pod is denied instead.
  */
-function heldBack(pod: Pod): AdmissionDecision<Pod> {
+function withGateAdded(pod: Pod): AdmissionDecision<Pod> {
   const reason = 'NoAgentRuntime' satisfies InjectionReason;
   const note =
     'the workload of this pod is enrolled, but no AgentRuntime targets it, so the pod does not start; create one';

@@ -13,7 +13,7 @@ import { judge } from './judge.ts';
 import { withGateDecided } from './scheduling-gate.ts';
 
 /** Watches that must be synced before the webhook can answer, besides those of the configuration. */
-export const authBridgeReads: readonly Watch[] = Object.freeze([
+export const injectionWatches: readonly Watch[] = Object.freeze([
   agentRuntimes as Watch,
   csiDrivers,
   enrolledReplicaSets,
@@ -30,7 +30,7 @@ export const notAPod: AdmissionDecision<Pod> = Object.freeze({
 /**
  * The webhook has no side effects, so a dry run needs no special handling. A failed read throws, which denies the pod.
  */
-export function createAuthBridgeWebhook(sources: Sources): Webhook<Pod> {
+export function createInjectionWebhook(sources: Sources): Webhook<Pod> {
   const { name, path } = webhooks.inject;
   return {
     name,

@@ -6,7 +6,7 @@ import { type OperandReason, operandEvent } from './events.ts';
 import { type Operand, type Role, roles } from './kinds.ts';
 import type { Observed, Operands } from './observed.ts';
 import { otherManager } from './ownership.ts';
-import { configuredSpecs, configuredTrustDomain, followedValues, immutableFields } from './specs.ts';
+import { configuredSpecs, configuredTrustDomain, copiedValues, immutableFields } from './specs.ts';
 import { correction, creation } from './write.ts';
 
 export interface Decision {
@@ -28,20 +28,23 @@ const otherSpire = `is not created: the CSIDriver ${spiffeCsiDriver} exists, so 
 
 export function decide(observed: Observed): Decision {
   const { definition, live, layers } = observed;
-  const held = (reason: OperandReason, predicate: string): Decision => ({
+  const blocked = (reason: OperandReason, predicate: string): Decision => ({
     plan: {},
     warnings: [operandEvent(reason, 'parent', live?.parent, predicate)],
   });
-  if (definition.facts?.hasTrustDomain !== true) return held('OperandUnsupported', unsupported);
+  if (definition.facts?.hasTrustDomain !== true) return blocked('OperandUnsupported', unsupported);
   if (live === undefined) return { plan: {}, warnings: [] };
   const { parent } = live;
-  if (parent === undefined ? observed.hadParent : isDeleting(parent)) return held('OperandNotCreated', deleted);
-  if (parent === undefined && observed.hasCsiDriver) return held('OperandNotCreated', otherSpire);
+  if (parent === undefined ? observed.hadParent : isDeleting(parent)) return blocked('OperandNotCreated', deleted);
+  if (parent === undefined && observed.hasCsiDriver) return blocked('OperandNotCreated', otherSpire);
   const taken = takenEvents('parent', parent, observed);
   if (taken.length > 0) return { plan: {}, warnings: taken };
   const [problem] = layers.problems;
   if (problem !== undefined) {
-    return held('OperandConfigInvalid', `and its children are not written until this is corrected: ${problem.message}`);
+    return blocked(
+      'OperandConfigInvalid',
+      `and its children are not written until this is corrected: ${problem.message}`,
+    );
   }
   return {
     plan: nextWrite(observed, live),
@@ -66,7 +69,7 @@ function nextWrite(observed: Observed, live: Operands): Plan {
   const { operatorNamespace } = observed;
   const specs = configuredSpecs(observed, live);
   const writes = roles.map((role) => {
-    const spec = { ...specs[role], ...followedValues(role, live, operatorNamespace) };
+    const spec = { ...specs[role], ...copiedValues(role, live, operatorNamespace) };
     const wanted = { role, spec, configured: specs[role], immutable: immutableFields(observed), operatorNamespace };
     const object = live[role];
     if (object === undefined) return creation(wanted);

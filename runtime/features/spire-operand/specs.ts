@@ -59,7 +59,7 @@ const pairs: readonly Readonly<Partial<Record<Role, string>>>[] = [
  * Returns the values that an operand must copy from another operand. That is needed when the two must agree on a field
  * (see `pairs`) and the operator does not manage that field in the other operand.
  */
-export function followedValues(role: Role, live: Operands, operatorNamespace: string): JsonRecord {
+export function copiedValues(role: Role, live: Operands, operatorNamespace: string): JsonRecord {
   const theirs = (object: Operand | undefined, field: string | undefined): unknown => {
     if (object === undefined || field === undefined) return undefined;
     const isOurs = isAdopted(object) && otherManager(object, operatorNamespace) === undefined;

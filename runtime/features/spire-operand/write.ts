@@ -10,7 +10,7 @@ import { isAdopted, leftAlone } from './ownership.ts';
 export interface Wanted {
   readonly role: Role;
   readonly spec: JsonRecord;
-  /** The spec as configured, before values are copied from other operands (see `followedValues`). */
+  /** The spec as configured, before values are copied from other operands (see `copiedValues`). */
   readonly configured: JsonRecord;
   readonly immutable: readonly string[];
   readonly operatorNamespace: string;
@@ -35,14 +35,14 @@ export function creation({ role, spec, operatorNamespace }: Wanted): Plan {
 export function correction(wanted: Wanted, live: Operand): Plan | undefined {
   const { role, spec, configured, immutable, operatorNamespace } = wanted;
   const isSet = (field: string) => live.spec?.[field] !== undefined;
-  const isAs = (other: JsonRecord, field: string) => holds(live.spec?.[field], other[field]);
+  const matches = (other: JsonRecord, field: string) => contains(live.spec?.[field], other[field]);
   const open = Object.keys(spec).filter(
     (field) => !leftAlone(live).includes(field) && !(immutable.includes(field) && isSet(field)),
   );
   const theirs = isAdopted(live)
     ? []
-    : open.filter((field) => isSet(field) && !(isAs(spec, field) && isAs(configured, field)));
-  const fields = open.filter((field) => !theirs.includes(field) && !isAs(spec, field));
+    : open.filter((field) => isSet(field) && !(matches(spec, field) && matches(configured, field)));
+  const fields = open.filter((field) => !theirs.includes(field) && !matches(spec, field));
   const isMarked = isAdopted(live) && live.metadata.annotations?.[annotations.operatorNamespace] !== undefined;
   if (isMarked && fields.length === 0) return undefined;
   const { uid, resourceVersion } = live.metadata;
@@ -54,14 +54,15 @@ export function correction(wanted: Wanted, live: Operand): Plan | undefined {
     spec: Object.fromEntries(fields.map((field) => [field, spec[field]])),
   };
   const target = { kind: operandKinds[role], name: operandName, uid };
-  const done = fields.length === 0 ? 'is now managed by rossoctl.' : `had ${paths(fields)} set by rossoctl. ${keeping}`;
+  const done =
+    fields.length === 0 ? 'is now managed by rossoctl.' : `had ${paths(fields)} set by rossoctl. ${howToKeep}`;
   return {
     patch: [{ target, body, mayBeGone: true, fieldManager: fieldManagers.spireOperand }],
     events: [operandEvent('Updated', role, live, done), ...differs(role, live, theirs)],
   };
 }
 
-const keeping = `To keep a value of your own, list its field in the annotation ${annotations.leftAlone}.`;
+const howToKeep = `To keep a value of your own, list its field in the annotation ${annotations.leftAlone}.`;
 
 function marks(operatorNamespace: string, theirs: readonly string[]) {
   const listed: Readonly<Record<string, string>> =
@@ -73,9 +74,9 @@ function marks(operatorNamespace: string, theirs: readonly string[]) {
 }
 
 /** Whether `live` has every value of `wanted`. It may have additional fields. */
-function holds(live: unknown, wanted: unknown): boolean {
+function contains(live: unknown, wanted: unknown): boolean {
   if (!isObject(wanted)) return isEqualJson(live, wanted);
-  return Object.entries(wanted).every(([key, value]) => holds(member(live, key), value));
+  return Object.entries(wanted).every(([key, value]) => contains(member(live, key), value));
 }
 
 /**

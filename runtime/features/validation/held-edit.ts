@@ -14,23 +14,23 @@ import { runtimeConfig } from '../../config/merge-cache.ts';
  * `lastGood` is undefined if the layers cannot be read. The warnings never quote a layer, because the user may not have
  * permission to read it.
  */
-export function heldEditWarnings(
+export function blockedEditWarnings(
   runtime: AgentRuntime,
   before: AgentRuntime | undefined,
   lastGood: Layers | undefined,
 ): readonly string[] {
   if (before === undefined) return [];
   const isChanged = (read: (of: AgentRuntime) => unknown) => !isDeepStrictEqual(read(runtime), read(before));
-  const isOfSidecar = isChanged(accessFieldsOf);
-  const isOfClient = isChanged(({ spec: { identity } }) => [
+  const affectsSidecar = isChanged(accessFieldsOf);
+  const affectsClient = isChanged(({ spec: { identity } }) => [
     identity?.callers,
     identity?.toolLogin,
     identity?.taskMinutes,
   ]);
   const obstacles = [
-    (isOfSidecar || isOfClient) && configurationObstacle(runtime, lastGood),
-    isOfSidecar && podObstacle(before),
-    isOfClient && clientObstacle(before),
+    (affectsSidecar || affectsClient) && configurationObstacle(runtime, lastGood),
+    affectsSidecar && podObstacle(before),
+    affectsClient && clientObstacle(before),
   ].filter((each) => typeof each === 'string');
   const { name, namespace } = before.metadata;
   const otherWay = `if access must end now: rossoctl quarantine ${name} -n ${namespace} --reason TEXT`;
@@ -50,13 +50,13 @@ function configurationObstacle(runtime: AgentRuntime, lastGood: Layers | undefin
     : undefined;
 }
 
-const deafPods: Readonly<Record<string, string>> = {
+const unreachablePodReasons: Readonly<Record<string, string>> = {
   OlderSidecars: 'some pods were injected by an earlier release',
   Disconnected: 'some pods have no connection to the operator',
 };
 
 function podObstacle({ status }: AgentRuntime): string | undefined {
-  const why = deafPods[conditionOf(status, 'ConfigPropagated')?.reason ?? ''];
+  const why = unreachablePodReasons[conditionOf(status, 'ConfigPropagated')?.reason ?? ''];
   return why && `${why}, so they do not get this change while they run; rossoctl status says how to replace them`;
 }
 

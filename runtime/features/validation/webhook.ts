@@ -14,7 +14,7 @@ import type { AdmissionDecision, AdmissionRequest, LiveReader, Webhook } from '.
 import { targetOf } from '../../workload/cards/agent-cards.ts';
 import { rowOf } from '../../workload/kinds.ts';
 import { winnerOf } from '../../workload/precedence.ts';
-import { heldEditWarnings } from './held-edit.ts';
+import { blockedEditWarnings } from './held-edit.ts';
 import { type ProtectionSources, runtimeWarnings } from './protection/gather.ts';
 import { agentCardRules, agentRuntimeRules, type Targeted, type ValidationRules } from './rules.ts';
 import { judgeResources } from './sidecar-resources.ts';
@@ -49,7 +49,7 @@ async function againstSettings(
   const { refusal, warnings } = judgeResources(object, oldObject, bounds);
   if (refusal !== undefined) return deny('SpecRefused', refusal);
   const unprotected = await runtimeWarnings(object, namespace, settings);
-  const held = heldEditWarnings(object, oldObject, layers);
+  const held = blockedEditWarnings(object, oldObject, layers);
   return { ...decision, warnings: [...(decision.warnings ?? []), ...warnings, ...unprotected, ...held] };
 }
 
@@ -157,13 +157,13 @@ async function targetProblem<T extends Targeted>(
     if (other.metadata.name === name || theirs === undefined || !isSameTarget(theirs, targetRef)) return false;
     return rules.conflictsWith?.(object, other) ?? true;
   });
-  const holder = winnerOf(competing)?.metadata;
-  if (holder === undefined) return undefined;
-  const taken = `an ${kind} already targets ${targetRef.kind} ${targetRef.name} in namespace ${namespace}: ${holder.name}`;
+  const existing = winnerOf(competing)?.metadata;
+  if (existing === undefined) return undefined;
+  const taken = `an ${kind} already targets ${targetRef.kind} ${targetRef.name} in namespace ${namespace}: ${existing.name}`;
   return deny(
     'DuplicateTarget',
-    holder.deletionTimestamp === undefined
-      ? `${taken}. A workload has one ${kind}: change ${holder.name} instead, or delete it first.`
+    existing.deletionTimestamp === undefined
+      ? `${taken}. A workload has one ${kind}: change ${existing.name} instead, or delete it first.`
       : `${taken}, which is being deleted. Try again when it is gone.`,
   );
 }

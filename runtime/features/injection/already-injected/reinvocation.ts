@@ -49,7 +49,7 @@ export function templateOfDryRun(owner: Owner): ReturnType<typeof templateOf> {
 }
 
 /** An object that contains a pod template. A ControllerRevision has its StatefulSet's template under `data`. */
-type Holder = KubeObject & {
+type TemplateSource = KubeObject & {
   readonly spec?: { readonly template?: PodTemplate };
   readonly data?: { readonly spec?: { readonly template?: PodTemplate } };
 };
@@ -59,16 +59,19 @@ type Holder = KubeObject & {
  * injection annotation nor any of their names. Such containers are trusted even if other webhooks have changed them
  * since.
  */
-export function isAddedSince(pod: Pod, holder: KubeObject): boolean {
-  const { uid, template } = held(holder as Holder);
+export function wasAddedAtAdmission(pod: Pod, source: KubeObject): boolean {
+  const { uid, template } = templateIn(source as TemplateSource);
   if (!Array.isArray(template?.spec?.containers) || uid === undefined || uid !== declaredController(pod)?.uid)
     return false;
   return template.metadata?.annotations?.[annotations.injected] === undefined && ourNamesIn(template).length === 0;
 }
 
 /** The template and the uid of the workload that it belongs to. */
-function held(holder: Holder): { readonly uid: string | undefined; readonly template: PodTemplate | undefined } {
-  return holder.kind === kinds.controllerRevision.kind
-    ? { uid: declaredController(holder)?.uid, template: holder.data?.spec?.template }
-    : { uid: holder.metadata.uid, template: holder.spec?.template };
+function templateIn(source: TemplateSource): {
+  readonly uid: string | undefined;
+  readonly template: PodTemplate | undefined;
+} {
+  return source.kind === kinds.controllerRevision.kind
+    ? { uid: declaredController(source)?.uid, template: source.data?.spec?.template }
+    : { uid: source.metadata.uid, template: source.spec?.template };
 }

@@ -38,7 +38,7 @@ export function containerDifference(actual: Container, expected: ExpectedContain
   if (changed !== undefined) return `${changed} ${shown(actual[changed])}`;
   // Templates printed by the first release have no lifecycle hook.
   if (isSet(lifecycle) && !isSame(lifecycle, container.lifecycle)) return 'lifecycle';
-  return environment(actual, expected) ?? mounts(actual, expected);
+  return envDifference(actual, expected) ?? mountDifference(actual, expected);
 }
 
 /** Whether the volume equals the injected one, ignoring defaults that the API server fills in. */
@@ -57,7 +57,7 @@ function withoutDefaults(volume: Volume): unknown {
  * Describes the first environment variable that differs. Injected variables must have the expected values. Additional
  * variables are allowed, unless the sidecar reads them or they can load code.
  */
-function environment({ env = [] }: Container, { container, variant }: ExpectedContainer): string | undefined {
+function envDifference({ env = [] }: Container, { container, variant }: ExpectedContainer): string | undefined {
   const built = [container, variant].map(
     (one) => new Map((one.env ?? []).map((variable) => [variable.name, variable])),
   );
@@ -69,7 +69,7 @@ function environment({ env = [] }: Container, { container, variant }: ExpectedCo
     if (name.startsWith('OTEL_')) return false;
     return found.length === 0
       ? !wanted.includes(undefined) && !mayBeAbsent(name)
-      : !found.every((each) => wanted.some((one) => one !== undefined && holds(each, one)));
+      : !found.every((each) => wanted.some((one) => one !== undefined && matches(each, one)));
   });
   return unlike && `variable ${unlike}`;
 }
@@ -114,18 +114,18 @@ function isOurName(name: string): boolean {
 }
 
 /** Deep equality, ignoring the `apiVersion` that the API server adds to a field reference. */
-function holds(actual: unknown, wanted: unknown): boolean {
+function matches(actual: unknown, wanted: unknown): boolean {
   if (!isObject(actual) || !isObject(wanted)) return isSame(actual, wanted);
   const { apiVersion: _, ...rest } = actual;
   const names = [...Object.keys(rest).filter((name) => isSet(rest[name])), ...Object.keys(wanted)];
-  return names.every((name) => holds(rest[name], wanted[name]));
+  return names.every((name) => matches(rest[name], wanted[name]));
 }
 
 /**
  * Describes the first mount that is missing or unexpected. Additional mounts are allowed only below `/run/secrets` and
  * `/var/run/secrets`, where clusters mount identities into every container.
  */
-function mounts({ volumeMounts = [] }: Container, { container }: ExpectedContainer): string | undefined {
+function mountDifference({ volumeMounts = [] }: Container, { container }: ExpectedContainer): string | undefined {
   const known = container.volumeMounts ?? [];
   const missing = known.find((wanted) => !volumeMounts.some((mount) => isSame(mount, wanted)));
   if (missing !== undefined) return `mount ${missing.mountPath}`;
@@ -142,16 +142,16 @@ function repositoryOf(image: string): string {
 
 /** Deep equality that treats an absent value and an empty one as equal. */
 function isSame(a: unknown, b: unknown): boolean {
-  const textOf = (value: unknown) => (isSet(value) ? canonicalJson(plain(value)) : '');
+  const textOf = (value: unknown) => (isSet(value) ? canonicalJson(withoutNulls(value)) : '');
   return textOf(a) === textOf(b);
 }
 
 /** Drops undefined and null members. */
-function plain(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(plain);
+function withoutNulls(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutNulls);
   if (!isObject(value)) return value;
   const entries = Object.entries(value).filter(([, each]) => each !== undefined && each !== null);
-  return Object.fromEntries(entries.map(([name, each]) => [name, plain(each)]));
+  return Object.fromEntries(entries.map(([name, each]) => [name, withoutNulls(each)]));
 }
 
 function isSet(value: unknown): boolean {

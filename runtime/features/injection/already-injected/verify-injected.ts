@@ -34,8 +34,8 @@ import { containerDifference, isOurVolume } from './same-container.ts';
  */
 export function verifyInjected(facts: EligibleFacts, names: readonly ContainerName[]): PodRefusal | undefined {
   const { pod, snapshot } = facts;
-  const shown = shownComponents(pod, names);
-  const missing = missingComponent(facts.components, shown, names);
+  const present = componentsInPod(pod, names);
+  const missing = missingComponent(facts.components, present, names);
   if (missing !== undefined) return forged(missing);
   const original = withoutOurs(pod);
   const effective = configImpliedByPod(facts.effective, names);
@@ -48,10 +48,10 @@ export function verifyInjected(facts: EligibleFacts, names: readonly ContainerNa
   const hasConfiguredUser = ourContainers(pod).some(({ securityContext }) => securityContext?.runAsUser === uid);
   const idRanges = hasConfiguredUser && sidecarIds(uid, snapshot.idRanges).user !== uid ? undefined : snapshot.idRanges;
   const again: EligibleFacts = {
-    snapshot: { ...snapshot, pod: original, nativeSidecars, idRanges, operatorHost: shownHost(facts) },
+    snapshot: { ...snapshot, pod: original, nativeSidecars, idRanges, operatorHost: operatorHostOfPod(facts) },
     pod: original,
     effective,
-    components: shown,
+    components: present,
   };
   const conflict = conflictOf(conflictFacts(again));
   if (conflict !== undefined) return conflict;
@@ -64,9 +64,9 @@ export function verifyInjected(facts: EligibleFacts, names: readonly ContainerNa
   if ('reason' in variant) return variant;
   const how =
     orderDifference(pod.spec.initContainers ?? [], added.init) ??
-    ofContainers(allContainers(pod.spec), added, variant, effective) ??
-    ofVolumes(pod.spec.volumes ?? [], added.volumes) ??
-    ofAnnotations(pod, added);
+    containersDifference(allContainers(pod.spec), added, variant, effective) ??
+    volumesDifference(pod.spec.volumes ?? [], added.volumes) ??
+    annotationsDifference(pod, added);
   return how === undefined ? undefined : forged(how);
 }
 
@@ -78,19 +78,19 @@ function forged(how: string): PodRefusal {
  * Describes an enabled component that the pod lacks. The proxy fetches the SPIFFE identity itself, so a pod with a
  * proxy needs no spiffe-helper.
  */
-function missingComponent(components: Components, shown: Components, names: readonly ContainerName[]) {
+function missingComponent(components: Components, present: Components, names: readonly ContainerName[]) {
   const missing = containerNames.find((name) => {
     const isReplaced = name === containers.spiffeHelper && names.includes(containers.envoyProxy);
     return components.containers[name].inject && !names.includes(name) && !isReplaced;
   });
   if (missing !== undefined) return `the pod has no container ${missing}, which is injected now`;
-  if (components.spiffe.inject && !shown.spiffe.inject) return 'its containers have no SPIFFE identity';
-  if (components.credentials.inject && names.includes(containers.envoyProxy) && !shown.credentials.inject)
+  if (components.spiffe.inject && !present.spiffe.inject) return 'its containers have no SPIFFE identity';
+  if (components.credentials.inject && names.includes(containers.envoyProxy) && !present.credentials.inject)
     return 'its containers have no OAuth client credentials';
   return undefined;
 }
 
-function shownComponents(pod: Pod, names: readonly ContainerName[]): Components {
+function componentsInPod(pod: Pod, names: readonly ContainerName[]): Components {
   const mounts = ourContainers(pod).flatMap(({ volumeMounts }) => volumeMounts ?? []);
   const choice = (inject: boolean) => ({ inject, reason: inject ? 'the pod has it' : 'the pod lacks it' });
   const choices = containerNames.map((name) => [name, choice(names.includes(name))]);
@@ -108,7 +108,7 @@ function shownComponents(pod: Pod, names: readonly ContainerName[]): Components 
  * operator address, and one printed without `--operator-namespace` has the address of the default install. Both are
  * accepted, and such pods are restarted when settings change. Any other address must be this operator's.
  */
-function shownHost({ pod, snapshot }: EligibleFacts): string | undefined {
+function operatorHostOfPod({ pod, snapshot }: EligibleFacts): string | undefined {
   const env = ourContainers(pod).flatMap((container) => container.env ?? []);
   const address = env.find(({ name }) => name === operatorAccess.addressVariable);
   const standard = operatorHost(install);
@@ -174,7 +174,12 @@ function orderDifference(all: readonly Container[], built: readonly Container[])
   return late && `container ${late.name} does not come first among the init containers`;
 }
 
-function ofContainers(actual: readonly Container[], added: Additions, variant: Additions, { config }: Effective) {
+function containersDifference(
+  actual: readonly Container[],
+  added: Additions,
+  variant: Additions,
+  { config }: Effective,
+) {
   const others = [...variant.init, ...variant.plain];
   for (const [at, container] of [...added.init, ...added.plain].entries()) {
     const name = container.name as ContainerName;
@@ -196,7 +201,7 @@ function withoutEmptyVariables({ env = [], ...container }: Container): Container
  * Describes the first injected volume that differs. The application may declare the SVID volume itself, in order to
  * read the certificates.
  */
-function ofVolumes(actual: readonly Volume[], built: readonly Volume[]): string | undefined {
+function volumesDifference(actual: readonly Volume[], built: readonly Volume[]): string | undefined {
   const other = built.find((volume) => {
     const found = actual.find(({ name }) => name === volume.name);
     const isShared = volume.name === volumeNames.svid && found?.emptyDir !== undefined;
@@ -205,7 +210,7 @@ function ofVolumes(actual: readonly Volume[], built: readonly Volume[]): string 
   return other && `volume ${other.name} is not as it is injected`;
 }
 
-function ofAnnotations({ metadata }: Pod, added: Additions): string | undefined {
+function annotationsDifference({ metadata }: Pod, added: Additions): string | undefined {
   const { [annotations.credentialsSecret]: secret } = added.annotations;
   const own = metadata.annotations ?? {};
   const isHashed =

@@ -42,7 +42,7 @@ export function envoyProxy(build: BuilderInput): Sidecar {
       // This uses a query and not a path of its own, because older sidecars ignore a query but return 404 for an
       // unknown path.
       readinessProbe: probe('/readyz?serving', ports.health, { periodSeconds: 5, failureThreshold: 3 }),
-      ...(nativeSidecars ? { restartPolicy: 'Always', lifecycle: { preStop: podEnds } } : {}),
+      ...(nativeSidecars ? { restartPolicy: 'Always', lifecycle: { preStop: startDraining } } : {}),
     },
     [
       workDirectory,
@@ -110,7 +110,7 @@ const clientSettings = ['CLIENT_AUTH', 'ISSUER', 'JWKS_URL', 'TOKEN_URL'];
  * A native sidecar gets SIGTERM only after the application has exited. This hook signals it when termination begins, so that it
  * drains callers' connections in time.
  */
-const podEnds: Hook = { exec: { command: ['node', '-e', "process.kill(1, 'SIGUSR2')"] } };
+const startDraining: Hook = { exec: { command: ['node', '-e', "process.kill(1, 'SIGUSR2')"] } };
 
 /**
  * The port names have a prefix, so that a Service that targets an application port by name never selects a port of the

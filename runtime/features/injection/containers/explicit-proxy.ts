@@ -7,7 +7,7 @@ import type { PodSpec } from '../../../api/kubernetes.ts';
 import { containers } from '../../../api/names.ts';
 import { meshContainers } from '../../../config/injection/conflicts.ts';
 import type { InjectionFacts } from '../snapshot.ts';
-import { proxyDefeats } from './proxy-variables.ts';
+import { proxyBypassWarnings } from './proxy-variables.ts';
 
 export interface ExplicitProxySettings {
   /** Where inbound calls are forwarded; undefined if the pod declares no TCP port. */
@@ -46,7 +46,7 @@ export function explicitWarnings(facts: InjectionFacts): readonly string[] {
   const { spec } = facts.pod;
   return [
     ...(explicit.applicationPort === undefined ? [noPort] : []),
-    ...(explicit.isOutbound ? spec.containers.flatMap(proxyDefeats) : [sharedLoopback]),
+    ...(explicit.isOutbound ? spec.containers.flatMap(proxyBypassWarnings) : [sharedLoopback]),
   ];
 }
 

@@ -14,9 +14,9 @@ export interface ProbedPath {
 
 const grpcHealth = '/grpc.health.v1.Health/Check';
 /** The sidecar accepts at most this many paths. Further ones must be listed in `identity.bypassPaths`. */
-const most = 64;
+const maxPaths = 64;
 /** The sidecar does not start with a longer path. */
-const longest = 1_024;
+const maxPathLength = 1_024;
 
 /**
  * The distinct HTTP and gRPC probes, in order. Lifecycle hooks are excluded because they have side effects and would be open to
@@ -26,9 +26,9 @@ const longest = 1_024;
 export function probedPaths(spec: PodSpec): readonly ProbedPath[] {
   const all = allContainers(spec)
     .flatMap((container) => probesOf(container).flatMap((probe) => pathsOf(probe, container)))
-    .filter(({ path }) => path.length <= longest);
+    .filter(({ path }) => path.length <= maxPathLength);
   const distinct = new Map(all.map((probed) => [`${probed.port} ${probed.path}`, probed]));
-  return [...distinct.values()].slice(0, most);
+  return [...distinct.values()].slice(0, maxPaths);
 }
 
 export function probesOf({ startupProbe, livenessProbe, readinessProbe }: Container): readonly Probe[] {

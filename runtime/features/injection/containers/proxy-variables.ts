@@ -40,7 +40,7 @@ export function throughProxy(container: Container, port: number): Container {
 }
 
 /** Warns about user-set variables that make calls bypass the proxy. */
-export function proxyDefeats(container: Container): readonly string[] {
+export function proxyBypassWarnings(container: Container): readonly string[] {
   const proxy = ownOf(container, 'HTTP_PROXY');
   if (proxy !== undefined) {
     return [

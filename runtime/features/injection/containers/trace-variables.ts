@@ -48,7 +48,7 @@ function withTracesPath(url: string): string {
 
 /** Returns the reason why the container gets no tracing variables, or undefined if it gets them. */
 export function whyUntraced(facts: InjectionFacts, container: Container): string | undefined {
-  return whyPodUntraced(facts) ?? whyLeftAlone(container);
+  return whyPodUntraced(facts) ?? whyContainerUntraced(container);
 }
 
 function whyPodUntraced(facts: InjectionFacts): string | undefined {
@@ -76,8 +76,8 @@ function otherInjector({ pod: { metadata }, snapshot }: InjectionFacts): string 
         /^(instrumentation|sidecar)\.opentelemetry\.io\/inject/.test(name) && !/^(false)?$/i.test(value),
     ) ?? [];
   if (asked !== undefined) {
-    const holder = own.some(([name]) => name === asked) ? 'pod' : 'namespace';
-    return `the ${holder}'s annotation ${asked} leaves that to the OpenTelemetry Operator`;
+    const annotated = own.some(([name]) => name === asked) ? 'pod' : 'namespace';
+    return `the ${annotated}'s annotation ${asked} leaves that to the OpenTelemetry Operator`;
   }
   return metadata.labels?.[datadogLabel] === 'true' ? `label ${datadogLabel} leaves that to Datadog` : undefined;
 }
@@ -98,7 +98,7 @@ const ownSettings: readonly string[] = [
 /**
  * Returns the reason why this container is skipped even though its pod is traced, or undefined if it is not skipped.
  */
-export function whyLeftAlone({ name: container, env = [], envFrom = [] }: Container): string | undefined {
+export function whyContainerUntraced({ name: container, env = [], envFrom = [] }: Container): string | undefined {
   if (meshContainers.includes(container)) return 'it belongs to a service mesh';
   const own = env.find(({ name }) => ownSettings.some((start) => name.toUpperCase().startsWith(start)));
   if (own !== undefined) return `it sets ${own.name} itself`;

@@ -13,7 +13,7 @@ import { rowOf } from '../../../workload/kinds.ts';
 import { firstRuntime } from '../../../workload/precedence.ts';
 import { agentRuntimes, namespaces, runtimesTargeting, services } from '../../../workload/watches.ts';
 import { type Workload, workloadOf } from '../../../workload/workload.ts';
-import { bypassWarnings, type Enrolling, hasExplicitProxy, missingProxyWarnings } from './judge.ts';
+import { bypassWarnings, type Enrolment, hasExplicitProxy, missingProxyWarnings } from './judge.ts';
 
 export interface ProtectionSources {
   readonly reader: Reader;
@@ -28,23 +28,23 @@ export async function runtimeWarnings(
   namespace: string,
   sources: ProtectionSources,
 ): Promise<readonly string[]> {
-  const enrolling = enrollingOf(runtime, namespace, sources);
-  if (enrolling === undefined) return [];
-  if (!hasExplicitProxy(enrolling) && missingProxyWarnings(enrolling).length === 0) return [];
-  return allWarnings(enrolling, await readWorkload(runtime, namespace, sources), namespace, sources);
+  const enrolment = enrolmentOf(runtime, namespace, sources);
+  if (enrolment === undefined) return [];
+  if (!hasExplicitProxy(enrolment) && missingProxyWarnings(enrolment).length === 0) return [];
+  return allWarnings(enrolment, await readWorkload(runtime, namespace, sources), namespace, sources);
 }
 
 export function workloadWarnings(workload: Workload, namespace: string, sources: ProtectionSources): readonly string[] {
   const runtime = firstRuntime(known(() => runtimesTargeting(sources.reader, namespace, workload.ref)) ?? []);
-  const enrolling = runtime && enrollingOf(runtime, namespace, sources);
-  return enrolling === undefined ? [] : allWarnings(enrolling, workload, namespace, sources);
+  const enrolment = runtime && enrolmentOf(runtime, namespace, sources);
+  return enrolment === undefined ? [] : allWarnings(enrolment, workload, namespace, sources);
 }
 
 /**
  * The maximum number of workloads that are read for one Service. Only the leader caches workloads, so each read is a
  * request to the API server. Problems in the remaining workloads still appear in their AgentRuntime's status.
  */
-const mostWorkloads = 10;
+const maxWorkloads = 10;
 
 export async function serviceWarnings(
   service: Service,
@@ -52,32 +52,32 @@ export async function serviceWarnings(
   sources: ProtectionSources,
 ): Promise<readonly string[]> {
   const likelyNames = [service.metadata.name, ...Object.values(service.spec?.selector ?? {})];
-  const isLikely = ({ runtime }: Enrolling) => Number(likelyNames.includes(runtime.spec.targetRef.name));
+  const isLikely = ({ runtime }: Enrolment) => Number(likelyNames.includes(runtime.spec.targetRef.name));
   const candidates = (known(() => sources.reader.list(agentRuntimes, { namespace })) ?? [])
-    .flatMap((runtime) => enrollingOf(runtime, namespace, sources) ?? [])
+    .flatMap((runtime) => enrolmentOf(runtime, namespace, sources) ?? [])
     .filter(hasExplicitProxy)
     .sort((a, b) => isLikely(b) - isLikely(a))
-    .slice(0, mostWorkloads);
-  const found = candidates.map(async (enrolling) => {
-    const workload = await readWorkload(enrolling.runtime, namespace, sources);
-    return workload === undefined ? [] : bypassWarnings(enrolling, workload, [service]);
+    .slice(0, maxWorkloads);
+  const found = candidates.map(async (enrolment) => {
+    const workload = await readWorkload(enrolment.runtime, namespace, sources);
+    return workload === undefined ? [] : bypassWarnings(enrolment, workload, [service]);
   });
   return (await Promise.all(found)).flat();
 }
 
 function allWarnings(
-  enrolling: Enrolling,
+  enrolment: Enrolment,
   workload: Workload | undefined,
   namespace: string,
   { reader }: ProtectionSources,
 ) {
-  const missing = missingProxyWarnings(enrolling, workload);
-  if (workload === undefined || !hasExplicitProxy(enrolling)) return missing;
-  return bypassWarnings(enrolling, workload, known(() => reader.list(services, { namespace })) ?? []);
+  const missing = missingProxyWarnings(enrolment, workload);
+  if (workload === undefined || !hasExplicitProxy(enrolment)) return missing;
+  return bypassWarnings(enrolment, workload, known(() => reader.list(services, { namespace })) ?? []);
 }
 
 /** Returns the AgentRuntime with its effective settings, or undefined while the settings are unknown or invalid. */
-function enrollingOf(runtime: AgentRuntime, namespace: string, sources: ProtectionSources): Enrolling | undefined {
+function enrolmentOf(runtime: AgentRuntime, namespace: string, sources: ProtectionSources): Enrolment | undefined {
   const { reader, needsEnabledNamespace } = sources;
   return known(() => {
     const layers = sources.layers.lastGood(reader, namespace);

@@ -15,7 +15,7 @@ import { bypassParts } from '../../../workload/unchecked-ports.ts';
 import type { Workload } from '../../../workload/workload.ts';
 
 /** An AgentRuntime with the settings that apply to it. */
-export interface Enrolling {
+export interface Enrolment {
   readonly runtime: AgentRuntime;
   readonly effective: Effective;
   /** The labels of the namespace, if the install injects only where `rossoctl-enabled` is "true". */
@@ -24,7 +24,7 @@ export interface Enrolling {
 
 /** Warns if the workload's pods would get no proxy. `workload` is undefined if it does not exist yet. */
 export function missingProxyWarnings(
-  { runtime, effective, requiredIn }: Enrolling,
+  { runtime, effective, requiredIn }: Enrolment,
   workload?: Workload,
 ): readonly string[] {
   const templateLabels = workload?.templateLabels ?? {};
@@ -35,7 +35,7 @@ export function missingProxyWarnings(
  * Whether the pods get a proxy in `proxy-sidecar` mode, which captures no traffic, so that Services must target the
  * proxy's port. Labels on the pod template that opt out are not considered here.
  */
-export function hasExplicitProxy({ runtime, effective: { config, gates }, requiredIn }: Enrolling): boolean {
+export function hasExplicitProxy({ runtime, effective: { config, gates }, requiredIn }: Enrolment): boolean {
   const isEnabled = requiredIn === undefined || requiredIn[labels.enabled] === 'true';
   const off = injectionSwitch({ type: runtime.spec.type, templateLabels: {}, isEnabled, gates });
   return config.authBridge.mode === 'proxy-sidecar' && gates.envoyProxy && off === undefined;
@@ -46,13 +46,13 @@ export function hasExplicitProxy({ runtime, effective: { config, gates }, requir
  * not select the workload.
  */
 export function bypassWarnings(
-  enrolling: Enrolling,
+  enrolment: Enrolment,
   workload: Workload,
   services: readonly Service[],
 ): readonly string[] {
   const template = workload.row.template(workload.object);
-  if (template === undefined || !hasExplicitProxy(enrolling) || optsOut(workload.templateLabels)) return [];
-  const { authBridge, proxy } = enrolling.effective.config;
+  if (template === undefined || !hasExplicitProxy(enrolment) || optsOut(workload.templateLabels)) return [];
+  const { authBridge, proxy } = enrolment.effective.config;
   const selecting = services.filter((service) => selects(service, workload.templateLabels));
   return (
     bypassParts(template, selecting, proxySetup(authBridge.mode, proxy.inboundPort, workload.templateAnnotations)) ?? []

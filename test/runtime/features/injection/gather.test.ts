@@ -8,7 +8,7 @@ import { configWatches } from '../../../../runtime/config/read.ts';
 import { mergePatched } from '../../../../runtime/encoding/merge-patch.ts';
 import type { AdmissionRequest, KubeObject, Reader } from '../../../../runtime/engine/types.ts';
 import { gather, type Sources } from '../../../../runtime/features/injection/gather.ts';
-import { createAuthBridgeWebhook } from '../../../../runtime/features/injection/webhook.ts';
+import { createInjectionWebhook } from '../../../../runtime/features/injection/webhook.ts';
 import { agentPod, injectedPod, layers, weatherRuntime } from './fixtures.ts';
 
 const namespace: KubeObject = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'team1', labels: { x: 'y' } } };
@@ -98,7 +98,7 @@ test('an AgentRuntime the cache does not know is found by one live list', async 
 
 test('a read that fails denies: the review throws', async () => {
   const { given } = sources(warm.slice(0, 3), new Error('connection refused'));
-  await assert.rejects(async () => createAuthBridgeWebhook(given).review(request()), /connection refused/);
+  await assert.rejects(async () => createInjectionWebhook(given).review(request()), /connection refused/);
 });
 
 test('a decision from labels and gates needs no API request', async () => {
@@ -110,7 +110,7 @@ test('a decision from labels and gates needs no API request', async () => {
   ];
   for (const [pod, gates, reason] of cases) {
     const { given } = sources([], new Error('no API server'), gates);
-    assert.equal((await createAuthBridgeWebhook(given).review(request(pod))).reason, reason);
+    assert.equal((await createInjectionWebhook(given).review(request(pod))).reason, reason);
   }
 });
 
@@ -133,7 +133,7 @@ test('bare pods and unknown owners are admitted, not crashed on', async () => {
   const foreign = [{ apiVersion: 'corp.example/v1', kind: 'Batch', name: 'b', uid: 'u', controller: true }];
   for (const metadata of [bare, { ...bare, name: 'solo' }, { ...bare, ownerReferences: foreign }]) {
     const { given } = sources(warm, warm);
-    const decision = await createAuthBridgeWebhook(given).review(request({ ...agentPod(), metadata }));
+    const decision = await createInjectionWebhook(given).review(request({ ...agentPod(), metadata }));
     assert.deepEqual([decision.kind, decision.reason], ['allow', 'NoAgentRuntime']);
   }
 });
@@ -237,7 +237,7 @@ test('a template that cannot be read denies; that of a pod without our container
 });
 
 test('the webhook is served at its path and reviews Pods', () => {
-  const webhook = createAuthBridgeWebhook(sources([], []).given);
+  const webhook = createInjectionWebhook(sources([], []).given);
   assert.deepEqual(
     [webhook.name, webhook.path, webhook.kind],
     ['inject.rossoctl.io', '/mutate-workloads-authbridge', kinds.pod],
@@ -253,7 +253,7 @@ const closing = (data: Record<string, string>) => ({
 
 test('the kill switch and a deleted AgentRuntime let no pod of a closed agent in, and all others', async () => {
   const reasonWith = async (cached: readonly KubeObject[], gates = {}) =>
-    (await createAuthBridgeWebhook(sources(cached, [], gates).given).review(request())).reason;
+    (await createInjectionWebhook(sources(cached, [], gates).given).review(request())).reason;
   const own = closing({ 'team1.weather': 'x\nworkload: Deployment/weather-agent' });
   const other = closing({ 'team1.other': 'x\nworkload: Deployment/other' });
   assert.equal(await reasonWith([...warm, own], { globalEnabled: false }), 'Quarantined');
