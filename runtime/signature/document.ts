@@ -40,7 +40,7 @@ const refusalsByKind: Readonly<
  * sigstore-a2a envelope. Never throws.
  */
 export function readCard(body: Uint8Array): ReadCard {
-  const parsed = parseStrictJson(withoutMark(body), cardLimits);
+  const parsed = parseStrictJson(withoutByteOrderMark(body), cardLimits);
   if ('violation' in parsed) {
     const { kind, message } = parsed.violation;
     const [refused, reason] = refusalsByKind[kind];
@@ -53,7 +53,7 @@ export function readCard(body: Uint8Array): ReadCard {
   return { refused: 'not-a-card', reason: 'malformed-json', detail: 'it is JSON, but no object' };
 }
 
-function withoutMark(body: Uint8Array): Uint8Array {
+function withoutByteOrderMark(body: Uint8Array): Uint8Array {
   return body[0] === 0xef && body[1] === 0xbb && body[2] === 0xbf ? body.subarray(3) : body;
 }
 

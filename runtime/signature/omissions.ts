@@ -6,7 +6,7 @@
 import { pointerToken } from '../encoding/canonical-json.ts';
 
 const maxPointers = 64;
-const longestPointer = 1024;
+const maxPointerLength = 1024;
 
 export interface Omissions {
   /** Runs `visit` with the current path one step deeper. */
@@ -39,6 +39,6 @@ export function createOmissions(): Omissions {
 }
 
 function pointer(path: readonly (string | number)[]): string {
-  const text = path.map((step) => `/${pointerToken(String(step).slice(0, longestPointer))}`).join('');
-  return text.slice(0, longestPointer).toWellFormed();
+  const text = path.map((step) => `/${pointerToken(String(step).slice(0, maxPointerLength))}`).join('');
+  return text.slice(0, maxPointerLength).toWellFormed();
 }

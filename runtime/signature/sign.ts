@@ -93,11 +93,12 @@ export function signCard(body: Uint8Array, options: SignOptions): Signed {
 const base64url = (text: string): string => Buffer.from(text).toString('base64url');
 
 function sdkWarning(sdk: SdkPayload, fits: boolean): readonly string[] {
-  const who = 'clients of the A2A SDKs (1.x) will refuse the signature';
-  if (!fits) return [`${who}: there is no room for a second one without the empty members; replace the signatures`];
+  const consequence = 'clients of the A2A SDKs (1.x) will refuse the signature';
+  if (!fits)
+    return [`${consequence}: there is no room for a second one without the empty members; replace the signatures`];
   if ('text' in sdk) return [];
-  const named = plainText(sdk.unknown.slice(0, most).join(', '), 400);
-  return [`${who}: they verify only members of A2A 1.0, and these are not: ${named}; remove or convert them`];
+  const named = plainText(sdk.unknown.slice(0, maxListed).join(', '), 400);
+  return [`${consequence}: they verify only members of A2A 1.0, and these are not: ${named}; remove or convert them`];
 }
 
 /** Parses a PEM chain, leaf first. Throws `SignError`. */
@@ -169,7 +170,7 @@ function goWarning(card: JsonObject, text: string): readonly string[] {
   ];
 }
 
-const most = 8;
+const maxListed = 8;
 /** Matches JSON strings and numbers. Strings are matched only so that the digits inside them are skipped. */
 const tokens = /"(?:[^"\\]|\\.)*"|-?[0-9][0-9.eE+-]*/g;
 const longInteger = /^-?[0-9]{16,}$/;
@@ -182,7 +183,7 @@ function roundingWarnings(body: Uint8Array): readonly string[] {
     const read = Number(written).toLocaleString('en', { useGrouping: false });
     const warning = `the number ${written} is more than JSON numbers hold: ${read} is signed and written; make it a text if it matters`;
     if (read !== written) found.push(warning);
-    if (found.length === most) break;
+    if (found.length === maxListed) break;
   }
   return found;
 }

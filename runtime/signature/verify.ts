@@ -83,7 +83,7 @@ export function verifyCard(card: JsonObject, options: VerifyOptions): Verificati
 export function attemptsOf(card: JsonObject, options: VerifyOptions): readonly Attempt[] | SignatureRefusal {
   const entries = entriesOf(card);
   if (isRefusal(entries)) return entries;
-  const payloads = rememberedPayloads(card, options.profiles ?? 'all');
+  const payloads = cachedPayloads(card, options.profiles ?? 'all');
   const attempts: Attempt[] = [];
   for (const entry of entries) {
     const attempt = verifyEntry(entry, payloads, options);
@@ -116,9 +116,9 @@ function verifyEntry(entry: Json, payloads: Payloads, options: VerifyOptions): A
   if (isRefusal(identity)) return { header, path, ended: { step: 'identity', refusal: identity } };
   // 4. Check that the leaf's public key fits the algorithm.
   const key = path.leaf.publicKey;
-  const misfit = keyRefusal(header.algorithm, key);
-  if (key === undefined || misfit !== undefined) {
-    return { header, path, identity, ended: { step: 'key', refusal: misfit ?? noKey } };
+  const keyProblem = keyRefusal(header.algorithm, key);
+  if (key === undefined || keyProblem !== undefined) {
+    return { header, path, identity, ended: { step: 'key', refusal: keyProblem ?? noKey } };
   }
   const known = { header, path, identity };
   // 5. Rebuild the payload from the card, in each accepted profile.
@@ -132,7 +132,7 @@ function verifyEntry(entry: Json, payloads: Payloads, options: VerifyOptions): A
     return { ...known, payload, binding: bindingOf(identity, options) };
   }
   const hasForm = hasSignatureForm(header.algorithm, key, header.signature);
-  return { ...known, ended: { step: 'signature', refusal: hasForm ? mismatch : formless(header) } };
+  return { ...known, ended: { step: 'signature', refusal: hasForm ? mismatch : malformedSignature(header) } };
 }
 
 const noKey = refusal('alg-key-mismatch', 'the leaf certificate has no public key that can be read');
@@ -141,7 +141,7 @@ const mismatch = refusal(
   'the signature does not match the card: it was changed after it was signed, or another key than that of the leaf certificate signed it',
 );
 
-function formless({ algorithm }: Signature): SignatureRefusal {
+function malformedSignature({ algorithm }: Signature): SignatureRefusal {
   const why = algorithm.keyType === 'ec' ? ': r and s side by side, not DER' : '';
   return refusal('signature-invalid', `the signature has not the form of ${algorithm.name}${why}`);
 }
@@ -149,7 +149,7 @@ function formless({ algorithm }: Signature): SignatureRefusal {
 /** Returns the card's payloads. All signatures share one such function, so that each profile is computed only once. */
 type Payloads = () => Iterable<Payload> | SignatureRefusal;
 
-function rememberedPayloads(card: JsonObject, which: 'all' | 'jcs'): Payloads {
+function cachedPayloads(card: JsonObject, which: 'all' | 'jcs'): Payloads {
   const source = payloadsOf(card, which);
   const made: Payload[] = [];
   let refused: SignatureRefusal | undefined;

@@ -47,12 +47,12 @@ const effects = {
   NotAnAgent: 'Where network policies are enforced it keeps the workload closed',
 } as const;
 
-function withdrawal({ card, why }: Withdrawal, { workload: { ref }, appliedOverBy }: Observed): Plan<never> {
+function withdrawal({ card, why }: Withdrawal, { workload: { ref }, specWrittenBy }: Observed): Plan<never> {
   const { name } = card.metadata;
   const which = `generated AgentCard ${name} of ${ref.kind} ${ref.name}`;
-  if (appliedOverBy === undefined) return withdrawn(card, `The ${which} was deleted: the workload ${reasons[why]}.`);
+  if (specWrittenBy === undefined) return withdrawn(card, `The ${which} was deleted: the workload ${reasons[why]}.`);
   return notWithdrawn(
-    `The workload ${reasons[why]}, and the ${which} was not deleted, because ${appliedOverBy} has written its spec. ${effects[why]}. Delete AgentCard ${name} unless it is wanted.`,
+    `The workload ${reasons[why]}, and the ${which} was not deleted, because ${specWrittenBy} has written its spec. ${effects[why]}. Delete AgentCard ${name} unless it is wanted.`,
   );
 }
 

@@ -23,7 +23,7 @@ export async function observe(
 ): Promise<Observed> {
   const facts = factsOf(object, row, reader);
   const step = syncStepOf(facts);
-  return { ...facts, appliedOverBy: step.kind === 'withdraw' ? await readSpecManager(step.card, live) : undefined };
+  return { ...facts, specWrittenBy: step.kind === 'withdraw' ? await readSpecManager(step.card, live) : undefined };
 }
 
 /**
@@ -51,13 +51,13 @@ function factsOf(object: KubeObject, row: WorkloadRow, reader: Reader): Facts {
  * and GitOps tools write metadata on every object.
  */
 export function otherSpecManager(entries: readonly ManagedFields[], ours: string): string | undefined {
-  return lastManager(entries.filter(({ manager, fieldsV1 }) => manager !== ours && statesSpec(fieldsV1)));
+  return lastManager(entries.filter(({ manager, fieldsV1 }) => manager !== ours && setsSpec(fieldsV1)));
 }
 
 /** This annotation is the only trace that `kubectl apply` leaves if the applied spec equals the existing one. */
-const manifest = 'f:kubectl.kubernetes.io/last-applied-configuration';
+const lastApplied = 'f:kubectl.kubernetes.io/last-applied-configuration';
 
-function statesSpec(fields: unknown): boolean {
+function setsSpec(fields: unknown): boolean {
   const annotations = member(fields, 'f:metadata', 'f:annotations');
-  return member(fields, 'f:spec') !== undefined || member(annotations, manifest) !== undefined;
+  return member(fields, 'f:spec') !== undefined || member(annotations, lastApplied) !== undefined;
 }

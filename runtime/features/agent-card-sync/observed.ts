@@ -19,5 +19,5 @@ export interface Observed extends Facts {
    * Another field manager that has written the generated card's spec. It is looked up only when the card is due for
    * deletion.
    */
-  readonly appliedOverBy: string | undefined;
+  readonly specWrittenBy: string | undefined;
 }

@@ -19,12 +19,12 @@ export interface Orphan {
   readonly card: AgentCard;
   readonly isOrphan: boolean;
   /** Another field manager that has written the card's spec. It is looked up only for an orphan. */
-  readonly appliedOverBy: string | undefined;
+  readonly specWrittenBy: string | undefined;
 }
 
 export async function observeOrphan(card: AgentCard, { reader, live }: ObserveContext): Promise<Orphan> {
-  if (!isOrphan(card, reader)) return { card, isOrphan: false, appliedOverBy: undefined };
-  return { card, isOrphan: true, appliedOverBy: await readSpecManager(card, live) };
+  if (!isOrphan(card, reader)) return { card, isOrphan: false, specWrittenBy: undefined };
+  return { card, isOrphan: true, specWrittenBy: await readSpecManager(card, live) };
 }
 
 /** A card with an owner is left to the garbage collector. */
@@ -35,7 +35,7 @@ function isOrphan(card: AgentCard, reader: Reader): boolean {
   return 'missing' in lookUpTarget(reader, namespace, card.spec.targetRef);
 }
 
-export function decideOrphan({ card, isOrphan: isLeft, appliedOverBy: by }: Orphan): Plan<never> {
+export function decideOrphan({ card, isOrphan: isLeft, specWrittenBy: by }: Orphan): Plan<never> {
   if (!isLeft) return {};
   const { namespace, name } = card.metadata;
   const { kind, name: workload } = card.spec.targetRef;

@@ -41,7 +41,7 @@ function workloadNamed({ metadata }: AgentCard, row: WorkloadRow, reader: Reader
   const { name = '', namespace } = metadata;
   const suffix = `-${row.kind.toLowerCase()}-card`;
   if (name.endsWith(suffix)) return [name.slice(0, -suffix.length)];
-  if (name.length < longest) return [];
+  if (name.length < maxNameLength) return [];
   return reader
     .list(row.watch, { namespace })
     .flatMap(({ metadata: { name: workload = '' } }) =>
@@ -50,4 +50,4 @@ function workloadNamed({ metadata }: AgentCard, row: WorkloadRow, reader: Reader
 }
 
 /** The maximum length of an object's name. Truncated names have exactly this length. */
-const longest = 253;
+const maxNameLength = 253;

@@ -2,7 +2,7 @@
 
 import type { AgentCard } from '../../api/agent-card.ts';
 import { createPreviousStatus, type PreviousStatus } from './previous-status.ts';
-import type { Judge } from './verification/assess.ts';
+import type { Assessor } from './verification/assess.ts';
 import { type AssessmentCache, createAssessmentCache } from './verification/assessment-cache.ts';
 
 export interface CardRecord {
@@ -19,14 +19,14 @@ export interface CardStore {
   forget(card: AgentCard): void;
 }
 
-export function createCardStore(judge: Judge): CardStore {
+export function createCardStore(assessor: Assessor): CardStore {
   const records = new Map<string, CardRecord>();
   return {
     of: ({ metadata: { uid = '' } }) => {
       const record = records.get(uid) ?? {
         previous: createPreviousStatus(),
-        served: createAssessmentCache(judge),
-        stored: createAssessmentCache(judge),
+        served: createAssessmentCache(assessor),
+        stored: createAssessmentCache(assessor),
       };
       records.set(uid, record);
       return record;

@@ -26,7 +26,7 @@ export function conditionsOfCard(observed: Observed, verdict: SignatureVerdict):
  */
 function urlCondition(observed: Observed): DesiredCondition | undefined {
   const { assessment, previousStatus, endpointResult, services = [] } = observed;
-  if (endpointResult === undefined || !('found' in endpointResult)) return repeated('Reachable', observed);
+  if (endpointResult === undefined || !('found' in endpointResult)) return carriedOver('Reachable', observed);
   const stored = assessment?.kind === 'read' ? assessment.document : previousStatus;
   return reachableCondition(stored, endpointResult.found[0], services);
 }
@@ -68,7 +68,7 @@ function verifiedCondition(observed: Observed, verdict: SignatureVerdict): Desir
     case 'off':
       return undefined;
     case 'previous':
-      return repeated('Verified', observed);
+      return carriedOver('Verified', observed);
     case 'closed':
       return isFalse('Verified', verdict.reason, verdict.message);
     default: {
@@ -82,8 +82,8 @@ function verifiedCondition(observed: Observed, verdict: SignatureVerdict): Desir
 }
 
 function boundCondition(observed: Observed, verdict: SignatureVerdict): DesiredCondition | undefined {
-  if (!observed.binding.isAsked) return undefined;
-  if (verdict.kind === 'previous') return repeated('Bound', observed);
+  if (!observed.binding.hasBoundCondition) return undefined;
+  if (verdict.kind === 'previous') return carriedOver('Bound', observed);
   if (verdict.kind === 'off') return isFalse('Bound', 'NoIdentity', 'Signatures are not verified in this install.');
   if (verdict.kind === 'closed') return isFalse('Bound', 'NoIdentity', verdict.message);
   const { reason, message } = verdict.signature.binding;
@@ -91,7 +91,7 @@ function boundCondition(observed: Observed, verdict: SignatureVerdict): DesiredC
 }
 
 /** Returns the previous condition of this type. Its audit prefix is removed, because the mode may have changed. */
-function repeated(type: string, { previousStatus }: Observed): DesiredCondition | undefined {
+function carriedOver(type: string, { previousStatus }: Observed): DesiredCondition | undefined {
   const old = previousCondition(previousStatus, type);
   if (old === undefined) return undefined;
   const message = old.message.startsWith(audit) ? old.message.slice(audit.length) : old.message;

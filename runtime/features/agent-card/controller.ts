@@ -17,24 +17,24 @@ import { agentRuntimes } from '../../workload/watches.ts';
 import { createCardStore } from './card-store.ts';
 import { decide, release } from './decide.ts';
 import { createFetchTracker } from './fetching/fetch-status.ts';
-import { ours } from './foreign-status.ts';
+import { ownConditionTypes } from './foreign-status.ts';
 import { verifiedPods } from './labelled-pods.ts';
 import { countCards, watchBundle, withMetrics } from './metrics.ts';
-import { type Observing, observe } from './observe.ts';
+import { type ObserveOptions, observe } from './observe.ts';
 import type { Observed, Policy } from './observed.ts';
 import { decideLabel, type LabelOrigin, labelOriginOf, labelTriggers } from './orphaned-label.ts';
 import { goneTrigger, triggers } from './triggers.ts';
 import { cardVerdictOf } from './verdict.ts';
 import { assess } from './verification/assess.ts';
 import { createTrustDomains } from './verification/identity-binding.ts';
-import { type BundlePlace, createBundleReader, trustBundleWatch } from './verification/trust-bundle-configmap.ts';
+import { type BundleLocation, createBundleReader, trustBundleWatch } from './verification/trust-bundle-configmap.ts';
 
 export interface VerificationOptions extends Policy {
   /** The trust domain of accepted signers. If empty, `spiffe.trustDomain` of the platform configuration is used. */
   readonly trustDomain: string;
   /** The binding scope for cards that set none. */
   readonly scope: BindingScope;
-  readonly bundle: BundlePlace;
+  readonly bundle: BundleLocation;
   /** The number of sync periods without a response from the agent after which its verdict is withdrawn. */
   readonly verdictSyncPeriods: number;
 }
@@ -78,7 +78,7 @@ export function createAgentCardController(options: AgentCardOptions): Controller
   const bundles = trustBundle && createBundleReader(bundle, trustBundle, now);
   const fetches = createFetchTracker({ poller, verdictSyncPeriods, now });
   const cards = createCardStore(withMetrics(assess, metrics, monotonicMs));
-  const observing: Observing = {
+  const observing: ObserveOptions = {
     policy: { isRequired, isAudit, profiles },
     fetches,
     cards,
@@ -98,7 +98,7 @@ export function createAgentCardController(options: AgentCardOptions): Controller
     name: 'agentcard',
     fieldManager: fieldManagers.agentCard,
     primary: agentCards,
-    conditionTypes: options.enforcesPolicies === false ? Object.keys(agentCardReasons) : ours,
+    conditionTypes: options.enforcesPolicies === false ? Object.keys(agentCardReasons) : ownConditionTypes,
     optional: [
       ...workloadRows.map((row) => row.watch),
       ...(trustBundle === undefined ? [] : ([trustBundle, observing.quarantine] as Watch[])),

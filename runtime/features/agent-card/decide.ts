@@ -57,16 +57,16 @@ function refreshAt({ card, fetchStatus }: Observed, status: AgentCardStatus): nu
  */
 function labelPatches(observed: Observed, verdict: SignatureVerdict): readonly MergePatch[] {
   const { ofPreviousTarget, labelTargets, strays, obstacle } = observed;
-  const isOthers = obstacle?.reason === 'DuplicateTarget';
-  if (isOthers) return labelRemovals(ofPreviousTarget);
-  if (!isLabelled(observed, verdict)) return labelRemovals([...ofPreviousTarget, ...strays, ...labelTargets]);
+  const isDuplicate = obstacle?.reason === 'DuplicateTarget';
+  if (isDuplicate) return labelRemovals(ofPreviousTarget);
+  if (!shouldBeLabelled(observed, verdict)) return labelRemovals([...ofPreviousTarget, ...strays, ...labelTargets]);
   const missing = labelTargets
     .filter(({ value }) => value !== 'true')
     .map(({ ref }) => verifiedLabelPatch(ref, 'true'));
   return [...labelRemovals(ofPreviousTarget), ...missing];
 }
 
-function isLabelled({ policy }: Observed, verdict: SignatureVerdict): boolean {
+function shouldBeLabelled({ policy }: Observed, verdict: SignatureVerdict): boolean {
   return policy.isRequired && !policy.isAudit && verdict.kind !== 'off' && verdict.isVerified;
 }
 

@@ -14,7 +14,7 @@ interface Row {
   readonly reason?: string;
   readonly action: string;
   /** If true, no event is emitted when the condition first appears, because this reason is normal for a new card. */
-  readonly onlyLater?: boolean;
+  readonly skipsFirst?: boolean;
 }
 
 /** The first row that matches a condition's type and reason is used. */
@@ -22,13 +22,13 @@ const rows: readonly Row[] = [
   { type: 'Synced', reasons: ['CardSynced'], event: 'Normal', action: 'FetchCard' },
   { type: 'Synced', reasons: ['Fetching'], action: 'FetchCard' },
   { type: 'Synced', reasons: fetchReasons, event: 'Warning', action: 'FetchCard' },
-  { type: 'Synced', reasons: ['WorkloadNotReady'], event: 'Warning', action: 'FindAgent', onlyLater: true },
+  { type: 'Synced', reasons: ['WorkloadNotReady'], event: 'Warning', action: 'FindAgent', skipsFirst: true },
   { type: 'Synced', event: 'Warning', action: 'FindAgent' },
   { type: 'Verified', reasons: ['SignatureVerified'], event: 'Normal', action: 'VerifySignature' },
   { type: 'Verified', reasons: ['NotFetched'], action: 'VerifySignature' },
   { type: 'Verified', reasons: ['NotBound'], event: 'Warning', reason: 'BindingFailed', action: 'EvaluateBinding' },
   { type: 'Verified', event: 'Warning', action: 'VerifySignature' },
-  { type: 'Bound', reasons: ['Bound'], event: 'Normal', action: 'EvaluateBinding', onlyLater: true },
+  { type: 'Bound', reasons: ['Bound'], event: 'Normal', action: 'EvaluateBinding', skipsFirst: true },
   { type: 'Bound', reasons: ['NoIdentity'], action: 'EvaluateBinding' },
   { type: 'Bound', event: 'Warning', reason: 'BindingFailed', action: 'EvaluateBinding' },
   { type: 'Reachable', event: 'Warning', action: 'CheckUrl' },
@@ -45,7 +45,7 @@ export function conditionEvents(before: AgentCardStatus | undefined, after: Agen
     if (condition.reason === 'NotBound' && isBindingReported) return [];
     return eventsOf(condition, old.get(condition.type));
   });
-  return [...changed(before, after), ...events];
+  return [...cardChangedEvents(before, after), ...events];
 }
 
 function eventsOf(condition: Condition, old: Condition | undefined): readonly KubeEvent[] {
@@ -58,11 +58,11 @@ function eventsOf(condition: Condition, old: Condition | undefined): readonly Ku
 }
 
 function isChanged(row: Row, old: Condition | undefined, now: Condition): boolean {
-  if (old === undefined) return row.onlyLater !== true;
+  if (old === undefined) return row.skipsFirst !== true;
   return old.reason !== now.reason;
 }
 
-function changed(before: AgentCardStatus | undefined, after: AgentCardStatus): readonly KubeEvent[] {
+function cardChangedEvents(before: AgentCardStatus | undefined, after: AgentCardStatus): readonly KubeEvent[] {
   const { cardHash: old } = before ?? {};
   const { cardHash: now } = after;
   if (old === undefined || now === undefined || old === now) return [];

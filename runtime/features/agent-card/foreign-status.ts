@@ -13,7 +13,9 @@ type Members = Readonly<Record<string, unknown>>;
 
 const members = Object.keys(AgentCardStatus.properties).filter((name) => name !== 'conditions');
 /** The condition types that this controller owns. */
-export const ours: readonly string[] = Object.keys(agentCardReasons).filter((type) => type !== 'NetworkPolicyReady');
+export const ownConditionTypes: readonly string[] = Object.keys(agentCardReasons).filter(
+  (type) => type !== 'NetworkPolicyReady',
+);
 
 /**
  * Returns a merge patch that removes the foreign fields and conditions. Server-side apply cannot do this, because it
@@ -22,17 +24,20 @@ export const ours: readonly string[] = Object.keys(agentCardReasons).filter((typ
  */
 export function foreignRemovals({ metadata, status = {} }: AgentCard, desired: AgentCardStatus): readonly MergePatch[] {
   const { conditions = [] } = status;
-  const stated = new Map((desired.conditions ?? []).map((condition) => [condition.type, condition]));
-  if ([...stated.values()].some((condition) => !isApplied(condition, conditions))) return [];
+  const desiredByType = new Map((desired.conditions ?? []).map((condition) => [condition.type, condition]));
+  if ([...desiredByType.values()].some((condition) => !isApplied(condition, conditions))) return [];
   const removed = extraFields(status, desired);
-  const left = conditions.filter(({ type }) => !ours.includes(type) || stated.has(type));
-  const isLeft = left.length === conditions.length;
-  if (removed === undefined && isLeft) return [];
+  const keptConditions = conditions.filter(({ type }) => !ownConditionTypes.includes(type) || desiredByType.has(type));
+  const keepsAllConditions = keptConditions.length === conditions.length;
+  if (removed === undefined && keepsAllConditions) return [];
   const { namespace, name = '', uid, resourceVersion } = metadata;
   const target = { kind: kinds.agentCard, namespace, name, uid };
   // The patch replaces the whole list of conditions. The resourceVersion makes it fail if a condition was added
   // meanwhile.
-  const body = { metadata: { resourceVersion }, status: { ...removed, ...(isLeft ? {} : { conditions: left }) } };
+  const body = {
+    metadata: { resourceVersion },
+    status: { ...removed, ...(keepsAllConditions ? {} : { conditions: keptConditions }) },
+  };
   return [{ target, subresource: 'status', body }];
 }
 
@@ -47,11 +52,11 @@ function isApplied(wanted: Condition, conditions: readonly Condition[]): boolean
  */
 function extraFields(status: AgentCardStatus, desired: AgentCardStatus): Members | undefined {
   const entries = members.flatMap((name): readonly (readonly [string, unknown])[] => {
-    const [there, wanted] = [member(status, name), member(desired, name)];
-    if (there === undefined) return [];
+    const [actual, wanted] = [member(status, name), member(desired, name)];
+    if (actual === undefined) return [];
     if (wanted === undefined) return [[name, null]];
-    if (name === 'card' || !isObject(there) || !isObject(wanted)) return [];
-    const inside = Object.keys(there).filter((key) => wanted[key] === undefined);
+    if (name === 'card' || !isObject(actual) || !isObject(wanted)) return [];
+    const inside = Object.keys(actual).filter((key) => wanted[key] === undefined);
     return inside.length === 0 ? [] : [[name, Object.fromEntries(inside.map((key) => [key, null]))]];
   });
   return entries.length === 0 ? undefined : Object.fromEntries(entries);

@@ -6,14 +6,14 @@
 import type { AgentCard } from '../../api/agent-card.ts';
 import type { Metrics } from '../../engine/types.ts';
 import type { AttemptResult } from '../../polling/poller.ts';
-import type { Assessment, Judge } from './verification/assess.ts';
+import type { Assessment, Assessor } from './verification/assess.ts';
 import type { BundleReader } from './verification/trust-bundle-configmap.ts';
 
 const provider = 'x5c';
 const bindingReasons = { TrustDomainMismatch: 'trust-domain-mismatch', WorkloadMismatch: 'workload-mismatch' } as const;
 
 /** Wraps an assessor so that each signature verification is counted and timed. */
-export function withMetrics(judge: Judge, metrics: Metrics, monotonicMs: () => number): Judge {
+export function withMetrics(assessor: Assessor, metrics: Metrics, monotonicMs: () => number): Assessor {
   const total = metrics.counter<'provider' | 'result'>({
     name: 'a2a_signature_verification_total',
     help: 'Verifications of agent cards: valid, or invalid for whatever reason.',
@@ -31,7 +31,7 @@ export function withMetrics(judge: Judge, metrics: Metrics, monotonicMs: () => n
   });
   return (body, rules, now) => {
     const begun = monotonicMs();
-    const assessment = judge(body, rules, now);
+    const assessment = assessor(body, rules, now);
     if (rules === undefined) return assessment;
     duration.observe({ provider }, (monotonicMs() - begun) / 1000);
     const error = errorOf(assessment);

@@ -30,7 +30,7 @@ import { verifyStoredCard } from './verification/assessment-cache.ts';
 import { bindingPolicyOf, expectedIdentity, type InstallBinding } from './verification/identity-binding.ts';
 import type { TrustBundleState } from './verification/trust-bundle-configmap.ts';
 
-export interface Observing {
+export interface ObserveOptions {
   readonly policy: Policy;
   readonly fetches: FetchTracker;
   readonly cards: CardStore;
@@ -43,52 +43,59 @@ export interface Observing {
   readonly now: () => Date;
 }
 
-export async function observe(card: AgentCard, context: ObserveContext, by: Observing): Promise<Observed> {
+export async function observe(card: AgentCard, context: ObserveContext, options: ObserveOptions): Promise<Observed> {
   const { reader } = context;
   const facts = factsOf(card, reader);
   const { namespace = '' } = card.metadata;
   const workload = 'found' in facts.target ? facts.target.found : undefined;
   const known = {
     ...facts,
-    policy: by.policy,
-    previousStatus: by.cards.of(card).previous.of(card, by.now()),
+    policy: options.policy,
+    previousStatus: options.cards.of(card).previous.of(card, options.now()),
     obstacle: obstacleOf(facts),
-    binding: bindingPolicyOf(card, workload, by.installBindingOf(reader, namespace)),
-    bundle: by.bundleOf?.(reader),
+    binding: bindingPolicyOf(card, workload, options.installBindingOf(reader, namespace)),
+    bundle: options.bundleOf?.(reader),
   };
-  const seen: Seen = { ...known, previousSignature: previousSignatureOf(known, by) };
-  const fetchStatus = fetchStatusOf(seen, by);
-  const isOthers = seen.winner !== undefined && card.metadata.deletionTimestamp === undefined;
+  const state: BeforeFetch = { ...known, previousSignature: previousSignatureOf(known, options) };
+  const fetchStatus = fetchStatusOf(state, options);
+  const isDuplicate = state.winner !== undefined && card.metadata.deletionTimestamp === undefined;
   return {
-    ...seen,
+    ...state,
     fetchStatus,
-    quarantine: quarantineReasonOf(reader, by.quarantine, {
+    quarantine: quarantineReasonOf(reader, options.quarantine, {
       namespace,
       runtime: facts.runtime,
       workload: targetOf(card),
     }),
-    blockingAdvice: fetchStatus.failure?.reason === 'Timeout' ? await blockingAdviceOf(seen, context, by) : undefined,
-    assessment: assessmentOf(seen, fetchStatus, by),
-    ...(workload === undefined || isOthers ? noPods : labelledPodsOf(reader, workload)),
+    blockingAdvice:
+      fetchStatus.failure?.reason === 'Timeout' ? await blockingAdviceOf(state, context, options) : undefined,
+    assessment: assessmentOf(state, fetchStatus, options),
+    ...(workload === undefined || isDuplicate ? noPods : labelledPodsOf(reader, workload)),
     ofPreviousTarget: previousTargetLabels(card, reader),
   };
 }
 
 /** Lists the NetworkPolicies from the API server, because few cards need them. If that fails, the advice is omitted. */
-async function blockingAdviceOf(seen: Seen, { live }: ObserveContext, by: Observing): Promise<string | undefined> {
-  const { target, endpointResult } = seen;
+async function blockingAdviceOf(
+  state: BeforeFetch,
+  { live }: ObserveContext,
+  options: ObserveOptions,
+): Promise<string | undefined> {
+  const { target, endpointResult } = state;
   if (!('found' in target)) return undefined;
   if (endpointResult === undefined || !('found' in endpointResult)) return undefined;
   const { namespace, templateLabels: labels } = target.found;
   const [{ port }] = endpointResult.found;
   const policies = await live.list(kinds.networkPolicy, { namespace }).catch(() => undefined);
-  return policies && blockingAdvice(policies, { namespace, labels, port, operatorNamespace: by.operatorNamespace });
+  return (
+    policies && blockingAdvice(policies, { namespace, labels, port, operatorNamespace: options.operatorNamespace })
+  );
 }
 
 const noPods: LabelledPods = { labelTargets: [], strays: [] };
 
 /** The part of `Observed` that does not depend on the agent's response. */
-type Seen = Facts &
+type BeforeFetch = Facts &
   Pick<Observed, 'policy' | 'previousStatus' | 'previousSignature' | 'obstacle' | 'binding' | 'bundle'>;
 
 function factsOf(card: AgentCard, reader: Reader): Facts {
@@ -132,8 +139,8 @@ function endpointsOf(reader: Reader, workload: Workload): Pick<Facts, 'endpointR
 }
 
 /** Starts or continues polling. A final obstacle discards the fetch state, but an unreachable agent keeps it. */
-function fetchStatusOf(seen: Seen, { fetches, now }: Observing): FetchStatus {
-  const { card, obstacle, target, endpointResult } = seen;
+function fetchStatusOf(state: BeforeFetch, { fetches, now }: ObserveOptions): FetchStatus {
+  const { card, obstacle, target, endpointResult } = state;
   const { uid = '', deletionTimestamp } = card.metadata;
   if (deletionTimestamp !== undefined || obstacle?.isFinal === true) {
     fetches.forget(uid);
@@ -143,8 +150,8 @@ function fetchStatusOf(seen: Seen, { fetches, now }: Observing): FetchStatus {
   return fetches.with(card, {
     workload: 'found' in target ? target.found.uid : undefined,
     endpoints: endpointResult !== undefined && 'found' in endpointResult ? endpointResult.found : undefined,
-    isNew: !isFirst || !isUpToDate(seen, now()),
-    silentSince: isFirst ? silentSince(seen, now()) : undefined,
+    isNew: !isFirst || !isUpToDate(state, now()),
+    silentSince: isFirst ? silentSince(state, now()) : undefined,
   });
 }
 
@@ -152,38 +159,41 @@ function fetchStatusOf(seen: Seen, { fetches, now }: Observing): FetchStatus {
  * Returns when the agent stopped responding to a previous operator, so that a restart does not extend its verdict. That
  * is when Synced became False, since any later response would have changed the condition.
  */
-function silentSince(seen: Seen, now: Date): Date | undefined {
-  const synced = previousCondition(seen.previousStatus, 'Synced');
-  if (synced?.status !== 'False' || !isStillValid(seen, now)) return undefined;
+function silentSince(state: BeforeFetch, now: Date): Date | undefined {
+  const synced = previousCondition(state.previousStatus, 'Synced');
+  if (synced?.status !== 'False' || !isStillValid(state, now)) return undefined;
   // A time in the future must be forged. Cap it, so that it cannot postpone the deadline.
   return new Date(Math.min(now.getTime(), Date.parse(synced.lastTransitionTime)));
 }
 
 /** Returns whether the previous status is up to date, in which case the first fetch is not urgent. */
-function isUpToDate(seen: Seen, now: Date): boolean {
-  const { card, previousStatus } = seen;
+function isUpToDate(state: BeforeFetch, now: Date): boolean {
+  const { card, previousStatus } = state;
   const isSynced = previousCondition(previousStatus, 'Synced')?.status === 'True';
   if (!isSynced || previousStatus.observedGeneration !== card.metadata.generation) return false;
-  return !seen.policy.isRequired || isStillValid(seen, now);
+  return !state.policy.isRequired || isStillValid(state, now);
 }
 
-function assessmentOf(seen: Seen, fetchStatus: FetchStatus, by: Observing): Assessment | undefined {
-  const { served } = by.cards.of(seen.card);
+function assessmentOf(state: BeforeFetch, fetchStatus: FetchStatus, options: ObserveOptions): Assessment | undefined {
+  const { served } = options.cards.of(state.card);
   if (fetchStatus === neverFetched) served.clear();
   if (fetchStatus.received === undefined) return undefined;
-  const request = { received: fetchStatus.received, rules: rulesOf(seen), now: by.now() };
+  const request = { received: fetchStatus.received, rules: rulesOf(state), now: options.now() };
   const { assessment, needsBody } = served.of(request);
-  if (needsBody) by.fetches.askAgain(seen.card);
+  if (needsBody) options.fetches.refetch(state.card);
   return assessment;
 }
 
 /** Verifies the card in the previous status, but only if the result can affect the verdict. */
-function previousSignatureOf(known: Omit<Seen, 'previousSignature'>, by: Observing): Observed['previousSignature'] {
+function previousSignatureOf(
+  known: Omit<BeforeFetch, 'previousSignature'>,
+  options: ObserveOptions,
+): Observed['previousSignature'] {
   const { card, previousStatus } = known;
-  const { stored } = by.cards.of(card);
+  const { stored } = options.cards.of(card);
   const rules = rulesOf(known);
-  if (rules !== undefined && !by.fetches.hasAnswered(card) && mayBeStillValid(known)) {
-    return verifyStoredCard(stored, previousStatus, { rules, now: by.now() });
+  if (rules !== undefined && !options.fetches.hasAnswered(card) && mayBeStillValid(known)) {
+    return verifyStoredCard(stored, previousStatus, { rules, now: options.now() });
   }
   stored.clear();
   return undefined;
@@ -192,7 +202,7 @@ function previousSignatureOf(known: Omit<Seen, 'previousSignature'>, by: Observi
 /**
  * Returns undefined if verification is off or the trust bundle is unusable. The card is then parsed but not verified.
  */
-function rulesOf({ policy, bundle, binding }: Omit<Seen, 'previousSignature'>): VerificationRules | undefined {
+function rulesOf({ policy, bundle, binding }: Omit<BeforeFetch, 'previousSignature'>): VerificationRules | undefined {
   if (!policy.isRequired || bundle?.kind !== 'usable') return undefined;
   return { bundle: bundle.bundle, ...expectedIdentity(binding), profiles: policy.profiles };
 }

@@ -20,7 +20,7 @@ import { isSetByOperator, labelledPods, verifiedLabelPatch, verifiedPods } from 
 export interface LabelOrigin {
   readonly pod: ObjectRef;
   /** True if an AgentCard targets the pod's workload, so that the AgentCard controller manages this pod's label. */
-  readonly isVouchedFor: boolean;
+  readonly isCoveredByCard: boolean;
   /** True if the operator set the label. */
   readonly isOurs: boolean;
 }
@@ -29,19 +29,20 @@ export function labelOriginOf(pod: KubeObject, reader: Reader): LabelOrigin {
   const { namespace = '', name = '', uid } = pod.metadata;
   const ref: ObjectRef = { kind: verifiedPods.kind, namespace, name, uid };
   const target = workloadRefOf(pod, reader);
-  const isVouchedFor = target !== undefined && isTarget(target, namespace, reader) && isFound(pod, target, reader);
-  return { pod: ref, isVouchedFor, isOurs: isSetByOperator(pod) };
+  const isCoveredByCard =
+    target !== undefined && hasCard(target, namespace, reader) && belongsToTarget(pod, target, reader);
+  return { pod: ref, isCoveredByCard, isOurs: isSetByOperator(pod) };
 }
 
 /**
  * Returns whether any card targets the workload. Cards that are being deleted are ignored, because their verdict has
  * ended.
  */
-function isTarget(target: TargetRef, namespace: string, reader: Reader): boolean {
-  return cardsOf(reader, namespace, target).some(isStaying);
+function hasCard(target: TargetRef, namespace: string, reader: Reader): boolean {
+  return cardsOf(reader, namespace, target).some(isNotDeleted);
 }
 
-function isStaying({ metadata }: KubeObject): boolean {
+function isNotDeleted({ metadata }: KubeObject): boolean {
   return metadata.deletionTimestamp === undefined;
 }
 
@@ -62,7 +63,7 @@ const jobs = workloadRows.find(({ kind }) => kind === 'Job')?.watch;
  * Returns whether the pod belongs to the target. If the target cannot be read now, assumes that it does, so the label
  * stays.
  */
-function isFound(pod: KubeObject, target: TargetRef, reader: Reader): boolean {
+function belongsToTarget(pod: KubeObject, target: TargetRef, reader: Reader): boolean {
   const workload = lookUpTarget(reader, pod.metadata.namespace ?? '', target);
   if ('unreadable' in workload) return true;
   const [owner = ''] = controllerUid(pod);
@@ -70,8 +71,8 @@ function isFound(pod: KubeObject, target: TargetRef, reader: Reader): boolean {
 }
 
 /** Removing the operator's own label is routine. Only a forged label gets an event. */
-export function decideLabel({ pod, isVouchedFor, isOurs }: LabelOrigin): Plan {
-  if (isVouchedFor) return {};
+export function decideLabel({ pod, isCoveredByCard, isOurs }: LabelOrigin): Plan {
+  if (isCoveredByCard) return {};
   if (isOurs) return { patch: [verifiedLabelPatch(pod, null)] };
   const note = `No AgentCard answers for this pod, so the label ${labels.signatureVerified}, which somebody else has set, was removed. Only the operator sets it, on pods of a workload whose card is verified.`;
   return {
@@ -111,7 +112,7 @@ function ofCard({ old, now }: Change<AgentCard>, reader: Reader): readonly Objec
   if (old === undefined || ref === undefined) return [];
   const next = now && targetOf(now);
   const isSame = next !== undefined && targetIndex(next) === targetIndex(ref);
-  if (isSame && now !== undefined && isStaying(old) === isStaying(now)) return [];
+  if (isSame && now !== undefined && isNotDeleted(old) === isNotDeleted(now)) return [];
   const target = lookUpTarget(reader, old.metadata.namespace ?? '', ref);
   return 'found' in target ? labelledPods(reader, target.found).map(keyOf) : [];
 }

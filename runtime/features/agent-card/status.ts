@@ -9,9 +9,9 @@ import { kubeTime } from '../../encoding/time.ts';
 import { judgedPart } from '../../workload/cards/verdicts.ts';
 import { conditionsOfCard } from './conditions.ts';
 import { periodOf, refreshMs } from './fetching/sync-period.ts';
-import { ours } from './foreign-status.ts';
+import { ownConditionTypes } from './foreign-status.ts';
 import type { Observed } from './observed.ts';
-import type { SignatureVerdict, Valid } from './verdict.ts';
+import type { SignatureVerdict, ValidSignature } from './verdict.ts';
 
 export function statusOf(observed: Observed, verdict: SignatureVerdict, now: Date): AgentCardStatus {
   const desiredConditions = conditionsOfCard(observed, verdict);
@@ -65,7 +65,7 @@ function verdictMembers(
   }
 }
 
-function signatureMembers(signature: Valid): AgentCardStatus {
+function signatureMembers(signature: ValidSignature): AgentCardStatus {
   const { keyId, spiffeId, algorithm, profile, expires, unsigned } = signature;
   const pointers = unsigned.slice(0, 64).map((pointer) => plainText(pointer, 1_024));
   return {
@@ -103,7 +103,7 @@ function lastSync(observed: Observed, next: AgentCardStatus, now: Date): string 
  */
 function fingerprint(status: AgentCardStatus | undefined): string {
   const { lastSyncTime: _, conditions = [], card, ...rest } = status ?? {};
-  const own = conditions.filter(({ type }) => ours.includes(type)).map(reported);
+  const own = conditions.filter(({ type }) => ownConditionTypes.includes(type)).map(reported);
   return canonicalJson(JSON.parse(JSON.stringify({ ...rest, conditions: own, signatures: card?.['signatures'] })));
 }
 

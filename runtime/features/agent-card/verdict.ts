@@ -12,12 +12,12 @@ import { type CardVerdict, judgedPart } from '../../workload/cards/verdicts.ts';
 import type { Observed } from './observed.ts';
 import { previousCondition } from './previous-status.ts';
 
-export type Valid = Extract<Verification, { readonly isValid: true }>;
+export type ValidSignature = Extract<Verification, { readonly isValid: true }>;
 
 export type SignatureVerdict =
   /** Signature verification is off. */
   | { readonly kind: 'off' }
-  | { readonly kind: 'signed'; readonly signature: Valid; readonly isVerified: boolean }
+  | { readonly kind: 'signed'; readonly signature: ValidSignature; readonly isVerified: boolean }
   /** The card is not verified. `reason` and `message` go into the Verified condition. */
   | { readonly kind: 'closed'; readonly reason: string; readonly message: string; readonly isVerified: false }
   /** An earlier process rejected the card, and the agent has not responded since. */
@@ -29,7 +29,12 @@ export type SignatureVerdict =
  */
 export function signatureVerdictOf(observed: Observed, now: Date): SignatureVerdict {
   if (!observed.policy.isRequired) return { kind: 'off' };
-  return impossible(observed) ?? judged(observed, now) ?? fromPreviousStatus(observed, now) ?? unknown(observed);
+  return (
+    overridingVerdict(observed) ??
+    fromAssessment(observed, now) ??
+    fromPreviousStatus(observed, now) ??
+    withoutAssessment(observed)
+  );
 }
 
 /** Returns the verdict in the form that the network policy controller reads. */
@@ -56,7 +61,13 @@ const closed = (reason: string, message: string): SignatureVerdict => ({
 });
 
 /** Returns a negative verdict if something rules out verification, however good the signature is. */
-function impossible({ obstacle, bundle, binding, fetchStatus, quarantine }: Observed): SignatureVerdict | undefined {
+function overridingVerdict({
+  obstacle,
+  bundle,
+  binding,
+  fetchStatus,
+  quarantine,
+}: Observed): SignatureVerdict | undefined {
   if (quarantine !== undefined) return closed('Quarantined', `The agent is in quarantine: ${quarantine}.`);
   if (obstacle?.isFinal === true) return closed('NotFetched', `No card is fetched: ${obstacle.message}`);
   if (bundle?.kind === 'unavailable') {
@@ -74,7 +85,7 @@ const lost = closed(
   'The agent has not served its card for too long, so its last verdict does not stand any more. Condition Synced says why.',
 );
 
-function judged({ assessment, binding }: Observed, now: Date): SignatureVerdict | undefined {
+function fromAssessment({ assessment, binding }: Observed, now: Date): SignatureVerdict | undefined {
   if (assessment === undefined) return undefined;
   if (assessment.kind === 'refused')
     return closed(conditionReason(assessment.signatureReason), sentence(assessment.detail));
@@ -126,7 +137,7 @@ export function isStillValid(observed: PreviousVerdict, now: Date): boolean {
   return stillValidSignature(observed, now) !== undefined;
 }
 
-function stillValidSignature(observed: PreviousVerdict, now: Date): Valid | undefined {
+function stillValidSignature(observed: PreviousVerdict, now: Date): ValidSignature | undefined {
   const { previousStatus, previousSignature: signature, binding } = observed;
   if (signature?.isValid !== true || now.getTime() > signature.expires.getTime()) return undefined;
   if (!signature.isBound && binding.isStrict) return undefined;
@@ -163,7 +174,7 @@ function isOfThisWorkload({ target, policy }: Pick<PreviousVerdict, 'target' | '
   return 'found' in target && (policy.isAudit || target.found.labels[labels.signatureVerified] === 'true');
 }
 
-function unknown({ fetchStatus, previousStatus }: Observed): SignatureVerdict {
+function withoutAssessment({ fetchStatus, previousStatus }: Observed): SignatureVerdict {
   if (fetchStatus.isLost && previousStatus.cardHash !== undefined) return lost;
   if (fetchStatus.received === undefined) return closed('NotFetched', 'No card has been fetched yet.');
   return closed('NotFetched', 'The card is large and must be fetched anew before it can be judged.');

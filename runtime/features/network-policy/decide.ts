@@ -23,11 +23,11 @@ export function decide(observed: Observed, now: Date): Plan<AgentCardStatus> {
   // moment.
   const mine = own.filter((policy) => !awaited.has(policy.metadata.name ?? ''));
   const others = mine.filter(({ metadata }) => metadata.name !== name);
-  if (!observed.counts) return withdrawal(observed, others);
+  if (!observed.takesPrecedence) return withdrawal(observed, others);
   const { condition, policy, isWithdrawn = false, afterMs } = desiredPolicyOf(observed, now);
   const previous = card.status?.conditions?.filter(({ type }) => type === conditionType);
   return {
-    ...(policy === undefined ? {} : written(policy, observed.policy)),
+    ...(policy === undefined ? {} : policyWrite(policy, observed.policy)),
     remove: (isWithdrawn ? mine : others).map(refOf),
     status: { conditions: stampConditions([condition], now, card.metadata.generation) },
     events: conditionEvents(previous?.[0], condition),
@@ -40,12 +40,12 @@ export function decide(observed: Observed, now: Date): Plan<AgentCardStatus> {
  * does not remove a reference that another manager set. Such a reference is therefore replaced by a patch first, and
  * the next reconcile applies the policy.
  */
-function written(facts: PolicyFacts, there: NetworkPolicy | undefined): Pick<Plan, 'apply' | 'patch'> {
+function policyWrite(facts: PolicyFacts, existing: NetworkPolicy | undefined): Pick<Plan, 'apply' | 'patch'> {
   const fragment = networkPolicy(facts);
-  if (there === undefined || !isControlledByOther(there, facts.card.metadata.uid)) return { apply: [fragment] };
-  const { resourceVersion } = there.metadata;
+  if (existing === undefined || !isControlledByOther(existing, facts.card.metadata.uid)) return { apply: [fragment] };
+  const { resourceVersion } = existing.metadata;
   const { ownerReferences } = fragment.body.metadata;
-  return { patch: [{ target: refOf(there), body: { metadata: { ownerReferences, resourceVersion } } }] };
+  return { patch: [{ target: refOf(existing), body: { metadata: { ownerReferences, resourceVersion } } }] };
 }
 
 export function release({ own }: Observed): Plan<AgentCardStatus> {

@@ -41,7 +41,7 @@ export function desiredPolicyOf(observed: Observed, now: Date): DesiredPolicy {
   if (policy !== undefined && !isOurs) return notOurs(policy);
   const selection = selectionOf(observed);
   if ('condition' in selection) return selection;
-  const outcome = judged(observed, selection, now);
+  const outcome = policyForVerdict(observed, selection, now);
   return usesHostNetwork(observed.target) ? { ...outcome, condition: unenforced(observed) } : outcome;
 }
 
@@ -86,14 +86,14 @@ function obstacle(
  * Returns the selector of the pods that the policy applies to, or the result that explains why there is no selector.
  */
 function selectionOf(observed: Observed): LabelSelector | DesiredPolicy {
-  const { card, target, holder, name, policySettings } = observed;
+  const { card, target, otherOwner, name, policySettings } = observed;
   if ('unsupported' in target) return obstacle('TargetUnsupported', `${target.unsupported}.`, { isWithdrawn: true });
   const { kind, name: workload } = card.spec.targetRef;
   const selector = 'found' in target ? selectorOf(target.found) : existingSelector(observed);
   if (selector === undefined) return unselected(observed);
   if (isEverything(selector)) return withoutSelector(kind, workload);
-  if (holder !== undefined && !isForUs(observed, selector)) {
-    const message = `NetworkPolicy ${name} is still that of AgentCard ${holder.metadata.name ?? ''}; it is waited for.`;
+  if (otherOwner !== undefined && !mayTakeOver(observed, selector)) {
+    const message = `NetworkPolicy ${name} is still that of AgentCard ${otherOwner.metadata.name ?? ''}; it is waited for.`;
     return obstacle('NameHeld', message, { afterMs: requeueMs });
   }
   const isOperator =
@@ -104,8 +104,8 @@ function selectionOf(observed: Observed): LabelSelector | DesiredPolicy {
 }
 
 /** Pods may outlive their workload, so the existing policy keeps its selector and still follows the verdict. */
-function existingSelector({ card, policy, holder }: Observed): LabelSelector | undefined {
-  const isHeldByOther = holder !== undefined && !isSameTarget(holder.spec.targetRef, card.spec.targetRef);
+function existingSelector({ card, policy, otherOwner }: Observed): LabelSelector | undefined {
+  const isHeldByOther = otherOwner !== undefined && !isSameTarget(otherOwner.spec.targetRef, card.spec.targetRef);
   return isHeldByOther ? undefined : policy?.spec?.podSelector;
 }
 
@@ -125,13 +125,13 @@ function withoutSelector(kind: string, name: string): DesiredPolicy {
  * Returns whether this card may take over another card's policy. It may if both cards have the same target, or if the
  * policy already selects this card's pods.
  */
-function isForUs({ card, holder, policy }: Observed, selector: LabelSelector): boolean {
-  const ref = holder?.spec.targetRef;
+function mayTakeOver({ card, otherOwner, policy }: Observed, selector: LabelSelector): boolean {
+  const ref = otherOwner?.spec.targetRef;
   if (ref !== undefined && isSameTarget(ref, card.spec.targetRef)) return true;
   return isSameSelector(policy?.spec?.podSelector, selector);
 }
 
-function judged(observed: Observed, podSelector: LabelSelector, now: Date): DesiredPolicy {
+function policyForVerdict(observed: Observed, podSelector: LabelSelector, now: Date): DesiredPolicy {
   const { card, name, policy, policySettings, problems } = observed;
   const isMine = policy !== undefined && controllingCard(policy)?.uid === card.metadata.uid;
   const opened = isMine ? openedFor(policy) : undefined;

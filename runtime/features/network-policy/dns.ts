@@ -31,13 +31,13 @@ const cachePods = podsLabelled(dnsPodLabels.cache);
 /** Cloud DNS is served at the address of the metadata server. No other port of that address may be opened. */
 const metadataServer: NetworkPolicyPeer = { ipBlock: { cidr: '169.254.169.254/32' } };
 
-interface Places {
+interface DnsPeers {
   readonly peers: readonly NetworkPolicyPeer[];
   /** Peers that are allowed only on port 53. */
   readonly onServicePort?: readonly NetworkPolicyPeer[];
 }
 
-const profiles: Readonly<Record<DnsProfile, Places>> = {
+const profiles: Readonly<Record<DnsProfile, DnsPeers>> = {
   default: { peers: [kubeDns, nodeLocal] },
   openshift: {
     peers: [

@@ -20,7 +20,7 @@ import { controllingCard, isOurs } from './ownership.ts';
 import { cardsForPolicy, policyName } from './policy-name.ts';
 import { networkPolicies, type OwnPolicies, policiesOf } from './watch.ts';
 
-export interface Observing {
+export interface ObserveOptions {
   readonly layers: LayerReader;
   readonly operatorNamespace: string;
   readonly isAudit: boolean;
@@ -29,25 +29,25 @@ export interface Observing {
   readonly ownPolicies: Pick<OwnPolicies, 'has'>;
 }
 
-export function observe(card: AgentCard, reader: Reader, by: Observing): Observed {
+export function observe(card: AgentCard, reader: Reader, options: ObserveOptions): Observed {
   const { namespace = '' } = card.metadata;
-  const layers = by.layers.lastGood(reader, namespace);
+  const layers = options.layers.lastGood(reader, namespace);
   const { config } = namespaceConfig(layers);
   const own = policiesOf(reader, card);
   const awaited = awaitedOf(own, card, reader);
   const target = ofTarget(card, reader, targetOf(card));
   return {
     ...target,
-    isOurs: target.policy !== undefined && by.ownPolicies.has(target.policy),
+    isOurs: target.policy !== undefined && options.ownPolicies.has(target.policy),
     card,
-    verdict: by.verdicts.of(card),
-    isAudit: by.isAudit,
+    verdict: options.verdicts.of(card),
+    isAudit: options.isAudit,
     isTerminating: reader.get(namespaces, { name: namespace })?.metadata.deletionTimestamp !== undefined,
     policySettings: {
-      operatorNamespace: by.operatorNamespace,
+      operatorNamespace: options.operatorNamespace,
       settings: config.networkPolicy,
       metricsPort: config.proxy.healthPort,
-      admitsAmbientProbes: by.admitsAmbientProbes,
+      admitsAmbientProbes: options.admitsAmbientProbes,
     },
     problems: layers.problems,
     own,
@@ -66,34 +66,34 @@ function othersOf(
   return all.filter((each) => each !== policy && !own.includes(each) && selectsPods(each, templateLabels));
 }
 
-type OfTarget = Pick<Observed, 'target' | 'counts' | 'name' | 'policy' | 'holder'>;
+type OfTarget = Pick<Observed, 'target' | 'takesPrecedence' | 'name' | 'policy' | 'otherOwner'>;
 
 function ofTarget(card: AgentCard, reader: Reader, ref: TargetRef | undefined): OfTarget {
   const { namespace = '' } = card.metadata;
   if (ref === undefined) {
     const target = { unsupported: 'spec.targetRef is missing' };
-    return { target, counts: true, name: '', policy: undefined, holder: undefined };
+    return { target, takesPrecedence: true, name: '', policy: undefined, otherOwner: undefined };
   }
   const name = policyName(reader, namespace, ref);
   const policy = reader.get(networkPolicies, { namespace, name });
   return {
     target: lookUpTarget(reader, namespace, ref),
-    counts: isCounted(card, reader),
+    takesPrecedence: hasPrecedence(card, reader),
     name,
     policy,
-    holder: policy === undefined || !isOurs(policy) ? undefined : holderOf(policy, card, reader),
+    otherOwner: policy === undefined || !isOurs(policy) ? undefined : otherOwnerOf(policy, card, reader),
   };
 }
 
-function holderOf(policy: NetworkPolicy, card: AgentCard, reader: Reader): AgentCard | undefined {
+function otherOwnerOf(policy: NetworkPolicy, card: AgentCard, reader: Reader): AgentCard | undefined {
   const reference = controllingCard(policy);
   if (reference === undefined || reference.uid === card.metadata.uid) return undefined;
-  const holder = reader.get(agentCards, { namespace: card.metadata.namespace, name: reference.name });
-  return holder?.metadata.uid === reference.uid ? holder : undefined;
+  const otherOwner = reader.get(agentCards, { namespace: card.metadata.namespace, name: reference.name });
+  return otherOwner?.metadata.uid === reference.uid ? otherOwner : undefined;
 }
 
 /** Returns whether the card takes precedence among its workload's cards. */
-function isCounted(card: AgentCard, reader: Reader): boolean {
+function hasPrecedence(card: AgentCard, reader: Reader): boolean {
   const { namespace, uid } = card.metadata;
   const ref = targetOf(card);
   if (ref === undefined) return false;
@@ -109,7 +109,7 @@ export function awaitedOf(own: readonly NetworkPolicy[], card: AgentCard, reader
 function isAwaited(policy: NetworkPolicy, card: AgentCard, reader: Reader): boolean {
   const { namespace = '', name = '' } = policy.metadata;
   return cardsForPolicy(reader, namespace, name).some((other) => {
-    if (other.metadata.uid === card.metadata.uid || !isCounted(other, reader)) return false;
+    if (other.metadata.uid === card.metadata.uid || !hasPrecedence(other, reader)) return false;
     if (policyName(reader, namespace, other.spec.targetRef) !== name) return false;
     const target = lookUpTarget(reader, namespace, other.spec.targetRef);
     return 'found' in target && isSameSelector(policy.spec?.podSelector, selectorOf(target.found));

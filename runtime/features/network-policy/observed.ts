@@ -19,7 +19,7 @@ export interface Observed {
   /** True if the namespace is terminating, so that nothing can be created in it. */
   readonly isTerminating: boolean;
   /** True if this card takes precedence among its workload's cards. */
-  readonly counts: boolean;
+  readonly takesPrecedence: boolean;
   readonly target: Target;
   /** The settings from the last valid version of each configuration layer. */
   readonly policySettings: PolicySettings;
@@ -32,7 +32,7 @@ export interface Observed {
   /** True if the operator wrote `policy`, even if someone has edited it since. */
   readonly isOurs: boolean;
   /** The AgentCard that controls `policy`, if that is another card and it still exists. */
-  readonly holder: AgentCard | undefined;
+  readonly otherOwner: AgentCard | undefined;
   /** Every policy that this card controls, under any name. */
   readonly own: readonly NetworkPolicy[];
   /** The names of the policies in `own` that another card is about to take over. */

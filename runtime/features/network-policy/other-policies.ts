@@ -14,7 +14,7 @@ export function selectsPods({ spec }: NetworkPolicy, labels: Readonly<Record<str
   return spec !== undefined && selects(spec.podSelector, labels);
 }
 
-const mostNamed = 3;
+const maxNamed = 3;
 
 /**
  * Returns a clause such as "NetworkPolicy allow-all also admits everybody" for each policy that allows more than `own`,
@@ -24,13 +24,13 @@ const mostNamed = 3;
 export function othersOpen(others: readonly NetworkPolicy[], own: PolicyRules): string | undefined {
   const sentences = others
     .toSorted((a, b) => ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1))
-    .map((policy) => opening(policy, own))
+    .map((policy) => describeExtraTraffic(policy, own))
     .filter((text) => text !== undefined);
-  const more = sentences.length > mostNamed ? ` and ${sentences.length - mostNamed} more do` : '';
-  return sentences.length === 0 ? undefined : `${sentences.slice(0, mostNamed).join(', ')}${more}`;
+  const more = sentences.length > maxNamed ? ` and ${sentences.length - maxNamed} more do` : '';
+  return sentences.length === 0 ? undefined : `${sentences.slice(0, maxNamed).join(', ')}${more}`;
 }
 
-function opening({ metadata, spec }: NetworkPolicy, own: PolicyRules): string | undefined {
+function describeExtraTraffic({ metadata, spec }: NetworkPolicy, own: PolicyRules): string | undefined {
   const { ingress = [], egress = [], policyTypes = [] } = spec ?? {};
   const from = policyTypes.includes('Ingress') ? added(ingress, own.ingress, 'from') : [];
   const to = policyTypes.includes('Egress') ? added(egress, own.egress, 'to') : [];
@@ -108,6 +108,6 @@ function onPorts({ ports = [] }: NetworkPolicyRule): string {
 
 /** Lists the first three texts and counts the rest, as in "a, b, c and 2 more". */
 export function listed(texts: readonly string[]): string {
-  const more = texts.length > mostNamed ? ` and ${texts.length - mostNamed} more` : '';
-  return `${texts.slice(0, mostNamed).join(', ')}${more}`;
+  const more = texts.length > maxNamed ? ` and ${texts.length - maxNamed} more` : '';
+  return `${texts.slice(0, maxNamed).join(', ')}${more}`;
 }

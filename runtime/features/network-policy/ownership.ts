@@ -28,13 +28,13 @@ export function isControlledByOther(policy: NetworkPolicy, cardUid: string | und
  * be forged, so only `managedFields` are checked.
  */
 export function isMadeByOperator({ metadata }: NetworkPolicy): boolean {
-  return metadata.managedFields?.some(({ manager = '' }) => makers.includes(manager)) === true;
+  return metadata.managedFields?.some(({ manager = '' }) => operatorManagers.includes(manager)) === true;
 }
 
 /**
  * The AgentCard controller's manager is listed because it creates the policies for pods that outlive their workload.
  */
-const makers: readonly string[] = [fieldManagers.networkPolicy, fieldManagers.agentCard];
+const operatorManagers: readonly string[] = [fieldManagers.networkPolicy, fieldManagers.agentCard];
 
 /**
  * Our entry in `managedFields`. The API server keeps it while at least one field is as we applied it, so it survives a

@@ -33,10 +33,14 @@ export interface PolicyRules {
   readonly egress: readonly NetworkPolicyRule[];
 }
 
-export function permissiveRules(around: PolicySettings): PolicyRules {
-  const { operatorNamespace, settings } = around;
+export function permissiveRules(policySettings: PolicySettings): PolicyRules {
+  const { operatorNamespace, settings } = policySettings;
   const known = [verifiedAgents, operatorPods(operatorNamespace)];
-  const ingress = [...peerRules('from', known, settings.ingressFrom), ...probeRules(around), ...scrapeRules(around)];
+  const ingress = [
+    ...peerRules('from', known, settings.ingressFrom),
+    ...probeRules(policySettings),
+    ...scrapeRules(policySettings),
+  ];
   if (settings.verifiedEgress === 'open') return { ingress, egress: [{}] };
   return { ingress, egress: [...peerRules('to', known, settings.egressTo), ...dnsRules(settings.dns)] };
 }
@@ -45,11 +49,11 @@ export function permissiveRules(around: PolicySettings): PolicyRules {
  * Allows only DNS, probes, metrics scrapers and the operator. The operator must still fetch the card, so that the agent
  * can recover.
  */
-export function restrictiveRules(around: PolicySettings): PolicyRules {
-  const { operatorNamespace, settings } = around;
+export function restrictiveRules(policySettings: PolicySettings): PolicyRules {
+  const { operatorNamespace, settings } = policySettings;
   const operator = operatorPods(operatorNamespace);
   return {
-    ingress: [{ from: [operator] }, ...probeRules(around), ...scrapeRules(around)],
+    ingress: [{ from: [operator] }, ...probeRules(policySettings), ...scrapeRules(policySettings)],
     egress: [{ to: [operator] }, ...dnsRules(settings.dns)],
   };
 }
@@ -81,14 +85,14 @@ function peerRules(side: 'from' | 'to', known: readonly NetworkPolicyPeer[], con
  * The value of the `verdictFor` annotation on a restrictive policy. The annotation is always written, so that a forged
  * value is overwritten.
  */
-const forNothing = 'none';
+const noVerdict = 'none';
 
 /**
  * Returns the hash of the card spec for which an existing policy was opened, or undefined if the policy is restrictive.
  */
 export function openedFor({ metadata }: NetworkPolicy): string | undefined {
   const value = metadata.annotations?.[annotations.verdictFor];
-  return value === forNothing ? undefined : value;
+  return value === noVerdict ? undefined : value;
 }
 
 export interface PolicyFacts {
@@ -118,7 +122,7 @@ export function networkPolicy({ card, name, podSelector, rules, verdictFor, uid 
       name,
       ...(uid === undefined ? {} : { uid }),
       labels: policyLabels(card),
-      annotations: { [annotations.verdictFor]: verdictFor ?? forNothing },
+      annotations: { [annotations.verdictFor]: verdictFor ?? noVerdict },
       ownerReferences: [{ apiVersion, kind: kinds.agentCard.kind, name: cardName, uid: cardUid, controller: true }],
     },
     spec: { podSelector, policyTypes: ['Ingress', 'Egress'], ...rules },

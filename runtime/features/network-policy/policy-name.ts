@@ -29,12 +29,12 @@ export function cardsOfName(reader: Reader, namespace: string, name: string): re
  * The maximum length of an object's name. A policy name of this length may be truncated, so the workload's name cannot
  * be read from it.
  */
-const longestName = 253;
+const maxNameLength = 253;
 const pattern = /^(.+)-signature-policy(-[a-z]+)?$/;
 
 /** Returns every card whose policy might have this name. */
 export function cardsForPolicy(reader: Reader, namespace: string, policy: string): readonly AgentCard[] {
-  if (policy.length === longestName) return reader.list(agentCards, { namespace });
+  if (policy.length === maxNameLength) return reader.list(agentCards, { namespace });
   const workload = pattern.exec(policy)?.[1];
   return workload === undefined ? [] : cardsOfName(reader, namespace, workload);
 }

@@ -10,7 +10,7 @@ import type { Certificate } from './certificate.ts';
 import { keyUsages } from './extensions.ts';
 
 /** A certificate with the name that messages use for it, such as "the leaf certificate" or "the trust anchor". */
-export interface Placed {
+export interface NamedCertificate {
   readonly certificate: Certificate;
   readonly name: string;
 }
@@ -26,7 +26,7 @@ const signatureAlgorithms: ReadonlySet<string> = new Set([
 ]);
 
 /** Rejects unknown critical extensions. This rule applies to every certificate in the path. */
-function extensionRefusal({ certificate: { unknownCritical }, name }: Placed): SignatureRefusal | undefined {
+function extensionRefusal({ certificate: { unknownCritical }, name }: NamedCertificate): SignatureRefusal | undefined {
   if (unknownCritical === undefined) return undefined;
   return refusal(
     'unsupported-critical-extension',
@@ -38,8 +38,8 @@ function extensionRefusal({ certificate: { unknownCritical }, name }: Placed): S
  * Checks that the leaf is a workload's X.509-SVID. Extended key usage is ignored, and `keyRefusal` checks the key
  * later.
  */
-export function leafRefusal(placed: Placed): SignatureRefusal | undefined {
-  const { certificate, name } = placed;
+export function leafRefusal(named: NamedCertificate): SignatureRefusal | undefined {
+  const { certificate, name } = named;
   const { isCa, keyUsage } = certificate;
   if (isCa) return refusal('leaf-is-ca', `${name} is a certificate authority, which may not sign cards`);
   if (keyUsage === undefined) return refusal('leaf-key-usage', `${name} has no key usage; an X.509-SVID must state it`);
@@ -49,23 +49,23 @@ export function leafRefusal(placed: Placed): SignatureRefusal | undefined {
   if ((keyUsage & (keyUsages.keyCertSign | keyUsages.cRLSign)) !== 0) {
     return refusal('leaf-key-usage', `${name} may sign certificates or revocation lists, which an X.509-SVID may not`);
   }
-  return extensionRefusal(placed);
+  return extensionRefusal(named);
 }
 
 /** Checks that a certificate may act as a CA. This rule applies to the intermediates and the anchor. */
-export function authorityRefusal(placed: Placed): SignatureRefusal | undefined {
-  const { certificate, name } = placed;
+export function authorityRefusal(named: NamedCertificate): SignatureRefusal | undefined {
+  const { certificate, name } = named;
   if (!certificate.isCa) return refusal('intermediate-not-ca', `${name} is no certificate authority`);
   if (certificate.keyUsage !== undefined && (certificate.keyUsage & keyUsages.keyCertSign) === 0) {
     return refusal('intermediate-not-ca', `${name} may not sign certificates (key usage)`);
   }
   const weakness = keyWeakness(certificate.publicKey);
   if (weakness !== undefined) return refusal('weak-key', `the key of ${name} ${weakness}`);
-  return extensionRefusal(placed);
+  return extensionRefusal(named);
 }
 
 /** Rejects weak signature algorithms. This rule does not apply to the anchor, whose own signature is never checked. */
-export function signatureAlgorithmRefusal({ certificate, name }: Placed): SignatureRefusal | undefined {
+export function signatureAlgorithmRefusal({ certificate, name }: NamedCertificate): SignatureRefusal | undefined {
   if (signatureAlgorithms.has(certificate.signatureAlgorithm)) return undefined;
   return refusal(
     'weak-signature-algorithm',
@@ -75,7 +75,7 @@ export function signatureAlgorithmRefusal({ certificate, name }: Placed): Signat
 
 /** Checks the validity period, which includes both ends (RFC 5280 section 4.1.2.5). No clock skew is allowed. */
 export function dateRefusal(
-  { certificate: { notBefore, notAfter }, name }: Placed,
+  { certificate: { notBefore, notAfter }, name }: NamedCertificate,
   now: number,
 ): SignatureRefusal | undefined {
   if (now < notBefore)

@@ -9,7 +9,7 @@ import {
   authorityRefusal,
   dateRefusal,
   leafRefusal,
-  type Placed,
+  type NamedCertificate,
   signatureAlgorithmRefusal,
 } from './certificate-rules.ts';
 import { constraintViolation } from './name-constraints.ts';
@@ -30,12 +30,12 @@ export interface Path {
  * A path whose dates are not checked yet: the certificates from `x5c`, and every acceptable anchor that issued the last
  * of them.
  */
-interface Built {
-  readonly sent: readonly Placed[];
-  readonly anchors: readonly Placed[];
+interface UndatedPath {
+  readonly sent: readonly NamedCertificate[];
+  readonly anchors: readonly NamedCertificate[];
 }
 
-const cache = createLru<Built | SignatureRefusal>(16 * 1024 * 1024);
+const cache = createLru<UndatedPath | SignatureRefusal>(16 * 1024 * 1024);
 
 export function clearChainCache(): void {
   cache.clear();
@@ -46,11 +46,11 @@ export function clearChainCache(): void {
  * 7515 section 4.1.6). Never throws.
  */
 export function validatePath(x5c: readonly string[], bundle: TrustBundle, now: Date): Path | SignatureRefusal {
-  const built = remembered(x5c, bundle);
+  const built = cachedPath(x5c, bundle);
   return isRefusal(built) ? built : datedPath(built, now.getTime());
 }
 
-function remembered(x5c: readonly string[], bundle: TrustBundle): Built | SignatureRefusal {
+function cachedPath(x5c: readonly string[], bundle: TrustBundle): UndatedPath | SignatureRefusal {
   if (x5c.length > maxCertificates) {
     return refusal('limit-exceeded', `x5c holds ${x5c.length} certificates; at most ${maxCertificates} are looked at`);
   }
@@ -62,11 +62,11 @@ function remembered(x5c: readonly string[], bundle: TrustBundle): Built | Signat
   return built;
 }
 
-function weightOf({ sent }: Built): number {
+function weightOf({ sent }: UndatedPath): number {
   return sent.reduce((sum, { certificate }) => sum + certificate.der.length + 4096, 1024);
 }
 
-function build(x5c: readonly string[], bundle: TrustBundle): Built | SignatureRefusal {
+function build(x5c: readonly string[], bundle: TrustBundle): UndatedPath | SignatureRefusal {
   const all = readAll(x5c);
   if (isRefusal(all)) return all;
   if (bundle.anchors.length === 0) {
@@ -85,7 +85,7 @@ export function chainRefusal(certificates: readonly Certificate[]): SignatureRef
   return sentRefusal(all) ?? linksRefusal(all);
 }
 
-function sentRefusal(sent: readonly Placed[]): SignatureRefusal | undefined {
+function sentRefusal(sent: readonly NamedCertificate[]): SignatureRefusal | undefined {
   const [leaf, ...authorities] = sent;
   if (leaf === undefined) return refusal('x5c-missing', 'there is no certificate');
   return leafRefusal(leaf) ?? firstOf(authorities, authorityRefusal) ?? firstOf(sent, signatureAlgorithmRefusal);
@@ -95,8 +95,8 @@ function nameOf(at: number): string {
   return at === 0 ? 'the leaf certificate' : `certificate ${at + 1} of x5c`;
 }
 
-function readAll(x5c: readonly string[]): readonly Placed[] | SignatureRefusal {
-  const all: Placed[] = [];
+function readAll(x5c: readonly string[]): readonly NamedCertificate[] | SignatureRefusal {
+  const all: NamedCertificate[] = [];
   for (const [at, text] of x5c.entries()) {
     const name = nameOf(at);
     const der = bytesOfBase64(text);
@@ -108,24 +108,24 @@ function readAll(x5c: readonly string[]): readonly Placed[] | SignatureRefusal {
 }
 
 /** Drops trust anchors from the end of `x5c`, but never the leaf. */
-function withoutAnchors(all: readonly Placed[], { anchors }: TrustBundle): readonly Placed[] {
+function withoutAnchors(all: readonly NamedCertificate[], { anchors }: TrustBundle): readonly NamedCertificate[] {
   const known = new Set(anchors.map(({ fingerprint }) => fingerprint));
   const last = all.findLastIndex(({ certificate }, at) => at === 0 || !known.has(certificate.fingerprint));
   return all.slice(0, last + 1);
 }
 
 function firstOf(
-  placed: readonly Placed[],
-  rule: (placed: Placed) => SignatureRefusal | undefined,
+  named: readonly NamedCertificate[],
+  rule: (named: NamedCertificate) => SignatureRefusal | undefined,
 ): SignatureRefusal | undefined {
-  for (const each of placed) {
+  for (const each of named) {
     const found = rule(each);
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
-function linksRefusal(all: readonly Placed[]): SignatureRefusal | undefined {
+function linksRefusal(all: readonly NamedCertificate[]): SignatureRefusal | undefined {
   for (const [at, { certificate, name }] of all.entries()) {
     const issuer = all[at + 1];
     if (issuer !== undefined && !isIssuedBy(certificate, issuer.certificate)) {
@@ -138,11 +138,11 @@ function linksRefusal(all: readonly Placed[]): SignatureRefusal | undefined {
   return undefined;
 }
 
-function anchored(sent: readonly Placed[], { anchors }: TrustBundle): Built | SignatureRefusal {
+function anchored(sent: readonly NamedCertificate[], { anchors }: TrustBundle): UndatedPath | SignatureRefusal {
   const last = sent.at(-1);
   const issuers = anchors
     .filter((anchor) => last !== undefined && isIssuedBy(last.certificate, anchor))
-    .map((certificate): Placed => ({ certificate, name: 'the trust anchor' }));
+    .map((certificate): NamedCertificate => ({ certificate, name: 'the trust anchor' }));
   if (issuers.length === 0) {
     return refusal('untrusted-chain', `no certificate of the trust bundle issued ${last?.name}, the last of the chain`);
   }
@@ -163,13 +163,13 @@ function isIssuedBy(certificate: Certificate, issuer: Certificate): boolean {
 /**
  * Checks the rules that need the anchor: that it is a CA, and the path length and name constraints of the whole path.
  */
-function pathRefusal(path: readonly Placed[]): SignatureRefusal | undefined {
+function pathRefusal(path: readonly NamedCertificate[]): SignatureRefusal | undefined {
   const anchor = path.slice(-1);
   return firstOf(anchor, authorityRefusal) ?? lengthRefusal(path) ?? constraintRefusal(path);
 }
 
 /** Checks path length constraints. Self-issued CA certificates are not counted (RFC 5280 section 4.2.1.9). */
-function lengthRefusal(path: readonly Placed[]): SignatureRefusal | undefined {
+function lengthRefusal(path: readonly NamedCertificate[]): SignatureRefusal | undefined {
   let below = 0;
   for (const { certificate, name } of path.slice(1)) {
     const { pathLength = Infinity } = certificate;
@@ -181,7 +181,7 @@ function lengthRefusal(path: readonly Placed[]): SignatureRefusal | undefined {
   return undefined;
 }
 
-function constraintRefusal(path: readonly Placed[]): SignatureRefusal | undefined {
+function constraintRefusal(path: readonly NamedCertificate[]): SignatureRefusal | undefined {
   for (const [at, { certificate: issuer }] of path.entries()) {
     const { constraints } = issuer;
     if (at === 0 || constraints === undefined) continue;
@@ -200,10 +200,10 @@ function isSelfIssued({ issuer, subject }: Certificate): boolean {
 /**
  * Checks the dates of the path. If several anchors have the same name and key, picks the one that stays valid longest.
  */
-function datedPath({ sent, anchors }: Built, now: number): Path | SignatureRefusal {
-  const late = firstOf(sent, (placed) => dateRefusal(placed, now));
-  if (late !== undefined) return late;
-  const valid = anchors.filter((placed) => dateRefusal(placed, now) === undefined);
+function datedPath({ sent, anchors }: UndatedPath, now: number): Path | SignatureRefusal {
+  const outOfDate = firstOf(sent, (named) => dateRefusal(named, now));
+  if (outOfDate !== undefined) return outOfDate;
+  const valid = anchors.filter((named) => dateRefusal(named, now) === undefined);
   const [anchor, ...others] = valid.length > 0 ? valid : anchors;
   const [leaf] = sent;
   if (anchor === undefined || leaf === undefined) return refusal('untrusted-chain', 'the path has no anchor');

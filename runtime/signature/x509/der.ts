@@ -80,11 +80,11 @@ export function cursor(bytes: Uint8Array): Cursor {
   };
 }
 
-const deepest = 32;
+const maxDepth = 32;
 
 /** Throws `DerError` unless the bytes and all nested elements have valid DER tags and lengths. */
 export function checkDer(bytes: Uint8Array, depth = 1): void {
-  if (depth > deepest) throw new DerError('it is nested too deeply');
+  if (depth > maxDepth) throw new DerError('it is nested too deeply');
   for (const { tag, content } of elements(bytes)) if ((tag & 0x20) !== 0) checkDer(content, depth + 1);
 }
 

@@ -12,7 +12,7 @@ import type {
 import { namespaceNameLabel, operatorPodLabels } from '../../../api/names.ts';
 import { selects } from '../../../workload/selector.ts';
 
-export interface Asked {
+export interface OperatorConnection {
   readonly namespace: string;
   /** The labels of the workload's pod template. */
   readonly labels: Readonly<Record<string, string>>;
@@ -20,44 +20,47 @@ export interface Asked {
   readonly operatorNamespace: string;
 }
 
-const mostNamed = 3;
+const maxNamed = 3;
 
 /**
  * Returns a sentence that names the blocking policies and says how to admit the operator. Returns undefined if no
  * policy restricts ingress, or if some policy might admit the operator. Rules with an IP block, a named port or a
  * namespace label cannot be evaluated here, so they are assumed to match.
  */
-export function blockingAdvice(policies: readonly NetworkPolicy[], asked: Asked): string | undefined {
-  const closing = policies.filter(
-    ({ spec }) => spec?.policyTypes?.includes('Ingress') === true && selects(spec.podSelector, asked.labels),
+export function blockingAdvice(policies: readonly NetworkPolicy[], connection: OperatorConnection): string | undefined {
+  const restricting = policies.filter(
+    ({ spec }) => spec?.policyTypes?.includes('Ingress') === true && selects(spec.podSelector, connection.labels),
   );
-  const isAdmitted = closing.some(({ spec }) => spec?.ingress?.some((rule) => mayAdmit(rule, asked)));
-  if (closing.length === 0 || isAdmitted) return undefined;
-  const names = closing.map(({ metadata }) => metadata.name ?? '').toSorted();
-  const more = names.length > mostNamed ? ` and ${names.length - mostNamed} more` : '';
-  const who = `${names.length === 1 ? 'NetworkPolicy' : 'NetworkPolicies'} ${names.slice(0, mostNamed).join(', ')}${more}`;
+  const isAdmitted = restricting.some(({ spec }) => spec?.ingress?.some((rule) => mayAdmit(rule, connection)));
+  if (restricting.length === 0 || isAdmitted) return undefined;
+  const names = restricting.map(({ metadata }) => metadata.name ?? '').toSorted();
+  const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
+  const subject = `${names.length === 1 ? 'NetworkPolicy' : 'NetworkPolicies'} ${names.slice(0, maxNamed).join(', ')}${more}`;
   const pods = Object.entries(operatorPodLabels).map(([key, value]) => `${key}=${value}`);
-  return `${who} ${names.length === 1 ? 'does' : 'do'} not let the operator in: add one that admits pods with ${pods.join(',')} of namespace ${asked.operatorNamespace} to port ${asked.port}.`;
+  return `${subject} ${names.length === 1 ? 'does' : 'do'} not let the operator in: add one that admits pods with ${pods.join(',')} of namespace ${connection.operatorNamespace} to port ${connection.port}.`;
 }
 
-function mayAdmit({ from = [], ports = [] }: NetworkPolicyRule, asked: Asked): boolean {
-  const isPeer = from.length === 0 || from.some((peer) => mayBeOperator(peer, asked));
-  return isPeer && (ports.length === 0 || ports.some((port) => mayBePort(port, asked.port)));
+function mayAdmit({ from = [], ports = [] }: NetworkPolicyRule, connection: OperatorConnection): boolean {
+  const isPeer = from.length === 0 || from.some((peer) => mayBeOperator(peer, connection));
+  return isPeer && (ports.length === 0 || ports.some((port) => mayBePort(port, connection.port)));
 }
 
-function mayBeOperator({ ipBlock, namespaceSelector, podSelector }: NetworkPolicyPeer, asked: Asked): boolean {
+function mayBeOperator(
+  { ipBlock, namespaceSelector, podSelector }: NetworkPolicyPeer,
+  connection: OperatorConnection,
+): boolean {
   if (ipBlock !== undefined) return true;
   if (podSelector !== undefined && !selects(podSelector, operatorPodLabels)) return false;
-  if (namespaceSelector === undefined) return asked.namespace === asked.operatorNamespace;
+  if (namespaceSelector === undefined) return connection.namespace === connection.operatorNamespace;
   const { matchLabels = {}, matchExpressions = [] } = namespaceSelector;
   const keys = [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)];
   // Only the name of the operator's namespace is known here, so a selector on any other label might match.
   if (keys.some((key) => key !== namespaceNameLabel)) return true;
-  return selects(namespaceSelector, { [namespaceNameLabel]: asked.operatorNamespace });
+  return selects(namespaceSelector, { [namespaceNameLabel]: connection.operatorNamespace });
 }
 
-function mayBePort({ protocol = 'TCP', port, endPort }: NetworkPolicyPort, asked: number): boolean {
+function mayBePort({ protocol = 'TCP', port, endPort }: NetworkPolicyPort, wanted: number): boolean {
   if (protocol !== 'TCP') return false;
   if (typeof port !== 'number') return true;
-  return endPort === undefined ? port === asked : port <= asked && asked <= endPort;
+  return endPort === undefined ? port === wanted : port <= wanted && wanted <= endPort;
 }

@@ -34,7 +34,7 @@ interface Candidate {
   readonly name: string;
   readonly offer: ServicePortOffer;
   /** True if the Service selects every pod that is created from the template. */
-  readonly isWhole: boolean;
+  readonly selectsAllPods: boolean;
   /** The ready pods that the Service selects. */
   readonly ready: readonly ReadyPod[];
 }
@@ -64,14 +64,14 @@ export function findCardEndpoint(facts: EndpointFacts): EndpointResult {
   if (ready.length === 0) return { reason: 'WorkloadNotReady', message: notReady(facts) };
   const known = candidates(facts, ready);
   const best = known.find((candidate) => candidate.ready.length > 0);
-  const missed = best === undefined ? known.find(({ isWhole }) => isWhole) : undefined;
+  const missed = best === undefined ? known.find(({ selectsAllPods }) => selectsAllPods) : undefined;
   if (missed !== undefined) return unselected(facts, missed);
   const { to, otherwise } = routeOf(facts, best);
   const paths = (best?.ready ?? ready).map((pod) => ({ pod, ...pathOf(facts, pod, best) }));
   const reached = paths.flatMap(({ pod, ...card }) => {
-    const place = to(pod);
-    if (place === undefined || 'problem' in card) return [];
-    return [{ ...place, ...(card.path && { path: card.path }), pod: pod.name, revision: pod.revision }];
+    const endpoint = to(pod);
+    if (endpoint === undefined || 'problem' in card) return [];
+    return [{ ...endpoint, ...(card.path && { path: card.path }), pod: pod.name, revision: pod.revision }];
   });
   const [first, ...others] = candidatePods(reached);
   if (first !== undefined) return { found: [first, ...others] };
@@ -113,13 +113,13 @@ function candidates({ services, workload }: EndpointFacts, ready: readonly Ready
       const offer = offerOf(service);
       if (offer === undefined) return [];
       const selected = ready.filter(({ pod }) => selects(service, pod.metadata.labels ?? {}));
-      const isWhole = selects(service, workload.templateLabels);
-      return [{ service, name: service.metadata.name ?? '', offer, isWhole, ready: selected }];
+      const selectsAllPods = selects(service, workload.templateLabels);
+      return [{ service, name: service.metadata.name ?? '', offer, selectsAllPods, ready: selected }];
     })
     .sort(
       (a, b) =>
         a.offer.rank - b.offer.rank ||
-        Number(b.isWhole) - Number(a.isWhole) ||
+        Number(b.selectsAllPods) - Number(a.selectsAllPods) ||
         Number(b.name === workload.name) - Number(a.name === workload.name) ||
         inOrder(a.name, b.name),
     );

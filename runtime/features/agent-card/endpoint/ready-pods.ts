@@ -24,9 +24,11 @@ const revisionLabels = ['pod-template-hash', 'controller-revision-hash'] as cons
  * revision the oldest pod comes first, so that scaling up does not change the order.
  */
 export function readyPods(pods: readonly Pod[]): readonly ReadyPod[] {
-  const oldestFirst = pods.flatMap(readyPod).sort((a, b) => inOrder(madeAt(a), madeAt(b)) || inOrder(a.name, b.name));
+  const oldestFirst = pods
+    .flatMap(readyPod)
+    .sort((a, b) => inOrder(createdAt(a), createdAt(b)) || inOrder(a.name, b.name));
   return [...Map.groupBy(oldestFirst, ({ revision }) => revision)]
-    .sort(([a, [oldestOfA]], [b, [oldestOfB]]) => inOrder(madeAt(oldestOfB), madeAt(oldestOfA)) || inOrder(a, b))
+    .sort(([a, [oldestOfA]], [b, [oldestOfB]]) => inOrder(createdAt(oldestOfB), createdAt(oldestOfA)) || inOrder(a, b))
     .flatMap(([, ofRevision]) => ofRevision);
 }
 
@@ -39,7 +41,7 @@ function readyPod(pod: Pod): readonly ReadyPod[] {
 }
 
 /** The API server writes timestamps as RFC 3339 in UTC, so they can be sorted as strings. */
-function madeAt(ready: ReadyPod | undefined): string {
+function createdAt(ready: ReadyPod | undefined): string {
   return ready?.pod.metadata.creationTimestamp ?? '';
 }
 

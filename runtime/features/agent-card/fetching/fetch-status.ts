@@ -31,7 +31,7 @@ export interface FetchTracker {
    */
   with(card: AgentCard, target: FetchTarget): FetchStatus;
   /** Fetches the body again. */
-  askAgain(card: AgentCard): void;
+  refetch(card: AgentCard): void;
   forget(uid: string): void;
 }
 
@@ -67,7 +67,7 @@ export function createFetchTracker({ poller, verdictSyncPeriods, now }: FetchTra
       poller.keep(uid, { namespace, name }, { endpoints: endpoints ?? [], periodMs, lostAfterMs, isNew, silentForMs });
       return poller.of(uid) ?? neverFetched;
     },
-    askAgain: ({ metadata }) => poller.refresh(metadata.uid ?? ''),
+    refetch: ({ metadata }) => poller.refresh(metadata.uid ?? ''),
     forget: (uid) => {
       workloads.delete(uid);
       poller.forget(uid);

@@ -44,17 +44,17 @@ export function createFetcher(options: FetcherOptions = {}): FetchOnce {
   return async (endpoint, known, signal) => {
     if (reach === undefined && isForbidden(endpoint.address)) return failed(endpoint, '', forbiddenAddress);
     const target = reach?.(endpoint) ?? endpoint;
-    return withinMs(timeoutMs, signal, (ending) =>
-      eachPath({ endpoint, known, target, signal: ending, isVersioned: true }, timedOut(timeoutMs)),
+    return withinMs(timeoutMs, signal, (deadline) =>
+      tryPaths({ endpoint, known, target, signal: deadline, isVersioned: true }, timedOut(timeoutMs)),
     );
   };
 }
 
-async function eachPath(context: FetchContext, late: FetchFailure): Promise<FetchResult> {
+async function tryPaths(context: FetchContext, timeout: FetchFailure): Promise<FetchResult> {
   const absences: Absence[] = [];
   for (const path of context.endpoint.path === undefined ? wellKnownPaths : [context.endpoint.path]) {
-    const found = await onePath(context, path).catch((error: unknown) =>
-      failed(context.endpoint, path, context.signal.aborted ? late : networkFailure(error)),
+    const found = await fetchPath(context, path).catch((error: unknown) =>
+      failed(context.endpoint, path, context.signal.aborted ? timeout : networkFailure(error)),
     );
     if (found.kind !== 'absent') return found;
     absences.push({ path, ...found });
@@ -69,12 +69,12 @@ async function eachPath(context: FetchContext, late: FetchFailure): Promise<Fetc
 }
 
 /** Requests one path and follows its redirects. Each request uses a new connection. */
-async function onePath(context: FetchContext, path: string): Promise<Found> {
+async function fetchPath(context: FetchContext, path: string): Promise<Found> {
   let at: string = path;
   for (let hops = 0; hops <= maxRedirects; ) {
     const isConditional = at === path && context.known?.path === path;
-    const asked = { endpoint: context.endpoint, path: at, isVersioned: context.isVersioned, isConditional };
-    const outcome = await exchange(context, asked, path);
+    const request = { endpoint: context.endpoint, path: at, isVersioned: context.isVersioned, isConditional };
+    const outcome = await exchange(context, request, path);
     if (outcome.kind === 'plain') context.isVersioned = false;
     else if (outcome.kind !== 'follow') return outcome;
     else {
@@ -85,33 +85,33 @@ async function onePath(context: FetchContext, path: string): Promise<Found> {
   return failed(context.endpoint, path, { reason: 'Redirected', cause: `redirects more than ${maxRedirects} times` });
 }
 
-function exchange(context: FetchContext, asked: CardRequest, path: string): Promise<Found | Retry> {
+function exchange(context: FetchContext, request: CardRequest, path: string): Promise<Found | Retry> {
   const { endpoint, known, target, signal } = context;
   const headers = {
     host: endpoint.host,
     accept: 'application/json, application/a2a+json',
-    ...(asked.isVersioned ? { 'a2a-version': '1.0' } : {}),
-    ...(asked.isConditional ? { 'if-none-match': known?.etag } : {}),
+    ...(request.isVersioned ? { 'a2a-version': '1.0' } : {}),
+    ...(request.isConditional ? { 'if-none-match': known?.etag } : {}),
   };
-  return ask({ target, path: asked.path, headers, signal }, async (answer) => {
-    const step = nextStepOf(asked, answer.statusCode ?? 0, answer.headers.location);
-    if (step.kind === 'read') return await readDocument(asked, answer, path);
-    return step.kind === 'failed' ? failed(endpoint, asked.path, step) : step;
+  return ask({ target, path: request.path, headers, signal }, async (response) => {
+    const step = nextStepOf(request, response.statusCode ?? 0, response.headers.location);
+    if (step.kind === 'read') return await readDocument(request, response, path);
+    return step.kind === 'failed' ? failed(endpoint, request.path, step) : step;
   });
 }
 
 /** Reads and parses the response body. `path` is the path that was first requested, before any redirect. */
-async function readDocument(asked: CardRequest, answer: IncomingMessage, path: string): Promise<Found> {
-  const { endpoint } = asked;
-  const failure = (reason: FetchFailure['reason'], cause: string) => failed(endpoint, asked.path, { reason, cause });
-  const body = await readBody(answer, maxBytes);
+async function readDocument(request: CardRequest, response: IncomingMessage, path: string): Promise<Found> {
+  const { endpoint } = request;
+  const failure = (reason: FetchFailure['reason'], cause: string) => failed(endpoint, request.path, { reason, cause });
+  const body = await readBody(response, maxBytes);
   if (body.kind === 'too-large') return failure('TooLarge', `sends more than ${maxBytes} bytes`);
   if (body.kind === 'shredded') return failure('TooLarge', `sends its body in more than ${maxPieces} pieces`);
   if (body.kind === 'unknown-encoding')
     return failure('NotJSON', `sends a body compressed as ${body.encoding}, which is not understood`);
   const reading = readCard(body.bytes);
   if ('card' in reading) {
-    const etag = asked.path === path ? usableEtag(answer.headers.etag) : undefined;
+    const etag = request.path === path ? usableEtag(response.headers.etag) : undefined;
     return { kind: 'document', body: body.bytes, path, ...(etag === undefined ? {} : { etag }) };
   }
   if (reading.refused === 'not-json')

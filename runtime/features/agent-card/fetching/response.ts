@@ -29,12 +29,12 @@ export interface CardRequest {
 const absentStatuses: ReadonlySet<number> = new Set([404, 405, 410, 501]);
 const redirectStatuses: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 
-export function nextStepOf(asked: CardRequest, status: number, location: string | undefined): NextStep {
+export function nextStepOf(request: CardRequest, status: number, location: string | undefined): NextStep {
   if (status === 200) return { kind: 'read' };
-  if (status === 304 && asked.isConditional) return { kind: 'unchanged' };
-  if (status === 400 && asked.isVersioned) return { kind: 'plain' };
-  if (redirectStatuses.has(status) && location !== undefined) return followed(asked, location);
-  const advice = asked.endpoint.path !== undefined && (status === 401 || status === 403) ? closedPath : '';
+  if (status === 304 && request.isConditional) return { kind: 'unchanged' };
+  if (status === 400 && request.isVersioned) return { kind: 'plain' };
+  if (redirectStatuses.has(status) && location !== undefined) return followed(request, location);
+  const advice = request.endpoint.path !== undefined && (status === 401 || status === 403) ? closedPath : '';
   const cause = `answered ${status}${advice}`;
   return { kind: absentStatuses.has(status) ? 'absent' : 'failed', reason: 'HTTPStatus', cause };
 }
@@ -44,8 +44,8 @@ const closedPath = `; the sidecar opens the path only if annotation ${annotation
 /** Follows same-origin redirects only, so that an agent cannot point the operator at another host. */
 function followed({ endpoint, path }: CardRequest, location: string): NextStep {
   const to = URL.parse(location, `http://${endpoint.host}${path}`);
-  const here = [endpoint.host, hostAndPort(endpoint)].map((host) => URL.parse(`http://${host}`)?.origin);
-  if (to !== null && here.includes(to.origin)) return { kind: 'follow', path: `${to.pathname}${to.search}` };
-  const place = plainText(to?.origin ?? location, 100);
-  return { kind: 'failed', reason: 'Redirected', cause: `redirects to ${place}, which is not followed` };
+  const ownOrigins = [endpoint.host, hostAndPort(endpoint)].map((host) => URL.parse(`http://${host}`)?.origin);
+  if (to !== null && ownOrigins.includes(to.origin)) return { kind: 'follow', path: `${to.pathname}${to.search}` };
+  const destination = plainText(to?.origin ?? location, 100);
+  return { kind: 'failed', reason: 'Redirected', cause: `redirects to ${destination}, which is not followed` };
 }

@@ -10,7 +10,7 @@ import type { JsonObject } from '../../../encoding/strict-json.ts';
 import { readCard } from '../../../signature/document.ts';
 import { cardHash, type Verification, type VerifyOptions, verifyCard } from '../../../signature/verify.ts';
 
-export type Judge = (body: Uint8Array, rules: VerificationRules | undefined, now: Date) => Assessment;
+export type Assessor = (body: Uint8Array, rules: VerificationRules | undefined, now: Date) => Assessment;
 
 /** The parts of a card that are stored in the status. */
 export interface StoredCard {

@@ -3,7 +3,7 @@
 import type { AgentCardStatus } from '../../../api/agent-card.ts';
 import type { ReceivedBody } from '../../../polling/types.ts';
 import type { Verification } from '../../../signature/verify.ts';
-import type { Assessment, Judge, VerificationRules } from './assess.ts';
+import type { Assessment, Assessor, VerificationRules } from './assess.ts';
 
 export interface AssessmentRequest {
   readonly received: ReceivedBody;
@@ -24,7 +24,7 @@ export interface AssessmentCache {
   clear(): void;
 }
 
-interface Remembered {
+interface CacheEntry {
   readonly key: string;
   readonly assessment: Assessment;
   /** When the entry expires, in epoch milliseconds. */
@@ -37,20 +37,20 @@ interface Remembered {
 export const recheckMs = 60_000;
 
 /** The cache assesses a card again only if the card, the trust bundle or the rules changed, or if the entry expired. */
-export function createAssessmentCache(judge: Judge): AssessmentCache {
-  let remembered: Remembered | undefined;
+export function createAssessmentCache(assessor: Assessor): AssessmentCache {
+  let entry: CacheEntry | undefined;
   return {
     of: ({ received, rules, now }) => {
       const key = keyOf(received, rules);
-      const known = remembered?.key === key ? remembered : undefined;
+      const known = entry?.key === key ? entry : undefined;
       if (known !== undefined && now.getTime() <= known.until) return { ...known, needsBody: false };
       if (received.body === undefined) return { assessment: known?.assessment, needsBody: true };
-      const assessment = judge(received.body, rules, now);
-      remembered = { key, assessment, until: untilOf(assessment, now) };
+      const assessment = assessor(received.body, rules, now);
+      entry = { key, assessment, until: expiryOf(assessment, now) };
       return { assessment, needsBody: false };
     },
     clear: () => {
-      remembered = undefined;
+      entry = undefined;
     },
   };
 }
@@ -75,7 +75,7 @@ function keyOf({ hash, path }: ReceivedBody, rules: VerificationRules | undefine
   return JSON.stringify([hash, path, rules && { ...rules, bundle: rules.bundle.hash }]);
 }
 
-function untilOf(assessment: Assessment, now: Date): number {
+function expiryOf(assessment: Assessment, now: Date): number {
   if (assessment.kind === 'refused' || assessment.verification === undefined) return Number.POSITIVE_INFINITY;
   const { verification } = assessment;
   return verification.isValid ? verification.expires.getTime() : now.getTime() + recheckMs;

@@ -27,7 +27,7 @@ export interface BindingPolicy {
   /** If true, a mismatching identity fails verification. Otherwise the mismatch is only reported. */
   readonly isStrict: boolean;
   /** True if the card has `spec.identityBinding` or the scope is `workload`. The card then gets a Bound condition. */
-  readonly isAsked: boolean;
+  readonly hasBoundCondition: boolean;
 }
 
 /** Combines the card's `spec.identityBinding` with the install's defaults. Binding is strict by default. */
@@ -36,8 +36,8 @@ export function bindingPolicyOf(
   workload: Workload | undefined,
   install: InstallBinding,
 ): BindingPolicy {
-  const asked = (card as Partial<AgentCard>).spec?.identityBinding;
-  const { scope = install.scope, strict = agentCardDefaults.strict, trustDomain } = asked ?? {};
+  const requested = (card as Partial<AgentCard>).spec?.identityBinding;
+  const { scope = install.scope, strict = agentCardDefaults.strict, trustDomain } = requested ?? {};
   const isWorkload = scope === 'workload' && workload !== undefined;
   return {
     trustDomain: trustDomain === undefined ? install.trustDomain : { name: trustDomain },
@@ -45,7 +45,7 @@ export function bindingPolicyOf(
       ? { namespace: workload.namespace, serviceAccount: workload.serviceAccount ?? 'default' }
       : undefined,
     isStrict: strict,
-    isAsked: asked !== undefined || scope === 'workload',
+    hasBoundCondition: requested !== undefined || scope === 'workload',
   };
 }
 

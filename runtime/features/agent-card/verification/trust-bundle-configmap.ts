@@ -11,7 +11,7 @@ import { sentence } from '../../../encoding/sentence.ts';
 import type { Reader, Watch } from '../../../engine/types.ts';
 import { bundleText, parseTrustBundle, type TrustBundle } from '../../../signature/x509/trust-bundle.ts';
 
-export interface BundlePlace {
+export interface BundleLocation {
   readonly namespace: string;
   readonly name: string;
   /**
@@ -26,7 +26,7 @@ export type TrustBundleState =
   | { readonly kind: 'unavailable'; readonly message: string };
 
 /** Returns a watch on the ConfigMap by name. It works for any namespace, even one that does not exist yet. */
-export function trustBundleWatch({ namespace, name }: BundlePlace): Watch<ConfigMap> {
+export function trustBundleWatch({ namespace, name }: BundleLocation): Watch<ConfigMap> {
   return Object.freeze({ id: 'trust-bundle', kind: kinds.configMap, namespace, name, keep });
 }
 
@@ -37,16 +37,16 @@ export interface BundleReader {
 }
 
 /** Parses each version of the ConfigMap once. */
-export function createBundleReader(place: BundlePlace, watch: Watch<ConfigMap>, now: () => Date): BundleReader {
+export function createBundleReader(location: BundleLocation, watch: Watch<ConfigMap>, now: () => Date): BundleReader {
   const parsed = new WeakMap<ConfigMap, TrustBundleState>();
-  const where = `ConfigMap ${keyText(place)}`;
+  const where = `ConfigMap ${keyText(location)}`;
   let last: { readonly bundle: TrustBundle; readonly since: Date } | undefined;
   const find = (reader: Reader): TrustBundleState => {
-    const looked = readable(() => reader.get(watch, { namespace: place.namespace, name: place.name }));
+    const looked = readable(() => reader.get(watch, { namespace: location.namespace, name: location.name }));
     if ('unreadable' in looked) return unavailable(`${where} cannot be read: ${looked.unreadable}`);
     const { value: found } = looked;
     if (found === undefined) return unavailable(`${where} does not exist`);
-    const bundle = parsed.get(found) ?? bundleOf(found, place.key, where);
+    const bundle = parsed.get(found) ?? bundleOf(found, location.key, where);
     parsed.set(found, bundle);
     return bundle;
   };

@@ -14,12 +14,12 @@ import { isEverything, selectorOf, selectorText, selects } from '../../../worklo
 import { namespaces } from '../../../workload/watches.ts';
 import { workloadOf } from '../../../workload/workload.ts';
 import { conditionType } from '../desired-policy.ts';
-import { awaitedOf, type Observing } from '../observe.ts';
+import { awaitedOf, type ObserveOptions } from '../observe.ts';
 import { restrictiveRules } from '../policies.ts';
 import { policiesOf } from '../watch.ts';
-import { closePods, sortPods } from './outliving-pods.ts';
+import { classifyPods, closePods } from './outliving-pods.ts';
 
-export type DeletionOptions = Pick<Observing, 'layers' | 'operatorNamespace'>;
+export type DeletionOptions = Pick<ObserveOptions, 'layers' | 'operatorNamespace'>;
 
 export interface DeletionPlan extends Plan<never> {
   /** If set, the reason why the plan cannot be executed yet. */
@@ -55,7 +55,7 @@ async function planForPods(
   const { namespace = '' } = card.metadata;
   const found = await live.list(kinds.pod, { namespace, labels: selectorText(selector) });
   if (namespace === operatorNamespace && found.some(isOperator)) return {};
-  const pods = sortPods(card, found, successor);
+  const pods = classifyPods(card, found, successor);
   const { networkPolicy: settings, proxy } = namespaceConfig(layers.lastGood(reader, namespace)).config;
   // The rules are restrictive whatever the verdict was, because the verdict ends with the card.
   const rules = restrictiveRules({ operatorNamespace, settings, metricsPort: proxy.healthPort });

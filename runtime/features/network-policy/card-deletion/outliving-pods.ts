@@ -24,7 +24,7 @@ interface SelectedPods {
  * Separates the pods that outlive the workload from the pods of other workloads. Pods of another workload, or of a
  * `successor` with the same name, must not own the policy, because it would then last as long as they do.
  */
-export function sortPods(card: AgentCard, pods: readonly Pod[], successor: KubeObject | undefined): SelectedPods {
+export function classifyPods(card: AgentCard, pods: readonly Pod[], successor: KubeObject | undefined): SelectedPods {
   const target = `${card.spec.targetRef.kind} ${card.spec.targetRef.name}`;
   const replacedAt = successor?.metadata.creationTimestamp;
   const outliving: Pod[] = [];

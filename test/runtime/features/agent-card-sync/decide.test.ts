@@ -112,11 +112,11 @@ test('discovery: a surplus card is deleted by uid, and an event says why', () =>
 test('discovery: a generated card with an edited spec is kept, and an event names the editor and the remedy', () => {
   const rows: readonly (readonly [ReturnType<typeof observed>, RegExp])[] = [
     [
-      observed([generated(), card()], { appliedOverBy: 'kubectl' }),
+      observed([generated(), card()], { specWrittenBy: 'kubectl' }),
       /has an AgentCard of its own, .*was not deleted, because kubectl has written its spec\. The other one counts.*Delete AgentCard weather-deployment-card/,
     ],
     [
-      observed([generated()], { ...enrolledOnly, appliedOverBy: 'argocd' }),
+      observed([generated()], { ...enrolledOnly, specWrittenBy: 'argocd' }),
       /^The workload is no agent .*because argocd has written.*keeps the workload closed\. Delete AgentCard weather-deployment-card/,
     ],
   ];

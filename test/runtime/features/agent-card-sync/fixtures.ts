@@ -68,5 +68,5 @@ export function facts(cards: readonly AgentCard[] = [], more: Partial<Facts> = {
 }
 
 export function observed(cards: readonly AgentCard[] = [], more: Partial<Observed> = {}): Observed {
-  return { ...facts(cards), appliedOverBy: undefined, ...more };
+  return { ...facts(cards), specWrittenBy: undefined, ...more };
 }

@@ -84,8 +84,8 @@ test('nothing is read live but the card that is to be deleted, once', async () =
   const managedFields = [at('2', 'kubectl', spec)];
   const { observed, asked } = await observing([generated(), card()], generated({ managedFields }));
   assert.deepEqual(asked, [{ namespace: 'team1', name: 'weather-deployment-card' }]);
-  assert.equal(observed.appliedOverBy, 'kubectl');
-  assert.equal((await observing([generated(), card()], undefined)).observed.appliedOverBy, undefined);
+  assert.equal(observed.specWrittenBy, 'kubectl');
+  assert.equal((await observing([generated(), card()], undefined)).observed.specWrittenBy, undefined);
 });
 
 test('cards are found by target and by name, in the workload’s namespace', async () => {

@@ -99,7 +99,7 @@ test('a disallowed signer causes the same single event, with or without an ident
     { card: card({ identityBinding: {} }), assessment: read(unbound) },
     { assessment: read(unbound) },
     { binding },
-    { binding: { ...binding, isAsked: true } },
+    { binding: { ...binding, hasBoundCondition: true } },
   ]) {
     const plan = decide(observed(over), now);
     const reasons = (plan.events ?? []).map(({ reason }) => reason);

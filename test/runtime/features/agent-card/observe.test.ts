@@ -9,7 +9,7 @@ import type { KubeObject, ObserveContext, Watch } from '../../../../runtime/engi
 import { createCardStore } from '../../../../runtime/features/agent-card/card-store.ts';
 import { decide } from '../../../../runtime/features/agent-card/decide.ts';
 import { neverFetched } from '../../../../runtime/features/agent-card/fetching/fetch-status.ts';
-import { type Observing, observe } from '../../../../runtime/features/agent-card/observe.ts';
+import { type ObserveOptions, observe } from '../../../../runtime/features/agent-card/observe.ts';
 import { cardHash } from '../../../../runtime/signature/verify.ts';
 import { agentRuntimes } from '../../../../runtime/workload/watches.ts';
 import { deploymentRow } from '../agent-runtime/cluster.ts';
@@ -26,11 +26,11 @@ const fetches = {
   has: () => false,
   hasAnswered: () => false,
   with: () => neverFetched,
-  askAgain: () => {},
+  refetch: () => {},
   forget: () => {},
 };
 
-const observing = (over: Partial<Observing> = {}): Observing => ({
+const observing = (over: Partial<ObserveOptions> = {}): ObserveOptions => ({
   quarantine: configWatches('rossoctl-system').quarantine,
   policy: { isRequired: true, isAudit: false, profiles: 'all' },
   fetches,
@@ -74,7 +74,7 @@ const labelled = { ...deployment, metadata: { ...deployment.metadata, labels: { 
 /** How often the card in a status is verified in one reconcile. */
 async function verifications(
   status: object,
-  over: Partial<Observing> = {},
+  over: Partial<ObserveOptions> = {},
   workload: KubeObject = labelled,
 ): Promise<number> {
   const judge = mock.fn(() => read(valid));

@@ -104,7 +104,7 @@ describe('a terminating card that a finalizer holds', () => {
   ];
   for (const [what, cards, expected] of vouching)
     test(`${what} covers its workload’s pod: ${expected}`, () => {
-      assert.equal(labelOriginOf(owned, readerWith(...cards)).isVouchedFor, expected);
+      assert.equal(labelOriginOf(owned, readerWith(...cards)).isCoveredByCard, expected);
     });
 
   const changes: readonly (readonly [what: string, Change<AgentCard>, pods: number])[] = [

@@ -59,7 +59,7 @@ export const rows: readonly Row[] = [
     name: 'a trust domain that is not known closes',
     when: {
       ...labelled,
-      binding: { trustDomain: { unknown: 'line 3' }, workload: undefined, isStrict: true, isAsked: false },
+      binding: { trustDomain: { unknown: 'line 3' }, workload: undefined, isStrict: true, hasBoundCondition: false },
     },
     says: { Verified: 'False/NotBound' },
     writes: closing,

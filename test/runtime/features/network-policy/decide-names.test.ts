@@ -12,18 +12,19 @@ import { card, now, observed, permissive, policy, selector } from './fixtures.ts
 const statefulSet = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'weather' };
 
 describe('two cards with the same policy name', () => {
-  const holder = card({ name: 'other', spec: { targetRef: statefulSet } });
-  const held = (podSelector: LabelSelector = { matchLabels: { app: 'set' } }) => policy({ card: holder, podSelector });
+  const otherOwner = card({ name: 'other', spec: { targetRef: statefulSet } });
+  const held = (podSelector: LabelSelector = { matchLabels: { app: 'set' } }) =>
+    policy({ card: otherOwner, podSelector });
 
   test('a card waits while another existing card controls the policy for other pods', () => {
-    const plan = decide(observed({ card: verified, policy: held(), holder, own: [] }), now);
+    const plan = decide(observed({ card: verified, policy: held(), otherOwner, own: [] }), now);
     assert.deepEqual(written(plan), []);
     assert.equal(reported(plan), 'False/NameHeld');
     assert.equal(plan.afterMs, 30_000);
   });
 
   test('a policy that already selects these pods is taken over, in one write', () => {
-    const plan = decide(observed({ card: verified, policy: held(selector), holder, own: [] }), now);
+    const plan = decide(observed({ card: verified, policy: held(selector), otherOwner, own: [] }), now);
     assert.deepEqual(written(plan), [`${name} permissive`]);
     const [owner] = plan.apply?.[0]?.body.metadata.ownerReferences ?? [];
     assert.equal(owner?.uid, verified.metadata.uid);
@@ -33,7 +34,7 @@ describe('two cards with the same policy name', () => {
     const loser = card({ name: 'loser', verified: 'True' });
     const opened = permissive({ card: loser, verdictFor: judgedPart(loser) });
     const stale = card({ verified: 'True', generation: 2 });
-    const plan = decide(observed({ card: stale, policy: opened, holder: loser, own: [] }), now);
+    const plan = decide(observed({ card: stale, policy: opened, otherOwner: loser, own: [] }), now);
     assert.deepEqual(written(plan), [`${name} restrictive`]);
   });
 
@@ -89,7 +90,7 @@ describe('two cards with the same policy name', () => {
   test('a policy that another card takes over is left to it, whether this card is active, retargeted or idle', () => {
     const old = policy({ name: 'old-signature-policy' });
     const awaited = new Set(['old-signature-policy']);
-    for (const over of [{}, { counts: false }, { target: { unsupported: 'none' } }]) {
+    for (const over of [{}, { takesPrecedence: false }, { target: { unsupported: 'none' } }]) {
       const plan = decide(observed({ ...over, own: [old], awaited }), now);
       assert.deepEqual(plan.remove, []);
       assert.equal(plan.afterMs, 30_000);

@@ -83,10 +83,14 @@ export const rows: readonly (readonly [what: string, over: Partial<Observed>, Ou
   ['audit mode and our policy', { isAudit: true, card: verified, policy: permissive() }, deletes(name)],
   ['audit mode and a user’s policy', { isAudit: true, policy: foreignPolicy(), own: [] }, leaves()],
   ['a terminating namespace', { isTerminating: true, policy: policy(), card: verified }, leaves()],
-  ['a card without precedence', { counts: false, card: verified }, leaves()],
-  ['a card that lost precedence leaves its policy to the winner', { counts: false, policy: policy() }, leaves()],
+  ['a card without precedence', { takesPrecedence: false, card: verified }, leaves()],
+  [
+    'a card that lost precedence leaves its policy to the winner',
+    { takesPrecedence: false, policy: policy() },
+    leaves(),
+  ],
   ['a retargeted card', retargeted, { ...closes(), gone: [old] }],
-  ['a retargeted card without precedence', { ...retargeted, counts: false }, deletes(old)],
+  ['a retargeted card without precedence', { ...retargeted, takesPrecedence: false }, deletes(old)],
   ['a card retargeted to a CronJob', { target: cronJob, policy: policy() }, deletes(name, 'False/NoPodSelector')],
 ];
 

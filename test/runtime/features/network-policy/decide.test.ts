@@ -118,7 +118,7 @@ describe('annotation and events', () => {
 
   test('the condition is removed once from a superseded card, and in audit mode', () => {
     const reported = card({ status: { conditions: [condition('NetworkPolicyReady', 'True')] } });
-    for (const over of [{ counts: false }, { isAudit: true }]) {
+    for (const over of [{ takesPrecedence: false }, { isAudit: true }]) {
       assert.deepEqual(decide(observed({ ...over, card: reported }), now).status, { conditions: [] });
       assert.equal(decide(observed({ ...over, card: verified }), now).status, undefined);
     }

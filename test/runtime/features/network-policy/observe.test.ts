@@ -100,12 +100,12 @@ describe('observe', () => {
     assert.ok('found' in seen.target);
     assert.equal(seen.name, 'weather-signature-policy');
     assert.equal(seen.policy?.metadata.name, 'weather-signature-policy');
-    assert.equal(seen.holder, undefined);
+    assert.equal(seen.otherOwner, undefined);
     assert.deepEqual(
       seen.own.map(({ metadata }) => metadata.name),
       ['weather-signature-policy', 'old-signature-policy'],
     );
-    assert.equal(seen.counts, true);
+    assert.equal(seen.takesPrecedence, true);
     assert.equal(seen.isTerminating, false);
   });
 
@@ -117,12 +117,14 @@ describe('observe', () => {
     });
     const young = card({ name: 'young', created: '2026-01-01T00:00:02Z' });
     const old = card({ name: 'old', created: '2026-01-01T00:00:01Z' });
-    const counts = (cards: readonly AgentCard[]) =>
-      cards.filter((one) => look(one, { cards }).counts).map(({ metadata }) => metadata.name);
-    assert.deepEqual(counts([generated, young, old]), ['old']);
-    assert.deepEqual(counts([generated, young]), ['young']);
-    assert.deepEqual(counts([generated, card({ name: 'leaving', deleted: true })]), ['weather-deployment-card']);
-    assert.deepEqual(counts([card({ name: 'elsewhere', namespace: 'team2' }), generated]), [
+    const takesPrecedence = (cards: readonly AgentCard[]) =>
+      cards.filter((one) => look(one, { cards }).takesPrecedence).map(({ metadata }) => metadata.name);
+    assert.deepEqual(takesPrecedence([generated, young, old]), ['old']);
+    assert.deepEqual(takesPrecedence([generated, young]), ['young']);
+    assert.deepEqual(takesPrecedence([generated, card({ name: 'leaving', deleted: true })]), [
+      'weather-deployment-card',
+    ]);
+    assert.deepEqual(takesPrecedence([card({ name: 'elsewhere', namespace: 'team2' }), generated]), [
       'elsewhere',
       'weather-deployment-card',
     ]);
@@ -155,10 +157,13 @@ describe('observe', () => {
     const mine = card();
     const other = card({ name: 'other' });
     const policies = [policy({ card: other })];
-    assert.equal(look(mine, { cards: [mine, other], policies }).holder?.metadata.name, 'other');
-    assert.equal(look(mine, { cards: [mine], policies }).holder, undefined);
-    assert.equal(look(mine, { cards: [mine, card({ name: 'other', uid: 'younger' })], policies }).holder, undefined);
-    assert.equal(look(mine, { cards: [mine], policies: [policy()] }).holder, undefined);
+    assert.equal(look(mine, { cards: [mine, other], policies }).otherOwner?.metadata.name, 'other');
+    assert.equal(look(mine, { cards: [mine], policies }).otherOwner, undefined);
+    assert.equal(
+      look(mine, { cards: [mine, card({ name: 'other', uid: 'younger' })], policies }).otherOwner,
+      undefined,
+    );
+    assert.equal(look(mine, { cards: [mine], policies: [policy()] }).otherOwner, undefined);
   });
 
   test('the active card of a previous target awaits its policy while it selects that workload’s pods', () => {
@@ -236,7 +241,7 @@ test('a policy once recognised as ours stays ours if its managedFields are remov
   notify({ now: policy() });
   notify({ old: policy(), now: stripped });
   assert.equal(seen().isOurs, true);
-  assert.equal(seen().holder, undefined);
+  assert.equal(seen().otherOwner, undefined);
   const sameName = { ...stripped, metadata: { ...stripped.metadata, uid: 'another' } };
   assert.equal(ownPolicies.has(sameName), false);
   notify({ old: stripped, now: sameName });
