@@ -13,6 +13,7 @@ import { install, operatorPodLabels } from '../../runtime/api/names.ts';
 import type { ApplyOutcome } from '../../runtime/api/sidecar-stream.ts';
 import { findFreePort } from '../lab/ports.ts';
 import { assertUsageError, cli } from '../runtime/cli/run-cli.ts';
+import { scratch } from '../runtime/cli/scratch.ts';
 import { eventually } from '../support/engine-bed.ts';
 import { eventsOf } from '../support/events.ts';
 import { type Follower, followAsPod } from '../support/followers.ts';
@@ -197,7 +198,10 @@ describe('the proof that a change is in force', () => {
     await eventually(async () => assert.equal((await ask()).code, 0));
   });
 
-  test('config diff names the permissions for port forwarding, and those suffice', async () => {
+  test('without kubectl, config diff names the permissions for port forwarding, and those suffice', async (t) => {
+    const { PATH } = process.env;
+    process.env['PATH'] = scratch().directory;
+    t.after(() => void (process.env['PATH'] = PATH));
     const kubeconfig = bed.kubeconfigOf(await tokenOf(bed.transport, { namespace, name: 'default' }));
     const ask = () => cli(['config', 'diff', 'weather-0', '-n', namespace, '--kubeconfig', kubeconfig]);
     const reading = {

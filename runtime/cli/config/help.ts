@@ -12,6 +12,8 @@ export const config: Command = {
 values from the pod by port forwarding, for which you need get and create on pods/portforward. It computes the wanted
 values from the ConfigMaps and the AgentRuntime, as rossoctl explain does.
 
+If you have only create on pods/portforward, the command uses kubectl for the port forwarding, if that is installed.
+
 A line that begins with - shows the running value. The line with + below it shows the wanted value and the layer that
 sets it. All other lines show settings that are equal.
 

@@ -7,12 +7,15 @@ import type { Connection } from '../../engine/client/kubeconfig.ts';
 import { ApiError } from '../../engine/errors.ts';
 import { sentenceOf } from '../../process/errors.ts';
 import { CliError } from '../cli-error.ts';
+import { forwardWithKubectl } from './kubectl-fallback.ts';
 import { forwardPort, type PodPort } from './port-forward.ts';
 
 export interface PodPage extends PodPort {
   readonly path: string;
   /** The pod's `spec.runtimeClassName`. */
   readonly runtimeClass?: string | undefined;
+  /** The flags that make kubectl use the same cluster, in case it is needed as a fallback. */
+  readonly kubectlFlags: readonly string[];
 }
 
 /** The limit on a page's length. It is twice the largest document that the operator sends to a sidecar. */
@@ -24,13 +27,24 @@ export async function fetchPodPage(connection: Connection, page: PodPage, timeou
   const finished = new AbortController();
   const signal = AbortSignal.any([timeout, finished.signal]);
   try {
-    return await fetchText(await forwardPort(connection, page, signal), page, signal);
+    return await fetchText(await openStream(connection, page, signal), page, signal);
   } catch (error) {
     const cause = timeout.aborted ? `no response within ${timeoutMs / 1000} s` : plainText(messageOf(error), 600);
     const { namespace, pod, port } = page;
     throw new CliError(`cannot reach port ${port} of pod ${namespace}/${pod}: ${cause}${advice(error, page)}`);
   } finally {
     finished.abort();
+  }
+}
+
+async function openStream(connection: Connection, page: PodPage, signal: AbortSignal): Promise<Duplex> {
+  try {
+    return await forwardPort(connection, page, signal);
+  } catch (error) {
+    const isForbidden = error instanceof ApiError && error.status === 403;
+    const stream = isForbidden ? await forwardWithKubectl(page.kubectlFlags, page, signal) : undefined;
+    if (stream === undefined) throw error;
+    return stream;
   }
 }
 

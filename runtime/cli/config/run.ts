@@ -15,10 +15,11 @@ import { liveReader } from '../../engine/client/client.ts';
 import type { Kind, LiveReader } from '../../engine/types.ts';
 import { runtimeOf } from '../../features/injection/gather.ts';
 import { declaredController, ownerOf } from '../../workload/owner.ts';
-import { type Arguments, namespaceOf } from '../arguments.ts';
+import { type Arguments, namespaceOf, valueOf } from '../arguments.ts';
 import { CliError, exitCodes } from '../cli-error.ts';
 import { readPlatformConfigMaps } from '../cluster/configuration.ts';
 import { asCliError, withApi } from '../cluster/connection.ts';
+import { clusterFlags } from '../cluster/flags.ts';
 import { formatReport, outputFormatOf } from '../cluster/report-flags.ts';
 import type { Terminal } from '../command.ts';
 import { layersByNamespace, offlineOptionsOf } from '../offline/offline-snapshot.ts';
@@ -42,7 +43,15 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
     );
   }
   const runtimeClass = pod.spec.runtimeClassName;
-  const page = { namespace: key.namespace, pod: key.name, port: sidecar.port, path: '/settings', runtimeClass };
+  const kubectlFlags = kubectlFlagsOf(given);
+  const page = {
+    namespace: key.namespace,
+    pod: key.name,
+    port: sidecar.port,
+    path: '/settings',
+    runtimeClass,
+    kubectlFlags,
+  };
   const running = parseSettingsPage(await withProgress(terminal, 'asking the pod', fetchPodPage(connection, page)));
   if (running === undefined)
     throw new CliError(`port ${page.port} of pod ${key.name} does not answer as a sidecar does`);
@@ -54,6 +63,13 @@ export async function run(given: Arguments, terminal: Terminal): Promise<number>
   }
   terminal.out(form === undefined ? `${diffLines(diff).join('\n')}\n` : formatReport(form, diff));
   return diff.settings.some(({ isDifferent }) => isDifferent) ? exitCodes.denied : exitCodes.ok;
+}
+
+function kubectlFlagsOf(given: Arguments): readonly string[] {
+  return clusterFlags.flatMap(({ name }) => {
+    const value = valueOf(given, name);
+    return value === undefined ? [] : [`--${name}=${value}`];
+  });
 }
 
 function podNameOf({ positionals: [verb, word, ...more] }: Arguments): string {

@@ -1,13 +1,16 @@
 /** `rossoctl config diff` fetches a page from a pod by port forwarding, with every kind of kubeconfig, and explains failures. */
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { chmodSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
 import path from 'node:path';
 import test, { after } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import { fetchPodPage, type PodPage } from '../../../runtime/cli/config/pod-page.ts';
 import { kubeconfigConnection } from '../../../runtime/engine/client/kubeconfig.ts';
 import { systemClock } from '../../../runtime/process/clock.ts';
+import { portOf } from '../../../runtime/process/listen.ts';
 import { writeCertificates } from '../../lab/certificates.ts';
 import { scratch } from '../../runtime/cli/scratch.ts';
 import { eventually } from '../../support/engine-bed.ts';
@@ -15,6 +18,8 @@ import { startForwardProxy } from '../../support/forward-proxy.ts';
 import { type Behaviour, httpOk, startPortForwardServer } from '../../support/port-forward-server.ts';
 
 const { directory, file } = scratch();
+// The only kubectl that these tests can find is the script that one of them writes.
+process.env['PATH'] = directory;
 await writeCertificates(directory, { apiServerHosts: ['127.0.0.1', 'api.cluster.test'] });
 const inDirectory = (name: string): string => path.join(directory, name);
 const [ca, cert, key] = ['ca.crt', 'kube-apiserver.crt', 'kube-apiserver.key'].map((name) =>
@@ -44,7 +49,14 @@ async function fetched(wanted: Behaviour, { cluster, user = { token: 'secret' },
     'current-context': 'x',
   };
   const source = { path: file('kubeconfig', JSON.stringify(config)), env: {} };
-  const settings = { namespace: 'team1', pod: 'a', port: 9901, path: '/settings', ...page };
+  const settings = {
+    namespace: 'team1',
+    pod: 'a',
+    port: 9901,
+    path: '/settings',
+    kubectlFlags: ['--context=x'],
+    ...page,
+  };
   return fetchPodPage(await kubeconfigConnection(source, systemClock), settings, timeoutMs);
 }
 
@@ -112,9 +124,28 @@ test('the runtime class of a sandboxed pod is named as the likely cause', async 
   await assert.rejects(fetched(refused), /team1\/a: connection refused$/);
 });
 
+test('kubectl is used if the WebSocket is forbidden, and only then', async (t) => {
+  const pod = createServer((request, response) => response.end(`through kubectl: ${request.url}`));
+  await once(pod.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => pod.close());
+  const script = (text: string): void => chmodSync(file('kubectl', `#!/bin/sh\n${text}\n`), 0o755);
+  t.after(() => rmSync(inDirectory('kubectl')));
+  const forbidden = { status: 403, body: '{}' };
+  script(
+    `echo $$ "$@" > ${directory}/call; echo "Forwarding from 127.0.0.1:${portOf(pod)} -> 9901"; exec /bin/sleep 60`,
+  );
+  assert.equal(await fetched(forbidden), 'through kubectl: /settings');
+  const [pid, ...args] = readFileSync(inDirectory('call'), 'utf8').trim().split(' ');
+  assert.equal(args.join(' '), '--context=x port-forward --namespace=team1 --address=127.0.0.1 pod/a :9901');
+  await eventually(() => assert.throws(() => process.kill(Number(pid), 0), /ESRCH/));
+  await assert.rejects(fetched({ status: 404, body: '{}' }), /portforward: 404$/);
+  script('echo "error: cannot create pods/portforward" >&2; exit 1');
+  await assert.rejects(fetched(forbidden), /team1\/a: error: cannot create pods\/portforward$/);
+});
+
 const failures: readonly (readonly [string, Behaviour, RegExp])[] = [
   [
-    'a missing permission',
+    'a missing permission without kubectl',
     { status: 403, body: '{"reason":"Forbidden","message":"pods \\"a\\" is forbidden"}' },
     /403 Forbidden pods "a" is forbidden\. You need the permissions get and create on pods\/portforward$/,
   ],
