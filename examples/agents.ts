@@ -1,9 +1,9 @@
-/** Two agents of two teams, each an ordinary workload composed with its AgentRuntime. */
+/** Defines two agents in the namespaces of two teams. The demo uses them to show enrolment and card verification. */
 
 import { App, Chart } from 'cdk8s';
 import { Agent, AgentNamespace } from '../constructs/index.ts';
 
-/** Images of the agents; the defaults are what the demo loads into the lab. */
+/** The image that both agents run. */
 export interface AgentImages {
   readonly agent: string;
 }

@@ -1,4 +1,7 @@
-/** Bundles the command line `rossoctl`: Node loads a few files in a tenth of the time that its thousand modules take. */
+/**
+ * Bundles the `rossoctl` command line for fast startup. Node loads the bundle in a tenth of the time that it needs for
+ * the thousand source modules.
+ */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -9,25 +12,30 @@ const root = path.resolve(import.meta.dirname, '..');
 const program = 'runtime/cli/run.ts';
 
 /**
- * These packages become part of the bundle, and all others are imported from where they are installed. Every offline
- * command needs the many small modules of the first two. Of the third, port forwarding needs only one module.
+ * The packages that are included in the bundle. All others are imported from `node_modules`. Every offline command
+ * needs the many small modules of typebox and yaml, and port forwarding needs only one module of the Kubernetes client.
  */
 const inlined: readonly string[] = ['typebox', 'yaml', '@kubernetes/client-node'];
 
 export interface CliBundle {
-  /** Name → content, in one folder. The program reads its version two folders above. */
+  /**
+   * The output files by name. They must be written two folders below package.json, where the program reads its version.
+   */
   readonly files: ReadonlyMap<string, Uint8Array>;
   /** The file to start. */
   readonly entry: string;
   /** The source files, relative to the repository. */
   readonly inputs: readonly string[];
-  /** The packages that are inlined. */
+  /** The packages whose code is in the bundle. */
   readonly inlined: readonly string[];
-  /** Packages that it imports, sorted. */
+  /** The packages that the bundle imports at run time, sorted. */
   readonly imported: readonly string[];
 }
 
-/** The output is deterministic. Chunk names have a content hash; `entryNames` decides that for the entry. */
+/**
+ * The output is deterministic. Chunk names have a content hash, and `entryNames` says whether the entry's name has one
+ * too.
+ */
 export function bundleCli(entryNames: 'run' | 'run-[hash]'): CliBundle {
   const { dependencies, devDependencies } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')) as {
     readonly dependencies: Readonly<Record<string, string>>;

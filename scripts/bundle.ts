@@ -24,19 +24,23 @@ export interface Bundle {
   /** Absolute path of the bundled program. */
   readonly file: string;
   readonly bytes: number;
-  /** Names of the npm packages whose code is in it, sorted. */
+  /** The names of the npm packages in the bundle, sorted. */
   readonly packages: readonly string[];
   /** The folders of those packages, relative to the repository. Two releases of a package have a folder each. */
   readonly packageFolders: readonly string[];
 }
 
-/** Puts the finished files of the fleet page in place of the module that builds them. */
+/**
+ * Replaces the module that builds the fleet page with the built files, so that the operator needs no bundler at run
+ * time.
+ */
 const builtPage: Plugin = {
   name: 'built-page',
   setup(bundler) {
     bundler.onLoad({ filter: /runtime[\\/]operator[\\/]page-files\.ts$/ }, async () => {
       const members = Object.entries(await pageFiles()).map(([name, { gzip, ...rest }]) => {
-        // The output of Node's zlib differs between machines, and the bundle is part of an image's digest.
+        // Compress again with fflate. The output of Node's zlib differs between machines, which would change the
+        // image's digest.
         const portable = gzipSync(gunzipSync(gzip), { level: 9, mtime: 0 });
         const bytes = `Buffer.from('${Buffer.from(portable).toString('base64')}', 'base64')`;
         return `'${name}': { ...${JSON.stringify(rest)}, gzip: ${bytes} }`;
@@ -46,7 +50,9 @@ const builtPage: Plugin = {
   },
 };
 
-/** OpenTelemetry's exporter for gRPC would look for grpc-js in `node_modules` at run time, by a `require` of its own. */
+/**
+ * Makes esbuild bundle grpc-js. OpenTelemetry's gRPC exporter would otherwise load it from `node_modules` at run time.
+ */
 const bundledGrpc: Plugin = {
   name: 'bundled-grpc',
   setup(bundler) {
@@ -56,10 +62,12 @@ const bundledGrpc: Plugin = {
   },
 };
 
-/** Bundles `entry` (relative to the repository) into `outFile`; deterministic for the same sources. */
+/**
+ * Bundles `entry`, which is relative to the repository, into `outFile`. The same sources always give the same bytes.
+ */
 export async function bundle(entry: string, outFile: string): Promise<Bundle> {
   mkdirSync(path.dirname(outFile), { recursive: true });
-  // Renamed when complete, since another build may be reading `outFile`.
+  // Write to a temporary file and rename it, because another build may be reading `outFile`.
   const partial = `${outFile}.${randomUUID()}`;
   const result = await build({
     entryPoints: [path.join(root, entry)],
@@ -93,7 +101,10 @@ export async function bundle(entry: string, outFile: string): Promise<Bundle> {
   };
 }
 
-/** The fleet page is built apart, so esbuild does not list its packages among the operator's inputs. */
+/**
+ * The packages of the fleet page. The page is built separately, so esbuild does not list them among the operator's
+ * inputs.
+ */
 const pagePackages: Readonly<Record<OwnProgramName, readonly string[]>> = {
   operator: ['node_modules/preact'],
   sidecar: [],
@@ -108,7 +119,7 @@ export async function bundleProgram(name: OwnProgramName, folder: string): Promi
   return { file, packages };
 }
 
-/** Writes what the image builder needs of the operator and the sidecar. The package ships this folder. */
+/** Writes the bundles of the operator and the sidecar for the image builder. The npm package includes this folder. */
 export async function writePrograms(folder: string): Promise<void> {
   await Promise.all(ownProgramNames.map((name) => bundleProgram(name, folder)));
 }

@@ -1,8 +1,11 @@
-/** Parses a script's flags. Wrong usage exits with 2, and `--help` with 0. */
+/** Parses the flags of this checkout's scripts, so that they all handle `--help` and wrong usage in the same way. */
 
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 
-/** Values of the flags; ends the process on `--help` and on wrong usage. `usage` is what `--help` prints. */
+/**
+ * Returns the values of the flags. For `--help` it prints `usage` and exits with code 0. For wrong usage it exits with
+ * code 2.
+ */
 export function parseCommandLine<const T extends NonNullable<ParseArgsConfig['options']>>(usage: string, options: T) {
   try {
     const { values } = parseArgs({ options: { ...options, help: { type: 'boolean', short: 'h' } }, strict: true });

@@ -1,4 +1,7 @@
-/** Writes a container image as a docker-archive tar, byte for byte the same for the same content. */
+/**
+ * Writes a reproducible container image in the archive format of `docker save`, for `npm run image`, the demo and the
+ * tests.
+ */
 
 import { writeArchive } from '../images/format/archive.ts';
 import { type ImageEntry, plainLayer } from '../images/format/layer.ts';

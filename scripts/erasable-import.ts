@@ -1,4 +1,7 @@
-/** Turns what `cdk8s import` generates into TypeScript that Node runs as it is: no enums, types imported as types. */
+/**
+ * Rewrites the output of `cdk8s import` so that Node can run it by stripping types. It replaces enums and marks type
+ * imports.
+ */
 
 const typeImports: readonly (readonly [RegExp, string])[] = [
   [
@@ -17,7 +20,7 @@ function constantOf(name: string, body: string): string {
   return `export const ${name} = {\n${members}} as const;\nexport type ${name} = (typeof ${name})[keyof typeof ${name}];`;
 }
 
-/** Erasable TypeScript of the same API. Throws when the generator's output no longer has the shape this was written for. */
+/** Returns the rewritten source. Throws if the output of `cdk8s import` does not have the expected shape. */
 export function erasableImport(source: string): string {
   let erasable = source;
   for (const [pattern, replacement] of typeImports) {

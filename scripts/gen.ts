@@ -1,4 +1,7 @@
-/** Writes what is generated from the sources: CRD manifests, their cdk8s imports, the reference pages and `monitoring/` (`npm run gen`); `--check` only compares. */
+/**
+ * `npm run gen`: generates the CRD manifests, their cdk8s imports, the reference pages and `monitoring/` from the
+ * sources. With `--check` it only reports the files that are out of date.
+ */
 
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,7 +19,7 @@ import { referencePages } from './reference/pages.ts';
 const root = path.resolve(import.meta.dirname, '..');
 const banner = 'Generated from runtime/api by `npm run gen`; do not edit.';
 
-/** Path relative to the repository → text. */
+/** The text of each generated file, by its path relative to the repository. */
 type Generated = ReadonlyMap<string, string>;
 
 function crdFiles(): Generated {
@@ -47,7 +50,8 @@ async function importFiles(crds: string): Promise<Generated> {
 /** Every generated file of the repository. Deterministic: two runs give the same bytes. */
 async function generatedFiles(): Promise<Generated> {
   const crds = crdFiles();
-  // `cdk8s import` writes one module for each API group, so of two files only the second would remain.
+  // Import both CRDs from one file. `cdk8s import` writes one module for each API group, so a second file would
+  // overwrite the first.
   const both = [...crds.values()].join('---\n');
   const [imports, pages] = await Promise.all([importFiles(both), referencePages()]);
   return new Map([...crds, ['docs/reference/crds.yaml', both], ...imports, ...pages, ...monitoringFiles()]);

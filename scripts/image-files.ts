@@ -1,4 +1,6 @@
-/** Collects host programs for an image: each binary and its shared libraries, at the paths that the loader uses. */
+/**
+ * Collects programs of this machine, with their shared libraries, as files for the images that `npm run image` builds.
+ */
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
@@ -6,7 +8,10 @@ import path from 'node:path';
 import { iptablesLinks } from '../images/bases/parts.ts';
 import type { ImageEntry } from './docker-archive.ts';
 
-/** The program at `source`, to be run as `to` (relative to the image's root), with its libraries. */
+/**
+ * Returns the entries for the program at `source` and its libraries. `to` is the program's path relative to the image's
+ * root.
+ */
 export function programEntries(source: string, to: string): readonly ImageEntry[] {
   return [{ path: to, mode: 0o755, source }, ...libraryEntries(source)];
 }

@@ -1,4 +1,7 @@
-/** Makes the images without a container engine and without a registry: `npm run image`. */
+/**
+ * `npm run image`: builds image archives for the lab from this machine's Node and libraries, without a container engine
+ * or a registry. Images for real clusters are built by `images/` instead.
+ */
 
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -70,7 +73,7 @@ export const recipes: Readonly<Record<ImageName, Recipe>> = {
   },
 };
 
-/** Builds an image archive, unless `out` was made from the same program, Node and tag. Deterministic for the same sources and the same Node. */
+/** Builds an image archive, unless `out` was already built from the same program, Node and tag. */
 export async function buildImage(options: {
   readonly image?: ImageName;
   readonly tag: string;
@@ -126,7 +129,7 @@ async function main(): Promise<void> {
   // A bad tag, a missing login or an untrusted certificate should fail before anything is built.
   if (values.push) await checkPush(tag);
   if (program === undefined) await buildImage({ image, tag, out: file });
-  // npm runs scripts in the project's folder; the program is meant relative to the caller's.
+  // npm runs scripts in the project's folder, but the path is relative to the folder in which the user ran npm.
   else await buildProgramImage(path.resolve(process.env['INIT_CWD'] ?? '.', program), tag, file);
   const seconds = ((performance.now() - started) / 1000).toFixed(1);
   const shown = path.relative(process.env['INIT_CWD'] ?? process.cwd(), file);
@@ -138,7 +141,10 @@ async function main(): Promise<void> {
   }
 }
 
-/** `lab.local/weather:1` is written to `dist/weather-image.tar`; without a tag the program gives its name. */
+/**
+ * Returns the default tag and archive. `lab.local/weather:1` goes to `dist/weather-image.tar`. Without a tag, the
+ * program's name is used.
+ */
 function namedAfter(program: string, tag: string | undefined): { readonly tag: string; readonly out: string } {
   const stem = path
     .parse(path.resolve(program))

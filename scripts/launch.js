@@ -1,5 +1,8 @@
 /**
- * Starts an npm script on a fresh clone: `node scripts/launch.js [NODE-FLAGS] FILE [ARGUMENTS]`. Without a file it only installs.
+ * Starts an npm script, even on a fresh clone: `node scripts/launch.js [NODE-FLAGS] FILE [ARGUMENTS]`. It checks that
+ * the machine has the tools that the script needs, installs the dependencies, and runs the script with the pinned Node.
+ * Without a file it only installs.
+ *
  * It is plain JavaScript without dependencies, because the machine's own Node 20 runs it before anything is installed.
  */
 
@@ -12,7 +15,7 @@ import { checkMachine } from './launch/machine.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** The Node that the lock file pins for this platform, or else this one if it can run the sources. */
+/** Returns the Node that the lock file pins for this platform, or else the running Node if it can run TypeScript. */
 function chooseNode() {
   const locked = lockedNode(root);
   if (locked !== undefined) return locked;
@@ -31,7 +34,7 @@ async function launch(words) {
     );
   }
   const [file, ...args] = words.slice(words.findIndex((word) => !word.startsWith('-')));
-  // Before the install, so that nobody waits a minute to learn what else is missing.
+  // Check the machine first, so that the user does not wait for the install only to learn that a tool is missing.
   if (file !== undefined) await checkMachine(file, args);
   const node = chooseNode();
   await ensureInstalled(root);
@@ -41,7 +44,7 @@ async function launch(words) {
       `npm did not install ${path.relative(root, node)}. Run: npm ci --ignore-scripts --include=optional`,
     );
   }
-  // Taking the place of this process leaves signals and the exit code to the script. Node 20 cannot do that.
+  // Replace this process, so that the script receives signals directly and sets the exit code. Node 20 has no execve.
   if (node === process.execPath && process.execve !== undefined) process.execve(node, [node, ...words], process.env);
   return runToEnd(node, words, { stdio: 'inherit' });
 }

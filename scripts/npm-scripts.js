@@ -10,7 +10,10 @@ const replaced = ['package.json', 'README.md', 'bin/rossoctl.js'];
 
 /** @type {Readonly<Record<string, () => void | Promise<void>>>} */
 const scripts = {
-  /** After `npm install`. There is nothing to do in a checkout; the clone that npm makes of a git URL is packed next, and then thrown away. */
+  /**
+   * Runs after `npm install`, and does nothing in a checkout. For an install from a git URL, it compiles npm's
+   * temporary clone.
+   */
   prepare: () => (process.env['_PACOTE_NO_PREPARE_'] === undefined ? undefined : becomePackage()),
   /** Before `npm pack`. */
   prepack() {

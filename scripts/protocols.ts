@@ -1,4 +1,7 @@
-/** Writes the descriptors of Envoy's xDS and ext_proc and of the SPIFFE Workload API (`npm run gen:protocols`, which needs Go); the result is committed. */
+/**
+ * `npm run gen:protocols`: generates the protobuf descriptors of Envoy's xDS and ext_proc and of the SPIFFE Workload
+ * API. The result is committed as `imports/protocols.ts`, because generating it needs Go.
+ */
 
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -10,7 +13,7 @@ import { digestOfSources, protocolSources } from './protocols/sources.ts';
 const root = path.resolve(import.meta.dirname, '..');
 const width = 120;
 
-/** Text of the module. Throws what Go says. */
+/** Runs the Go program in `scripts/protocols` and returns the text of the module. Throws if Go fails. */
 function protocolsModule(): string {
   const set = execFileSync('go', ['run', '.'], {
     cwd: path.join(root, 'scripts/protocols'),

@@ -1,8 +1,11 @@
-/** Decides from a tag and the repository's settings what a release publishes, or why it must not start. */
+/**
+ * Validates a release's tag and the repository's settings, so that the release workflow stops before it publishes
+ * anything.
+ */
 
 import { releasePattern } from '../runtime/api/release.ts';
 
-/** What the release workflow passes on. GitHub gives an unset variable as an empty text. */
+/** The inputs from the release workflow. GitHub passes an unset variable as an empty string. */
 export interface ReleaseSettings {
   readonly tag: string;
   /** The repository variable `NPM_PACKAGE`. */
@@ -21,7 +24,7 @@ const packagePattern = /^(@[a-z0-9][\w.-]*\/)?[a-z0-9][a-z0-9._-]*$/;
 /** A host with a dot or a port, and a path of any length. */
 const registryPattern = /^[a-z0-9-]+((\.[a-z0-9-]+)+(:\d+)?|:\d+)(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*$/;
 
-/** Every reason not to release, so that one attempt shows them all. */
+/** Returns all problems at once, so that one attempt shows everything that must be fixed. */
 export function releaseProblems(settings: ReleaseSettings, versions: Versions): readonly string[] {
   return [
     ...tagProblems(settings.tag, versions),

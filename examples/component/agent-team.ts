@@ -12,7 +12,7 @@ export interface AgentTeamArgs extends Omit<KubernetesAppArgs, 'app'> {
   readonly platform: PlatformFacts;
   /** The team's namespace, which the platform creates. */
   readonly namespace: string;
-  /** Name → agent. The organization's defaults are user 1000, two replicas and strict mutual TLS. */
+  /** The agents by name. The organization's defaults are user 1000, two replicas and strict mutual TLS. */
   readonly agents: Readonly<Record<string, Omit<AgentProps, 'name' | 'namespace'>>>;
 }
 
@@ -22,7 +22,7 @@ export interface AgentTeamArgs extends Omit<KubernetesAppArgs, 'app'> {
  * constructs refuse.
  */
 export class AgentTeam extends ComponentResource {
-  /** Agent → its in-cluster URL. Resolves once the agents serve. */
+  /** The in-cluster URL of each agent. It resolves once the agents are ready. */
   readonly endpoints: Output<Readonly<Record<string, string>>>;
 
   constructor(team: string, args: AgentTeamArgs, opts: ComponentResourceOptions = {}) {

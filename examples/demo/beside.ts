@@ -10,18 +10,18 @@ import { namespace, users } from './team3.ts';
 export interface Beside {
   readonly lab: string;
   readonly realm: DemoRealm;
-  /** Undefined: there is no SPIRE, and pods have no identity. */
+  /** The location of SPIRE. Undefined if SPIRE does not run, in which case pods have no identity. */
   readonly spiffe: SpiffePlace | undefined;
 }
 
-/** Starts Keycloak unless it runs, and prepares its realm. It runs until the lab is removed. */
+/** Starts Keycloak unless it is already running, and prepares its realm. Keycloak runs until the lab is removed. */
 export async function startKeycloak(lab: string, report: Report): Promise<DemoRealm> {
   return prepareRealm(lab, await ensureLabKeycloak(lab, report));
 }
 
 /** Starts a new SPIRE, which runs until it is ended or the lab is removed. */
 export async function startSpire(lab: string, report: Report): Promise<SpiffePlace> {
-  // Rotated at half its lifetime, so that the demo can show the rotation.
+  // The certificate is short-lived, so that the demo can show its rotation, which happens after half its lifetime.
   const assistant = { namespace, account: 'assistant', group: users.assistant, seconds: 90 };
   return (await startSpireOfLab(lab, report, [assistant])).place;
 }

@@ -1,4 +1,6 @@
-/** An image that holds busybox, some files and one shell command. */
+/**
+ * Builds a minimal image from busybox, a few files and one shell command, for the demo's agents that only serve a card.
+ */
 
 import path from 'node:path';
 import { writeDockerArchive } from '../../scripts/docker-archive.ts';

@@ -1,4 +1,7 @@
-/** Shows calls without a token, with a wrong one and with a valid one, and the exchanged token that the agent's tool receives. */
+/**
+ * The part of the demo about calls. It calls an agent with no token, a wrong token and a valid token, and shows the
+ * exchanged token that the agent's tool receives.
+ */
 
 import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
@@ -14,7 +17,7 @@ export interface CallScene {
   readonly cluster: Cluster;
   readonly tell: Narration;
   readonly beside: Beside;
-  /** Has Node: the sidecar's own image. */
+  /** An image that contains Node, to run the agent and the tool. The demo uses the sidecar's image. */
   readonly nodeImage: string;
 }
 
@@ -51,7 +54,9 @@ interface Expected {
   readonly says: RegExp;
 }
 
-/** Makes a call, shows it as the commands a person would type, and throws when it is not answered as expected. */
+/**
+ * Makes a call and prints it as the commands that a person would type. Throws if the response is not the expected one.
+ */
 export async function show(scene: CallScene, { path, audience, status, says }: Expected): Promise<void> {
   const { tell, beside } = scene;
   const token = audience === undefined ? undefined : await beside.realm.userToken(audience);

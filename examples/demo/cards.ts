@@ -1,4 +1,7 @@
-/** Shows how a card is fetched and verified against an identity, and how the NetworkPolicy follows the verdict. */
+/**
+ * The part of the demo about agent cards. It shows how a card is fetched and verified, and how the NetworkPolicy
+ * follows the verdict.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +19,7 @@ export interface CardScene {
   readonly authority: Authority;
 }
 
-/** As `stacks/Pulumi.demo.yaml` has it. */
+/** Must match `stacks/Pulumi.demo.yaml`. */
 const trustDomain = 'lab.local';
 
 /** Lifetime in seconds of the certificate whose expiry is shown. Only the signing has to happen within it. */
@@ -83,7 +86,7 @@ async function shortenSyncPeriod(cluster: Cluster, agent: Workload): Promise<voi
 async function showNetwork({ cluster, tell }: CardScene, wanted: 'open' | 'closed'): Promise<void> {
   tell.show(await verdict(cluster, weather, wanted === 'open' ? 'True' : 'False'));
   const { metadata } = await untilPod(cluster, billing, 'injected');
-  // By address: the static busybox of the demo's image does not look up names.
+  // Call the Service by its IP address, because the static busybox in the demo's image cannot resolve names.
   const service = await cluster.client.get(kinds.service, weather);
   const at = ['exec', '-n', billing.namespace, metadata.name ?? '', '-c', 'agent', '--'];
   const call = `timeout 2 wget -q -O /dev/null http://${service.spec?.clusterIP ?? ''}:8080/.well-known/agent-card.json && echo open || echo closed`;
@@ -93,7 +96,7 @@ async function showNetwork({ cluster, tell }: CardScene, wanted: 'open' | 'close
   tell.show(`billing → weather: ${wanted}`);
 }
 
-/** kubectl's table of the pods with the verified label, once it has a ready pod of each agent. */
+/** Waits until both agents have a ready pod with the verified label, and returns kubectl's table of those pods. */
 function verifiedPods(cluster: Cluster): Promise<string> {
   return until('both pods to carry the verified label', async () => {
     const table = await cluster.kubectl(['get', 'pods', '-A', '-l', `${labels.signatureVerified}=true`]);

@@ -48,7 +48,7 @@ export function runScript(script: string, args: readonly string[], options: RunO
   return runProgram(process.execPath, [path.join(root, script), ...args], options);
 }
 
-/** The same, but it returns the standard output and throws `DemoFailure` if the script fails. */
+/** Runs a script of this checkout and returns its standard output. Throws `DemoFailure` if the script fails. */
 export async function outputOf(script: string, args: readonly string[], options: RunOptions = {}): Promise<string> {
   const { code, out, err } = await runScript(script, args, options);
   if (code === 0) return out;
@@ -80,7 +80,7 @@ export interface Cluster {
   kubectl(args: readonly string[], input?: string): Promise<string>;
   /** Runs kubectl and expects a refusal. Returns its message. */
   refused(args: readonly string[], input?: string): Promise<string>;
-  /** For reads that are not shown. */
+  /** An API client for the reads that the demo does not print. */
   readonly client: Client;
   /** Server-side apply of objects, under the field manager `demo`. */
   apply(objects: readonly unknown[]): Promise<string>;
@@ -129,7 +129,10 @@ export interface Workload {
   readonly name: string;
 }
 
-/** The workload's pod, once it is the only one, ready, and injected or plain as wanted. */
+/**
+ * Waits until the workload has exactly one pod, which is ready and has or lacks the sidecar as `wanted` says. Returns
+ * that pod.
+ */
 export function untilPod(
   { client }: Cluster,
   { namespace, name }: Workload,

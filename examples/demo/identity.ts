@@ -1,4 +1,7 @@
-/** Shows the SVID that a pod's Envoy holds, and its rotation while the pod runs. */
+/**
+ * The part of the demo about workload identity. It shows a pod's SPIFFE certificate (SVID), and its rotation while the
+ * pod runs.
+ */
 
 import { type CallScene, show } from './calls.ts';
 import { type Cluster, DemoFailure, timeoutFlag, until, untilPod } from './cluster.ts';

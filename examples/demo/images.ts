@@ -1,4 +1,4 @@
-/** The images that the demo loads into the lab's node as archives, without a registry. */
+/** Builds the images that the demo loads directly into the lab's node, as archives and without a registry. */
 
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';

@@ -53,7 +53,8 @@ const withSpire = context === undefined && (keep || (await areBuilt(spireBinarie
 
 function stepsInAll(): number {
   if (onlyImages) return 3;
-  // Steps before the story: cluster, images, platform, Keycloak and SPIRE, realm. After it: final settings and next steps.
+  // The steps before the story are the cluster, the images, the platform, Keycloak with SPIRE, and the realm. Two more
+  // follow it: the final settings and the next steps.
   if (onlyPlatform) return 6;
   return context === undefined ? 7 + storySteps({ withCalls: true, withIdentity: withSpire }) : 4 + storySteps({});
 }

@@ -1,16 +1,22 @@
-/** The demo's output: a short story of results, and its details, which are numbered steps with explanations and command output. */
+/**
+ * Formats the demo's output at two levels. The story has one line for each result. The details have numbered steps with
+ * explanations and command output, and go to the log file and, with `--verbose`, to the terminal.
+ */
 
 export interface Narration {
-  /** `extraSeconds`: roughly how much longer than an ordinary step it takes, for example for a one-time build. */
+  /**
+   * Begins a numbered step. `extraSeconds` estimates how much longer than usual it takes, for example because of a
+   * one-time build.
+   */
   step(title: string, extraSeconds?: number): void;
   readonly say: (text: string) => void;
   /** Prints a command's output unchanged. */
   show(text: string): void;
-  /** A line of the short story: what has just been proved. */
+  /** Prints a result that the demo has just verified, in both the story and the details. */
   result(text: string): void;
-  /** A line that is printed in the short story too, such as a next step. */
+  /** Prints a line in both the story and the details, such as a next step. */
   readonly note: (text: string) => void;
-  /** The step that is under way, for a line of progress. */
+  /** Returns the current step, for the progress line. */
   readonly current: () => string;
   /** The details since the last result, which explain a failure. */
   readonly recent: () => string;
@@ -30,7 +36,7 @@ export interface Outputs {
 /** Measured on two idle cores. */
 const secondsAStep = 7;
 
-/** `steps`: how many there will be. `nowMs`: a monotonic clock. */
+/** `steps` is the total number of steps, and `nowMs` is a monotonic clock. */
 export function narration(
   { details, story }: Outputs,
   steps: number,

@@ -1,11 +1,11 @@
-/** What the demo suggests when it has ended. */
+/** Prints the commands that the user can try after the demo has ended. */
 
 import path from 'node:path';
 import { labKubeconfigPath } from '../../test/lab/locations.ts';
 import { labCommand } from './cluster.ts';
 import type { Narration } from './narration.ts';
 
-/** `servers`: what still runs beside the cluster, if anything. */
+/** `servers` names the servers that are still running outside the cluster, if there are any. */
 export function showNextSteps(tell: Narration, lab: string, servers: string | undefined): void {
   const done = `Done. The cluster is still up${servers === undefined ? '' : `, with ${servers} beside it`}`;
   tell.step(done);

@@ -38,7 +38,8 @@ export async function applyPlatform(installer: Installer, options: StackOptions)
   const { cluster, tell, lab } = installer;
   const project = writeProject(lab, options);
   await rossoctl(installer, project, 'synth');
-  // The story edits the platform's ConfigMap by hand, and a later apply takes that field back.
+  // The demo edits the platform's ConfigMap with kubectl, so a later apply needs --force-conflicts to take that field
+  // back.
   const apply = ['apply', '--server-side', '--force-conflicts', '-R', '-f'];
   tell.say(`$ kubectl ${apply.join(' ')} dist`);
   const said = await cluster.kubectl([...apply, path.join(project, 'dist')]);

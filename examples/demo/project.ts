@@ -1,4 +1,7 @@
-/** The project from which the demo installs the platform: a folder with a `Pulumi.yaml` and a stack file, like that of any user. */
+/**
+ * Writes the project from which the demo installs the platform. Like a user's project, it has a `Pulumi.yaml` and a
+ * stack file.
+ */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -9,13 +12,13 @@ import type { SpiffePlace } from '../../test/lab/spire/lab-spire.ts';
 
 export const environment = 'demo';
 
-/** What a run changes in `stacks/Pulumi.demo.yaml`. */
+/** The settings that a run of the demo overrides in `stacks/Pulumi.demo.yaml`. */
 export interface StackOptions {
   /** Where `rossoctl image` pushes the images, or the name of an operator's image that the nodes already have. */
   readonly images: ImageSettings | string;
-  /** SPIRE's location. `none`: pods get no identity. Undefined: the stack file's setting stays. */
+  /** The location of SPIRE. With `none`, pods get no identity. If undefined, the stack file's setting is kept. */
   readonly spiffe: SpiffePlace | 'none' | undefined;
-  /** Without one, the operator registers no clients. */
+  /** Without Keycloak, the operator registers no OAuth clients. */
   readonly hasKeycloak: boolean;
   /** Whether an agent with an unsigned card has its network closed, rather than only being reported. */
   readonly areEnforced: boolean;
@@ -43,7 +46,7 @@ function stackFile({ images, spiffe, hasKeycloak, areEnforced }: StackOptions): 
   if (spiffe === 'none') set('featureGates.spiffeHelper', false);
   else if (spiffe !== undefined) set('config.spiffe', spiffe);
   if (!hasKeycloak) set('config.oauthClients.registrars', []);
-  // As in the development stack of `rossoctl init`: a second operator would only take time to start.
+  // One replica is enough here, and a second would only slow down the start.
   set('replicas', 1);
   set('verification.audit', !areEnforced);
   return String(stack);

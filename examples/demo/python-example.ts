@@ -142,7 +142,7 @@ async function showNextSteps(tell: Narration): Promise<void> {
   tell.step('Done. The application is still running');
   const status = `KUBECONFIG=${path.relative(process.cwd(), labKubeconfigPath(lab))} npx rossoctl status -n ${namespace}`;
   tell.say(`$ ${status}`);
-  // Only these three are waited for, because the namespace may also hold an agent of the user's own.
+  // Wait only for the example's workloads, because the namespace may also have one of the user's own agents.
   const waiting = ['status', ...enrolled, '-n', namespace, '--wait', '2m', '--kubeconfig', labKubeconfigPath(lab)];
   tell.show(await outputOf(cli, waiting));
   tell.say('the code, and how to add a Python agent of your own:  examples/python/README.md');

@@ -1,4 +1,7 @@
-/** All that the demo does at Keycloak: `rossoctl prepare-realm`, and a user with her application. The operator does the rest. */
+/**
+ * Sets up Keycloak for the demo. It runs `rossoctl prepare-realm`, and adds a user and the client of her application.
+ * The operator registers the agents' clients.
+ */
 
 import type { KeycloakAdmin } from '../../test/lab/keycloak/admin.ts';
 import { agentsRealm } from '../../test/lab/keycloak/agents-realm.ts';
@@ -9,11 +12,11 @@ import { reportNothing } from '../../test/lab/progress.ts';
 import { cli, DemoFailure, runScript, until } from './cluster.ts';
 import type { Narration } from './narration.ts';
 
-/** An audience that is no agent's. */
+/** An audience that belongs to no agent, to show that such a token is refused. */
 export const otherAudience = 'payroll';
 
 export interface DemoRealm {
-  /** Shows how it was prepared. That ran earlier, while the images were built. */
+  /** Prints how the realm was prepared. The preparation itself ran earlier, while the images were being built. */
   readonly show: (tell: Narration) => void;
   /** A new token of the user alice for `otherAudience`, or for an agent once the operator has registered its client. */
   readonly userToken: (audience: string) => Promise<string>;

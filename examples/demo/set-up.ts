@@ -1,4 +1,7 @@
-/** Takes an empty cluster to a running platform: in a lab with images, Keycloak and SPIRE, and in a user's cluster without them. */
+/**
+ * Installs the platform for the demo. In a lab it also provides the images, Keycloak and SPIRE. In a user's cluster it
+ * does not.
+ */
 
 import { labAuthority } from '../../test/lab/authority.ts';
 import { hostArchitecture } from '../../test/lab/base-images.ts';
@@ -29,7 +32,7 @@ export interface Installed {
   readonly stack: StackOptions;
   /** The sidecar's image, whose Node also runs the demo's assistant and tool. */
   readonly sidecar: string;
-  /** Undefined in a cluster of the user's. */
+  /** The servers outside the cluster. Undefined in a user's own cluster. */
   readonly beside?: Beside;
 }
 
@@ -44,7 +47,8 @@ export async function setUpOwnCluster({ cluster, tell, lab, image, areEnforced }
 export async function setUpLab(wanted: Wanted): Promise<Installed> {
   const { cluster, tell, lab, withSpire } = wanted;
   tell.step('Images from this checkout: the operator and the sidecar', 25);
-  // The story creates this namespace anew, and the pods of an earlier demo take half a minute to terminate.
+  // Delete this namespace early. The demo creates it again, and the pods of an earlier run take half a minute to
+  // terminate.
   await cluster.kubectl(['delete', 'namespace', team3, '--ignore-not-found', '--wait=false']);
   const starting = startKeycloak(lab, (line) => tell.say(line.trim()));
   const [realm, installed] = await both(starting, provideImages(wanted).then(install));

@@ -1,4 +1,7 @@
-/** The demo's steps, with real output: calls, enrolment, refusals, a platform change, deletion. */
+/**
+ * Runs the demo's steps in order, on a cluster that has the platform. The steps about enrolment, refused changes, a
+ * platform change and deletion are in this file. Those about calls, identity and cards have their own files.
+ */
 
 import type { App, Chart } from 'cdk8s';
 import { conditionOf } from '../../runtime/api/conditions.ts';
@@ -13,7 +16,7 @@ import { type HeldSvid, showIdentity, showRotation } from './identity.ts';
 
 export interface Scene extends CardScene {
   readonly agentImage: string;
-  /** Undefined: the calls are skipped, because pods have no identity provider to reach. */
+  /** Undefined if pods cannot reach an identity provider, in which case the steps about calls are skipped. */
   readonly calls: CallScene | undefined;
 }
 
@@ -23,7 +26,10 @@ function objectsOf(app: App): readonly Json[] {
   return app.charts.flatMap((chart: Chart) => chart.toJson() as Json[]);
 }
 
-/** `Agent` gives its pods a scheduling gate, which holds them until they are protected. A Deployment from before rossoctl has none. */
+/**
+ * Removes the scheduling gate that `Agent` adds, so that the Deployment looks like one that was written without
+ * rossoctl.
+ */
 function withoutGate(object: Json): unknown {
   return JSON.parse(JSON.stringify(object, (key, value: unknown) => (key === 'schedulingGates' ? undefined : value)));
 }
@@ -140,7 +146,9 @@ async function refusals({ cluster, tell }: Scene): Promise<void> {
   );
 }
 
-/** The message of `ConfigPropagated`, once that is True and says something else than `before`. */
+/**
+ * Waits until `ConfigPropagated` has the reason `InForce` and a message other than `before`, and returns that message.
+ */
 function inForce(cluster: Cluster, workload: Workload, before = ''): Promise<string> {
   return until(`the settings of ${workload.name} to be in force`, async () => {
     const found = conditionOf((await cluster.client.get(kinds.agentRuntime, workload)).status, 'ConfigPropagated');
@@ -210,7 +218,7 @@ export async function showStory(scene: Scene): Promise<void> {
     if (calls.beside.spiffe !== undefined) svid = await showIdentity(calls);
   }
   const before = await enrolment(scene);
-  // Early, so that its verdict is ready by the time it is shown.
+  // Sign billing's card now, so that its verdict is ready when the steps about cards need it.
   await sign(scene, billing, 3600);
   await injectedPod(scene);
   await refusals(scene);

@@ -1,18 +1,21 @@
-/** A team whose assistant calls a tool. */
+/** Defines the namespace team3, in which the demo's agent `assistant` calls the tool `tickets`. */
 
 import { App, Chart } from 'cdk8s';
 import { Agent, AgentNamespace, Tool } from '../../constructs/index.ts';
 import { assistant, tickets } from './programs.ts';
 
 export const namespace = 'team3';
-/** The clients that the operator registers, each named after its ServiceAccount. A token's audience is such an id. */
+/**
+ * The IDs of the OAuth clients that the operator registers, named after the ServiceAccounts. Tokens have them as their
+ * audience.
+ */
 export const agentId = `system:serviceaccount:${namespace}:assistant`;
 export const toolId = `system:serviceaccount:${namespace}:tickets`;
 
 /** Each has its own user ID, as in `examples/agents.ts`. */
 export const users = { assistant: 1003, tickets: 1004 } as const;
 
-/** Namespace, agent and tool; `image` has Node. */
+/** Returns the manifests of the namespace, the agent and the tool. `image` must contain Node. */
 export function workloads(image: string): readonly unknown[] {
   const app = new App();
   const chart = new Chart(app, 'team3', { disableResourceNameHashes: true });
@@ -35,7 +38,8 @@ export function workloads(image: string): readonly unknown[] {
     ...common,
     user: users.tickets,
     command: ['/usr/bin/node', '-e', tickets],
-    // Nobody may get tokens for it, to show the refusal. By default its own namespace may.
+    // Allow no callers at first, so that the demo can show the refusal. By default the tool's own namespace may call
+    // it.
     runtime: { identity: { callers: [] } },
   });
   return chart.toJson() as readonly unknown[];

@@ -1,4 +1,7 @@
-/** A fleet of agents: fleet-wide defaults, namespace defaults, and one table row per agent. */
+/**
+ * Builds a cdk8s app for many agents from a CSV table with one row for each. Empty cells take the defaults in this
+ * file.
+ */
 
 import { App, Chart } from 'cdk8s';
 import { Agent, AgentNamespace, type AgentProps, type NamespaceConfig } from 'rossoctl';
@@ -52,7 +55,7 @@ export function fleetApp(text: string, file: string): App {
 function readRows(text: string, file: string) {
   try {
     const rows = rowsOf(text, columns, optional);
-    // An export that went wrong must not remove every agent and its namespace.
+    // Reject an empty table, because applying a failed export would remove every agent and its namespace.
     if (rows.length === 0) throw new Error('has a header but no row; add at least one agent');
     return rows;
   } catch (error) {
@@ -108,7 +111,10 @@ function nodeLabel(word: string) {
   throw new Error(`nodeSelector: "${word}" is no label; write KEY=VALUE`);
 }
 
-/** What spreadsheets and exports write for a missing value, and characters that nobody sees, would pass for a model or a skill. */
+/**
+ * Rejects placeholders such as `N/A` and invisible characters. They would otherwise be accepted as the name of a model
+ * or a skill.
+ */
 function refuseArtefact(column: string, cell: string): void {
   if (/^([-–—?]+|n\/a|na|nan|null|none|\\N|#.*)$/i.test(cell)) {
     throw new Error(`${column}: "${cell}" stands for a missing value; write the value, or nothing for the default`);
@@ -118,7 +124,10 @@ function refuseArtefact(column: string, cell: string): void {
   }
 }
 
-/** The construct checks the bounds. Exports write `3.0`; `9.000` may be nine thousand and is refused. */
+/**
+ * Parses a whole number, and leaves its bounds to the construct. It accepts `3.0` from exports, but not the ambiguous
+ * `9.000`.
+ */
 function numberIn(column: keyof typeof defaults, cell: string): number {
   if (/^\d+([.,]00?)?$/.test(cell)) return Number.parseInt(cell, 10);
   throw new Error(`${column}: "${cell}" is no number; write one, or nothing for ${defaults[column]}`);

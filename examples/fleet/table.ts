@@ -1,4 +1,7 @@
-/** Parses a table, as people and spreadsheets save one, into rows with their line numbers. */
+/**
+ * Parses a CSV table into rows with their line numbers. It tolerates the variations that people and spreadsheets
+ * produce.
+ */
 
 /** One row: a string for each column, possibly empty. */
 export interface Row<Column extends string> {
@@ -16,9 +19,11 @@ const separators = { ',': 'comma', ';': 'semicolon', '\t': 'tab', '|': 'bar' } a
 type Separator = keyof typeof separators;
 
 /**
- * Parses CSV whose header names the columns, in any order and case, and decides the separator. Titles above the header, empty rows,
- * empty columns and lines that begin with # are left out; cells are trimmed. Throws on a column that is unknown, duplicated,
- * or missing and not `optional`, on a stray quote, and on a row of another length, naming the line.
+ * Parses a table whose header names the columns, in any order and case. The separator is detected from the header.
+ * Cells are trimmed. Titles above the header, empty rows, empty columns and lines that begin with # are skipped.
+ *
+ * Throws an error with the line number for an unknown, duplicate or missing required column, for a stray quote, and for
+ * a row with the wrong number of cells.
  */
 export function rowsOf<Column extends string>(
   saved: string,
@@ -34,7 +39,7 @@ export function rowsOf<Column extends string>(
   const splits = (line: string, by: Separator) => isHeader(line.replaceAll(/["\p{Zs}]/gu, '').split(by));
   const separator = text.split('\n').flatMap((line) => all.filter((each) => splits(line, each)))[0] ?? ',';
   const lines = linesOf(text, separator);
-  // A title has one or two cells. A line with more may be a row, which must not get lost.
+  // Skip only titles, which have one or two cells. A longer line may be a row, and must not be dropped silently.
   const start = lines.findIndex(({ cells }) => isHeader(cells) || cells.filter(Boolean).length > 2);
   const [head = { line: 1, cells: [] }, ...rows] = lines.slice(Math.max(start, 0));
   const names = head.cells.map(nameOf);
@@ -57,7 +62,7 @@ export function rowsOf<Column extends string>(
   });
 }
 
-/** A row with a cell too many or too few has its values in the wrong columns. */
+/** Returns an error message if the row's cells do not line up with the header. */
 function misfit(cells: readonly string[], names: readonly string[], separator: string): string | undefined {
   const counts = `${cells.length} cells for ${names.length} columns`;
   if (cells.length <= names.findLastIndex(Boolean)) return `${counts}: write a ${separator} for each that stays empty`;
@@ -66,10 +71,13 @@ function misfit(cells: readonly string[], names: readonly string[], separator: s
   return stray === undefined ? undefined : `"${stray}" is in a column without a name: remove it`;
 }
 
-/** The lines that hold something. A cell in quotes may hold separators, line breaks and doubled quotes. */
+/**
+ * Splits the text into lines of cells, and drops empty lines. A quoted cell may contain separators, line breaks and
+ * doubled quotes.
+ */
 function linesOf(text: string, separator: Separator): readonly Line[] {
   const cell = new RegExp(`(?: *"((?:[^"]|"")*)" *|([^"${separator}\\n]*))([${separator}\\n]|$)`, 'y');
-  // A spreadsheet's error value, such as #N/A or #REF!, begins a row and no comment.
+  // Remove comments, but keep a row that begins with a spreadsheet's error value, such as #N/A or #REF!.
   const uncommented = text.replaceAll(/^#(?!N\/A|[A-Z/0]+[!?]).*/gm, '');
   const lines: Line[] = [];
   let cells: string[] = [];

@@ -1,9 +1,9 @@
-/** One admission policy over the namespaces of all tenants, and its binding. */
+/** A construct for one ValidatingAdmissionPolicy and its binding, which apply to the namespaces of all tenants. */
 
 import { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';
 
-/** What is looked at. */
+/** The resources that a policy applies to. */
 export interface Subject {
   readonly apiGroup: string;
   readonly apiVersion: string;
@@ -18,7 +18,7 @@ export interface BoundaryProps {
   readonly name: string;
   readonly subjects: readonly Subject[];
   readonly operations: readonly ('CREATE' | 'UPDATE' | 'DELETE')[];
-  /** CEL: the match condition for requests. */
+  /** A CEL expression that selects the requests to validate. */
   readonly when: string;
   /**
    * CEL that rules refer to as `variables.<name>`; each may use those before it.

@@ -1,4 +1,7 @@
-/** Rules that RBAC cannot express: developers write ConfigMaps, AgentRuntimes and pods, but may not choose their identity or access the node. */
+/**
+ * Adds admission policies for the limits that RBAC cannot express. A tenant's developers may write ConfigMaps,
+ * AgentRuntimes and pods, but they may not choose their agents' identity or access the node.
+ */
 
 import { Construct } from 'constructs';
 import { Boundary, type BoundaryProps } from './boundary.ts';
@@ -14,7 +17,7 @@ export interface TenantBoundaryProps extends TenantPodsProps {
 
 const hasDefaultsLabel = (object: string) =>
   `${object} != null && "rossoctl.io/defaults" in dyn(${object}).?metadata.?labels.orValue({})`;
-/** Not `request.name`, which is empty for a `deletecollection` request. */
+/** Reads the name from the object, because `request.name` is empty for a `deletecollection` request. */
 const isNamed = (name: string) => `(object != null ? object : oldObject).metadata.name == "${name}"`;
 
 /** Exempts administrators, the platform's deployer, and the namespace controller when it empties a deleted namespace. */

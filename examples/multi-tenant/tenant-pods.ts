@@ -52,7 +52,7 @@ const variables = [
 
 const list = (values: readonly string[]) => `[${values.map((value) => JSON.stringify(value)).join(', ')}]`;
 
-/** Those of Pod Security "baseline". */
+/** The capabilities that Pod Security "baseline" allows. */
 const capabilities = list(
   'AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT'.split(
     ' ',

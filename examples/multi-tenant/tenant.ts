@@ -1,4 +1,6 @@
-/** A tenant: its namespace, defaults, quota and developer permissions. */
+/**
+ * A construct that creates one tenant's namespace, with its defaults, its quota and the permissions of its developers.
+ */
 
 import { ApiObject } from 'cdk8s';
 import { Construct } from 'constructs';

@@ -1,4 +1,4 @@
-/** Runs a program for the launcher, which passes its signals on and takes over its exit code. */
+/** Runs a child process for the launcher. It forwards signals to the child and returns the child's exit code. */
 
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';

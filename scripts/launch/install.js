@@ -1,4 +1,4 @@
-/** Installs the checkout's dependencies when they are missing or are not those of the lock file. */
+/** Installs the checkout's dependencies if they are missing or differ from the lock file. */
 
 import { existsSync, lstatSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -27,13 +27,18 @@ function lockedPackages(root) {
   }
 }
 
-/** Where the checkout's own Node is or will be. Undefined if the lock file has none for this platform. @param {string} root */
+/**
+ * Returns the path of the pinned Node, which may not be installed yet, or undefined if the lock file has none for this
+ * platform.
+ * @param {string} root
+ */
 export function lockedNode(root) {
   return nodePackage in lockedPackages(root) ? path.join(root, nodePackage, 'bin/node') : undefined;
 }
 
 /**
- * Why an install is needed, or undefined. It compares contents, because git and cp give files new times without changing them.
+ * Returns why an install is needed, or undefined. It compares contents, because git and cp change the times of
+ * unchanged files.
  * @param {string} root
  */
 function reasonToInstall(root) {
@@ -56,13 +61,20 @@ function reasonToInstall(root) {
   return differing && `${differing} is not what package-lock.json names`;
 }
 
-/** Whether node_modules is a link to another checkout's, or a copy made of hard links. Its owner keeps it up to date. @param {string} root */
+/**
+ * Whether node_modules is shared with another checkout, by a symbolic link or by hard links. The other checkout updates
+ * it.
+ * @param {string} root
+ */
 function isShared(root) {
   const stat = (/** @type {string} */ file) => lstatSync(path.join(root, file), { throwIfNoEntry: false });
   return stat('node_modules')?.isSymbolicLink() === true || (stat(record)?.nlink ?? 1) > 1;
 }
 
-/** Returns at once, and silently, if everything is there. @param {string} root */
+/**
+ * Installs the dependencies if needed. It prints nothing if they are up to date.
+ * @param {string} root
+ */
 export async function ensureInstalled(root) {
   const reason = reasonToInstall(root);
   if (reason === undefined) return;
@@ -85,14 +97,15 @@ async function install(root, reason, onStart) {
   const began = performance.now();
   const seconds = () => Math.round((performance.now() - began) / 1000);
   const reminder = setInterval(() => say(`  still installing … ${seconds()} s`), 10_000);
-  // These flags override what NODE_ENV, the user's settings and "npm run -s" would leave out.
+  // These flags override NODE_ENV, the user's npm settings and "npm run -s", which could omit packages or hide errors.
   const flags = ['--include=dev', '--include=optional', '--loglevel=error', '--no-progress'];
   // npm must not run on the Node that it is about to remove.
   const folders = (process.env['PATH'] ?? '').split(path.delimiter);
   const PATH = folders.filter((folder) => folder !== path.join(root, 'node_modules/.bin')).join(path.delimiter);
-  // Standard output is kept for the script's result.
+  // Send npm's output to standard error, because standard output is reserved for the script's result.
   const options = { cwd: root, env: { ...process.env, PATH }, stdio: [0, 2, 2] };
-  // After Ctrl-C, npm would go on downloading for a minute, only to roll that back. The next install clears up just as well.
+  // Kill npm on Ctrl-C. It would otherwise keep downloading for a minute and then roll back. The next install cleans up
+  // anyway.
   const running = runToEnd('npm', ['ci', '--ignore-scripts', ...flags], options, { onStart, isKilledAtOnce: true });
   const code = await running.finally(() => clearInterval(reminder));
   if (code !== 0) {

@@ -1,4 +1,7 @@
-/** Says, before a script starts, everything that the machine lacks for it and how to install that. */
+/**
+ * Checks, before an npm script starts, that the machine has the tools that it needs, and says how to install the
+ * missing ones.
+ */
 
 import { LaunchError } from './child.js';
 import { needsOf } from './needs.js';

@@ -1,4 +1,7 @@
-/** What each npm script needs of the machine, given its arguments and what the lab's cache already holds. */
+/**
+ * Lists the tools that each npm script needs. The list depends on the script's arguments and on what the lab has
+ * already cached.
+ */
 
 import { existsSync, readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -17,7 +20,7 @@ const isLinux = process.platform === 'linux';
 const canRunNode = isLinux && process.getuid?.() === 0;
 const lack = isLinux ? 'you are not root' : `this is ${process.platform}`;
 
-/** The folder of scripts/cache-dir.ts, which Node 20 cannot import. */
+/** The same path as in scripts/cache-dir.ts, which Node 20 cannot import. */
 const cache = path.join(process.env['XDG_CACHE_HOME'] || path.join(homedir(), '.cache'), 'rossoctl/lab');
 
 /** Whether a folder of the cache whose name begins with `prefix` has this file. @param {string} prefix @param {string} file */
@@ -30,7 +33,7 @@ function isCached(prefix, file) {
 /** @param {boolean} isSpared @param {Need[]} needs */
 const unless = (isSpared, ...needs) => (isSpared ? [] : needs);
 
-/** As root on Debian, the lab installs these itself. */
+/** Whether the lab can install missing Debian packages by itself, which needs root and apt-get. */
 const installsItself = () => canRunNode && isInstalled('apt-get');
 
 /** @satisfies {Readonly<Record<string, () => readonly Need[]>>} */
@@ -91,7 +94,7 @@ function demo(args) {
 
 /** @param {readonly string[]} args @returns {Needs} */
 function test(args) {
-  // Chosen files need only a part of the tools, and each names what it misses.
+  // Individual test files need only some of the tools, and each test reports a tool that it lacks.
   if (has(args, '--unit') || args.some((word) => !word.startsWith('-'))) return { tools: [] };
   const needed = toolsOf('cluster', canRunNode && 'node', 'envoy', 'keycloak', 'spire', 'python', 'calls', 'tests');
   const note = `The tests with running pods or network namespaces need root on Linux, and ${lack}, so they are skipped.`;

@@ -1,4 +1,6 @@
-/** The programs that the demo and the tests take from the machine: how to tell that one is missing or too old, and what installs it. */
+/**
+ * Describes the tools that the demo and the tests need on the machine: how to check each one, and how to install it.
+ */
 
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -22,7 +24,12 @@ export function isInstalled(program, moreFolders = []) {
   return folders.some((folder) => existsSync(path.join(folder, program)));
 }
 
-/** Both outputs of a program, or undefined if it fails. @param {string} program @param {string[]} args @returns {Promise<string | undefined>} */
+/**
+ * Returns a program's standard output and standard error, or undefined if it fails.
+ * @param {string} program
+ * @param {string[]} args
+ * @returns {Promise<string | undefined>}
+ */
 function outputOf(program, ...args) {
   return new Promise((resolve) => {
     // Inside a Go module, go would first download the release that the module asks for.
@@ -92,7 +99,7 @@ export const tools = {
   },
   cc: {
     name: 'a C compiler',
-    // Go takes the one that CC names, or else the usual one of the platform.
+    // Go uses the compiler in CC, or else the platform's default.
     problem: () =>
       isInstalled(process.env['CC']?.split(' ')[0] || (process.platform === 'linux' ? 'gcc' : 'clang'))
         ? undefined

@@ -1,13 +1,17 @@
-/** Lets one process at a time install. Each announces itself with a file, and goes ahead only if no other living process has one. */
+/**
+ * A lock that lets only one process at a time install the dependencies. Each process creates a file named after itself,
+ * and proceeds only if no other running process has one. Otherwise it removes its file and retries.
+ */
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
- * Runs `work` when it is this process's turn. `work` is given a function by which a child process keeps the turn, should this one be killed.
+ * Runs `work` while holding the lock. `work` can call `shareWith` to add a child process to the lock, so that the lock
+ * stays held if this process is killed while the child runs.
  * @param {string} folder
- * @param {(pid: number) => void} onWait Called once, with the process that has the turn.
+ * @param {(pid: number) => void} onWait Called once, with the process that holds the lock.
  * @param {(shareWith: (pid: number) => void) => Promise<void>} work
  */
 export async function inTurn(folder, onWait, work) {
@@ -29,7 +33,7 @@ export async function inTurn(folder, onWait, work) {
       const other = livingIn(folder).find((name) => !own.includes(name));
       if (other === undefined) return await work(announce);
       withdraw();
-      // At the first attempt the other may be giving way too.
+      // Report only on the second attempt. On the first, the other process may be backing off too.
       if (attempt === 1) onWait(Number.parseInt(other, 10));
       await sleep(100 + Math.random() * 300);
     }
@@ -38,7 +42,10 @@ export async function inTurn(folder, onWait, work) {
   }
 }
 
-/** The files of living processes. The others are removed. @param {string} folder */
+/**
+ * Returns the lock files of running processes, and removes the others.
+ * @param {string} folder
+ */
 function livingIn(folder) {
   const names = readdirSync(folder);
   const living = names.filter((name) => identityOf(Number.parseInt(name, 10)) === name);
@@ -46,7 +53,11 @@ function livingIn(folder) {
   return living;
 }
 
-/** Undefined if the process has ended. On Linux the start time tells it from a later process with the same id. @param {number} pid */
+/**
+ * Returns a unique name for a process, or undefined if it has ended. On Linux the name includes the start time, because
+ * ids are reused.
+ * @param {number} pid
+ */
 function identityOf(pid) {
   try {
     if (process.platform !== 'linux') return process.kill(pid, 0) ? String(pid) : undefined;

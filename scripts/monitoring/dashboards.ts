@@ -1,4 +1,7 @@
-/** What the three dashboards show. They use no recording rule, so they work without the alerts. */
+/**
+ * Defines the panels and queries of the three Grafana dashboards. They use no recording rules, so they work without the
+ * alerts.
+ */
 
 import type { Dashboard } from './grafana.ts';
 
@@ -107,7 +110,7 @@ const agentRate = (name: string, ...matchers: readonly string[]) =>
 const byClass = (direction: string) => ({ '{{class}}': `sum by (class) (${agentRate(responses, direction)})` });
 const durations = (direction: string) => agentRate('rossoctl_sidecar_response_seconds_bucket', direction);
 const percentiles = (buckets: string) => ({ median: quantile(0.5, buckets), p99: quantile(0.99, buckets) });
-/** The agent is the one side of these calls, and `other` names the other. */
+/** Returns the query for the agent's top callers or top targets, depending on `other`. */
 function neighbours(other: 'caller' | 'target', direction: string): Readonly<Record<string, string>> {
   const calls = rate(
     'rossoctl_agent_calls_total',

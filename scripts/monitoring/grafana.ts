@@ -1,4 +1,4 @@
-/** Writes a dashboard as Grafana's JSON, with Grafana's own builders. */
+/** Converts a dashboard from `dashboards.ts` to Grafana's JSON, using Grafana's own builders. */
 
 import * as common from '@grafana/grafana-foundation-sdk/common';
 import * as board from '@grafana/grafana-foundation-sdk/dashboard';
@@ -13,30 +13,33 @@ export interface Panel {
   readonly unit?: 'reqps' | 'ops' | 'percentunit' | 's' | 'bytes';
 }
 
-/** One number, as it is now. */
+/** A panel that shows the current value of one query. */
 export interface Stat extends Panel {
   readonly query: string;
-  /** From this value on it is red. */
+  /** The value at which the number turns red. */
   readonly badFrom?: number;
 }
 
 export interface Graph extends Panel {
-  /** By their legend. */
+  /** The queries, by their legend. */
   readonly queries: Readonly<Record<string, string>>;
 }
 
 export interface Dashboard {
   readonly name: string;
   readonly title: string;
-  /** By the label that they choose: the series that offer its values. */
+  /**
+   * The dashboard's variables. Each key is a label, and its value selects the series from which that label's values are
+   * read.
+   */
   readonly variables: Readonly<Record<string, string>>;
-  /** The first row. Their number divides 24. */
+  /** The panels of the first row. Their number must divide 24, the number of columns. */
   readonly stats: readonly Stat[];
-  /** By their heading: two or three to a row. */
+  /** The other rows by their heading, each with two or three graphs. */
   readonly rows: Readonly<Record<string, readonly Graph[]>>;
 }
 
-/** Without braces, which Flux would take for a variable of its own. */
+/** The variable has no braces, because Flux would substitute `${datasource}` itself. */
 const datasource = { type: 'prometheus', uid: '$datasource' };
 const columns = 24;
 

@@ -1,4 +1,4 @@
-/** The reference of `rossoctl doctor`'s checks, from their table. */
+/** Generates docs/reference/checks.md from the table of the checks that `rossoctl doctor` runs. */
 
 import { probeRow, type Row, rows } from '../../runtime/cli/doctor/table.ts';
 import { code, pageText, sentence, table } from './markdown.ts';

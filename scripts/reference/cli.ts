@@ -1,4 +1,4 @@
-/** The page of the command lines: the help texts of `rossoctl`, the operator and the npm scripts. */
+/** Generates docs/reference/cli.md from the help texts of `rossoctl`, the operator and the npm scripts. */
 
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { valueText } from './schema-rows.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 
-/** The page. Runs each npm script with `--help`. */
+/** Runs each npm script with `--help` to get its text. */
 export async function cliPage(): Promise<string> {
   return pageText({
     title: 'Command lines',

@@ -1,10 +1,13 @@
-/** The page of the Pulumi components. Their arguments are mostly the props of the constructs, so it lists only those that differ. */
+/**
+ * Generates docs/reference/components.md, about the Pulumi components. Most of their arguments are the props of the
+ * constructs, so the page lists only those that differ.
+ */
 
 import { classParts, interfaceParts, missingIn } from './constructs.ts';
 import type { Declaration } from './declarations.ts';
 import { pageText } from './markdown.ts';
 
-/** The props that each interface has besides those in its table. */
+/** Links to the props that an interface inherits, which its table omits. */
 const inherited: Readonly<Record<string, string>> = {
   AgentArgs: 'It also has the [props of the construct](constructs.md#agentprops).',
   PlatformArgs: 'It also has the [props of the construct](constructs.md#agentplatformprops), except `watch`.',

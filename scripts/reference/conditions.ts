@@ -1,4 +1,4 @@
-/** The page of conditions, decisions, events and error codes: each word the sources use, with what it means and what to do. */
+/** Generates docs/reference/conditions.md, which explains every condition, admission decision, event and error code. */
 
 import { conditionReason, signatureReasons } from '../../runtime/api/conditions.ts';
 import { webhooks } from '../../runtime/api/names.ts';

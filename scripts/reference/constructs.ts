@@ -1,4 +1,6 @@
-/** The page of the constructs: every exported class with its attributes and methods, every props interface, and the types they use. */
+/**
+ * Generates docs/reference/constructs.md from the doc comments of the exported constructs, their props and their types.
+ */
 
 import { AgentPlatformSchema } from '../../constructs/agent-platform-schema.ts';
 import { AgentPropsSchema } from '../../constructs/agent-schema.ts';

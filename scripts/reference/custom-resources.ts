@@ -1,4 +1,4 @@
-/** The page of the custom resources: names, columns, and every field of their schemas. */
+/** Generates docs/reference/custom-resources.md from the schemas of AgentRuntime and AgentCard. */
 
 import { crdSources } from '../../constructs/platform/crds.ts';
 import { agentCardDefaults } from '../../runtime/api/agent-card.ts';
@@ -44,7 +44,7 @@ function inherited(setting: string): string {
 
 type CrdSource = (typeof crdSources)[number];
 
-/** The page. Throws, naming the field, if a description or the default of an optional spec field is missing. */
+/** Throws, naming the field, if a field has no description or an optional spec field has no default. */
 export function customResourcesPage(sources: readonly CrdSource[] = crdSources): string {
   return pageText({
     title: 'Custom resources',

@@ -24,7 +24,7 @@ export interface Member {
   readonly byDefault: string | undefined;
   readonly isOptional: boolean;
   readonly kind: 'constructor' | 'property' | 'method';
-  /** Whether it is derived from a schema, which then has the description. */
+  /** Whether the member is derived from a schema. Its description then comes from the schema too. */
   readonly isFromSchema: boolean;
   /** Whether it is declared among the constructs. A Pulumi component inherits such members. */
   readonly isFromConstruct: boolean;
@@ -110,7 +110,7 @@ function signatureOf({ parameters, type }: FunctionDeclaration | MethodDeclarati
   return `(${parameters.map(oneLine).join(', ')})${type === undefined ? '' : `: ${oneLine(type)}`}`;
 }
 
-/** Without the comments in it. */
+/** Returns the node's source on one line, without comments. */
 function oneLine(node: Node): string {
   const text = node.getText().replaceAll(/\/\*.*?\*\//gs, '');
   return text.replaceAll(/\s+/g, ' ').replaceAll('; }', ' }').replace(/^\| /, '');

@@ -1,4 +1,7 @@
-/** Lists the operator's events by running its event rules on every possible condition change. */
+/**
+ * Lists the operator's events for docs/reference/conditions.md. It finds most of them by running the operator's event
+ * rules on every possible change of a condition.
+ */
 
 import {
   agentCardReasons,
@@ -30,7 +33,7 @@ interface Change {
   readonly event: KubeEvent;
 }
 
-/** Every event, those of a condition first. */
+/** Returns all events, starting with those that a change of a condition causes. */
 export function events(): readonly EventRow[] {
   return [
     ...rowsOf(

@@ -9,12 +9,11 @@ export interface Page {
 
 const banner = '<!-- Generated from the sources by `npm run gen`; do not edit. -->';
 
-/** The text of a page's file. */
 export function pageText({ title, intro, parts }: Page): string {
   return `${[`# ${title}`, banner, intro, ...parts].join('\n\n')}\n`;
 }
 
-/** A table; every row has as many cells as there are columns. Line ends in cells become blanks. */
+/** Formats a table. Each row must have one cell for each column. Line breaks in a cell become spaces. */
 export function table(columns: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]) => `| ${cells.map(cell).join(' | ')} |`;
   return [line(columns), `|${columns.map(() => '---|').join('')}`, ...rows.map(line)].join('\n');
@@ -24,23 +23,23 @@ function cell(text: string): string {
   return text.replaceAll(/\s*\n\s*/g, ' ').replaceAll('|', '\\|');
 }
 
-/** Text as code; empty text stays empty. */
+/** Formats text as inline code. Empty text stays empty. */
 export function code(text: string): string {
   if (text === '') return '';
   return text.includes('`') ? `\`\` ${text} \`\`` : `\`${text}\``;
 }
 
-/** A list of words as code. */
+/** Formats words as a comma-separated list of inline code. */
 export function codes(words: readonly string[]): string {
   return words.map(code).join(', ');
 }
 
-/** A block of text as it is. */
+/** Formats text as a fenced code block. */
 export function block(text: string): string {
   return ['```', text.trimEnd(), '```'].join('\n');
 }
 
-/** The text as a sentence: with a capital and a full stop. */
+/** Capitalizes the text and ends it with a full stop. */
 export function sentence(text: string): string {
   const trimmed = text.trim();
   if (trimmed === '') return '';

@@ -1,4 +1,7 @@
-/** The page of the metrics, read from the calls that register them, so that none can be missing. */
+/**
+ * Generates docs/reference/metrics.md. It finds the metrics by parsing the calls that register them, so that none can
+ * be missed.
+ */
 
 import type { CallExpression, Node, SourceFile } from 'typescript/unstable/ast';
 import {
@@ -20,7 +23,7 @@ export interface Metric {
   readonly help: string;
 }
 
-/** The page. Throws when a metric is made in a way that cannot be read, naming the file. */
+/** Throws, naming the file, if the name or the help text of a metric is not a string literal. */
 export function metricsPage(sources: Sources): string {
   return pageText({
     title: 'Metrics',
@@ -38,7 +41,7 @@ export function metricsPage(sources: Sources): string {
   });
 }
 
-/** Every metric that the operator's sources make, by name. */
+/** Returns every metric that is registered in `runtime/`, sorted by name. */
 export function metrics(sources: Sources): readonly Metric[] {
   return codeFiles('runtime')
     .flatMap((name) => metricsOf(sources, sources.file(name), name))

@@ -1,4 +1,6 @@
-/** Every page of the reference, each made by a file of its own. */
+/**
+ * Collects the generated pages of docs/reference/ for `npm run gen`. Each page has its own generator in this folder.
+ */
 
 import { checksPage } from './checks.ts';
 import { cliPage } from './cli.ts';
@@ -12,7 +14,7 @@ import { reading, type Sources } from './program.ts';
 import { refusalsPage } from './refusals.ts';
 import { settingsPage } from './settings.ts';
 
-/** Path relative to the repository → text. Deterministic. */
+/** Returns the text of each page, by its path relative to the repository. The output is deterministic. */
 export async function referencePages(): Promise<ReadonlyMap<string, string>> {
   const pages = { ...reading(readPages), cli: await cliPage() };
   return new Map(Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, text]));

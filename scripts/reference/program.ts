@@ -13,7 +13,10 @@ import {
 
 const root = path.resolve(import.meta.dirname, '../..');
 
-/** The TypeScript files below a folder, by path relative to the repository. The fleet page is a program of its own. */
+/**
+ * Lists the TypeScript files below a folder, relative to the repository. It skips the fleet page, which is compiled
+ * separately.
+ */
 export function codeFiles(folder: string): readonly string[] {
   return globSync(`${folder}/**/*.ts`, { cwd: root, exclude: ['runtime/fleet/page/**'] }).sort();
 }
@@ -22,13 +25,13 @@ export function codeFiles(folder: string): readonly string[] {
 export interface Sources {
   readonly checker: Checker;
   readonly program: Program;
-  /** Of a path relative to the repository. Throws when the file is not part of the program. */
+  /** Returns a source file by its path relative to the repository. Throws if the file is not part of the program. */
   readonly file: (name: string) => SourceFile;
-  /** What a file exports, by name, aliases followed. */
+  /** Returns a file's exports by name, with aliases resolved. */
   readonly exportsOf: (name: string) => ReadonlyMap<string, TypeScriptSymbol>;
 }
 
-/** Hands the checked sources to `read`. The compiler's own process ends with it. */
+/** Starts the compiler, calls `read` with the type-checked sources, and then stops the compiler's process. */
 export function reading<T>(read: (sources: Sources) => T): T {
   const api = new API({ cwd: root });
   try {

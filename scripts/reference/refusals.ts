@@ -1,4 +1,6 @@
-/** The page of the sidecar's refusals, each with its remedy. */
+/**
+ * Generates docs/reference/refusals.md, which lists each reason for which the sidecar refuses a call, with its remedy.
+ */
 
 import { inboundRemedies, outboundRemedies, sharedRemedies } from '../../runtime/diagnosis/meanings/refusals.ts';
 import type { CallRefusal } from '../../runtime/sidecar/decision.ts';

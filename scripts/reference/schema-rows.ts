@@ -1,4 +1,4 @@
-/** A schema as rows: each field's path, type, description and whether it is required. */
+/** Flattens a JSON schema into one row for each field, and formats types and limits for the tables of the reference. */
 
 import { code, codes } from './markdown.ts';
 
@@ -22,7 +22,7 @@ export interface SchemaNode {
 }
 
 export interface FieldRow {
-  /** Dotted; `[]` follows a list. */
+  /** The dotted path of the field. A list is followed by `[]`. */
   readonly path: string;
   readonly node: SchemaNode;
   readonly isRequired: boolean;
@@ -42,7 +42,7 @@ function below(node: SchemaNode, path: string): readonly FieldRow[] {
   return node.items === undefined ? fieldRows(node, path) : fieldRows(node.items, `${path}[]`);
 }
 
-/** What a value must be: its type and its bounds. */
+/** Describes the values that a field allows, by their type and limits. */
 export function allowed(node: SchemaNode): string {
   if (node.enum !== undefined) return codes(node.enum.map(String));
   if (node.anyOf !== undefined) return node.anyOf.map(allowed).join(', or ');
@@ -70,7 +70,7 @@ function plural(node: SchemaNode): string {
   return node.type === 'object' ? 'sections' : typeName(node);
 }
 
-/** The bounds alone; nothing without bounds. */
+/** Describes only the limits of a field. Returns an empty string if it has none. */
 export function bounds({ minimum, maximum, minLength, maxLength, ...node }: SchemaNode): string {
   if (minimum !== undefined) return maximum === undefined ? `at least ${minimum}` : `${minimum} to ${maximum}`;
   if (maxLength !== undefined) return `${minLength ?? 0} to ${maxLength} characters`;

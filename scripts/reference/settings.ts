@@ -1,4 +1,7 @@
-/** The page of the settings: an environment's, the platform's configuration, the feature gates, and what a namespace may set. */
+/**
+ * Generates docs/reference/settings.md, which lists the settings of an environment, the platform configuration and the
+ * feature gates.
+ */
 
 import type { Checker, Type } from 'typescript/unstable/sync';
 import { schedulingSchemas } from '../../constructs/props/scheduling.ts';
@@ -14,7 +17,7 @@ import { code, pageText, sentence, table } from './markdown.ts';
 import type { Sources } from './program.ts';
 import { allowed, type FieldRow, fieldRows, type SchemaNode, valueText } from './schema-rows.ts';
 
-/** The page; `declarations` are those of the constructs. Throws when a setting has no text, naming it. */
+/** `declarations` are the exports of the constructs. Throws, naming the setting, if a setting has no description. */
 export function settingsPage(sources: Sources, declarations: readonly Declaration[]): string {
   const unknown = settingsKeys.filter((key) => environmentSections[key] === undefined);
   if (unknown.length > 0) throw new Error(`scripts/reference/settings.ts does not know ${unknown.join(', ')}`);
@@ -87,7 +90,7 @@ function environmentRow({ path, node, isRequired }: FieldRow, member: Member | u
   return [code(path), allowed(node), otherwise, sentence(text)];
 }
 
-/** The member that a path leads to, through props that are interfaces of their own. */
+/** Finds the member at a dotted path, following props whose type is another interface. */
 function memberAt(declarations: readonly Declaration[], name: string | undefined, path: string): Member | undefined {
   const [first = '', ...rest] = path.split('.');
   const member = declarations.find((each) => each.name === name)?.members.find((each) => each.name === first);

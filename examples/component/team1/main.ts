@@ -1,4 +1,4 @@
-/** The program of team1's stacks: which agents it runs. */
+/** The Pulumi program of team1, which deploys its agents with the shared component `AgentTeam`. */
 
 import { Config } from '@pulumi/pulumi';
 import { referencedPlatform } from 'rossoctl/stacks/referenced-platform';

@@ -1,4 +1,4 @@
-/** The program of team2's stacks: which agents it runs. */
+/** The Pulumi program of team2, which deploys its agents with the shared component `AgentTeam`. */
 
 import { Config } from '@pulumi/pulumi';
 import { referencedPlatform } from 'rossoctl/stacks/referenced-platform';
