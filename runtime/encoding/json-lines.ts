@@ -41,6 +41,6 @@ function parse(line: Buffer): unknown {
   try {
     return JSON.parse(line.toString('utf8'));
   } catch (cause) {
-    throw new MalformedLine(`a line of ${line.length} bytes is no JSON`, { cause });
+    throw new MalformedLine(`a line of ${line.length} bytes is not JSON`, { cause });
   }
 }

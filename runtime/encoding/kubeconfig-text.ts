@@ -24,5 +24,5 @@ export function kubeconfigDocument(bytes: Uint8Array): Document | undefined {
 export function parseKubeconfig(bytes: Uint8Array): JsonRecord {
   const value: unknown = kubeconfigDocument(bytes)?.toJS() ?? {};
   if (isObject(value) && (value['kind'] || 'Config') === 'Config') return value;
-  throw new Error('it is no kubeconfig');
+  throw new Error('it is not a kubeconfig');
 }

@@ -86,7 +86,7 @@ async function agents(scope: Scope, context: AnswerContext) {
   }
   const gaps = [...Map.groupBy(unread, ({ kind }) => kind)].map(([kind, [first, ...more]]) => {
     const where = `namespace ${first?.namespace}${andMore(more.length)}`;
-    return `The operator cannot read ${kind} in ${where}, so agents or troubles may be missing. See why: rossoctl doctor`;
+    return `The operator cannot read ${kind} in ${where}, so agents or problems may be missing. To see why, run: rossoctl doctor`;
   });
   return agentsView(rows, gaps);
 }
@@ -125,7 +125,7 @@ function request(id: string, context: AnswerContext): FleetResult {
   if (details !== 'all' && details.length === 0) {
     return {
       error: 'forbidden',
-      message: `${account} may not see requests: that takes get on agentruntimes/${fleet.activity}.`,
+      message: `${account} may not see requests. It needs the permission get on agentruntimes/${fleet.activity}.`,
     };
   }
   const view = requestView(
@@ -134,6 +134,6 @@ function request(id: string, context: AnswerContext): FleetResult {
     context,
   );
   const message =
-    'No refusal with this id is known here. The operator keeps only the newest ones; rossoctl why also reads the logs of pods.';
+    'No refusal with this id is known here. The operator keeps only the newest refusals. To search the logs of the pods too, run: rossoctl why';
   return view === undefined ? { error: 'not-found', message } : { view };
 }

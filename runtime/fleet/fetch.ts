@@ -33,7 +33,8 @@ const deadlineMs = 12_000;
 
 const leaderless: FleetError = {
   error: 'unavailable',
-  message: 'No replica of the operator is known to lead. That passes within seconds; if not, run: rossoctl doctor',
+  message:
+    'The operator has no known leader. An election normally takes a few seconds. If this continues, run: rossoctl doctor',
 };
 
 /**
@@ -72,7 +73,7 @@ export function createForwarder({ live, lease, host, authority, clock }: Forward
       const own = Object.entries(response.headers).filter(([name]) => !hopHeaders.has(name));
       return { status: response.statusCode ?? 502, headers: Object.fromEntries(own), body };
     } catch (error) {
-      const message = `The replica that leads does not answer this one at ${leader.host}: ${String(error)}. If that lasts, let the operator's pods reach each other's webhook port.`;
+      const message = `This replica cannot reach the operator's leader at ${leader.host}: ${String(error)}. If this continues, allow the operator's pods to reach each other's webhook port.`;
       return { error: 'unavailable', message };
     }
   };

@@ -25,7 +25,7 @@ export function routeOf(path: string, query: URLSearchParams): Route | FleetErro
   if (name !== undefined && isNamespace(namespace)) return { kind: 'agent', namespace, name };
   if (path.startsWith('requests/')) return requestRoute(path.slice('requests/'.length));
   const routes = 'namespaces, agents, agents/NAMESPACE/NAME, calls, refusals, requests/ID and checks';
-  return { error: 'not-found', message: `There is no such route. There are ${routes}.` };
+  return { error: 'not-found', message: `There is no such route. The routes are ${routes}.` };
 }
 
 function requestRoute(escaped: string): Route | FleetError {

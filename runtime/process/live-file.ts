@@ -47,7 +47,7 @@ export async function openLiveFile<T>(options: LiveFileOptions<T>): Promise<Live
       const next = await readTwice(path);
       if (next !== text) change(next === undefined ? options.empty : options.parse(next));
       text = next;
-      if (problem !== undefined) log.info('configuration file is good again', { path });
+      if (problem !== undefined) log.info('configuration file is valid again', { path });
       problem = undefined;
       meter.succeeded();
     } catch (error) {

@@ -18,8 +18,8 @@ export function handleSignals(log: Log): Shutdown {
     log.error(message, { error });
     process.exit(1);
   };
-  process.on('uncaughtException', failWith('the process cannot go on'));
-  process.on('unhandledRejection', failWith('the process cannot go on'));
+  process.on('uncaughtException', failWith('exiting after an uncaught error'));
+  process.on('unhandledRejection', failWith('exiting after an uncaught error'));
   let stop: (() => Promise<void>) | undefined;
   let isStopping = false;
   const onSignal = (signal: string): void => {
@@ -27,7 +27,7 @@ export function handleSignals(log: Log): Shutdown {
     isStopping = true;
     log.info('stopping', { signal });
     if (stop === undefined) process.exit(0);
-    stop().then(() => process.exit(0), failWith('the stop failed'));
+    stop().then(() => process.exit(0), failWith('graceful shutdown failed'));
   };
   process.on('SIGTERM', onSignal);
   process.on('SIGINT', onSignal);

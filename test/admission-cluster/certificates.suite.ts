@@ -155,7 +155,7 @@ describe('certificates kept by the operator, on a real API server', () => {
       await metrics.text(),
       /rossoctl_webhook_configuration_fault\{kind="MutatingWebhookConfiguration",name="hooks"\} 1/,
     );
-    assert.match(lines.join(''), /webhook configuration is at fault/);
+    assert.match(lines.join(''), /webhook configuration is invalid/);
     await install(configuration(1, 'prefix-hooks'));
     await untilPolled();
     assert.match(reason(), /does not exist/);

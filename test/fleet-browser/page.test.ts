@@ -65,8 +65,8 @@ test('failing calls need somebody, each target has one row with its figures, and
   const needing = page.getByRole('listitem').filter({ hasText: 'CallsRefused' });
   await needing.getByRole('link', { name: 'travel/planner' }).click();
   await heading('planner').waitFor();
-  assert.match(await cells('Whom it calls', 'travel/hotels'), /^99\.3% 61 \d+ms \d+ms \d+ms /);
-  assert.deepEqual(await table('Whom it calls').locator('.refused').allInnerTexts(), ['0%']);
+  assert.match(await cells('Outbound calls', 'travel/hotels'), /^99\.3% 61 \d+ms \d+ms \d+ms /);
+  assert.deepEqual(await table('Outbound calls').locator('.refused').allInnerTexts(), ['0%']);
   assert.equal(
     await page.getByText('no-token', { exact: true }).isVisible(),
     false,
@@ -193,12 +193,12 @@ test('an open page keeps what it knew while there is no holder, and says when an
   const rate = table('Agents and tools').getByRole('row', { name: 'travel/hotels' }).getByRole('cell').nth(2);
   assert.match(await rate.innerText(), /^\d+$/);
   fleet.loseHolder();
-  await untilPolled(page.getByText(/This is how things were at .* No replica of the operator holds the Lease/));
+  await untilPolled(page.getByText(/Showing data from .* No replica of the operator holds the Lease/));
   assert.match(await rate.innerText(), /^\d+$/);
   fleet.electHolder();
   await untilPolled(page.getByRole('status').getByText('changed its leader at 10:00'));
   assert.equal(await rate.innerText(), '–');
-  assert.equal(await page.getByText('This is how things were').count(), 0);
+  assert.equal(await page.getByText('Showing data from').count(), 0);
   await dashboard.close();
   await untilPolled(page.getByText('rossoctl dashboard does not answer'));
   await go('#/refusals');
@@ -234,8 +234,8 @@ test('a team sees its own namespace alone, and is told which permission details 
   assert.equal(await rowNames(), 'travel/planner travel/hotels travel/weather');
   await page.getByText('Namespace travel').waitFor();
   await go('#/agents/travel/planner');
-  await table('Who calls it').getByText('spiffe://cluster.local/ns/support/sa/triage').waitFor();
-  assert.equal(await table('Who calls it').getByRole('link').count(), 0);
+  await table('Inbound calls').getByText('spiffe://cluster.local/ns/support/sa/triage').waitFor();
+  assert.equal(await table('Inbound calls').getByRole('link').count(), 0);
   assert.match(await page.locator('main').innerText(), /need the permission get agentruntimes\/activity/);
   await go('#/agents/support/triage');
   await heading('You may not see this').waitFor();

@@ -131,7 +131,7 @@ describe('admission through the API server', () => {
     );
     assert.equal(await gauge(), 1);
     await eventually(() =>
-      operator.lines.some(({ level, msg }) => level === 'error' && msg === 'webhook configuration is at fault'),
+      operator.lines.some(({ level, msg }) => level === 'error' && msg === 'webhook configuration is invalid'),
     );
     const late = await bed.startWorking('late');
     assert.match(await late.problem('webhook-configuration'), /does not exist/, 'ready before it is installed');

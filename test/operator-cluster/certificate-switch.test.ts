@@ -58,7 +58,7 @@ test('to cert-manager: without the right the operator leaves the Secret deleted 
   await applyRights('cert-manager');
   await untilForbidden(bed, { verb: 'create', resource: 'secrets', namespace: secret.namespace });
   await client.remove({ kind: kinds.secret, ...secret });
-  await eventually(() => own.lines.some(({ msg }) => msg === 'certificates cannot be kept'));
+  await eventually(() => own.lines.some(({ msg }) => msg === 'certificates cannot be updated'));
   await assert.rejects(client.get(kinds.secret, secret), isNotFound);
   assert.equal((await own.readiness())?.ok, true);
   await own.stop();

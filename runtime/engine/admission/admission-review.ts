@@ -94,7 +94,7 @@ function kindText(value: unknown): string {
 function wrongKind(where: string, handled: readonly Kind[], given: string): MalformedReview {
   const names = handled.map((each) => `${each.kind} of ${each.apiVersion}`).join(', ');
   const quoted = JSON.stringify(truncated(given, 100));
-  return new MalformedReview(`${where} is about ${quoted}; this webhook judges ${names}`);
+  return new MalformedReview(`${where} is about ${quoted}; this webhook handles ${names}`);
 }
 
 const operations = ['CREATE', 'UPDATE', 'DELETE', 'CONNECT'] as const;

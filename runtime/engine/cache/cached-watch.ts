@@ -204,7 +204,7 @@ function worstOf(states: readonly ReflectorState[]): ReflectorState {
 function syncedGauge({ metrics }: CachedWatchOptions) {
   return metrics.gauge<'watch'>({
     name: 'watch_synced',
-    help: '1 when the watch has a complete view and is kept up to date, else 0.',
+    help: '1 when the watch has listed all objects and is receiving updates, otherwise 0.',
     labels: ['watch'],
   });
 }

@@ -92,7 +92,7 @@ export function reflect<T extends KubeObject>(options: ReflectorOptions<T>, sign
   return {
     ended: run(options, signal, nextCycle),
     /** Aborts the current request or back-off and lists again. */
-    refresh: () => refreshing.abort(new Error('a new view is asked for')),
+    refresh: () => refreshing.abort(new Error('a new list was requested')),
   };
 }
 
@@ -284,7 +284,7 @@ function report<T extends KubeObject>(
 function reflectorMeter<T extends KubeObject>({ id, metrics }: ReflectorOptions<T>): (cause: string) => void {
   const restarts = metrics.counter<'watch' | 'cause'>({
     name: 'watch_restarts_total',
-    help: 'Watches that had to be begun again, by cause; ends in good order are not counted.',
+    help: 'Watch restarts by cause. A watch that the API server closes normally is not counted.',
     labels: ['watch', 'cause'],
   });
   return (cause) => restarts.inc({ watch: id, cause });

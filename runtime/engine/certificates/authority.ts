@@ -116,7 +116,7 @@ export function keyPairProblem({ certificate, key }: ServingCertificate): string
   const [leaf] = certificatesIn(certificate);
   if (leaf === undefined) return 'there is no certificate';
   try {
-    return leaf.checkPrivateKey(createPrivateKey(key)) ? undefined : 'the key is not that of the certificate';
+    return leaf.checkPrivateKey(createPrivateKey(key)) ? undefined : 'the key does not match the certificate';
   } catch {
     return 'the key cannot be read';
   }

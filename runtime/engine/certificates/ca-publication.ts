@@ -99,8 +99,8 @@ export function publication(options: PublicationOptions): Publication {
   }
 
   function report(now: readonly string[]): void {
-    if (now.length > 0) log.error('webhook configuration is at fault', { faults: now });
-    else log.info('webhook configurations are sound again');
+    if (now.length > 0) log.error('webhook configuration is invalid', { faults: now });
+    else log.info('webhook configurations are valid again');
   }
 
   return {
@@ -121,7 +121,7 @@ export function publication(options: PublicationOptions): Publication {
 function problemGauge(metrics: Metrics): Gauge<'kind' | 'name'> {
   return metrics.gauge({
     name: 'rossoctl_webhook_configuration_fault',
-    help: '1 when the webhook configuration is absent, trusts nobody or calls somebody else.',
+    help: '1 when the webhook configuration is missing, has an empty caBundle or points to another server.',
     labels: ['kind', 'name'],
   });
 }

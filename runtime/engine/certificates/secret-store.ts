@@ -38,7 +38,7 @@ export function certificateStore(options: SecretStoreOptions) {
     const version = `${secret.metadata.uid}/${secret.metadata.resourceVersion}`;
     if (problems.length === 0 || version === warnedVersion) return;
     warnedVersion = version;
-    log.warn('certificate Secret is damaged and will be made good', { secretName: key.name, faults: problems });
+    log.warn('certificate Secret is damaged and will be repaired', { secretName: key.name, faults: problems });
   };
 
   return {
@@ -69,7 +69,7 @@ function foreign({ key, labels }: SecretStoreOptions): CodedError {
   const wanted = Object.entries(labels).map(([label, value]) => `${label}=${value}`);
   return new CodedError(
     'CERTIFICATE_SECRET_FOREIGN',
-    `Secret ${keyText(key)} holds data but lacks the label ${wanted.join(', ')}: it is somebody else's; ` +
+    `Secret ${keyText(key)} holds data but lacks the label ${wanted.join(', ')}, so it belongs to another component; ` +
       'delete it, label it, or set another name',
   );
 }

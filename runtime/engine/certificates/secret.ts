@@ -30,7 +30,7 @@ export function certificatesInSecret({ data = {} }: SecretObject) {
   const authorityProblem = keyPairProblem(authority);
   const leafProblem =
     keyPairProblem(leaf) ??
-    (issuerIn(bundle, leaf.certificate) === undefined ? 'no authority beside it signed it' : undefined);
+    (issuerIn(bundle, leaf.certificate) === undefined ? 'no CA in ca.crt signed the certificate' : undefined);
   return {
     certificates: {
       authority: authorityProblem === undefined ? authority : undefined,

@@ -83,7 +83,7 @@ const maxCommonNameLength = 64;
 function partsOf(options: CertificateOptions) {
   const { clock = systemClock, settleMs = 10_000, lifetimes = defaultLifetimes, log, secret } = options;
   if (lifetimes.leafMs * 3 > lifetimes.authorityMs)
-    throw new RangeError('a leaf may live a third of its authority at most');
+    throw new RangeError('leafMs must be at most a third of authorityMs');
   const commonName = keyText(secret.key).slice(0, maxCommonNameLength);
   const { client, fieldManager } = options;
   const published = publication({ ...options, clock, patch: { client, fieldManager, commonName } });
@@ -97,7 +97,7 @@ function partsOf(options: CertificateOptions) {
     publication: published,
     serving: served,
     failed: (error: unknown) => {
-      if (served.setProblem(sentenceOf(error))) log.error('certificates cannot be kept', { error });
+      if (served.setProblem(sentenceOf(error))) log.error('certificates cannot be updated', { error });
     },
   };
 }

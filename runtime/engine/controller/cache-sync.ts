@@ -51,7 +51,10 @@ export function createCacheSync(
     missing: () => describe((watch) => cache.state(watch).phase !== 'synced'),
     needed: () => describe((watch) => !cache.isFresh(watch, -Infinity) && !isSkipped(watch)),
     old: (sinceMs) =>
-      describe((watch) => !cache.isFresh(watch, sinceMs), 'its list since the lease is ours is not complete'),
+      describe(
+        (watch) => !cache.isFresh(watch, sinceMs),
+        'it has not completed a list since this replica became the leader',
+      ),
     get isRefused() {
       return watches.some((watch) => cache.isRefused(watch) && !isSkipped(watch));
     },

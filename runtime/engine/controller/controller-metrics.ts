@@ -14,27 +14,27 @@ export function controllerMetrics(metrics: Metrics, controller: string, concurre
   const labels = { controller };
   const total = metrics.counter<'controller' | 'result'>({
     name: 'controller_runtime_reconcile_total',
-    help: 'Passes by controller and result.',
+    help: 'Reconciles by controller and result.',
     labels: ['controller', 'result'],
   });
   const errors = metrics.counter<'controller'>({
     name: 'controller_runtime_reconcile_errors_total',
-    help: 'Passes that failed, conflicts not counted.',
+    help: 'Reconciles that failed. Conflicts are not counted.',
     labels: ['controller'],
   });
   const seconds = metrics.histogram<'controller'>({
     name: 'controller_runtime_reconcile_time_seconds',
-    help: 'Seconds a pass took.',
+    help: 'Duration of a reconcile, in seconds.',
     labels: ['controller'],
   });
   const workers = metrics.gauge<'controller'>({
     name: 'controller_runtime_active_workers',
-    help: 'Passes under way.',
+    help: 'Reconciles in progress.',
     labels: ['controller'],
   });
   const maxWorkers = metrics.gauge<'controller'>({
     name: 'controller_runtime_max_concurrent_reconciles',
-    help: 'Most passes at once.',
+    help: 'Maximum number of concurrent reconciles.',
     labels: ['controller'],
   });
   maxWorkers.set(labels, concurrency);

@@ -90,7 +90,8 @@ export function createControllerRun(options: ControllerOptions): ControllerRun {
     name: controller.name,
     concurrency: controller.concurrency ?? 4,
     work,
-    onBug: (key, error) => options.log.error('pass broke', { controller: controller.name, key, err: error }),
+    onBug: (key, error) =>
+      options.log.error('reconcile failed unexpectedly', { controller: controller.name, key, err: error }),
     clock,
     metrics: options.metrics,
   });

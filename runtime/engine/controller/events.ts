@@ -154,7 +154,7 @@ async function writeSeries(series: Series, options: EventOptions, call: EventCal
       if (isNotFound(error)) series.writtenCount = 0;
       const isFinal = error instanceof LostLease || isRefusal(error) || call.signal.aborted || attempt >= maxAttempts;
       if (isFinal) {
-        log.debug('event given up', { reason: sentenceOf(error), event: series.input.event.reason, attempt });
+        log.debug('event dropped', { reason: sentenceOf(error), event: series.input.event.reason, attempt });
         return error instanceof ApiError ? String(error.status) : 'unreachable';
       }
       await pause(clock, retryMs * (0.5 + 0.5 * Math.random()), call.signal);

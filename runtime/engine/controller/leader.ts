@@ -110,7 +110,7 @@ export function createLeaderElection(options: LeaderOptions): LeaderElection {
       try {
         const isOurs = await lock.attempt(stopping.signal);
         if (isOurs) renewed(sentMs);
-        else lose(`${lock.holder() ?? 'nobody that is known'} has taken it`);
+        else lose(`${lock.holder() ?? 'an unknown replica'} has taken it`);
         if (!isOurs) problem = undefined;
       } catch (error) {
         if (stopping.signal.aborted) return;
@@ -134,7 +134,7 @@ export function createLeaderElection(options: LeaderOptions): LeaderElection {
     assertHeld: () => {
       if (state === 'held' && isFresh()) return;
       if (state === 'held') checkLoss();
-      throw new LostLease(`no lease that is certainly ours (${state})`);
+      throw new LostLease(`this replica may no longer hold the lease (${state})`);
     },
     get problem() {
       return problem;
@@ -219,7 +219,7 @@ function createLeaseLock({ client, clock, log, lease, identity, durationMs = 15_
         await read(call);
         if (seen !== undefined && isOurs()) await client.replace(leaseKind, released(seen, clock.now()), call);
       } catch (error) {
-        log.warn('lease not given back', { reason: sentenceOf(error) });
+        log.warn('lease cannot be released', { reason: sentenceOf(error) });
       }
     },
   };

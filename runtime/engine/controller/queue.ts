@@ -167,7 +167,7 @@ function queueMeter({ name, metrics }: QueueOptions) {
   });
   const works = metrics.histogram({
     name: 'workqueue_work_duration_seconds',
-    help: 'Seconds one pass took.',
+    help: 'Time to process one key, in seconds.',
     labels: ['name'],
   });
   const retries = metrics.counter({

@@ -62,7 +62,7 @@ export function createStreamServer(options: StreamServerOptions): ServeStreams {
   });
   const refusals = metrics.counter<'cause'>({
     name: 'rossoctl_streams_refused_total',
-    help: 'Streams that were refused, by cause: token, pod, hello, review (the API server gave no verdict) or memory.',
+    help: 'Streams that were refused, by cause: token, pod, hello, review (the TokenReview request failed) or memory.',
     labels: ['cause'],
   });
   health.degraded('streams', () => {

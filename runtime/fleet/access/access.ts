@@ -106,6 +106,6 @@ async function viewerOf(user: TokenUser, options: AccessOptions): Promise<Viewer
   };
   const sees = await scopeOf('sees');
   if (sees === 'all' || sees.length > 0) return { account, home, sees, details: await scopeOf('details') };
-  const message = `${account} may not list agentruntimes in its own namespace, or the install in ${operatorNamespace} does not watch that. Give the namespace an AgentNamespace with fleetViewer: true, or name another install with --operator-namespace.`;
+  const message = `${account} may not list agentruntimes in its own namespace, or the install in ${operatorNamespace} does not watch that namespace. Give the namespace an AgentNamespace with fleetViewer: true, or choose another install with --operator-namespace.`;
   return { error: 'forbidden', message };
 }

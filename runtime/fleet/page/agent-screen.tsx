@@ -98,7 +98,7 @@ function Traffic({ agent, minutes }: AgentAnswer) {
     P95: <Latency of={inbound} at="p95" />,
     P99: <Latency of={inbound} at="p99" />,
     'Calls a minute': callsPerMinute === undefined ? <None why="not known yet" /> : rate(callsPerMinute),
-    'Pods in force': `${pods.inForce} of ${pods.total}`,
+    'Pods up to date': `${pods.inForce} of ${pods.total}`,
   };
   return (
     <div class="card traffic">
@@ -128,7 +128,7 @@ const podColumns: readonly Column<PodRow>[] = [
   {
     title: 'Sidecar',
     cell: ({ silent, degraded, state }) => {
-      const problems = [...(silent ? ['Silent: the counts lack its calls'] : []), ...degraded];
+      const problems = [...(silent ? ['Silent: its calls are not counted'] : []), ...degraded];
       if (problems.length === 0) return <span class="quiet">{state === 'no-proxy' ? 'None' : 'Reporting'}</span>;
       return problems.map((problem) => (
         <p>
@@ -152,7 +152,7 @@ function Identity({ agent, target, clientId, spiffeId, card = {} }: AgentAnswer)
       ) : (
         card.url
       ),
-    'Card text': card.description,
+    'Card description': card.description,
   };
   return (
     <Section title="Identity">

@@ -43,9 +43,9 @@ function Totals({ agents }: { readonly agents: readonly AgentRow[] }) {
   const unverified = agents.filter(({ trust }) => trust === 'not-verified').length;
   return (
     <p class="lead">
-      The current settings are in force in {count(sum('inForce'))} of {counted(sum('total'), 'pod')}.
+      The current settings are in effect in {count(sum('inForce'))} of {counted(sum('total'), 'pod')}.
       {unverified > 0 && ` ${counted(unverified, 'card')} ${unverified === 1 ? 'is' : 'are'} not verified.`}
-      {silent > 0 && ` The counts lack the calls of ${counted(silent, 'silent pod')}.`}
+      {silent > 0 && ` The counts do not include the calls of ${counted(silent, 'silent pod')}.`}
     </p>
   );
 }
@@ -96,12 +96,12 @@ const columns: readonly Column<AgentRow>[] = [
   { title: 'Success', isNumber: true, cell: (agent) => <AgentSuccess agent={agent} direction="inbound" /> },
   { title: 'Latency P95', isNumber: true, cell: ({ inbound }) => <Latency of={inbound} at="p95" /> },
   {
-    title: 'Success of own calls',
+    title: 'Outbound success',
     isNumber: true,
     cell: (agent) => <AgentSuccess agent={agent} direction="outbound" />,
   },
   {
-    title: 'Pods in force',
+    title: 'Pods up to date',
     isNumber: true,
     cell: ({ pods: { inForce, total, silent } }) => (
       <>

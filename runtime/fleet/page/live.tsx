@@ -35,7 +35,7 @@ function Screen<T extends Stamp>({ path, children, missing }: Props<T>) {
   firstCount.current ??= answer?.countingSince;
   useLayoutEffect(announceHeading);
   if (answer === undefined) {
-    if (failure === undefined) return <p class="loading">Asking the operator…</p>;
+    if (failure === undefined) return <p class="loading">Loading…</p>;
     return failure.status === 404 && missing !== undefined ? <Fragment>{missing}</Fragment> : <Failed {...failure} />;
   }
   const updatedAt = instant(atMs).slice(0, 8);
@@ -44,21 +44,21 @@ function Screen<T extends Stamp>({ path, children, missing }: Props<T>) {
       <div role="status" class="notices">
         {failure && (
           <Notice level="error">
-            <b>This is how things were at {updatedAt}.</b> {failure.message}
+            <b>Showing data from {updatedAt}.</b> {failure.message}
           </Notice>
         )}
         {isPaused && <Notice level="note">Updates are paused.</Notice>}
         {answer.countingSince !== firstCount.current && (
           <Notice level="note">
-            The operator restarted or changed its leader at <When time={answer.countingSince} />. Totals take 30 seconds
-            to return, and rates a minute.
+            The operator restarted or changed its leader at <When time={answer.countingSince} />. Totals return within
+            30 seconds, and rates after a minute.
           </Notice>
         )}
       </div>
       {content}
       <p class="stamp">
-        Updated {updatedAt}. The operator has listened since <When time={answer.countingSince} />; totals count from
-        each pod's start. Success and latency are those of the last five minutes.
+        Updated {updatedAt}. The operator has collected reports since <When time={answer.countingSince} />. Totals count
+        from each pod's start. Success and latency cover the last five minutes.
       </p>
     </Now.Provider>
   );
@@ -66,7 +66,7 @@ function Screen<T extends Stamp>({ path, children, missing }: Props<T>) {
 
 const headings: Readonly<Record<number, string>> = {
   0: 'The dashboard does not answer',
-  400: 'This cannot be looked up',
+  400: 'The request is invalid',
   401: 'You are not signed in',
   403: 'You may not see this',
   404: 'Not found',
@@ -78,7 +78,7 @@ function Failed({ status, message }: Failure) {
       <h1>{headings[status] ?? 'The operator does not answer'}</h1>
       <p>{message}</p>
       <p>
-        This page keeps asking. <a href={linkTo({ screen: 'fleet', namespace: '' })}>Go to the fleet</a>
+        This page retries automatically. <a href={linkTo({ screen: 'fleet', namespace: '' })}>Go to the fleet</a>
       </p>
     </div>
   );

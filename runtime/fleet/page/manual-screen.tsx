@@ -12,7 +12,7 @@ import { Blocks, ManualLink } from './markdown.tsx';
 export function ManualScreen({ page, section }: { readonly page: string; readonly section: string }) {
   const pages = useManual();
   useLayoutEffect(announceHeading);
-  if (pages === undefined) return <p class="loading">Asking the operator…</p>;
+  if (pages === undefined) return <p class="loading">Loading…</p>;
   const found = Object.hasOwn(pages, page) ? sectionOf(pages[page] ?? '', section) : undefined;
   if (found === undefined) {
     return (

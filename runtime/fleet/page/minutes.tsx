@@ -26,7 +26,7 @@ export function Minutes({ minutes }: { readonly minutes: readonly Tally[] }) {
       </svg>
       <figcaption>
         <span>An hour ago</span>
-        <span>Up to {count(peak)} calls a minute, refused ones at the base</span>
+        <span>Up to {count(peak)} calls a minute, refused calls in red</span>
         <span>Now</span>
       </figcaption>
     </figure>

@@ -10,8 +10,8 @@ import { type Column, Table } from './table.tsx';
 
 /** These columns are never red, because a total does not go down when the problem is fixed. */
 const tallyColumns: readonly Column<Tally>[] = [
-  { title: 'Calls in all', isNumber: true, cell: ({ calls }) => count(calls) },
-  { title: 'Refused in all', isNumber: true, cell: ({ refused }) => count(refused) },
+  { title: 'Total calls', isNumber: true, cell: ({ calls }) => count(calls) },
+  { title: 'Total refused', isNumber: true, cell: ({ refused }) => count(refused) },
 ];
 
 function Name({ agent, peer, aliases = [] }: Neighbour) {
@@ -62,11 +62,11 @@ function Neighbours(props: {
 }
 
 export function Callers({ callers }: AgentAnswer) {
-  return <Neighbours title="Who calls it" columns={callerColumns} rows={callers} />;
+  return <Neighbours title="Inbound calls" columns={callerColumns} rows={callers} />;
 }
 
 export function Callees({ callees }: AgentAnswer) {
-  return <Neighbours title="Whom it calls" columns={calleeColumns} rows={callees} />;
+  return <Neighbours title="Outbound calls" columns={calleeColumns} rows={callees} />;
 }
 
 const toolColumns: readonly Column<AgentAnswer['tools'][number]>[] = [

@@ -6,6 +6,6 @@
 import { others } from '../../api/activity.ts';
 
 export function Peer({ name }: { readonly name: string }) {
-  if (name === '') return <i>callers without proof</i>;
+  if (name === '') return <i>unidentified callers</i>;
   return name === others ? <i>others</i> : <bdi>{name}</bdi>;
 }

@@ -25,9 +25,10 @@ export function RefusalsScreen({ namespace }: { readonly namespace: string }) {
             </h1>
             <p class="lead">
               {recent === 0
-                ? 'What sidecars refuse appears here within seconds, with what to do about it.'
-                : 'By reason and target, the newest first.'}
-              {more > 0 && ` Left out: ${counted(more, 'older group')}. Choose a namespace to see more of its own.`}
+                ? 'When a sidecar refuses a call, it appears here within seconds, with a suggested fix.'
+                : 'Grouped by reason and target, newest first.'}
+              {more > 0 &&
+                ` Not shown: ${counted(more, 'older group')}. Choose a namespace to see more of its refusals.`}
             </p>
             {refusals.length > 0 && <Refusals groups={refusals} hasDetails={hasDetails} />}
           </>
@@ -77,7 +78,7 @@ function Refusal({ agent, direction, reason, target, count: times, callers, reme
   return (
     <li>
       <p class="figure">
-        <b>{count(times)}</b> {times === 1 ? 'call' : 'calls'} in all
+        <b>{count(times)}</b> {times === 1 ? 'call' : 'calls'} in total
       </p>
       <div>
         <p class="line">

@@ -15,8 +15,8 @@ export function RequestScreen({ id }: { readonly id: string }) {
     <div class="blank">
       <h1>No refusal is known by this id</h1>
       <p>
-        This page keeps asking for <code>{id}</code>. A report holds a pod's 12 newest refusals, so in a flood most are
-        missing here.
+        This page keeps checking for <code>{id}</code>. Each report from a pod holds at most 12 refusals, so most are
+        missing here when many calls are refused.
       </p>
       <p>Allowed calls and all refusals are in the pods' logs, which {why} reads.</p>
     </div>
@@ -30,7 +30,7 @@ export function RequestScreen({ id }: { readonly id: string }) {
           </p>
           <h1>{sentenceOf(hops)}</h1>
           <p class="lead">
-            The operator hears of refusals only. {why} also shows the calls that were allowed on the way.{' '}
+            The operator stores only refused requests. {why} also shows the calls that were allowed on the way.{' '}
             {traceUrl && (
               <a href={traceUrl} target="_blank" rel="noreferrer">
                 Open the trace
@@ -64,7 +64,7 @@ function sentenceOf([first, ...more]: readonly Hop[]): string {
 
 function Step({ agent, pod, line, remedy }: Hop) {
   const [isIn, own] = [line.direction === 'inbound', <AgentLink agent={agent} />];
-  const caller = line.caller ? <Peer name={line.caller} /> : <i>a caller without proof</i>;
+  const caller = line.caller ? <Peer name={line.caller} /> : <i>an unidentified caller</i>;
   const call = [line.method, `${line.host ?? ''}${line.path ?? ''}`].join(' ').trim();
   const tool = [line.mcpMethod, line.mcpName].join(' ').trim();
   return (

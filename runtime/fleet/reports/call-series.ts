@@ -18,7 +18,7 @@ export interface CallSeries {
 export function createCallSeries(metrics: Metrics, maxSeries = 5_000): CallSeries {
   const counter = metrics.counter<'direction' | 'caller' | 'target' | 'decision'>({
     name: 'rossoctl_agent_calls_total',
-    help: 'Calls as sidecars report them to the holder of the Lease. The reporting agent, as NAMESPACE/WORKLOAD, is the target of inbound calls and the caller of outbound ones. Beyond 5,000 series both are others.',
+    help: 'Calls as sidecars report them to the leader. The reporting agent, as NAMESPACE/WORKLOAD, is the target of inbound calls and the caller of outbound ones. Beyond 5,000 series, both labels have the value others.',
     labels: ['direction', 'caller', 'target', 'decision'],
   });
   /**

@@ -22,14 +22,14 @@ import type { Sources } from './sources.ts';
 import { cardOf, trustOf } from './trust.ts';
 
 const podMessages: Readonly<Record<SidecarState, string>> = {
-  'held-back': 'The operator sends it nothing until the agent’s trouble is mended.',
+  'held-back': 'The operator sends this pod no settings until the agent’s problem is fixed.',
   refused: 'It keeps its settings, because it cannot use the new ones.',
   waiting: 'It keeps its settings until the new ones work.',
   disconnected: 'It has no connection to the operator.',
-  older: 'Its sidecar is of an earlier release, and takes no change while it runs.',
-  'needs-restart': 'Only a new pod takes the new settings.',
+  older: 'Its sidecar is from an earlier release, and cannot change its settings while it runs.',
+  'needs-restart': 'It must be restarted to use the new settings.',
   behind: 'It has not confirmed the new settings yet.',
-  unheard: 'It has not connected yet to the replica that has just taken the Lease.',
+  unheard: 'It has not connected to the operator’s new leader yet.',
   starting: 'It has the current settings, and has not connected yet.',
   'no-proxy': 'It has no envoy-proxy.',
   'in-force': 'It has confirmed the current settings.',

@@ -31,7 +31,7 @@ export function trustOf(card: AgentCard | undefined, { verifiesCards }: Pick<Sou
   const { status = {} } = card;
   const verified = conditionOf(status, 'Verified');
   if (verified === undefined)
-    return { state: 'not-verified', sentence: 'Not verified: its card has not been judged yet.' };
+    return { state: 'not-verified', sentence: 'Not verified: its card has not been checked yet.' };
   if (verified.status === 'True') {
     const sentence = `Verified: its card is signed by ${status.signatureSpiffeId ?? 'a trusted identity'}.`;
     return { state: 'verified', sentence, until: status.certificateExpires };

@@ -47,13 +47,16 @@ test('the holder gets the token and no other header of the client, and a request
   const { ask, heard } = await holderWith(t, host);
   assert.deepEqual(await ask(), [{ etag: '"e"' }, '/fleet/api/v1/agents?namespace=a']);
   assert.deepEqual([heard[0]?.[fleet.tokenHeader], heard[0]?.['cookie']], ['token', undefined]);
-  assert.match(JSON.stringify(await ask(heard[0])), /No replica of the operator is known to lead/);
+  assert.match(JSON.stringify(await ask(heard[0])), /The operator has no known leader/);
   assert.equal(heard.length, 1);
 });
 
 test('neither a server with another certificate nor a former holder gets the token', async (t) => {
   const [stranger, former] = [await holderWith(t, 'agent.team1.svc'), await holderWith(t, host, '')];
-  assert.match(JSON.stringify(await stranger.ask()), /does not answer this one at 127\.0\.0\.1:\d+: .*altnames/);
-  assert.match(JSON.stringify(await former.ask()), /No replica of the operator is known to lead/);
+  assert.match(
+    JSON.stringify(await stranger.ask()),
+    /cannot reach the operator's leader at 127\.0\.0\.1:\d+: .*altnames/,
+  );
+  assert.match(JSON.stringify(await former.ask()), /The operator has no known leader/);
   assert.deepEqual([stranger.heard, former.heard], [[], []]);
 });

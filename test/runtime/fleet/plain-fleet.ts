@@ -59,7 +59,7 @@ export function plainFleet(clock: Clock, { sources: more, ...options }: PlainOpt
   const metrics = createMetrics({ process: false });
   const since = clock.now();
   const disconnected = new Set<string>();
-  const { sums, hear } = createReports({
+  const { sums, onMessage } = createReports({
     cache,
     clock,
     metrics,
@@ -117,7 +117,7 @@ export function plainFleet(clock: Clock, { sources: more, ...options }: PlainOpt
       for (const object of [objects.runtime, ...objects.pods, ...objects.others]) cache.put(object);
       const report = (body: unknown, at = 0): void => {
         const { name = '', uid = '' } = objects.pods[at]?.metadata ?? {};
-        hear({ namespace, name, uid }, objects.runtime, { topic: 'activity', report: body });
+        onMessage({ namespace, name, uid }, objects.runtime, { topic: 'activity', report: body });
       };
       return { ...objects, report };
     },

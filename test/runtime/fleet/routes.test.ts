@@ -69,7 +69,7 @@ const trusts: readonly (readonly [AgentCard['status'], RegExp])[] = [
     { conditions: [verified('False', 'NotFetched'), condition('Synced', 'False', 'NotJSON', 'HTML.')] },
     /: HTML\. The response is not JSON/,
   ],
-  [{}, /^not-verified .*not been judged yet/],
+  [{}, /^not-verified .*not been checked yet/],
 ];
 
 test('trust is one sentence with its remedy, and a status counts only where the install verifies', async () => {

@@ -112,11 +112,11 @@ const malformed: readonly (readonly [string, unknown, RegExp])[] = [
     /a DELETE request must have an oldObject/,
   ],
   ['an unknown operation', reviewOf({ operation: 'PATCH' }), /operation must be one of/],
-  ['no kind', reviewOf({ kind: undefined }), /this webhook judges Pod of v1/],
+  ['no kind', reviewOf({ kind: undefined }), /this webhook handles Pod of v1/],
   [
     'a wrong kind',
     reviewOf({ kind: { group: '', version: 'v1', kind: 'Secret' } }),
-    /about "Secret of v1"; this webhook judges Pod of v1/,
+    /about "Secret of v1"; this webhook handles Pod of v1/,
   ],
   ['a wrong group', reviewOf({ kind: { group: 'apps', version: 'v1', kind: 'Pod' } }), /about "Pod of apps\/v1"/],
   ['an object of another kind', reviewOf({ object: { ...pod, kind: 'Secret' } }), /object is about "Secret of v1"/],

@@ -116,7 +116,7 @@ for (const [why, make, message] of [
     () => ({ path: kubeconfig('torn', 'users:\n- token: "secret-token\n') }),
     /line \d is not valid/,
   ],
-  ['is a manifest', () => ({ path: kubeconfig('pod', 'kind: Pod') }), /pod cannot be used: it is no kubeconfig/],
+  ['is a manifest', () => ({ path: kubeconfig('pod', 'kind: Pod') }), /pod cannot be used: it is not a kubeconfig/],
   ['is a list of missing files', () => ({ env: { KUBECONFIG: `${dir}/a:${dir}/b` } }), /a:\S+b cannot be used: ENOENT/],
   [
     'is broken, beside a good one',
