@@ -63,7 +63,7 @@ const trusts: readonly (readonly [AgentCard['status'], RegExp])[] = [
   ],
   [
     { conditions: [verified('False', 'PayloadMismatch')] },
-    /^not-verified Not verified: The message\. .*Sign what is served\.$/,
+    /^not-verified Not verified: The message\. .*Sign exactly the card that the agent serves\.$/,
   ],
   [
     { conditions: [verified('False', 'NotFetched'), condition('Synced', 'False', 'NotJSON', 'HTML.')] },
