@@ -104,7 +104,7 @@ export class Builder {
       report(`Making the ${base} layer for ${architecture}; later builds take it from the cache`);
       return { ...(await store.layer(plainLayer(entries))), ...facts };
     };
-    return store.remember([builderRevision, officialName(bases[base]), digest, architecture, node?.diffId], take);
+    return store.memoize([builderRevision, officialName(bases[base]), digest, architecture, node?.diffId], take);
   }
 
   async #digestOf(base: BaseName): Promise<Digest> {

@@ -5,7 +5,7 @@
 
 import { type Digest, hexOf } from './format/oci.ts';
 import { ImageError } from './image-error.ts';
-import { type Place, placeOf } from './registry/place.ts';
+import { parseRepository, type RepositoryName } from './registry/repository-name.ts';
 import {
   type Architecture,
   architectures,
@@ -53,8 +53,8 @@ function mirrorOfEnvironment(): string | undefined {
   return mirror;
 }
 
-export function placeIn({ prefix }: Destination, name: string): Place {
-  const place = placeOf(`${prefix}/${name}`);
+export function repositoryIn({ prefix }: Destination, name: string): RepositoryName {
+  const place = parseRepository(`${prefix}/${name}`);
   if (place !== undefined) return place;
   throw new ImageError(
     `${JSON.stringify(name)} cannot be the name of an image. Use lower-case letters, digits and dashes.`,

@@ -82,9 +82,9 @@ export class LocalDelivery implements Delivery {
         );
       }
       const { stdout = '', stderr = '' } = cause as { readonly stdout?: string; readonly stderr?: string };
-      const said = `${stdout}\n${stderr}`.trim().split('\n').slice(-8).join('\n') || sentenceOf(cause);
+      const output = `${stdout}\n${stderr}`.trim().split('\n').slice(-8).join('\n') || sentenceOf(cause);
       const advice = `Check with "${tools[tool].list}" that the cluster is running, and set images.cluster if it does not have the default name.`;
-      throw new ImageError(`${tool} ${parameters.join(' ')} failed:\n${said}\n${advice}`, { cause });
+      throw new ImageError(`${tool} ${parameters.join(' ')} failed:\n${output}\n${advice}`, { cause });
     }
   }
 }

@@ -9,7 +9,7 @@ import { savedText } from '../runtime/encoding/saved-text.ts';
 import { sentenceOf } from '../runtime/process/errors.ts';
 import { type Digest, digestPattern } from './format/oci.ts';
 import { ImageError } from './image-error.ts';
-import { writeWhole } from './store.ts';
+import { writeAtomically } from './store.ts';
 
 export const lockFileName = 'rossoctl-images.lock.json';
 
@@ -68,7 +68,7 @@ export function updateLock(projectDir: string, added: Partial<Lock>): void {
   if (text === textOf(before)) return;
   const file = path.join(projectDir, lockFileName);
   try {
-    writeWhole(file, text);
+    writeAtomically(file, text);
   } catch (cause) {
     throw new ImageError(`${file} cannot be written: ${sentenceOf(cause)}. Make the project's folder writable.`, {
       cause,

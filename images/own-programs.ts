@@ -8,7 +8,7 @@ import { ownPackage } from '../runtime/process/package-root.ts';
 import { digestOf } from './format/oci.ts';
 import { ImageError } from './image-error.ts';
 import type { NpmPackage } from './sbom.ts';
-import { writeWhole } from './store.ts';
+import { writeAtomically } from './store.ts';
 
 export const ownProgramNames = ['operator', 'sidecar'] as const;
 export type OwnProgramName = (typeof ownProgramNames)[number];
@@ -69,5 +69,5 @@ async function bundleUnlessCurrent(root: string, folder: string): Promise<void> 
   if (existsSync(record) && readFileSync(record, 'utf8') === stamp()) return;
   // Run the script as a separate process instead of importing it, because the published package does not contain it.
   await promisify(execFile)(process.execPath, [path.join(root, 'scripts', 'bundle.ts'), '--into', folder]);
-  writeWhole(record, stamp());
+  writeAtomically(record, stamp());
 }

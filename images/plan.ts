@@ -4,14 +4,14 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { type BaseName, bases, officialName } from './bases/official.ts';
 import { type Contents, ownContents, ownRecipes, programContents } from './contents.ts';
-import { type Destination, placeIn } from './destination.ts';
+import { type Destination, repositoryIn } from './destination.ts';
 import { type PlainLayer, plainLayer } from './format/layer.ts';
 import { type Digest, digestOf } from './format/oci.ts';
 import { ImageError } from './image-error.ts';
 import type { Lock } from './lock-file.ts';
 import { type OwnProgramName, ownProgramNames, ownPrograms } from './own-programs.ts';
 import { ProgramError, programFiles } from './program-files.ts';
-import type { Place } from './registry/place.ts';
+import type { RepositoryName } from './registry/repository-name.ts';
 
 /**
  * Raise this when a change to the builder produces different bytes from the same sources. Otherwise caches and lock
@@ -24,7 +24,7 @@ export interface PlannedImage {
   readonly contents: Contents;
   /** The layer of `contents.entries`. */
   readonly layer: PlainLayer;
-  readonly place: Place;
+  readonly place: RepositoryName;
   /** Its key in the lock file. */
   readonly key: string;
   /** Warnings to print when the image is built. */
@@ -45,7 +45,7 @@ export async function planImages(project: Project, destination: Destination): Pr
     role,
     contents,
     layer: plainLayer(contents.entries),
-    place: placeIn(destination, contents.name),
+    place: repositoryIn(destination, contents.name),
     key: [`${destination.prefix}/${contents.name}`, destination.architectures.join(','), ...from].join(' '),
     warnings: [],
   });

@@ -34,8 +34,8 @@ export async function programFiles(program: string): Promise<ProgramFiles> {
   const main = isFolder ? mainOf(given) : given;
   if (!/\.[cm]?[jt]s$/.test(main)) {
     throw new ProgramError(
-      `${main} is no program of Node: it takes .js, .mjs, .cjs, .ts, .mts and .cts. ` +
-        'The image of another program is built with its own tools, for example from a Containerfile',
+      `${main} is not a Node program: its name must end in .js, .mjs, .cjs, .ts, .mts or .cts. ` +
+        'Build the image of any other program with its own tools, for example from a Containerfile',
     );
   }
   const { files, packages } = await imported(main);
@@ -56,7 +56,7 @@ export async function programFiles(program: string): Promise<ProgramFiles> {
 }
 
 /** A program that is part of an installed package may read any file of that package, and use any of its dependencies. */
-function enclosingPackage(main: string): readonly Wanted[] {
+function enclosingPackage(main: string): readonly Dependency[] {
   const [, from, name] = /^(.*)[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)[\\/]/.exec(main) ?? [];
   return from === undefined || name === undefined ? [] : [{ name, from }];
 }
@@ -76,7 +76,7 @@ function mainOf(folder: string): string {
   }
 }
 
-interface Wanted {
+interface Dependency {
   readonly name: string;
   /** The folder where resolution starts. */
   readonly from: string;
@@ -86,7 +86,7 @@ interface Wanted {
 
 interface Imported {
   readonly files: readonly string[];
-  readonly packages: readonly Wanted[];
+  readonly packages: readonly Dependency[];
 }
 
 /**
@@ -95,7 +95,7 @@ interface Imported {
  */
 async function imported(main: string): Promise<Imported> {
   const files = new Set([main]);
-  const packages: Wanted[] = [];
+  const packages: Dependency[] = [];
   const asNode: Plugin = {
     name: 'as-node',
     setup(context) {
@@ -124,7 +124,7 @@ async function imported(main: string): Promise<Imported> {
   } catch (cause) {
     throw new ProgramError(firstError(cause), { cause });
   }
-  for (const file of files) if (/\.[cm]?ts$/.test(file)) assertRunsAsItIs(file);
+  for (const file of files) if (/\.[cm]?ts$/.test(file)) assertErasable(file);
   return { files: [...files], packages };
 }
 
@@ -139,7 +139,7 @@ function required(importer: string, name: string): string | undefined {
 function noFile(folder: string, name: string): string {
   const stem = path.resolve(folder, name.replace(/\.[cm]?js$/, ''));
   const [meant] = ['.js', '.mjs', '.ts', '.mts', '/index.js', '/index.ts'].filter((end) => existsSync(`${stem}${end}`));
-  const advice = meant === undefined ? '' : `; Node wants the whole name: ${name.replace(/\.[cm]?js$/, '')}${meant}`;
+  const advice = meant === undefined ? '' : `; Node needs the full name: ${name.replace(/\.[cm]?js$/, '')}${meant}`;
   return `there is no file ${name}${advice}`;
 }
 
@@ -152,7 +152,7 @@ function firstError(cause: unknown): string {
 }
 
 /** Node only strips types, and cannot run syntax that needs compiling. */
-function assertRunsAsItIs(file: string): void {
+function assertErasable(file: string): void {
   try {
     stripTypeScriptTypes(readFileSync(file, 'utf8'));
   } catch (cause) {
@@ -170,7 +170,7 @@ const packageName = (name: string): string =>
     .join('/');
 
 /** Returns the `node_modules` folders of the packages and of their transitive dependencies. Links are not resolved. */
-function installedFolders(...wanted: readonly (readonly Wanted[])[]): ReadonlySet<string> {
+function installedFolders(...wanted: readonly (readonly Dependency[])[]): ReadonlySet<string> {
   const found = new Set<string>();
   const queue = wanted.flat();
   for (let next = queue.pop(); next !== undefined; next = queue.pop()) {
@@ -188,7 +188,7 @@ function installedFolders(...wanted: readonly (readonly Wanted[])[]): ReadonlySe
   return found;
 }
 
-function dependenciesOf(folder: string): readonly Wanted[] {
+function dependenciesOf(folder: string): readonly Dependency[] {
   const { dependencies, optionalDependencies, peerDependencies } = manifestIn(folder);
   return Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies }).map((name) => ({
     name,

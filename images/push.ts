@@ -6,7 +6,7 @@ import { type Descriptor, type Digest, digestOf, mediaTypes } from './format/oci
 import { ImageError } from './image-error.ts';
 import type { PlannedImage } from './plan.ts';
 import { Repository } from './registry/repository.ts';
-import { PassingError } from './registry/transport.ts';
+import { TransientError } from './registry/transport.ts';
 import type { Store } from './store.ts';
 
 /** Sends built images to their destination, which is a registry or a local cluster. */
@@ -23,7 +23,7 @@ export class RegistryDelivery implements Delivery {
   readonly #report: (line: string) => void;
   readonly #repositories = new Map<string, Repository>();
   /** For each blob, a repository that has it, from which the registry can mount it into the others. */
-  readonly #holders = new Map<Digest, string>();
+  readonly #mountSources = new Map<Digest, string>();
 
   constructor(store: Store, report: (line: string) => void) {
     this.#store = store;
@@ -52,7 +52,7 @@ export class RegistryDelivery implements Delivery {
     for (const { config, layers, descriptor } of manifests) {
       for (const blob of [...layers, config]) {
         if (!isThere) await this.#putBlob(repository, blob);
-        this.#holders.set(blob.digest, repository.place.name);
+        this.#mountSources.set(blob.digest, repository.place.name);
       }
       if (!isThere) await repository.putManifest(descriptor.digest, descriptor.mediaType, this.#store.get(descriptor));
     }
@@ -67,7 +67,7 @@ export class RegistryDelivery implements Delivery {
         this.#report(`Uploading a layer of ${Math.round(blob.size / 2 ** 20)} MiB to ${host}/${name}`);
       return this.#store.get(blob);
     };
-    return repository.putBlob(blob, content, this.#holders.get(blob.digest));
+    return repository.putBlob(blob, content, this.#mountSources.get(blob.digest));
   }
 
   /**
@@ -80,7 +80,7 @@ export class RegistryDelivery implements Delivery {
     try {
       await repository.putManifest(tag, mediaTypes.index, index);
     } catch (error) {
-      if (before === undefined || !(error instanceof ImageError) || error instanceof PassingError) throw error;
+      if (before === undefined || !(error instanceof ImageError) || error instanceof TransientError) throw error;
       const { host, name } = repository.place;
       this.#report(`Warning: ${host}/${name}:${tag} still names an earlier build, so use the digest. ${error.message}`);
     }

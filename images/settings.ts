@@ -3,7 +3,7 @@
 import { Type } from 'typebox';
 import { oneOf } from '../runtime/api/schema.ts';
 import type { Violation } from '../runtime/config/violation.ts';
-import { placeOf } from './registry/place.ts';
+import { parseRepository } from './registry/repository-name.ts';
 
 /** The processors that images are built for, as Go and the OCI image format name them. */
 export const architectures = ['amd64', 'arm64'] as const;
@@ -86,7 +86,7 @@ function architecturesProblem(chosen: readonly Architecture[], isLoaded: boolean
 export function prefixProblem(prefix: string): string | undefined {
   // Without a host, a name such as "registry" would silently refer to someone else's account on Docker Hub.
   const hasHost = /^(localhost(\/|$)|[^/]*[.:])/.test(prefix);
-  if (hasHost && placeOf(`${prefix}/image`) !== undefined) return undefined;
+  if (hasHost && parseRepository(`${prefix}/image`) !== undefined) return undefined;
   return (
     `is ${JSON.stringify(prefix)}; write a host and an optional lower-case path, without https://, a tag or a final ` +
     'slash, for example registry.example/team or docker.io/ACCOUNT'

@@ -62,11 +62,11 @@ export class Store {
   /** Compresses and stores a layer, unless that has been done before. */
   layer({ chunks, diffId }: PlainLayer): Promise<Layer> {
     const make = async (): Promise<Layer> => ({ blob: this.put(mediaTypes.layer, await compress(chunks)), diffId });
-    return this.remember(['layer', diffId], make);
+    return this.memoize(['layer', diffId], make);
   }
 
   /** Calls `make`, unless its result for these inputs is stored and the result's blob is still intact. */
-  async remember<T extends { readonly blob: Descriptor }>(
+  async memoize<T extends { readonly blob: Descriptor }>(
     inputs: readonly unknown[],
     make: () => Promise<T>,
   ): Promise<T> {
@@ -89,7 +89,7 @@ export class Store {
   #write(file: string, content: Uint8Array | string): void {
     try {
       mkdirSync(path.dirname(file), { recursive: true });
-      writeWhole(file, content);
+      writeAtomically(file, content);
     } catch (cause) {
       const advice = 'Free some space, or set XDG_CACHE_HOME to a folder that can be written.';
       throw new ImageError(`The cache ${this.folder} cannot be written: ${sentenceOf(cause)}. ${advice}`, { cause });
@@ -98,7 +98,7 @@ export class Store {
 }
 
 /** Writes a file atomically, so that no other process and no later run can see a partly written file. */
-export function writeWhole(file: string, content: Uint8Array | string): void {
+export function writeAtomically(file: string, content: Uint8Array | string): void {
   const partial = path.join(path.dirname(file), `.${randomUUID()}.partial`);
   try {
     writeFileSync(partial, content);

@@ -14,7 +14,7 @@ import {
   programPaths,
 } from '../images/own-programs.ts';
 import { type NpmManifest, npmPackageOf } from '../images/sbom.ts';
-import { writeWhole } from '../images/store.ts';
+import { writeAtomically } from '../images/store.ts';
 import { pageFiles } from '../runtime/operator/page-files.ts';
 import { parseCommandLine } from './command-line.ts';
 
@@ -115,7 +115,7 @@ export async function bundleProgram(name: OwnProgramName, folder: string): Promi
   const { file, list } = programPaths(folder, name);
   const { packageFolders } = await bundle(`runtime/${name}/main.ts`, file);
   const packages = [...packageFolders, ...pagePackages[name]].map((each) => describePackage(path.resolve(root, each)));
-  writeWhole(list, `${JSON.stringify(packages, undefined, 2)}\n`);
+  writeAtomically(list, `${JSON.stringify(packages, undefined, 2)}\n`);
   return { file, packages };
 }
 

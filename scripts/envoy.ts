@@ -94,7 +94,7 @@ function check(file: string, expected: string): void {
   if (actual === expected) return;
   throw new Error(
     `${path.basename(file)} is not the file that was pinned: its SHA-256 is ${actual}, not ${expected}. ` +
-      'Nothing of it was kept; look at the package index that pip is set up for (pip config list).',
+      'The download was deleted. Check which package index pip uses (pip config list).',
   );
 }
 

@@ -39,7 +39,7 @@ official images instead, works on any system, and is the one to use for a real c
 Into the lab:            npm run lab -- load FILE
 Into a registry:         --push      or: docker load -i FILE && docker push NAME:TAG
 Into a node by hand:     ctr -n k8s.io images import FILE
-Where a container engine is at hand, Containerfile and Containerfile.sidecar make the same two images.
+With a container engine, Containerfile and Containerfile.sidecar build the same two images.
 `;
 
 export type ImageName = 'operator' | 'sidecar';

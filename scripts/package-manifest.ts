@@ -2,7 +2,7 @@
 
 import { codeFolder, commandFolder, copied, programsFolder } from './package/locations.ts';
 
-/** What is read of the checkout's `package.json`. */
+/** The fields of the checkout's `package.json` that are used here. */
 export interface CheckoutManifest {
   readonly name: string;
   readonly version: string;
@@ -18,7 +18,7 @@ export interface CheckoutManifest {
 /** The minimum version for the package, set by the HTTP client. The checkout needs less, because it brings its own Node. */
 export const neededNode = '22.19.0';
 
-/** The output of this compressor is part of every image's digest, so another release of it could change them. */
+/** Dependencies with an exact version. Another release of the compressor fflate could change the digests of images. */
 const exact: readonly string[] = ['fflate'];
 
 /**

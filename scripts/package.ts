@@ -1,4 +1,7 @@
-/** Makes the npm package: the library with its declarations, the command line, the operator and the sidecar, as a tarball (`npm run package`). */
+/**
+ * `npm run package`: builds the npm package as a tarball. It has the library with its type declarations, the command
+ * line, and the bundles of the operator and the sidecar.
+ */
 
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,9 +16,9 @@ import { codeFolder, commandFolder, copied, programsFolder, root } from './packa
 import { type CheckoutManifest, packageManifest } from './package-manifest.ts';
 
 export interface Package {
-  /** The folder: what a consumer finds in `node_modules/rossoctl`. */
+  /** The unpacked package, as a user finds it in `node_modules/rossoctl`. */
   readonly folder: string;
-  /** The same, as `npm install` takes it. */
+  /** The path of the tarball, for `npm install`. */
   readonly tarball: string;
   /** Its `package.json`. */
   readonly manifest: Readonly<Record<string, unknown>>;

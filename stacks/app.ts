@@ -29,20 +29,20 @@ export function buildApp(settings: Settings, platform?: PlatformFacts): App {
     const team = agentsLayerOf(settings);
     if (team !== undefined)
       addAgents(app, team, isPlatform ? platformFacts(settings.environment, settings.platform) : platform);
-    app.node.addMetadata(readFrom, placeOf(settings));
+    app.node.addMetadata(readFrom, sourceOf(settings));
     return app;
   } catch (error) {
-    throw refusal(error, settings);
+    throw withSource(error, settings);
   }
 }
 
 /** Adds the settings' source to a construct's error. Other errors are bugs and pass unchanged. */
-function refusal(error: unknown, settings: Settings): unknown {
+function withSource(error: unknown, settings: Settings): unknown {
   const isRefusal = error instanceof Error && error.name === 'Error' && !(error instanceof SettingsError);
-  return isRefusal ? new SettingsError(`${placeOf(settings)}: ${error.message}`, { cause: error }) : error;
+  return isRefusal ? new SettingsError(`${sourceOf(settings)}: ${error.message}`, { cause: error }) : error;
 }
 
-function placeOf({ environment, where = `environment ${environment}` }: Settings): string {
+function sourceOf({ environment, where = `environment ${environment}` }: Settings): string {
   return where;
 }
 
@@ -61,7 +61,7 @@ function addPlatform(app: App, settings: PlatformLayer): void {
 function addAgents(app: App, layer: AgentsLayer, platform: PlatformFacts | undefined): void {
   const { agents: settings } = layer;
   const violations = platform === undefined ? [] : agentsViolations(settings, platform);
-  if (violations.length > 0) throw refusedAgents(placeOf(layer), violations);
+  if (violations.length > 0) throw refusedAgents(sourceOf(layer), violations);
   const { namespace } = settings;
   // The references of built images have been filled in by now. The constructs reject an agent that still has no image.
   const { agents = {}, tools = {} } = settings as Partial<Record<'agents' | 'tools', Record<string, AgentProps>>>;

@@ -42,7 +42,7 @@ export async function withBuiltImages(settings: Settings, { platform, project, b
   if (missing.length > 0) throw refusedAgents(settings.where ?? `environment ${settings.environment}`, missing);
   const programs = Object.fromEntries(built.map(({ name, source }) => [name, path.resolve(dir, source)]));
   const wanted = { settings: destination, platform: isPlatformBuilt, programs, projectDir: dir };
-  checkApp(withReferences(settings, standIns(wanted)), platform);
+  checkApp(withReferences(settings, placeholders(wanted)), platform);
   return withReferences(settings, await build(wanted));
 }
 
@@ -72,7 +72,7 @@ function checkApp(settings: Settings, platform: PlatformFacts | undefined): void
 }
 
 /** Returns placeholder references, so that the app can be validated before the build. They are never deployed. */
-function standIns({ platform, programs }: WantedImages): PublishedImages {
+function placeholders({ platform, programs }: WantedImages): PublishedImages {
   const image = `not-built-yet@sha256:${'0'.repeat(64)}`;
   return {
     ...(platform ? { operator: image, sidecar: image } : {}),

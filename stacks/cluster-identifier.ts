@@ -30,7 +30,7 @@ export async function identifierProblem(cluster: ClusterSettings): Promise<strin
   const { clusterIdentifier: old = cluster.identifier } = before;
   const hasObjects = resources.some(({ type }) => type.startsWith('kubernetes:'));
   if (old === cluster.identifier || !hasObjects || areDifferentClusters(before, cluster)) return undefined;
-  return `config.rossoctl:cluster.identifier: was ${JSON.stringify(old)}, and the cluster may be the same as before, where Pulumi would delete every object of this stack: set it back or leave it out. To move the stack, also set context to another cluster, and keep the old one in the kubeconfig`;
+  return `config.rossoctl:cluster.identifier: was ${JSON.stringify(old)}, and changing it on the same cluster would delete every object of this stack: set it back or leave it out. To move the stack, also set context to another cluster, and keep the old context in the kubeconfig`;
 }
 
 /** The running stack's state as of its last update. */

@@ -95,10 +95,10 @@ function readAll(list: string): readonly PlainObject[] {
 function read(file: string): PlainObject | string {
   try {
     const found = parseKubeconfig(readFileSync(file));
-    return Object.keys(found).length === 0 ? `${file} is no kubeconfig` : found;
+    return Object.keys(found).length === 0 ? `${file} is not a kubeconfig` : found;
   } catch (error) {
     const { code = '' } = error as { readonly code?: string };
-    return `${file} ${unreadable[code] ?? 'is no kubeconfig'}`;
+    return `${file} ${unreadable[code] ?? 'is not a kubeconfig'}`;
   }
 }
 

@@ -63,7 +63,7 @@ export function readPlatformFacts(of: Settings, project: Project = checkoutProje
   // A placeholder is enough, because no fact depends on the image. The real one may be given only at install time.
   const settings = readSettings(environment, { image: anyImage }, project);
   if ('platform' in settings) return platformFacts(environment, settings.platform);
-  throw new SettingsError(`platform: ${environment} is itself a layer of agents: name the one of their platform`);
+  throw new SettingsError(`platform: ${environment} has only agents: name an environment that installs the platform`);
 }
 
 const anyImage = `rossoctl@sha256:${'0'.repeat(64)}`;

@@ -104,6 +104,6 @@ function appViolations(app: unknown): readonly Violation[] {
   if (Chart.isChart(app))
     return [{ path: 'app', message: `is the chart ${app.node.path}; must be its app: App.of(chart)` }];
   if (Construct.isConstruct(app) && app.node.scope === undefined) return [];
-  const what = app === undefined ? 'is missing' : 'is none';
+  const what = app === undefined ? 'is missing' : 'is not an App';
   return [{ path: 'app', message: `${what}; must be an app of cdk8s: new App()` }];
 }

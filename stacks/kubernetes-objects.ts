@@ -164,8 +164,11 @@ function waitsFor(
     const agent = { runtime: resourceOf(runtime), workload: workload && resourceOf(workload) };
     return [workload ?? runtime, () => serving(agent, { ...how, defaultTimeoutMs: timeoutSeconds * 1000 })] as const;
   });
-  const patient = { ...how, defaultTimeoutMs: keycloakTimeoutMs };
-  return [...ofAgents, ...keycloaks.map((each) => [each, () => keycloakServing(resourceOf(each), patient)] as const)];
+  const keycloakOptions = { ...how, defaultTimeoutMs: keycloakTimeoutMs };
+  return [
+    ...ofAgents,
+    ...keycloaks.map((each) => [each, () => keycloakServing(resourceOf(each), keycloakOptions)] as const),
+  ];
 }
 
 /**

@@ -10,7 +10,7 @@ import { targetOf, workloadOf } from './targets.ts';
 import { isOperator, type Manifest } from './tree.ts';
 
 /** A ConfigMap holds 1 MiB. */
-const mostBytes = 1_000_000;
+const maxBytes = 1_000_000;
 
 /**
  * Moves the AgentRuntimes and AgentCards into the platform's ConfigMap `rossoctl-resources`. Manifests with only a
@@ -28,7 +28,7 @@ export function forOneApply(manifests: readonly Manifest[]): readonly Manifest[]
       return [{ object, isGated: gated.has(targetOf(object) ?? '') }];
     });
     const data = carriedData({ mode: 'apply', resources });
-    if (Buffer.byteLength(Object.values(data).join('')) > mostBytes) {
+    if (Buffer.byteLength(Object.values(data).join('')) > maxBytes) {
       throw new Error(
         `${resources.length} AgentRuntimes and AgentCards are too many to be applied together with the platform: give the agents an environment of their own`,
       );
@@ -52,6 +52,6 @@ function servedBy({ metadata }: Manifest, manifests: readonly Manifest[]): (name
     const { subjects = [] } = manifest as { readonly subjects?: readonly { readonly namespace?: string }[] };
     return isForCarrying(manifest) && subjects.some(({ namespace }) => namespace === metadata.namespace);
   };
-  const places = new Set(manifests.filter(isBound).map((binding) => binding.metadata.namespace));
-  return (namespace) => places.has(undefined) || places.has(namespace);
+  const namespaces = new Set(manifests.filter(isBound).map((binding) => binding.metadata.namespace));
+  return (namespace) => namespaces.has(undefined) || namespaces.has(namespace);
 }

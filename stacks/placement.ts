@@ -60,8 +60,8 @@ export function placementOf(app: App): readonly Placed[] {
 }
 
 function cycleMessage({ node }: ApiObject): string {
-  const remedy = 'take a dependency away; a workload comes after its AgentRuntime and AgentCard by itself';
-  return `[${node.path}] is needed by what it needs: ${remedy}`;
+  const remedy = 'remove a dependency. A workload already depends on its AgentRuntime and AgentCard';
+  return `[${node.path}] is part of a dependency cycle: ${remedy}`;
 }
 
 function needs(manifests: ReadonlyMap<ApiObject, Manifest>) {

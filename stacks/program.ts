@@ -115,7 +115,7 @@ function pulumiSettings(): Settings {
   const [hidden] = ours.map(([key]) => key).filter((key) => !isProviderKey(key) && secretKeys().includes(key));
   if (hidden !== undefined) {
     throw new SettingsError(
-      `${where}: ${hidden} is a secret; manifests only name Secrets: create the Secret apart and write its name here`,
+      `${where}: ${hidden} is a secret, which would be written into a manifest as plain text: create a Kubernetes Secret and write its name here`,
     );
   }
   const config = Object.fromEntries(ours.map(([key, value]) => [key, valueOf(key, value)]));

@@ -48,6 +48,6 @@ function readProject(dir: string, extension: Project['extension']): Project {
 /** Reads a file of the project, which messages call `where`. Throws `SettingsError` if it is not text. */
 export function readText(file: string, where: string): string {
   const text = savedText(readFileSync(file));
-  if (text === undefined) throw new SettingsError(`${where} is no text; save it as UTF-8`);
+  if (text === undefined) throw new SettingsError(`${where} is not a text file; save it as UTF-8`);
   return text;
 }

@@ -24,7 +24,7 @@ export function warnWithoutUpsert(app: Resource, providerVersion: string | undef
   if (major < 4 || (major === 4 && minor < 29)) return;
   const warn = (remedy: string) =>
     log.warn(
-      `the Kubernetes provider has no upsertExistingObjects, so from its release 4.29 on adopt, a run after a killed one and every object that exists fail with "already exists"; ${remedy}`,
+      `the Kubernetes provider has no upsertExistingObjects, so version 4.29 and later fails with "already exists" on any existing object, even with adopt or after an interrupted run; ${remedy}`,
       app,
     );
   const provider: (ProviderResource & { readonly upsertExistingObjects?: unknown }) | undefined =

@@ -31,10 +31,10 @@ async function outputsOf(name: string): Promise<Readonly<Record<string, unknown>
     const { outputs = {} } = (await runtime.invoke('pulumi:pulumi:readStackOutputs', { name })) as Stack;
     return outputs;
   } catch (cause) {
-    const said = cause instanceof Error ? cause.message : String(cause);
-    const problem = said.includes('unknown stack')
+    const output = cause instanceof Error ? cause.message : String(cause);
+    const problem = output.includes('unknown stack')
       ? `there is no stack ${name}: run pulumi stack init and pulumi up there first, or name the stack of a platform`
-      : `the outputs of stack ${name} cannot be read: ${said}`;
+      : `the outputs of stack ${name} cannot be read: ${output}`;
     throw new SettingsError(problem, { cause });
   }
 }

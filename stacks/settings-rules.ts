@@ -61,7 +61,7 @@ function namespacesViolations(settings: PlatformSettings): readonly Violation[] 
       const message = `${entry.name} is already listed as namespaces[${first}]: merge the two entries`;
       return [{ path, message }];
     }
-    return placeViolations(entry, path, settings);
+    return entryViolations(entry, path, settings);
   });
 }
 
@@ -69,13 +69,13 @@ function namespacesViolations(settings: PlatformSettings): readonly Violation[] 
  * Checks that agents may run in the namespace. The operator's own namespace may be listed only if the entry has no
  * effect.
  */
-function placeViolations(entry: NamespaceSettings, path: string, settings: PlatformSettings): readonly Violation[] {
+function entryViolations(entry: NamespaceSettings, path: string, settings: PlatformSettings): readonly Violation[] {
   const { namespace: own = install.namespace, mode = 'cluster' } = settings;
   if (entry.name !== own || mode === 'namespaced' || entry.defaults !== undefined) {
     return agentNamespaceViolations(entry.name, own, path);
   }
   if (entry.create === false) return [];
-  const message = `${own} is the operator's own namespace, which the install makes already: leave it out, or write create: false`;
+  const message = `${own} is the operator's own namespace, which the install already creates: leave it out, or write create: false`;
   return [{ path, message }];
 }
 
@@ -91,7 +91,7 @@ export function teamViolations(
   const builds = workloadsIn(team).flatMap(({ path, props: { build, image } }) => {
     const refused = (message: string) => [{ path: `${path}.build`, message }];
     if (build === undefined) return [];
-    if (image !== undefined) return refused('stands beside image: keep one of the two');
+    if (image !== undefined) return refused('cannot be set together with image: keep one of the two');
     return destination === undefined
       ? refused(`needs a place to send the image: set registry or load in ${destinationKey}`)
       : [];

@@ -68,13 +68,13 @@ export const settingsKeys = Object.keys(sections);
 const topLevelKeys = ['config', 'secretsprovider', 'encryptionsalt', 'encryptedkey', 'environment'];
 
 /** Parses one environment's file, which messages call `where`. Throws like `settingsOf`, with line numbers. */
-export function parseSettings(text: string, where: string, overrides: Wanted): Settings {
+export function parseSettings(text: string, where: string, overrides: ParseOptions): Settings {
   const tree = readYaml(withOctalModes(text));
   if (!('lineOf' in tree)) throw refused(where, tree);
   return settingsOf(tree.value ?? {}, where, overrides, (path) => tree.lineOf(path));
 }
 
-type Wanted = Overrides & { readonly environment: string };
+type ParseOptions = Overrides & { readonly environment: string };
 
 /**
  * Reads `rossoctl:platform`, `rossoctl:agents` and `rossoctl:cluster` from `root.config`. Throws `SettingsError` for an
@@ -84,7 +84,7 @@ type Wanted = Overrides & { readonly environment: string };
 export function settingsOf(
   root: unknown,
   where: string,
-  overrides: Wanted,
+  overrides: ParseOptions,
   lineOf: (path: string) => number | undefined = () => undefined,
 ): Settings {
   const refuseAny = (found: readonly Violation[]) => {
@@ -195,7 +195,11 @@ function secretViolations(value: unknown, path: string): readonly Violation[] {
   if (!isObject(value)) return [];
   if (path.startsWith('config.rossoctl:') && isEncrypted(value)) {
     return [
-      { path, message: 'is a secret; manifests only name Secrets: create the Secret apart and write its name here' },
+      {
+        path,
+        message:
+          'is a secret, which would be written into a manifest as plain text: create a Kubernetes Secret and write its name here',
+      },
     ];
   }
   return Object.entries(value).flatMap(([key, below]) => secretViolations(below, path === '' ? key : `${path}.${key}`));

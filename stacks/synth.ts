@@ -68,7 +68,7 @@ async function main(argv: readonly string[]): Promise<number> {
 /** Only --gitops may be repeated. */
 function refuseRepeated(names: readonly string[]): void {
   const twice = names.find((name, index) => name !== 'gitops' && names.indexOf(name) !== index);
-  if (twice !== undefined) throw new UsageError(`--${twice} is given twice: say it once`);
+  if (twice !== undefined) throw new UsageError(`--${twice} is given twice: give it only once`);
 }
 
 /** `parseArgs` reports a bad flag as a TypeError with this kind of code. */

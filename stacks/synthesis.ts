@@ -79,7 +79,9 @@ async function manifestsOfEnvironment(
 ): Promise<readonly Manifest[]> {
   const written = readSettings(env, { image }, project);
   if (image !== undefined && !('platform' in written)) {
-    throw new UsageError(`--image is the operator's, and ${env} is a layer of agents: set theirs in its settings`);
+    throw new UsageError(
+      `--image sets the operator's image, but ${env} has only agents: set their images in its settings`,
+    );
   }
   const platform = readPlatformFacts(written, project);
   const settings = await withBuiltImages(written, { platform, project: () => project, build: recorded });

@@ -85,7 +85,7 @@ function isBelow(dir: string, name: string): boolean {
 function refuseLinks(dir: string, names: readonly string[]): void {
   const steps = names.flatMap((name) => name.split('/').map((_, at, all) => all.slice(0, at + 1).join('/')));
   const link = [...new Set(steps)].map((step) => path.join(dir, step)).find(isLink);
-  if (link !== undefined) throw new Error(`${link} is a symbolic link, and synth writes through none: remove it`);
+  if (link !== undefined) throw new Error(`${link} is a symbolic link, which synth does not follow: remove it`);
 }
 
 function isLink(file: string): boolean {

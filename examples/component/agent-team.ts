@@ -37,7 +37,7 @@ export class AgentTeam extends ComponentResource {
     const schedulingGate = platform.removesGate === true;
     const endpoints = Object.entries(agents).map(([name, props]) => [
       name,
-      houseAgent(chart, name, { team, props: { schedulingGate, ...props } }).url,
+      standardAgent(chart, name, { team, props: { schedulingGate, ...props } }).url,
     ]);
     const { urns } = new KubernetesApp(team, { app, ...treatment }, { parent: this });
     this.endpoints = all([...urns]).apply(() => Object.fromEntries(endpoints) as Readonly<Record<string, string>>);
@@ -57,7 +57,7 @@ interface Member {
   readonly props: Omit<AgentProps, 'name' | 'namespace'>;
 }
 
-function houseAgent(chart: Chart, name: string, { team, props }: Member): Agent {
+function standardAgent(chart: Chart, name: string, { team, props }: Member): Agent {
   const agent = new Agent(chart, name, {
     user: 1000,
     replicas: 2,

@@ -7,8 +7,8 @@ import { conditionOf } from '../../runtime/api/conditions.ts';
 import { kinds } from '../../runtime/api/kinds.ts';
 import { curlInside } from '../../test/lab/curl.ts';
 import { runCommand } from '../../test/lab/run-command.ts';
-import type { Beside } from './beside.ts';
 import { type Cluster, DemoFailure, labCommand, timeoutFlag, until, untilPod } from './cluster.ts';
+import type { ExternalServers } from './external-servers.ts';
 import type { Narration } from './narration.ts';
 import { otherAudience } from './realm.ts';
 import { agentId, namespace, toolId, workloads } from './team3.ts';
@@ -16,12 +16,12 @@ import { agentId, namespace, toolId, workloads } from './team3.ts';
 export interface CallScene {
   readonly cluster: Cluster;
   readonly tell: Narration;
-  readonly beside: Beside;
+  readonly external: ExternalServers;
   /** An image that contains Node, to run the agent and the tool. The demo uses the sidecar's image. */
   readonly nodeImage: string;
 }
 
-interface Answer {
+interface CallResponse {
   readonly status: number;
   readonly challenge: string | null;
   readonly body: string;
@@ -30,11 +30,11 @@ interface Answer {
 const address = `http://assistant.${namespace}.svc:8080`;
 
 /** Makes one call with curl on the cluster's network. Undefined if the target is unreachable. */
-async function call({ beside }: CallScene, path: string, token?: string): Promise<Answer | undefined> {
+async function call({ external }: CallScene, path: string, token?: string): Promise<CallResponse | undefined> {
   const credentials = token === undefined ? [] : ['-H', `Authorization: Bearer ${token}`];
-  const { program, parameters } = curlInside(beside.lab);
-  const asking = [...parameters, '--silent', '--include', '--max-time', '10', ...credentials, `${address}${path}`];
-  const answer = await runCommand(program, asking).catch(() => undefined);
+  const { program, parameters } = curlInside(external.lab);
+  const args = [...parameters, '--silent', '--include', '--max-time', '10', ...credentials, `${address}${path}`];
+  const answer = await runCommand(program, args).catch(() => undefined);
   if (answer === undefined) return undefined;
   const end = answer.indexOf('\r\n\r\n');
   const head = answer.slice(0, end);
@@ -58,11 +58,11 @@ interface Expected {
  * Makes a call and prints it as the commands that a person would type. Throws if the response is not the expected one.
  */
 export async function show(scene: CallScene, { path, audience, status, says }: Expected): Promise<void> {
-  const { tell, beside } = scene;
-  const token = audience === undefined ? undefined : await beside.realm.userToken(audience);
-  if (audience !== undefined) tell.say(`$ TOKEN=$(${labCommand(beside.lab, 'token')} ${audience})`);
+  const { tell, external } = scene;
+  const token = audience === undefined ? undefined : await external.realm.userToken(audience);
+  if (audience !== undefined) tell.say(`$ TOKEN=$(${labCommand(external.lab, 'token')} ${audience})`);
   const header = audience === undefined ? '' : ' -H "Authorization: Bearer $TOKEN"';
-  tell.say(`$ ${labCommand(beside.lab, 'curl')} -i${header} ${address}${path}`);
+  tell.say(`$ ${labCommand(external.lab, 'curl')} -i${header} ${address}${path}`);
   const answer = await until(`an answer at ${path}`, async () => {
     const got = await call(scene, path, token);
     // Keycloak or the tool may not be reachable yet. A wrong decision about the token is not retried.
@@ -77,7 +77,7 @@ export async function show(scene: CallScene, { path, audience, status, says }: E
   ];
   tell.show([...lines, answer.body].join('\n'));
   if (answer.status !== status) {
-    throw new DemoFailure(`${path} was to be answered ${status} with ${says}, and was not`);
+    throw new DemoFailure(`${path} should have returned ${status} with a body that matches ${says}`);
   }
 }
 
@@ -95,14 +95,14 @@ export async function showCalls(scene: CallScene): Promise<void> {
 }
 
 async function deploy(scene: CallScene): Promise<void> {
-  const { cluster, tell, beside } = scene;
+  const { cluster, tell, external } = scene;
   tell.step('A new team deploys an assistant and its tool, and the operator registers an OAuth client for each');
   // The namespace of an earlier demo may still be terminating.
   await cluster.kubectl(['wait', '--for=delete', `namespace/${namespace}`, timeoutFlag]);
   const began = performance.now();
   tell.show(await cluster.apply(workloads(scene.nodeImage)));
   tell.show(await assistantCondition(cluster, 'ClientRegistered', 'True'));
-  const token = await beside.realm.userToken(agentId);
+  const token = await external.realm.userToken(agentId);
   // Until it is injected the agent accepts every call, so first wait for a call without a token to be refused.
   await until('the agent to refuse a call without a token, and to answer one with it', async () => {
     if ((await call(scene, '/'))?.status !== 401) return undefined;

@@ -148,20 +148,20 @@ export function untilPod(
   });
 }
 
-/** Polls with back-off until `look` returns a value. Throws `DemoFailure` with the awaited state and the last error. */
-export async function until<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
+/** Polls with back-off until `check` returns a value. Throws `DemoFailure` with the awaited state and the last error. */
+export async function until<T>(what: string, check: () => Promise<T | undefined>): Promise<T> {
   const began = performance.now();
   for (;;) {
     let failure = '';
     try {
-      const value = await look();
+      const value = await check();
       if (value !== undefined) return value;
     } catch (error) {
       failure = `: ${String(error)}`;
     }
     const waitedMs = performance.now() - began;
     if (waitedMs > timeoutSeconds * 1000)
-      throw new DemoFailure(`waited ${timeoutSeconds} s in vain for ${what}${failure}`);
+      throw new DemoFailure(`timed out after ${timeoutSeconds} s waiting for ${what}${failure}`);
     await sleep(Math.min(200 + waitedMs / 10, 2_000));
   }
 }

@@ -28,8 +28,8 @@ interface CertificatesPage {
 
 async function heldSvid(cluster: Cluster): Promise<HeldSvid | undefined> {
   const pod = (await untilPod(cluster, { namespace, name: 'assistant' }, 'injected')).metadata.name ?? '';
-  const asking = ['exec', '-n', namespace, pod, '-c', 'agent', '--', '/usr/bin/node', '-e', certificates];
-  const page = JSON.parse(await cluster.kubectl(asking)) as CertificatesPage;
+  const args = ['exec', '-n', namespace, pod, '-c', 'agent', '--', '/usr/bin/node', '-e', certificates];
+  const page = JSON.parse(await cluster.kubectl(args)) as CertificatesPage;
   const [leaf] = page.certificates.flatMap(({ cert_chain: [first] = [] }) => (first === undefined ? [] : [first]));
   const spiffeId = leaf?.subject_alt_names?.[0]?.uri;
   if (leaf === undefined || spiffeId === undefined) return undefined;

@@ -90,11 +90,11 @@ async function loadImagesOnly(tell: Narration): Promise<void> {
 }
 
 /** Turns off enforcement, so that a user's own agent works without a signed card. */
-async function leaveUsable({ installer, stack, beside }: Installed): Promise<void> {
+async function leaveUsable({ installer, stack, external }: Installed): Promise<void> {
   installer.tell.step(
     'The platform is ready for your agents: card signatures are verified and reported, but not enforced',
   );
-  const endsSpire = beside !== undefined && !keep;
+  const endsSpire = external !== undefined && !keep;
   if (endsSpire) await endSpireOfLab(lab);
   await applyPlatform(installer, { ...stack, ...(endsSpire && { spiffe: 'none' }), areEnforced: false });
 }
@@ -108,19 +108,19 @@ async function runDemo(cluster: Cluster, tell: Narration): Promise<void> {
   const wanted = { cluster, tell, lab, image, withSpire, areEnforced: !onlyPlatform };
   if (context === undefined) await loadAgentImage(lab, tell.say);
   const installed = await (context === undefined ? setUpLab(wanted) : setUpOwnCluster(wanted));
-  const { beside, sidecar } = installed;
+  const { external, sidecar } = installed;
   if (!onlyPlatform) {
-    const calls = beside && { cluster, tell, beside, nodeImage: sidecar };
+    const calls = external && { cluster, tell, external, nodeImage: sidecar };
     await showStory({ cluster, tell, authority: await labAuthority(lab), agentImage, calls });
     await leaveUsable(installed);
   }
-  if (beside !== undefined && !withSpire) {
+  if (external !== undefined && !withSpire) {
     tell.note(
       'SPIRE is not built here, so pods have no certificates. To build it once and see them: npm run demo -- --keep',
     );
   }
   const servers = withSpire && (keep || onlyPlatform) ? 'Keycloak and SPIRE' : 'Keycloak';
-  showNextSteps(tell, lab, beside && servers);
+  showNextSteps(tell, lab, external && servers);
 }
 
 const log = path.join(projectDir, 'dist/logs', `${path.basename(lab)}.log`);

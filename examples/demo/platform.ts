@@ -42,9 +42,9 @@ export async function applyPlatform(installer: Installer, options: StackOptions)
   // back.
   const apply = ['apply', '--server-side', '--force-conflicts', '-R', '-f'];
   tell.say(`$ kubectl ${apply.join(' ')} dist`);
-  const said = await cluster.kubectl([...apply, path.join(project, 'dist')]);
+  const output = await cluster.kubectl([...apply, path.join(project, 'dist')]);
   await cluster.kubectl(['rollout', 'status', ...operator, timeoutFlag]);
-  return said;
+  return output;
 }
 
 /** Restarts the operator of an earlier demo, which still runs the previous image of the same tag. */

@@ -8,9 +8,9 @@ import { hostArchitecture } from '../../test/lab/base-images.ts';
 import { ensureLabRegistry } from '../../test/lab/registry.ts';
 import { endSpireOfLab } from '../../test/lab/spire/lab-spire.ts';
 import { providerUrl } from '../../test/support/identity-provider.ts';
-import { type Beside, startKeycloak, startSpire } from './beside.ts';
 import { publishBundle } from './cards.ts';
 import { both, type Cluster } from './cluster.ts';
+import { type ExternalServers, startKeycloak, startSpire } from './external-servers.ts';
 import { loadPlatformImages, localImages } from './images.ts';
 import type { Narration } from './narration.ts';
 import { applyPlatform, type Installer, pushImages, restartOperator } from './platform.ts';
@@ -33,7 +33,7 @@ export interface Installed {
   /** The sidecar's image, whose Node also runs the demo's assistant and tool. */
   readonly sidecar: string;
   /** The servers outside the cluster. Undefined in a user's own cluster. */
-  readonly beside?: Beside;
+  readonly external?: ExternalServers;
 }
 
 export async function setUpOwnCluster({ cluster, tell, lab, image, areEnforced }: Wanted): Promise<Installed> {
@@ -60,7 +60,7 @@ export async function setUpLab(wanted: Wanted): Promise<Installed> {
   tell.result(
     'A Keycloak that you bring yourself needs one command, rossoctl prepare-realm, and nothing for each agent.',
   );
-  return { ...installed, beside: { lab, realm, spiffe } };
+  return { ...installed, external: { lab, realm, spiffe } };
 }
 
 async function provideImages({ cluster, tell, lab, image, withSpire, areEnforced }: Wanted): Promise<Installed> {

@@ -180,9 +180,9 @@ async function platformChange({ cluster, tell }: Scene): Promise<void> {
   const line = (name: keyof typeof before) =>
     `${name.padEnd(10)}${(before[name] === after[name] ? 'untouched' : 'changed').padEnd(11)}${after[name]}`;
   tell.show([line('weather'), line('billing')].join('\n'));
-  if (before.billing !== after.billing) throw new Error('billing was changed without need');
+  if (before.billing !== after.billing) throw new Error('billing was changed unexpectedly');
   const { metadata } = await untilPod(cluster, weather, 'injected');
-  if (metadata.uid !== pod.metadata.uid) throw new Error('weather was restarted without need');
+  if (metadata.uid !== pod.metadata.uid) throw new Error('weather was restarted unexpectedly');
   tell.say(`The pod is still ${metadata.name}.`);
   tell.result('A changed platform setting reaches running pods without a restart, and a team’s own value stays.');
 }
@@ -215,7 +215,7 @@ export async function showStory(scene: Scene): Promise<void> {
   let svid: HeldSvid | undefined;
   if (calls !== undefined) {
     await showCalls(calls);
-    if (calls.beside.spiffe !== undefined) svid = await showIdentity(calls);
+    if (calls.external.spiffe !== undefined) svid = await showIdentity(calls);
   }
   const before = await enrolment(scene);
   // Sign billing's card now, so that its verdict is ready when the steps about cards need it.

@@ -108,7 +108,7 @@ function secretVariable(word: string) {
 function nodeLabel(word: string) {
   const [, key, value] = /^(.+)=(.*)$/.exec(word) ?? [];
   if (key && value !== undefined) return [key, value] as const;
-  throw new Error(`nodeSelector: "${word}" is no label; write KEY=VALUE`);
+  throw new Error(`nodeSelector: "${word}" is not a label; write KEY=VALUE`);
 }
 
 /**
@@ -130,7 +130,7 @@ function refuseArtefact(column: string, cell: string): void {
  */
 function numberIn(column: keyof typeof defaults, cell: string): number {
   if (/^\d+([.,]00?)?$/.test(cell)) return Number.parseInt(cell, 10);
-  throw new Error(`${column}: "${cell}" is no number; write one, or nothing for ${defaults[column]}`);
+  throw new Error(`${column}: "${cell}" is not a number; write one, or nothing for ${defaults[column]}`);
 }
 
 function namespaceOnce(chart: Chart, name: string): void {

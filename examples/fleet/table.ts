@@ -55,7 +55,7 @@ export function rowsOf<Column extends string>(
     throw new Error(`line ${head.line}: ${wrong.join(', ')}; the columns are ${columns.join(', ')}`);
   }
   return rows.map(({ line, cells }) => {
-    const problem = misfit(cells, names, separators[separator]);
+    const problem = cellCountProblem(cells, names, separators[separator]);
     if (problem !== undefined) throw new Error(`line ${line}: ${problem}`);
     const entries = columns.map((column) => [column, cells[names.indexOf(column)] ?? '']);
     return { line, cells: Object.fromEntries(entries) as Readonly<Record<Column, string>> };
@@ -63,7 +63,7 @@ export function rowsOf<Column extends string>(
 }
 
 /** Returns an error message if the row's cells do not line up with the header. */
-function misfit(cells: readonly string[], names: readonly string[], separator: string): string | undefined {
+function cellCountProblem(cells: readonly string[], names: readonly string[], separator: string): string | undefined {
   const counts = `${cells.length} cells for ${names.length} columns`;
   if (cells.length <= names.findLastIndex(Boolean)) return `${counts}: write a ${separator} for each that stays empty`;
   if (cells.length > names.length) return `${counts}: remove a ${separator}, or put the cell that holds one in quotes`;

@@ -21,7 +21,7 @@ const subjects: readonly Subject[] = [
 ];
 
 /** The path of the pod spec in each kind. The last entry applies to all other kinds. */
-const places: readonly (readonly [kind: string, path: string])[] = [
+const podSpecPaths: readonly (readonly [kind: string, path: string])[] = [
   ['Pod', 'spec'],
   ['CronJob', 'spec.jobTemplate.spec.template.spec'],
   ['', 'spec.template.spec'],
@@ -29,7 +29,7 @@ const places: readonly (readonly [kind: string, path: string])[] = [
 
 /** A CEL expression that applies `of` to the pod spec path of the object's kind. */
 function byKind(of: (path: string) => string): string {
-  return places
+  return podSpecPaths
     .map(([kind, path]) => (kind === '' ? of(path) : `request.kind.kind == "${kind}" ? ${of(path)} : `))
     .join('');
 }
@@ -69,14 +69,14 @@ const sysctls = list([
 const seLinuxTypes = list(['', 'container_t', 'container_init_t', 'container_kvm_t', 'container_engine_t']);
 
 /** The environment variables of `proxy-init`. None of them can change which program runs. */
-const told = list(
+const proxyInitVariables = list(
   'PROXY_PORT INBOUND_PROXY_PORT ADMIN_PORT HEALTH_PORT PROXY_UID OUTBOUND_PORTS_EXCLUDE INBOUND_PORTS_EXCLUDE'.split(
     ' ',
   ),
 );
 
 /** The only fields that `proxy-init` may have. Any other field could run a program in it, now or in a later Kubernetes. */
-const keys = list(
+const proxyInitFields = list(
   'name image imagePullPolicy args env resources securityContext volumeMounts terminationMessagePath terminationMessagePolicy'.split(
     ' ',
   ),
@@ -85,9 +85,9 @@ const keys = list(
 /** CEL: the container `c` is the platform's unmodified `proxy-init`. */
 function isProxyInit(image: string): string {
   return [
-    `c.name == "proxy-init" && c.image == ${JSON.stringify(image)} && c.all(key, key in ${keys})`,
+    `c.name == "proxy-init" && c.image == ${JSON.stringify(image)} && c.all(key, key in ${proxyInitFields})`,
     'c.?args.orValue([]) == ["proxy-init"]',
-    `c.?env.orValue([]).all(e, e.name in ${told})`,
+    `c.?env.orValue([]).all(e, e.name in ${proxyInitVariables})`,
     'c.?volumeMounts.orValue([]).all(m, m.mountPath == "/run" || m.mountPath.matches("^/var/run/secrets/[a-z.]+/serviceaccount$"))',
   ].join(' && ');
 }
@@ -158,23 +158,23 @@ function podRules(props: TenantPodsProps): readonly Rule[] {
   const sentence = (field: string, remedy: string) => `${field}: ${refusal}: ${remedy}`;
   return [
     ...podRows(props).map(([field, holds, remedy]): Rule => {
-      const said = sentence(field, remedy);
-      return [`[variables.pod].all(p, ${holds})`, said, `variables.at + ${JSON.stringify(`.${said}`)}`];
+      const text = sentence(field, remedy);
+      return [`[variables.pod].all(p, ${holds})`, text, `variables.at + ${JSON.stringify(`.${text}`)}`];
     }),
     ...contextRows.map(([field, holds, remedy]): Rule => {
       const sections = '([variables.pod] + variables.containers).map(each, dyn(each.?securityContext.orValue({})))';
-      const said = sentence(`securityContext.${field}`, remedy);
+      const text = sentence(`securityContext.${field}`, remedy);
       return [
         `${sections}.all(s, ${holds})`,
-        said,
-        `variables.at + ${JSON.stringify(` or a container of it, ${said}`)}`,
+        text,
+        `variables.at + ${JSON.stringify(` or a container of it, ${text}`)}`,
       ];
     }),
     ...containerRows(props).map(([field, holds, remedy]): Rule => {
-      const breakers = `variables.containers.filter(c, !(${holds})).map(c, string(c.name)).join(", ")`;
-      const said = sentence(field, remedy);
-      const message = `variables.at + ", container " + ${breakers} + ${JSON.stringify(`, ${said}`)}`;
-      return [`variables.containers.all(c, ${holds})`, said, message];
+      const offenders = `variables.containers.filter(c, !(${holds})).map(c, string(c.name)).join(", ")`;
+      const text = sentence(field, remedy);
+      const message = `variables.at + ", container " + ${offenders} + ${JSON.stringify(`, ${text}`)}`;
+      return [`variables.containers.all(c, ${holds})`, text, message];
     }),
   ];
 }

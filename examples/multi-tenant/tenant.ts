@@ -46,7 +46,7 @@ export class Tenant extends Construct {
       defaults: { ...defaults, spiffe: { trustDomain }, identity: { ...defaults?.identity, realm } },
     });
     this.#limits(quota);
-    this.#rights(developers);
+    this.#permissions(developers);
   }
 
   #limits({ pods, cpu, memory }: TenantProps['quota']): void {
@@ -72,7 +72,7 @@ export class Tenant extends Construct {
    * In namespaced mode Kubernetes' `edit` role does not cover our kinds, so AgentRuntimes are granted here. AgentCards are read-only,
    * because whoever writes them decides which signer is accepted.
    */
-  #rights(developers: string): void {
+  #permissions(developers: string): void {
     this.#object('agent-developer', `${rbac}/v1`, 'Role', {
       rules: [
         {

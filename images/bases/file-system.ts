@@ -7,7 +7,7 @@ import { relativePath, type TarMember, untar } from '../format/untar.ts';
 
 const whiteout = '.wh.';
 const opaque = '.wh..wh..opq';
-const mostLinks = 40;
+const maxLinks = 40;
 
 export class FileSystem {
   readonly #members = new Map<string, TarMember>();
@@ -45,7 +45,7 @@ export class FileSystem {
     for (let links = 0, part = ahead.shift(); part !== undefined; part = ahead.shift()) {
       const next = relativePath(posix.join('/', real, part));
       const member = this.#members.get(next);
-      if (member?.type === 'symlink' && links < mostLinks) {
+      if (member?.type === 'symlink' && links < maxLinks) {
         links += 1;
         if (member.link.startsWith('/')) real = '';
         ahead.unshift(...member.link.split('/'));
@@ -58,20 +58,21 @@ export class FileSystem {
    * Resolves links in the parent folders only. A lower layer may have made one of them a link, as Debian does with
    * `lib`.
    */
-  #placeOf(path: string): string {
+  #resolveParents(path: string): string {
     return relativePath(`${this.realPath(posix.dirname(path))}/${posix.basename(path)}`);
   }
 
   #add(member: TarMember): void {
-    const path = this.#placeOf(member.path);
+    const path = this.#resolveParents(member.path);
     if (member.type !== 'directory' && this.#members.get(path)?.type === 'directory') this.#removeBelow(path);
-    const target = member.type === 'hardlink' ? this.#members.get(this.#placeOf(member.link)) : member;
+    const target = member.type === 'hardlink' ? this.#members.get(this.#resolveParents(member.link)) : member;
     if (target !== undefined) this.#members.set(path, target);
   }
 
   #hide(marker: string): void {
     const [folder, name] = [posix.dirname(marker), posix.basename(marker)];
-    const hidden = name === opaque ? this.realPath(folder) : this.#placeOf(`${folder}/${name.slice(whiteout.length)}`);
+    const hidden =
+      name === opaque ? this.realPath(folder) : this.#resolveParents(`${folder}/${name.slice(whiteout.length)}`);
     this.#removeBelow(hidden);
     if (name !== opaque) this.#members.delete(hidden);
   }

@@ -47,9 +47,9 @@ export class Libraries {
   canSatisfy(path: string): boolean {
     const { files } = this.#image;
     const elf = readElf(files.read(path) ?? Buffer.alloc(0));
-    const isAtHand = (name: string): boolean =>
+    const isAvailable = (name: string): boolean =>
       name in this.#below || this.#pathsOf(name).some((each) => files.read(each));
-    return elf !== undefined && [...elf.needs.keys()].every(isAtHand);
+    return elf !== undefined && [...elf.needs.keys()].every(isAvailable);
   }
 
   /** Adds a library unless it is there already, and returns the symbol versions that it defines. */

@@ -5,8 +5,8 @@ import zlib from 'node:zlib';
 import { type Descriptor, type Digest, digestPattern, type Index, type Manifest, mediaTypes } from '../format/oci.ts';
 import { ImageError } from '../image-error.ts';
 import { lockFileName } from '../lock-file.ts';
-import { placeOf } from '../registry/place.ts';
 import { Repository } from '../registry/repository.ts';
+import { parseRepository } from '../registry/repository-name.ts';
 import type { Architecture } from '../settings.ts';
 import type { Store } from '../store.ts';
 import { FileSystem } from './file-system.ts';
@@ -40,7 +40,7 @@ export class BaseSource {
 
   constructor(base: Base, options: PullOptions) {
     const repository = `${options.mirror ?? base.host}/${base.name}`;
-    const place = placeOf(repository);
+    const place = parseRepository(repository);
     if (place === undefined) throw new ImageError(`${repository} is not a valid name of an image.`);
     this.#base = base;
     this.#options = options;
@@ -83,7 +83,7 @@ export class BaseSource {
     );
     if (chosen !== undefined) return this.#manifest(chosen.digest, architecture);
     throw new ImageError(
-      `It has no image for linux/${architecture}. If no node needs that, leave it out of images.architectures. If the registry has got it since, remove the base's line from ${lockFileName}.`,
+      `It has no image for linux/${architecture}. If no node needs that, leave it out of images.architectures. If the registry has added it since, remove the base's line from ${lockFileName}.`,
     );
   }
 
@@ -94,7 +94,7 @@ export class BaseSource {
   async #cached(digest: Digest, download: () => Promise<Buffer | undefined>): Promise<Buffer> {
     // Validate the digest, because it comes from the registry and is used in a file name and a URL.
     if (!digestPattern.test(digest))
-      throw new ImageError(`It refers to ${JSON.stringify(digest)}, which is no SHA-256 digest.`);
+      throw new ImageError(`It refers to ${JSON.stringify(digest)}, which is not a SHA-256 digest.`);
     const known = this.#options.store.find(digest);
     if (known !== undefined) return known;
     const content = await download();

@@ -12,7 +12,7 @@ const options = { level: 1, mem: 8, mtime: 0 } as const;
  * A larger layer takes seconds to compress. It gets a worker thread, so that two architectures can be compressed in
  * parallel.
  */
-const mostBytesInThisThread = 2 ** 23;
+const maxBytesInThisThread = 2 ** 23;
 
 /** We start our own worker, because fflate's workers inherit the flags of this process and some flags break them. */
 const workerSource = `
@@ -29,7 +29,7 @@ export async function compress(chunks: readonly Uint8Array[]): Promise<Uint8Arra
     whole.set(chunk, at);
     at += chunk.length;
   }
-  if (whole.length <= mostBytesInThisThread) return (await import('fflate')).gzipSync(whole, options);
+  if (whole.length <= maxBytesInThisThread) return (await import('fflate')).gzipSync(whole, options);
   const workerData = { from: path.join(ownPackage().root, 'package.json'), whole, options };
   const worker = new Worker(workerSource, {
     eval: true,

@@ -5,14 +5,18 @@
 
 import { ImageError } from '../image-error.ts';
 import type { Login } from './logins.ts';
-import { isLoopback } from './place.ts';
-import { type HttpAnswer, type HttpRequest, PassingError, send } from './transport.ts';
+import { isLoopback } from './repository-name.ts';
+import { type HttpRequest, type HttpResponse, send, TransientError } from './transport.ts';
 
 /**
  * Returns the `Authorization` header with which to retry the request that got the 401 response `refusal`. Returns
  * undefined if the login is not enough to get one. `scope` is the access that the caller needs to its repository.
  */
-export async function authorizationFor(refusal: HttpAnswer, login: Login, scope: string): Promise<string | undefined> {
+export async function authorizationFor(
+  refusal: HttpResponse,
+  login: Login,
+  scope: string,
+): Promise<string | undefined> {
   const challenge = refusal.header('www-authenticate') ?? '';
   if (!/^bearer /i.test(challenge)) return basic(login);
   const parameters = new Map(
@@ -27,11 +31,11 @@ export async function authorizationFor(refusal: HttpAnswer, login: Login, scope:
   const others = (parameters.get('scope') ?? '')
     .split(' ')
     .filter((each) => each !== '' && resource(each) !== resource(scope));
-  const answer = await send(tokenRequest(realm, parameters.get('service'), [scope, ...others], login));
-  if (answer.status >= 500 || answer.status === 429) {
-    throw new PassingError(`the token service ${realm.origin} answered ${answer.status}.`);
+  const response = await send(tokenRequest(realm, parameters.get('service'), [scope, ...others], login));
+  if (response.status >= 500 || response.status === 429) {
+    throw new TransientError(`the token service ${realm.origin} answered ${response.status}.`);
   }
-  const token = answer.status === 200 ? tokenIn(answer.body) : undefined;
+  const token = response.status === 200 ? tokenIn(response.body) : undefined;
   return token === undefined ? undefined : `Bearer ${token}`;
 }
 

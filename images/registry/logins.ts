@@ -6,7 +6,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { savedText } from '../../runtime/encoding/saved-text.ts';
 import { errorCode } from '../../runtime/process/errors.ts';
-import { dockerHub } from './place.ts';
+import { dockerHub } from './repository-name.ts';
 
 export type Login =
   | { readonly kind: 'password'; readonly user: string; readonly password: string }
@@ -31,7 +31,7 @@ interface StoredLogin {
   readonly identitytoken?: string;
 }
 
-interface HelperAnswer {
+interface HelperResponse {
   readonly Username?: string;
   readonly Secret?: string;
 }
@@ -88,14 +88,14 @@ function askHelper(helper: string, host: string): Login {
   const { status, stdout, stderr, error } = spawnSync(program, ['get'], { input, encoding: 'utf8', timeout: 120_000 });
   if (errorCode(error) === 'ENOENT')
     return { kind: 'none', obstacle: `the credential helper ${program} is not on the PATH` };
-  const given = status === 0 ? (parsed(() => stdout) as HelperAnswer | undefined) : undefined;
+  const given = status === 0 ? (parsed(() => stdout) as HelperResponse | undefined) : undefined;
   if (given?.Secret) {
     const { Username: user = '', Secret: secret } = given;
     return user === '<token>' ? { kind: 'token', token: secret } : { kind: 'password', user, password: secret };
   }
   // Quote the helper's output only if it failed. After a success, the output may contain a secret.
-  const said = status === 0 ? '' : `${stdout ?? ''} ${stderr ?? ''}`.trim().slice(0, 200);
-  return { kind: 'none', obstacle: `${program} gave no login${said === '' ? '' : ` (${said})`}` };
+  const output = status === 0 ? '' : `${stdout ?? ''} ${stderr ?? ''}`.trim().slice(0, 200);
+  return { kind: 'none', obstacle: `${program} gave no login${output === '' ? '' : ` (${output})`}` };
 }
 
 function parsed(read: () => string | undefined): unknown {

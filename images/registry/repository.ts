@@ -4,9 +4,9 @@ import { type Descriptor, type Digest, digestOf, digestPattern, mediaTypes } fro
 import { ImageError } from '../image-error.ts';
 import { authorizationFor } from './authorization.ts';
 import { type Login, loginOf } from './logins.ts';
-import { isLoopback, originOf, type Place } from './place.ts';
-import { type Purpose, refusal } from './refusal.ts';
-import { type HttpAnswer, type HttpRequest, PassingError, retrying, send } from './transport.ts';
+import { isLoopback, originOf, type RepositoryName } from './repository-name.ts';
+import { type Purpose, refusal } from './response-error.ts';
+import { type HttpRequest, type HttpResponse, retrying, send, TransientError } from './transport.ts';
 
 const accept = [mediaTypes.index, mediaTypes.manifest, mediaTypes.dockerIndex, mediaTypes.dockerManifest].join(', ');
 
@@ -14,14 +14,14 @@ type Extras = Pick<HttpRequest, 'headers' | 'body'>;
 
 /** Every method retries after a transient failure, and throws `ImageError` if it cannot succeed. */
 export class Repository {
-  readonly place: Place;
+  readonly place: RepositoryName;
   readonly #purpose: Purpose;
   readonly #report: (line: string) => void;
   #origin: string;
   #login: Login | undefined;
   #authorization: string | undefined;
 
-  constructor(place: Place, purpose: Purpose, report: (line: string) => void) {
+  constructor(place: RepositoryName, purpose: Purpose, report: (line: string) => void) {
     this.place = place;
     this.#purpose = purpose;
     this.#report = report;
@@ -31,11 +31,11 @@ export class Repository {
   /** The manifest or index that a tag or a digest names, or undefined if there is none. */
   manifest(reference: string): Promise<Buffer | undefined> {
     return this.#retrying(async () => {
-      const answer = await this.#call('GET', `manifests/${reference}`, { headers: { accept } });
+      const response = await this.#call('GET', `manifests/${reference}`, { headers: { accept } });
       // Some registries return 401 or 403 for a repository that does not exist yet. If access is really denied, the
       // push reports it.
-      if ((this.#purpose === 'push' ? [401, 403, 404] : [404]).includes(answer.status)) return undefined;
-      const { body } = this.#expect(answer, 200);
+      if ((this.#purpose === 'push' ? [401, 403, 404] : [404]).includes(response.status)) return undefined;
+      const { body } = this.#expect(response, 200);
       return digestPattern.test(reference) ? this.#verified(body, reference) : body;
     });
   }
@@ -85,51 +85,53 @@ export class Repository {
     return retrying(work, this.#report);
   }
 
-  #expect(answer: HttpAnswer, ...statuses: readonly number[]): HttpAnswer {
-    if (statuses.includes(answer.status)) return answer;
-    throw refusal(answer, this.place, this.#purpose, this.#login);
+  #expect(response: HttpResponse, ...statuses: readonly number[]): HttpResponse {
+    if (statuses.includes(response.status)) return response;
+    throw refusal(response, this.place, this.#purpose, this.#login);
   }
 
   #verified(content: Buffer, digest: Digest): Buffer {
     if (digestOf(content) === digest) return content;
-    throw new PassingError(`${this.place.host} sent bytes for ${this.place.name}@${digest} that have another digest.`);
+    throw new TransientError(
+      `${this.place.host} sent bytes for ${this.place.name}@${digest} that have another digest.`,
+    );
   }
 
-  #uploadUrl(answer: HttpAnswer): URL {
-    const location = this.#expect(answer, 202).header('location');
-    const url = location === undefined ? null : URL.parse(location, answer.url.href);
+  #uploadUrl(response: HttpResponse): URL {
+    const location = this.#expect(response, 202).header('location');
+    const url = location === undefined ? null : URL.parse(location, response.url.href);
     if (url === null) throw new ImageError(`${this.place.host} did not say where to upload. Is it an image registry?`);
     // A registry behind a proxy that terminates TLS may give its own address with `http:`.
-    if (url.host === answer.url.host) url.protocol = answer.url.protocol;
-    if (url.protocol === 'https:' || url.protocol === answer.url.protocol) return url;
+    if (url.host === response.url.host) url.protocol = response.url.protocol;
+    if (url.protocol === 'https:' || url.protocol === response.url.protocol) return url;
     throw new ImageError(
       `${this.place.host} wants uploads sent unencrypted to ${url.host}. Correct its configuration.`,
     );
   }
 
-  async #call(method: HttpRequest['method'], to: string | URL, extras: Extras = {}): Promise<HttpAnswer> {
+  async #call(method: HttpRequest['method'], to: string | URL, extras: Extras = {}): Promise<HttpResponse> {
     const url = typeof to === 'string' ? new URL(`/v2/${this.place.name}/${to}`, this.#origin) : to;
     // An upload may go to another host, which must not see the credentials.
     const isOwn = url.origin === this.#origin;
-    const answer = await send({ method, url, ...extras, authorization: isOwn ? this.#authorization : undefined });
-    if (isOwn && wantsTls(answer)) {
+    const response = await send({ method, url, ...extras, authorization: isOwn ? this.#authorization : undefined });
+    if (isOwn && wantsTls(response)) {
       this.#origin = this.#origin.replace('http:', 'https:');
       return this.#call(method, to, extras);
     }
-    if (answer.status !== 401 || answer.url.origin !== this.#origin) return answer;
+    if (response.status !== 401 || response.url.origin !== this.#origin) return response;
     this.#login ??= loginOf(this.place.host);
     const scope = `repository:${this.place.name}:${this.#purpose === 'push' ? 'pull,push' : 'pull'}`;
-    let authorization = await authorizationFor(answer, this.#login, scope);
+    let authorization = await authorizationFor(response, this.#login, scope);
     // Fall back to anonymous access, so that an expired login does not prevent pulling public images.
     if (this.#purpose === 'pull' && this.#login.kind !== 'none')
-      authorization ??= await authorizationFor(answer, { kind: 'none' }, scope);
-    if (authorization === undefined) return answer;
+      authorization ??= await authorizationFor(response, { kind: 'none' }, scope);
+    if (authorization === undefined) return response;
     this.#authorization = authorization;
     return send({ method, url, ...extras, authorization });
   }
 }
 
 /** A registry on this machine is first tried without TLS. Go's server and nginx answer that with a 400 that says so. */
-function wantsTls({ status, url, body }: HttpAnswer): boolean {
+function wantsTls({ status, url, body }: HttpResponse): boolean {
   return status === 400 && url.protocol === 'http:' && isLoopback(url.host) && body.includes('HTTPS');
 }

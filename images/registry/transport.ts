@@ -11,7 +11,7 @@ import type { Dispatcher } from 'undici';
 import { errorCode, sentenceOf } from '../../runtime/process/errors.ts';
 import { ImageError } from '../image-error.ts';
 import { dockerFolder } from './logins.ts';
-import { isLoopback } from './place.ts';
+import { isLoopback } from './repository-name.ts';
 
 export interface HttpRequest {
   readonly method: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'DELETE';
@@ -22,7 +22,7 @@ export interface HttpRequest {
   readonly authorization?: string | undefined;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   /** The URL that answered, after redirects. */
   readonly url: URL;
@@ -31,7 +31,7 @@ export interface HttpAnswer {
 }
 
 /** A failure that is worth retrying, such as a broken connection or a busy server. */
-export class PassingError extends ImageError {
+export class TransientError extends ImageError {
   /** How long the server asks its clients to wait. */
   readonly waitMs: number;
 
@@ -41,32 +41,32 @@ export class PassingError extends ImageError {
   }
 }
 
-const attempts = 4;
-const longestWaitMs = 30_000;
+const maxAttempts = 4;
+const maxWaitMs = 30_000;
 
-/** Retries `work` after a `PassingError`, with exponential backoff. */
+/** Retries `work` after a `TransientError`, with exponential backoff. */
 export async function retrying<T>(work: () => Promise<T>, report: (line: string) => void): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       return await work();
     } catch (error) {
-      if (!(error instanceof PassingError) || attempt === attempts || error.waitMs > longestWaitMs) throw error;
+      if (!(error instanceof TransientError) || attempt === maxAttempts || error.waitMs > maxWaitMs) throw error;
       report(`Trying again, because ${error.message}`);
       await sleep(Math.max(error.waitMs, 250 * 3 ** (attempt - 1)));
     }
   }
 }
 
-const mostRedirects = 8;
+const maxRedirects = 8;
 
-export async function send(request: HttpRequest): Promise<HttpAnswer> {
+export async function send(request: HttpRequest): Promise<HttpResponse> {
   const followed = request.method === 'GET' || request.method === 'HEAD' ? [301, 302, 303, 307, 308] : [307, 308];
   let { url } = request;
-  for (let count = 0; count <= mostRedirects; count += 1) {
+  for (let count = 0; count <= maxRedirects; count += 1) {
     const authorization = url.origin === request.url.origin ? request.authorization : undefined;
-    const answer = await sendOnce({ ...request, url, authorization });
-    const location = answer.header('location');
-    if (!followed.includes(answer.status) || location === undefined) return answer;
+    const response = await sendOnce({ ...request, url, authorization });
+    const location = response.header('location');
+    if (!followed.includes(response.status) || location === undefined) return response;
     const next = URL.parse(location, url.href);
     if (next === null || (next.protocol !== 'https:' && next.protocol !== url.protocol)) {
       throw new ImageError(
@@ -78,10 +78,10 @@ export async function send(request: HttpRequest): Promise<HttpAnswer> {
   throw new ImageError(`${request.url.host} redirects in a loop. Check the proxy in front of the registry.`);
 }
 
-async function sendOnce({ method, url, headers, body, authorization }: HttpRequest): Promise<HttpAnswer> {
+async function sendOnce({ method, url, headers, body, authorization }: HttpRequest): Promise<HttpResponse> {
   const dispatcher = await dispatcherFor(url.host);
   try {
-    const answer = await dispatcher.request({
+    const response = await dispatcher.request({
       origin: url.origin,
       path: `${url.pathname}${url.search}`,
       method,
@@ -91,8 +91,8 @@ async function sendOnce({ method, url, headers, body, authorization }: HttpReque
       headersTimeout: method === 'PUT' ? 600_000 : 30_000,
       bodyTimeout: 60_000,
     });
-    const header = (name: string): string | undefined => [answer.headers[name]].flat()[0];
-    return { status: answer.statusCode, url, header, body: Buffer.from(await answer.body.arrayBuffer()) };
+    const header = (name: string): string | undefined => [response.headers[name]].flat()[0];
+    return { status: response.statusCode, url, header, body: Buffer.from(await response.body.arrayBuffer()) };
   } catch (error) {
     throw unreachable(url, error);
   }
@@ -151,6 +151,6 @@ function unreachable(url: URL, error: unknown): ImageError {
   const problem = `${url.origin} cannot be reached: ${detail.includes(code) ? detail : `${code} ${detail}`.trim()}.`;
   const next = advice.find(([pattern]) => pattern.test(code))?.[1];
   return next === undefined
-    ? new PassingError(problem)
+    ? new TransientError(problem)
     : new ImageError(`${problem} ${next(url.host)}`, { cause: error });
 }

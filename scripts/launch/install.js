@@ -3,7 +3,7 @@
 import { existsSync, lstatSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { LaunchError, runToEnd } from './child.js';
-import { inTurn } from './turn.js';
+import { withLock } from './lock.js';
 
 /** @typedef {Readonly<Record<string, { version?: string, integrity?: string, optional?: boolean }>>} Packages */
 
@@ -84,7 +84,7 @@ export async function ensureInstalled(root) {
   }
   const onWait = (/** @type {number} */ pid) =>
     say(`Waiting for process ${pid}, which is installing the dependencies …`);
-  await inTurn(path.join(root, '.cache/installing'), onWait, async (shareWith) => {
+  await withLock(path.join(root, '.cache/installing'), onWait, async (shareWith) => {
     const stillReason = reasonToInstall(root);
     if (stillReason !== undefined) await install(root, stillReason, shareWith);
   });

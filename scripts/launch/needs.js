@@ -30,8 +30,8 @@ function isCached(prefix, file) {
   return names.some((name) => name.startsWith(path.basename(prefix)) && existsSync(path.join(parent, name, file)));
 }
 
-/** @param {boolean} isSpared @param {Need[]} needs */
-const unless = (isSpared, ...needs) => (isSpared ? [] : needs);
+/** @param {boolean} isSkipped @param {Need[]} needs */
+const unless = (isSkipped, ...needs) => (isSkipped ? [] : needs);
 
 /** Whether the lab can install missing Debian packages by itself, which needs root and apt-get. */
 const installsItself = () => canRunNode && isInstalled('apt-get');
@@ -121,7 +121,9 @@ const scripts = {
   'test/run.ts': test,
   'test/lab/main.ts': lab,
   'test/chaos/main.ts': (args) =>
-    has(args, '--node') ? withNode('Without --node, only the operator and its API server are harmed.') : { tools: [] },
+    has(args, '--node')
+      ? withNode('Without --node, faults are injected only into the operator and its API server.')
+      : { tools: [] },
   'test/check-python/main.ts': () => ({ tools: toolsOf('python') }),
 };
 

@@ -38,14 +38,14 @@ function outputOf(program, ...args) {
 }
 
 /** @param {string} version @param {string} least */
-const isAtLeast = (version, least) => version.localeCompare(least, 'en', { numeric: true }) >= 0;
+const isAtLeast = (version, minimum) => version.localeCompare(minimum, 'en', { numeric: true }) >= 0;
 
 /** @param {readonly [string, ...string[]]} command @param {RegExp} pattern Finds the version in its output. @param {string} least */
-async function versionProblem([program, ...args], pattern, least) {
+async function versionProblem([program, ...args], pattern, minimum) {
   if (!isInstalled(program)) return notFound;
   const version = pattern.exec((await outputOf(program, ...args)) ?? '')?.[1];
   if (version === undefined) return `"${[program, ...args].join(' ')}" fails`;
-  return isAtLeast(version, least) ? undefined : `found ${version}`;
+  return isAtLeast(version, minimum) ? undefined : `found ${version}`;
 }
 
 async function goProblem() {
@@ -56,9 +56,9 @@ async function goProblem() {
 }
 
 /** @param {string} least @param {string} module A module that Debian packages apart from Python. */
-async function pythonProblem(least, module) {
+async function pythonProblem(minimum, module) {
   const [problem, imported] = await Promise.all([
-    versionProblem(['python3', '--version'], /^Python (\d+(?:\.\d+)+)/m, least),
+    versionProblem(['python3', '--version'], /^Python (\d+(?:\.\d+)+)/m, minimum),
     outputOf('python3', '-c', `import ${module}`),
   ]);
   return problem ?? (imported === undefined ? `python3 lacks the module ${module}` : undefined);

@@ -14,7 +14,7 @@ const decisions = 'rossoctl_sidecar_decisions_total';
 const responses = 'rossoctl_sidecar_responses_total';
 const [inbound, outbound] = ['direction="inbound"', 'direction="outbound"'];
 const refused = 'decision="refuse"';
-const unopened = 'reason!="bypass"';
+const notBypassed = 'reason!="bypass"';
 const withoutOpenPaths = 'Probes and open paths are not counted.';
 const variables = { install: 'rossoctl_build_info' };
 
@@ -40,13 +40,13 @@ const fleet: Dashboard = {
       title: 'Calls',
       description: withoutOpenPaths,
       unit: 'reqps',
-      query: `sum(${rate(decisions, inbound, unopened)})`,
+      query: `sum(${rate(decisions, inbound, notBypassed)})`,
     },
     {
       title: 'Refused',
       description: withoutOpenPaths,
       unit: 'percentunit',
-      query: `sum(${rate(decisions, inbound, refused)}) / sum(${rate(decisions, inbound, unopened)})`,
+      query: `sum(${rate(decisions, inbound, refused)}) / sum(${rate(decisions, inbound, notBypassed)})`,
       badFrom: 0.2,
     },
     {
@@ -64,7 +64,7 @@ const fleet: Dashboard = {
   ],
   rows: {
     Calls: [
-      { title: 'Most called', unit: 'reqps', queries: topAgents(rate(decisions, inbound, unopened)) },
+      { title: 'Most called', unit: 'reqps', queries: topAgents(rate(decisions, inbound, notBypassed)) },
       { title: 'Most answers with 5xx', unit: 'reqps', queries: topAgents(rate(responses, inbound, 'class="5xx"')) },
       {
         title: 'Refusals by reason',

@@ -3,10 +3,10 @@
 import { probeRow, type Row, rows } from '../../runtime/cli/doctor/table.ts';
 import { code, pageText, sentence, table } from './markdown.ts';
 
-const intro = `What \`rossoctl doctor\` looks at. [Check an installation](../troubleshooting.md#check-an-installation) says how to use it.
+const intro = `This page lists the checks of \`rossoctl doctor\`. [Check an installation](../troubleshooting.md#check-an-installation) says how to use it.
 
-Checks by *you* use your own permissions. Those by the *operator* are made in its pod, with the platform's configuration alone: an address
-that a namespace or an AgentRuntime sets is never called. They take the right to [see the fleet](../fleet-page.md), and are
+Checks by *you* use your own permissions. Checks by the *operator* run in its pod and use only the platform's configuration, so they never call
+an address that a namespace or an AgentRuntime sets. They need permission to [see the fleet](../fleet-page.md), and are
 \`unknown\` with \`fleet: false\`.`;
 
 export function checksPage(): string {

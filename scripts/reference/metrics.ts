@@ -28,9 +28,9 @@ export function metricsPage(sources: Sources): string {
   return pageText({
     title: 'Metrics',
     intro: [
-      "At `/metrics`, in the Prometheus text format: `rossoctl_sidecar_*` on the port `rossoctl-health` of agent pods, the others on the operator's",
-      '`--metrics-port`. Besides these there are `process_*` and `nodejs_*` of the process itself. Reasons that occur as labels are in',
-      '[conditions](conditions.md) and [refusals](refusals.md). A replica without the Lease answers webhooks and runs no controller: sum over all replicas.',
+      "Metrics are served at `/metrics` in the Prometheus text format. Agent pods serve `rossoctl_sidecar_*` on the port `rossoctl-health`. The others are on the operator's",
+      '`--metrics-port`. There are also the standard `process_*` and `nodejs_*` metrics. Reasons that occur as labels are in',
+      '[conditions](conditions.md) and [refusals](refusals.md). Every replica serves webhooks, but only the leader runs controllers, so sum over all replicas.',
     ].join('\n'),
     parts: [
       table(

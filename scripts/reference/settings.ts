@@ -27,7 +27,7 @@ export function settingsPage(sources: Sources, declarations: readonly Declaratio
       'See [configuration](../configuration.md) for how the layers combine, and [your project](../project.md#environments) for how to use environments.',
     parts: [
       '## Environments',
-      'In `Pulumi.<environment>.yaml`, below `config`. Unknown keys are refused with their line; secrets are refused, because manifests only name them.',
+      'These settings go below `config` in `Pulumi.<environment>.yaml`. Unknown keys are refused. So are encrypted values, which would be written into manifests as plain text.',
       ...settingsKeys.flatMap((key) => environmentParts(key, declarations)),
       ...configurationParts(schemaTexts(sources, 'runtime/config/schema/platform.ts', 'PlatformConfig')),
       ...gateParts(schemaTexts(sources, 'runtime/config/schema/feature-gates.ts', 'FeatureGates')),
@@ -122,8 +122,8 @@ function configurationParts(texts: ReadonlyMap<string, string>): readonly string
     ].join('\n'),
     table(['setting', 'value', 'default', 'set by', 'takes effect', 'what it is'], rows),
     [
-      '`live`: in running sidecars, without a restart. `live¹`: the same, unless [the OAuth client of the pod rules it out](../configuration.md#what-restarts-pods).',
-      '`new pod`: workloads are restarted. `at once`: no pod is concerned. A field of an AgentRuntime takes effect as the setting that it overrides, but restarts nothing.',
+      'A `live` setting takes effect in running sidecars, without a restart. So does a `live¹` setting, unless [the OAuth client of the pod rules it out](../configuration.md#what-restarts-pods).',
+      'A `new pod` setting restarts workloads, and an `at once` setting does not affect pods. A field of an AgentRuntime takes effect like the setting that it overrides, but restarts nothing.',
     ].join('\n'),
   ];
 }

@@ -7,7 +7,7 @@ import { CliError } from '../../runtime/cli/cli-error.ts';
 import type { Terminal } from '../../runtime/cli/command.ts';
 import { withProgress } from '../../runtime/cli/progress.ts';
 import { givenDestination } from './destination.ts';
-import { exitCodeOf } from './refusal.ts';
+import { exitCodeOf } from './exit-code.ts';
 
 type Build = (wanted: WantedImages) => Promise<PublishedImages>;
 
@@ -55,7 +55,7 @@ async function buildEnvironment(given: Arguments, build: Build, terminal: Termin
 
 function wantedByFlags(given: Arguments, settings: ImageSettings): WantedImages {
   if (given.values.has('env')) {
-    throw new CliError('an environment says itself where its images go; give either --env, or --registry or --load');
+    throw new CliError("an environment's settings say where its images go; give either --env, or --registry or --load");
   }
   const programs: Record<string, string> = {};
   for (const program of given.values.get('program') ?? []) {

@@ -82,13 +82,13 @@ export async function selectStack(dir: string, terminal: Terminal): Promise<stri
   return `No Pulumi stack was selected (${reason}). pulumi up will ask for one; name it dev.`;
 }
 
-interface Outcome {
+interface ToolResult {
   /** The last lines of the output, if the program failed. */
   readonly problem?: string;
   readonly isMissing?: boolean;
 }
 
-function runTool(program: string, words: readonly string[], cwd: string): Promise<Outcome> {
+function runTool(program: string, words: readonly string[], cwd: string): Promise<ToolResult> {
   return new Promise((resolve) => {
     const child = execFile(program, words, { cwd, maxBuffer: 2 ** 26 }, (error, stdout, stderr) => {
       if (error === null) resolve({});

@@ -3,15 +3,15 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ImageSettings } from '../../images/settings.ts';
-import { writeWhole } from '../../images/store.ts';
+import { writeAtomically } from '../../images/store.ts';
 import { type Arguments, valueOf } from '../../runtime/cli/arguments.ts';
 import { CliError } from '../../runtime/cli/cli-error.ts';
 import type { Terminal } from '../../runtime/cli/command.ts';
 import { currentContext } from '../context.ts';
 import { givenDestination } from './destination.ts';
+import { exitCodeOf } from './exit-code.ts';
 import { installPackages, readManifest, selectStack } from './init-tools.ts';
 import { ignoredPaths, type ProjectFile, projectFiles, projectMark } from './project-files.ts';
-import { exitCodeOf } from './refusal.ts';
 
 export function run(given: Arguments, terminal: Terminal): Promise<number> {
   return exitCodeOf(given, terminal, async () => {
@@ -97,7 +97,7 @@ function write(dir: string, { path: name, text }: ProjectFile): string {
       : `kept     ${name}, which differs from what these flags would write; edit it, or delete it and run init again`;
   }
   mkdirSync(path.dirname(file), { recursive: true });
-  writeWhole(file, text);
+  writeAtomically(file, text);
   return `created  ${name}`;
 }
 

@@ -8,7 +8,7 @@ import { defaultEnvironment } from '../environments.ts';
 import { UsageError } from '../gitops/flags.ts';
 import { findProject } from '../project.ts';
 import { type SynthFlags, synthesize } from '../synthesis.ts';
-import { exitCodeOf } from './refusal.ts';
+import { exitCodeOf } from './exit-code.ts';
 
 export function run(given: Arguments, terminal: Terminal): Promise<number> {
   return exitCodeOf(given, terminal, async () => {

@@ -31,7 +31,7 @@ export interface GitOpsFlags {
 }
 
 /** The requested tools and the location of the tree. */
-export interface Wanted {
+export interface GitOpsRequest {
   readonly writers: readonly Writer[];
   readonly gitOps: GitOps;
 }
@@ -40,7 +40,7 @@ interface Rule {
   readonly flag: 'repo' | 'revision' | 'path' | 'secret' | 'gitops-namespace';
   /** The tools that the rule applies to. If absent, it applies to all. */
   readonly of?: readonly string[];
-  readonly fits: (value: string) => boolean;
+  readonly isValid: (value: string) => boolean;
   readonly must: string;
 }
 
@@ -53,39 +53,39 @@ const rules: readonly Rule[] = [
   {
     flag: 'repo',
     of: ['flux'],
-    fits: isUrl,
+    isValid: isUrl,
     must: 'must be a URL for Flux: https://HOST/NAME or ssh://git@HOST/NAME',
   },
   {
     flag: 'repo',
-    fits: (value) => isUrl(value) || /^[\w.-]+@[\w.-]+:\S+$/.test(value),
+    isValid: (value) => isUrl(value) || /^[\w.-]+@[\w.-]+:\S+$/.test(value),
     must: 'must be the URL of a Git repository: https://HOST/NAME, ssh://git@HOST/NAME or git@HOST:NAME',
   },
   {
     flag: 'revision',
     // Rejects characters that Git forbids in a ref, and a flag that was mistaken for the value.
-    fits: (value) => /^[^\s~^:?*[\\-][^\s~^:?*[\\]*$/.test(value) && !value.includes('..'),
+    isValid: (value) => /^[^\s~^:?*[\\-][^\s~^:?*[\\]*$/.test(value) && !value.includes('..'),
     must: 'must be a branch, refs/tags/NAME or the 40 digits of a commit',
   },
   {
     flag: 'path',
-    fits: (value) => isRoot(value) || folderOf(value).split('/').every(isStep),
+    isValid: (value) => isRoot(value) || folderOf(value).split('/').every(isStep),
     must: 'must be a folder inside the repository, such as clusters/dev, or . for its root',
   },
   {
     flag: 'secret',
-    fits: (value) => /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(value),
+    isValid: (value) => /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(value),
     must: 'must be the name of a Secret',
   },
   {
     flag: 'gitops-namespace',
-    fits: (value) => /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(value),
+    isValid: (value) => /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(value),
     must: 'must be the name of a namespace, such as openshift-gitops',
   },
 ];
 
 /** Returns undefined without `--gitops`. Throws `UsageError` for a missing, superfluous or invalid flag. */
-export function gitOpsOf(environment: string, flags: GitOpsFlags): Wanted | undefined {
+export function gitOpsOf(environment: string, flags: GitOpsFlags): GitOpsRequest | undefined {
   const { gitops: tools = [], repo, revision = 'main', path, secret, 'gitops-namespace': namespace } = flags;
   if (tools.length === 0) {
     const pointless = rules.find(({ flag }) => flags[flag] !== undefined);
@@ -135,9 +135,9 @@ function checkValues(tools: readonly string[], values: Values): void {
   if (values.secret !== undefined && !tools.includes('flux')) {
     throw new UsageError('--secret is for --gitops flux; Argo CD is given credentials by its own settings');
   }
-  for (const { flag, of = gitOpsTools, fits, must } of rules) {
+  for (const { flag, of = gitOpsTools, isValid, must } of rules) {
     const value = values[flag];
-    if (value === undefined || fits(value) || !tools.some((tool) => of.includes(tool))) continue;
+    if (value === undefined || isValid(value) || !tools.some((tool) => of.includes(tool))) continue;
     throw new UsageError(`--${flag} ${JSON.stringify(value)} ${must}`);
   }
 }

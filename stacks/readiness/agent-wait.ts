@@ -4,18 +4,22 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { sentenceOf } from '../../runtime/process/errors.ts';
 import type { ProviderCluster } from './connect.ts';
 import { type NamespaceReader, openNamespace } from './namespace-reader.ts';
-import { follower } from './patience.ts';
-import { type Sight, sightsOf } from './sight.ts';
+import { type AgentSnapshot, snapshotsOf } from './snapshot.ts';
+import { waitTracker } from './tracker.ts';
 import type { AwaitedAgent } from './verdict.ts';
-import { isLasting, progressOf, unreadableResult, type WaitOptions, type WaitResult } from './waiting.ts';
+import { isPermanent, progressOf, unreadableResult, type WaitOptions, type WaitResult } from './waiting.ts';
 
 type Reading =
-  | { readonly sightOf: (name: string) => Sight | undefined; readonly unread: readonly string[]; readonly now: Date }
+  | {
+      readonly snapshotOf: (name: string) => AgentSnapshot | undefined;
+      readonly unread: readonly string[];
+      readonly now: Date;
+    }
   | { readonly problem: string };
 type Listener = (reading: Reading) => void;
 
 /** The longest delay that Node's timers support. */
-const longestMs = 2 ** 31 - 1;
+const maxTimerMs = 2 ** 31 - 1;
 
 export async function waitUntilServing(agent: AwaitedAgent, options: WaitOptions): Promise<WaitResult> {
   const { cluster, timeoutMs, signal, report } = options;
@@ -25,23 +29,23 @@ export async function waitUntilServing(agent: AwaitedAgent, options: WaitOptions
   const more = `For more, run: rossoctl status -n ${namespace} ${name}`;
   const { promise, resolve, reject } = Promise.withResolvers<WaitResult>();
   const began = new Date();
-  const follow = follower(agent, began);
+  const track = waitTracker(agent, began);
   const unreadable = (problem: string) => resolve(unreadableResult(label, problem));
   const progress = progressOf(label, report);
   const stopListening = listen(cluster, namespace, (reading) => {
     if ('problem' in reading) return unreadable(reading.problem);
-    const { sightOf, unread, now } = reading;
-    const sight = sightOf(name);
-    const workloads = `${sight?.runtime.spec.targetRef.kind}s`;
+    const { snapshotOf, unread, now } = reading;
+    const snapshot = snapshotOf(name);
+    const workloads = `${snapshot?.runtime.spec.targetRef.kind}s`;
     if (unread.includes(workloads)) return unreadable(`you may not list ${workloads} in ${namespace}`);
-    const outcome = follow(sight, now);
+    const outcome = track(snapshot, now);
     if (outcome.state === 'serves') return resolve({ warnings: outcome.warnings.map((line) => `${label}: ${line}`) });
     const { why } = outcome;
     if (outcome.state === 'broken') return resolve({ failure: `${label} does not work: ${why}\n${more}` });
-    progress.tell(why);
+    progress.notify(why);
   });
   const giveUp = () => resolve({ failure: `${progress.timedOut(timeoutMs)} ${more}` });
-  const timer = setTimeout(giveUp, Math.min(timeoutMs, longestMs));
+  const timer = setTimeout(giveUp, Math.min(timeoutMs, maxTimerMs));
   const abort = () => reject(signal.reason);
   signal.addEventListener('abort', abort);
   try {
@@ -68,10 +72,10 @@ function listen(cluster: ProviderCluster, namespace: string, listener: Listener)
   listeners.add(listener);
   if (!byNamespace.has(key)) {
     byNamespace.set(key, shared);
-    const tell = (reading: Reading) => listeners.forEach((each) => each(reading));
-    readUntil(stopping.signal, openNamespace(cluster, namespace), tell).catch((error: unknown) => {
+    const notify = (reading: Reading) => listeners.forEach((each) => each(reading));
+    readUntil(stopping.signal, openNamespace(cluster, namespace), notify).catch((error: unknown) => {
       if (byNamespace.get(key) === shared) byNamespace.delete(key);
-      tell({ problem: sentenceOf(error) });
+      notify({ problem: sentenceOf(error) });
     });
   }
   return () => {
@@ -82,19 +86,19 @@ function listen(cluster: ProviderCluster, namespace: string, listener: Listener)
   };
 }
 
-async function readUntil(stopped: AbortSignal, opening: Promise<NamespaceReader>, tell: Listener): Promise<void> {
+async function readUntil(stopped: AbortSignal, opening: Promise<NamespaceReader>, notify: Listener): Promise<void> {
   const reader = await opening;
   const whenStopped = new Promise<undefined>((resolve) => stopped.addEventListener('abort', () => resolve(undefined)));
   try {
     for (let readMs = Date.now(); !stopped.aborted; ) {
       const view = await Promise.race([reader.next(), whenStopped]).catch(async (error: unknown) => {
-        if (isLasting(error, readMs)) throw error;
+        if (isPermanent(error, readMs)) throw error;
         await sleep(1_000);
       });
       if (view === undefined) continue;
       const now = new Date();
       readMs = now.getTime();
-      tell({ sightOf: sightsOf(view, now), unread: view.unread, now });
+      notify({ snapshotOf: snapshotsOf(view, now), unread: view.unread, now });
     }
   } finally {
     await reader.close();

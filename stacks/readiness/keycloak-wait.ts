@@ -10,7 +10,7 @@ import type { LiveReader } from '../../runtime/engine/types.ts';
 import { sentenceOf } from '../../runtime/process/errors.ts';
 import { deploymentRollout } from '../../runtime/workload/rollout.ts';
 import { connect } from './connect.ts';
-import { isLasting, progressOf, unreadableResult, type WaitOptions, type WaitResult } from './waiting.ts';
+import { isPermanent, progressOf, unreadableResult, type WaitOptions, type WaitResult } from './waiting.ts';
 
 const label = 'Keycloak';
 /**
@@ -19,14 +19,14 @@ const label = 'Keycloak';
  */
 const periodMs = 1_500;
 /** How long Keycloak may be stuck, for example on an image pull or its database, before the update fails. */
-const patienceMs = 45_000;
+const graceMs = 45_000;
 
 /** `namespace` is the operator's namespace, where Keycloak runs. */
 export async function waitForKeycloak(namespace: string, options: WaitOptions): Promise<WaitResult> {
   let client: Client | undefined;
   try {
     client = await connect(options.cluster);
-    return await follow(liveReader(client), namespace, options);
+    return await poll(liveReader(client), namespace, options);
   } catch (error) {
     options.signal.throwIfAborted();
     return unreadableResult(label, sentenceOf(error));
@@ -35,22 +35,22 @@ export async function waitForKeycloak(namespace: string, options: WaitOptions): 
   }
 }
 
-async function follow(reader: LiveReader, namespace: string, options: WaitOptions): Promise<WaitResult> {
+async function poll(reader: LiveReader, namespace: string, options: WaitOptions): Promise<WaitResult> {
   const { timeoutMs, signal, report } = options;
   const progress = progressOf(label, report);
   const beganMs = Date.now();
-  let [readMs, soundMs] = [beganMs, beganMs];
+  let [readMs, notStuckMs] = [beganMs, beganMs];
   while (Date.now() - beganMs < timeoutMs) {
     const found = await stateOf(reader, namespace).catch((error: unknown) => {
-      if (isLasting(error, readMs)) throw error;
+      if (isPermanent(error, readMs)) throw error;
     });
     if (found !== undefined) {
       readMs = Date.now();
       const message = plainText(found.message, 2_000);
       if (found.state === 'ready') return { warnings: message === '' ? [] : [`${label}: ${message}`] };
-      if (found.state === 'starting') soundMs = readMs;
-      if (readMs - soundMs >= patienceMs) return { failure: `${label} cannot start: ${message}` };
-      progress.tell(message);
+      if (found.state === 'starting') notStuckMs = readMs;
+      if (readMs - notStuckMs >= graceMs) return { failure: `${label} cannot start: ${message}` };
+      progress.notify(message);
     }
     await sleep(periodMs, undefined, { signal });
   }

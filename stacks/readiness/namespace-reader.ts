@@ -17,7 +17,7 @@ import { rowOf } from '../../runtime/workload/kinds.ts';
 import { isRunning } from '../../runtime/workload/pods.ts';
 import { selectorText } from '../../runtime/workload/selector.ts';
 import { connect, type ProviderCluster } from './connect.ts';
-import type { NamespaceView, PodEvent } from './sight.ts';
+import type { NamespaceView, PodEvent } from './snapshot.ts';
 import { providerReasons } from './verdict.ts';
 
 export interface NamespaceReader {
@@ -36,14 +36,14 @@ export async function openNamespace(cluster: ProviderCluster, namespace: string)
   const watched = watchView(client, namespace);
   const eventsFor = eventsReader(reader, namespace);
   // An update that changes nothing needs only the first list, so the watches start with the second call.
-  let source: 'list' | 'watch' | 'few rights' = 'list';
+  let source: 'list' | 'watch' | 'limited' = 'list';
   return {
     next: async () => {
-      if (source === 'few rights') return sleep(2 * periodMs).then(() => withoutPods(reader, namespace));
+      if (source === 'limited') return sleep(2 * periodMs).then(() => withoutPods(reader, namespace));
       const read = source === 'list' ? listView({ reader, namespace }) : watched.next(periodMs);
       const view = await read.catch(ifForbidden(undefined));
-      source = view === undefined || view.unread.length > 0 ? 'few rights' : 'watch';
-      if (view === undefined || source === 'few rights') return withoutPods(reader, namespace);
+      source = view === undefined || view.unread.length > 0 ? 'limited' : 'watch';
+      if (view === undefined || source === 'limited') return withoutPods(reader, namespace);
       return { ...view, hasPods: true, events: await eventsFor(view), ...(await keycloakOf(reader, view)) };
     },
     close: async () => {

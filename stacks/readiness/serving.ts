@@ -8,7 +8,7 @@ import { perRun } from '../per-run.ts';
 import { settled, valueOf } from '../settled.ts';
 import { updateFailure } from '../update-failure.ts';
 import type { ProviderCluster } from './connect.ts';
-import type { Written } from './verdict.ts';
+import type { AppliedVersion } from './verdict.ts';
 import type { WaitOptions, WaitResult } from './waiting.ts';
 
 /** A Kubernetes object as a resource. Each of its inputs is also an output, with the value that the provider returned. */
@@ -50,13 +50,13 @@ export function isRealUpdate(): boolean {
 /** Resolves when a call to the agent would work. Rejects if it is broken or takes too long. */
 export async function serving(agent: RegisteredAgent, options: ServingOptions): Promise<void> {
   const ofWorkload = await valueOf(agent.workload?.metadata);
-  const workload = writtenOf(ofWorkload);
+  const workload = versionOf(ofWorkload);
   if (agent.workload !== undefined && workload === undefined) return;
-  await waitFor(agent.runtime, options, async ({ namespace, name, written }, waitOptions) => {
+  await waitFor(agent.runtime, options, async ({ namespace, name, applied }, waitOptions) => {
     // The HTTP client is large, and previews do not need it.
     const { waitUntilServing } = await import('./agent-wait.ts');
     const { hasKeycloak } = options;
-    return waitUntilServing({ namespace, name, runtime: written, workload, hasKeycloak }, waitOptions);
+    return waitUntilServing({ namespace, name, runtime: applied, workload, hasKeycloak }, waitOptions);
   });
 }
 
@@ -71,7 +71,7 @@ export function keycloakServing(deployment: ObjectResource, options: ServingOpti
 interface Created {
   readonly namespace: string;
   readonly name: string;
-  readonly written: Written;
+  readonly applied: AppliedVersion;
 }
 
 async function waitFor(
@@ -80,31 +80,31 @@ async function waitFor(
   wait: (object: Created, options: WaitOptions) => Promise<WaitResult>,
 ): Promise<void> {
   const metadata = await valueOf(resource.metadata);
-  const written = writtenOf(metadata);
+  const applied = versionOf(metadata);
   // The object has no UID if the provider only renders YAML, or if `--target` skipped it.
-  if (written === undefined) return;
+  if (applied === undefined) return;
   const { namespace = 'default', name = '', creationTimestamp = '' } = metadata ?? {};
   const { failing, beganMs } = runState();
   // The API server's clock may be a little behind.
   const isNew = Date.parse(creationTimestamp) >= beganMs - 5_000;
-  const shown = (line: string) => secrets.reduce((text, secret) => text.replaceAll(secret, '[secret]'), line);
+  const redacted = (line: string) => secrets.reduce((text, secret) => text.replaceAll(secret, '[secret]'), line);
   const result = await wait(
-    { namespace, name, written },
+    { namespace, name, applied },
     {
       cluster: await clusterOf(resource),
       timeoutMs: parseDuration((isNew ? timeouts.create : timeouts.update) ?? '') || defaultTimeoutMs,
       signal: failing.signal,
-      report: (line) => void log.info(shown(line), owner, undefined, true),
+      report: (line) => void log.info(redacted(line), owner, undefined, true),
     },
   );
   if ('failure' in result) {
-    failing.abort(updateFailure(shown(result.failure)));
+    failing.abort(updateFailure(redacted(result.failure)));
     throw failing.signal.reason;
   }
-  for (const line of result.warnings) await log.warn(shown(line), owner);
+  for (const line of result.warnings) await log.warn(redacted(line), owner);
 }
 
-function writtenOf(metadata: ObjectMeta | undefined): Written | undefined {
+function versionOf(metadata: ObjectMeta | undefined): AppliedVersion | undefined {
   return metadata?.uid === undefined ? undefined : { uid: metadata.uid, generation: metadata.generation };
 }
 

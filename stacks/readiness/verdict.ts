@@ -11,11 +11,11 @@ import type { KubeObject } from '../../runtime/engine/types.ts';
 import { readyMsOf } from '../../runtime/features/agent-runtime/pod-facts.ts';
 import { rowOf } from '../../runtime/workload/kinds.ts';
 import { podReasons } from '../../runtime/workload/readiness/pod-trouble.ts';
-import { briefMs, type Fault, longMs, podFaults } from './pod-faults.ts';
-import type { Sight } from './sight.ts';
+import { type Fault, longGraceMs, podFaults, shortGraceMs } from './pod-faults.ts';
+import type { AgentSnapshot } from './snapshot.ts';
 
 /** The version of an object that the provider applied. */
-export interface Written {
+export interface AppliedVersion {
   readonly uid: string;
   readonly generation?: number | undefined;
 }
@@ -25,9 +25,9 @@ export interface AwaitedAgent {
   readonly namespace: string;
   /** Name of the AgentRuntime. */
   readonly name: string;
-  readonly runtime: Written;
+  readonly runtime: AppliedVersion;
   /** Undefined if the workload is not part of the app. */
-  readonly workload?: Written | undefined;
+  readonly workload?: AppliedVersion | undefined;
   /** Whether the platform has its own Keycloak, which may be starting for the first time. */
   readonly hasKeycloak: boolean;
 }
@@ -44,31 +44,32 @@ const failing = (fault: Fault): Verdict => ({ awaited: fault, faults: [fault] })
 /** The conditions that do not depend on running pods. */
 const ofEnrolment: ReadonlySet<string | undefined> = new Set(['Ready', 'Protected', 'ClientRegistered']);
 
-export function verdictOf(agent: AwaitedAgent, sight: Sight | undefined, now: Date): Verdict {
-  if (sight === undefined) return missing('AgentRuntime');
-  const { runtime, workload } = sight;
-  if (workload === undefined) return withoutWorkload(agent, sight);
-  if (isBehind(runtime, agent.runtime) || isBehind(workload, agent.workload)) return waiting('Its change is awaited.');
+export function verdictOf(agent: AwaitedAgent, snapshot: AgentSnapshot | undefined, now: Date): Verdict {
+  if (snapshot === undefined) return missing('AgentRuntime');
+  const { runtime, workload } = snapshot;
+  if (workload === undefined) return withoutWorkload(agent, snapshot);
+  if (isBehind(runtime, agent.runtime) || isBehind(workload, agent.workload))
+    return waiting('The cluster has not reported the change yet.');
   const progress = progressOf(workload);
   if (typeof progress === 'object') return failing(progress);
-  const troubles = sight.troubles
-    .map((trouble) => weighed(trouble, sight, now))
+  const troubles = snapshot.troubles
+    .map((trouble) => withUpdateSeverity(trouble, snapshot, now))
     .filter(({ type }) => progress !== 'unattended' || ofEnrolment.has(type));
   const open = troubles.filter(({ severity }) => severity === 'error' || severity === 'waiting');
-  const faults = faultsOf(agent, { ...sight, troubles: open, ...(progress === 'unattended' && { pods: [] }) }, now);
+  const faults = faultsOf(agent, { ...snapshot, troubles: open, ...(progress === 'unattended' && { pods: [] }) }, now);
   const awaited = faults[0] ?? open[0];
   if (awaited !== undefined) return { awaited, faults };
-  if (!isEnrolled(sight)) return waiting('The operator has not enrolled it yet.');
+  if (!isEnrolled(snapshot)) return waiting('The operator has not enrolled it yet.');
   if (progress === 'running') return waiting(`${workload.kind} ${workload.metadata.name} has not finished yet.`);
   return { warnings: troubles.filter(({ severity }) => severity === 'warning') };
 }
 
 function missing(kind: string): Verdict {
   const message = `Its ${kind} is in the stack's state, but not in the cluster. Run pulumi up --refresh to create it again.`;
-  return failing({ message, patienceMs: 10_000 });
+  return failing({ message, graceMs: 10_000 });
 }
 
-function withoutWorkload(agent: AwaitedAgent, { runtime, troubles }: Sight): Verdict {
+function withoutWorkload(agent: AwaitedAgent, { runtime, troubles }: AgentSnapshot): Verdict {
   const { kind, name } = runtime.spec.targetRef;
   // Kubernetes may delete a Job that has ended.
   if (kind === 'Job') return { warnings: [] };
@@ -76,15 +77,15 @@ function withoutWorkload(agent: AwaitedAgent, { runtime, troubles }: Sight): Ver
   const error = troubles.find(({ severity }) => severity === 'error');
   return error === undefined
     ? waiting(`${kind} ${name} does not exist yet.`)
-    : failing({ ...error, patienceMs: briefMs });
+    : failing({ ...error, graceMs: shortGraceMs });
 }
 
 /** Whether the object is older than the version that this update applied. A watch may deliver the change late. */
-function isBehind({ metadata: { uid, generation = 0 } }: KubeObject, written: Written | undefined): boolean {
-  return written !== undefined && uid === written.uid && generation < (written.generation ?? 0);
+function isBehind({ metadata: { uid, generation = 0 } }: KubeObject, applied: AppliedVersion | undefined): boolean {
+  return applied !== undefined && uid === applied.uid && generation < (applied.generation ?? 0);
 }
 
-function isEnrolled({ runtime: { metadata, status }, workload }: Sight): boolean {
+function isEnrolled({ runtime: { metadata, status }, workload }: AgentSnapshot): boolean {
   const template = workload && rowOf(workload)?.template(workload);
   const isSeen = (status?.observedGeneration ?? metadata.generation) === metadata.generation;
   const hasHash = template?.metadata?.annotations?.[annotations.configHash] !== undefined;
@@ -114,7 +115,7 @@ function progressOfJob(job: KubeObject): 'running' | 'unattended' | Fault {
   if (failed === undefined) return holding('Complete') === undefined ? 'running' : 'unattended';
   const { name, namespace } = job.metadata;
   const message = `Job ${name} has failed: ${failed.message}. See why: kubectl logs job/${name} -n ${namespace}`;
-  return { message, patienceMs: 0 };
+  return { message, graceMs: 0 };
 }
 
 /**
@@ -127,7 +128,7 @@ function isTolerated({ type, reason }: Trouble): boolean {
 }
 
 /** Gives a trouble the severity that it has for an update. */
-function weighed(trouble: Trouble, { runtime, pods = [] }: Sight, now: Date): Trouble {
+function withUpdateSeverity(trouble: Trouble, { runtime, pods = [] }: AgentSnapshot, now: Date): Trouble {
   if (isTolerated(trouble)) return { ...trouble, severity: 'warning' };
   const { reason } = trouble;
   const isRegistered = conditionOf(runtime.status, 'ClientRegistered')?.reason === 'Registered';
@@ -137,11 +138,11 @@ function weighed(trouble: Trouble, { runtime, pods = [] }: Sight, now: Date): Tr
   if (reason !== 'SidecarsSilent' && reason !== 'PortsUnknown') return trouble;
   // Calls do not depend on the operator reaching the sidecar, which a team's NetworkPolicy may prevent.
   const readyMs = pods.length > 0 ? pods.map((pod) => readyMsOf(pod) ?? Infinity) : [operatorsReadyMs(runtime)];
-  const hasLasted = now.getTime() - Math.max(...readyMs) >= longMs;
+  const hasLasted = now.getTime() - Math.max(...readyMs) >= longGraceMs;
   return hasLasted && trouble.severity === 'waiting' ? { ...trouble, severity: 'warning' } : trouble;
 }
 
-function operatorsReadyMs({ status }: Sight['runtime']): number {
+function operatorsReadyMs({ status }: AgentSnapshot['runtime']): number {
   const ready = conditionOf(status, 'PodsReady');
   return ready?.status === 'True' ? Date.parse(ready.lastTransitionTime) : Infinity;
 }
@@ -167,21 +168,21 @@ const ofRunningPods: ReadonlySet<string | undefined> = new Set([
 ]);
 
 /** Expects `snapshot.troubles` to have only the severities `error` and `waiting`. */
-function faultsOf({ hasKeycloak }: AwaitedAgent, sight: Sight, now: Date): readonly Fault[] {
-  const { troubles, pods, replaced } = sight;
-  const ofPods = podFaults(sight, now);
+function faultsOf({ hasKeycloak }: AwaitedAgent, snapshot: AgentSnapshot, now: Date): readonly Fault[] {
+  const { troubles, pods, replaced } = snapshot;
+  const ofPods = podFaults(snapshot, now);
   const others = troubles
     .filter(({ severity, reason }) => severity === 'error' || reason === 'ProviderUnavailable')
     .filter((trouble) => pods === undefined || !(isOfPod(trouble) || trouble.reason === 'WrongPort'))
     .filter(({ type }) => replaced.length === 0 || !ofRunningPods.has(type))
-    .map((trouble) => ({ ...trouble, patienceMs: patienceOf(trouble) }));
+    .map((trouble) => ({ ...trouble, graceMs: graceOf(trouble) }));
   const faults = [...ofPods, ...others];
-  const mayBeStarting = hasKeycloak && sight.isKeycloakUp !== true;
+  const mayBeStarting = hasKeycloak && snapshot.isKeycloakUp !== true;
   if (!mayBeStarting || !troubles.some(({ reason }) => providerReasons.has(reason))) return faults;
   // Most faults can be caused by a Keycloak that is still starting, so they get a longer grace period.
   const isUnrelated = ({ reason }: Fault) =>
     reason === 'ImagePullFailed' || reason === 'PodsRefused' || reason === 'WrongPort';
-  return faults.map((fault) => (isUnrelated(fault) ? fault : { ...fault, patienceMs: keycloakStartMs }));
+  return faults.map((fault) => (isUnrelated(fault) ? fault : { ...fault, graceMs: keycloakStartMs }));
 }
 
 function isOfPod({ type, reason }: Trouble): boolean {
@@ -192,7 +193,7 @@ function isOfPod({ type, reason }: Trouble): boolean {
  * The operator retries a rejected registration and polls a sidecar every 30 s, so those troubles get more time than
  * that.
  */
-function patienceOf(trouble: Trouble): number {
-  if (isOfPod(trouble)) return longMs;
-  return ofRunningPods.has(trouble.type) || trouble.type === 'ClientRegistered' ? 35_000 : briefMs;
+function graceOf(trouble: Trouble): number {
+  if (isOfPod(trouble)) return longGraceMs;
+  return ofRunningPods.has(trouble.type) || trouble.type === 'ClientRegistered' ? 35_000 : shortGraceMs;
 }

@@ -23,7 +23,7 @@ export function progressOf(label: string, report: WaitOptions['report']) {
   const beganMs = Date.now();
   let last = { why: 'The cluster has not answered yet.', atMs: beganMs };
   return {
-    tell: (why: string): void => {
+    notify: (why: string): void => {
       const atMs = Date.now();
       if (why === last.why && atMs - last.atMs < reminderMs) return;
       last = { why, atMs };
@@ -35,7 +35,7 @@ export function progressOf(label: string, report: WaitOptions['report']) {
 }
 
 /** Whether a failed read should not be retried. `readMs` is the time of the last successful read. */
-export function isLasting(error: unknown, readMs: number): boolean {
+export function isPermanent(error: unknown, readMs: number): boolean {
   const isRefusal = error instanceof Error && 'status' in error && (error.status === 403 || error.status === 404);
   return isRefusal || Date.now() - readMs > outageMs;
 }

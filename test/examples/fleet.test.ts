@@ -32,7 +32,7 @@ const wrong: readonly (readonly [title: string, lines: readonly string[], says: 
   ['a value in a nameless column', [`${header},`, `${row('a')},x`], [/line 2: "x" is in a column without a name/]],
   ['a placeholder', [header, 'sales,a,a:1,N/A,,,,'], [/^t\.csv:2: model: "N\/A" stands for a missing value/]],
   ['another encoding', [header, 'sales,a,a:1,gro\ufffd,,,,'], [/^t\.csv:2: model: .* save as UTF-8$/]],
-  ['thousands or decimals', [header, 'sales,a,a:1,,,,9.000,'], [/^t\.csv:2: port: "9.000" is no number/]],
+  ['thousands or decimals', [header, 'sales,a,a:1,,,,9.000,'], [/^t\.csv:2: port: "9.000" is not a number/]],
   [
     'a row after a cell of two lines',
     [header, 'sales,a,a:1,,"lead\nclose",,,', 'sales,b,a:1,,,two,,'],
@@ -45,7 +45,7 @@ const wrong: readonly (readonly [title: string, lines: readonly string[], says: 
     [
       /^t\.csv:2: \[agents\/sales\.A\] name: "A" is not allowed/,
       /^t\.csv:4: .*namespace: kube-system is Kubernetes' own/,
-      /^t\.csv:5: replicas: "two" is no number; write one, or nothing for 1$/,
+      /^t\.csv:5: replicas: "two" is not a number; write one, or nothing for 1$/,
     ],
   ],
 ];

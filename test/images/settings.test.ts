@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { destinationOf } from '../../images/destination.ts';
-import { placeOf } from '../../images/registry/place.ts';
+import { parseRepository } from '../../images/registry/repository-name.ts';
 import { type ImageSettings, imageSettingsViolations } from '../../images/settings.ts';
 
 const pathsOf = (settings: ImageSettings) => imageSettingsViolations(settings).map(({ path }) => path);
@@ -51,6 +51,6 @@ test('the order of the architectures does not matter', () => {
 
 test('the names of Docker Hub all lead to it', () => {
   for (const name of ['node', 'library/node', 'docker.io/node', 'index.docker.io/library/node']) {
-    assert.deepEqual(placeOf(name), { host: 'docker.io', name: 'library/node' });
+    assert.deepEqual(parseRepository(name), { host: 'docker.io', name: 'library/node' });
   }
 });

@@ -17,8 +17,8 @@ import {
   mediaTypes,
 } from '../../images/format/oci.ts';
 import { untar } from '../../images/format/untar.ts';
-import { placeOf } from '../../images/registry/place.ts';
 import { Repository } from '../../images/registry/repository.ts';
+import { parseRepository } from '../../images/registry/repository-name.ts';
 import type { Architecture } from '../../images/settings.ts';
 import { Store } from '../../images/store.ts';
 import { cacheDir } from '../../scripts/cache-dir.ts';
@@ -55,7 +55,7 @@ export async function pushBaseImages(mirror: string, architectures: readonly Arc
       const make = () =>
         timed(report, `making the ${base} base for ${architecture}`, () => makeBase(base, architecture, store, report));
       const onWait = () => report('waiting for another process that makes base images');
-      images.push(await exclusively(`base image ${inputs.join(' ')}`, onWait, () => store.remember(inputs, make)));
+      images.push(await exclusively(`base image ${inputs.join(' ')}`, onWait, () => store.memoize(inputs, make)));
     }
     await pushBase(mirror, base, images, store);
   }
@@ -80,7 +80,7 @@ export async function storeImage(
 
 /** Pushes an index of `images` under the name and the tag that the builder asks a mirror for. */
 export async function pushBase(mirror: string, base: BaseName, images: readonly StoredImage[], store: Store) {
-  const place = placeOf(`${mirror}/${bases[base].name}`);
+  const place = parseRepository(`${mirror}/${bases[base].name}`);
   if (place === undefined) throw new LabError(`${mirror} is not the name of a registry`);
   const repository = new Repository(place, 'push', () => {});
   for (const { config, layers, blob } of images) {

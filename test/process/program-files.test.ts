@@ -125,12 +125,12 @@ test('packages that are links find their own as they do here, and so do those of
 /** What is asked for among these files, and what the message says. */
 const refused: readonly (readonly [program: string, files: Readonly<Record<string, string>>, says: RegExp])[] = [
   ['agent.mjs', { 'other.mjs': '' }, /there is no file .*agent\.mjs$/],
-  ['agent.py', { 'agent.py': '' }, /agent\.py is no program of Node: .* Containerfile/],
+  ['agent.py', { 'agent.py': '' }, /agent\.py is not a Node program: .* Containerfile/],
   ['.', { 'agent.mjs': '' }, /does not say which file to run: name the file, or write it as "main"/],
   ['agent.ts', { 'agent.ts': 'enum A { B }' }, /agent\.ts as it is \(TypeScript enum is not supported.*compile it/],
   ['agent.mjs', { 'agent.mjs': '\nlet a = ;' }, /agent\.mjs, line 2: Unexpected ";"/],
   ['agent.mjs', { 'agent.mjs': 'import "./gone.mjs";' }, /agent\.mjs, line 1: there is no file \.\/gone\.mjs$/],
-  ['agent.ts', { 'agent.ts': 'import "./a";', 'a.ts': '' }, /no file \.\/a; Node wants the whole name: \.\/a\.ts$/],
+  ['agent.ts', { 'agent.ts': 'import "./a";', 'a.ts': '' }, /no file \.\/a; Node needs the full name: \.\/a\.ts$/],
   ['agent.ts', { 'agent.ts': 'import "./a.js";', 'a.ts': '' }, /no file \.\/a\.js; .* \.\/a\.ts$/],
   [
     'agent.mjs',

@@ -65,10 +65,10 @@ test('a missing login fails before anything is built, and a credential helper su
   configure({ credsStore: 'absent' });
   await assert.rejects(
     publishImages(wanted),
-    refusedWith(/wants a login: docker login 127.*docker-credential-absent is not on the PATH/),
+    refusedWith(/requires a login: docker login 127.*docker-credential-absent is not on the PATH/),
   );
   configure({ auths: { [`https://${withLogin}`]: { auth: btoa('alice:wrong') } } });
-  await assert.rejects(publishImages(wanted), refusedWith(/401 .*may this login push to team\d+\/hello\?/));
+  await assert.rejects(publishImages(wanted), refusedWith(/401 .*this login may push to team\d+\/hello\./));
   assert.deepEqual([wanted.lines, existsSync(path.join(wanted.projectDir, lockFileName))], [[], false]);
   installProgram(
     'docker-credential-test',

@@ -10,9 +10,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after, type TestContext } from 'node:test';
 import { ImageError } from '../../images/image-error.ts';
-import { originOf } from '../../images/registry/place.ts';
+import { originOf } from '../../images/registry/repository-name.ts';
 import { writeDockerArchive } from '../../scripts/docker-archive.ts';
-import { placeOf, pushImage } from '../../scripts/push-image.ts';
+import { parseImageName, pushImage } from '../../scripts/push-image.ts';
 import { endProcesses, startComponent, untilReady } from '../lab/component.ts';
 import { ensureRegistry } from '../lab/node/debian-program.ts';
 import { findFreePort } from '../lab/ports.ts';
@@ -94,7 +94,7 @@ test('a registry with a password takes the login of docker, and says what to do 
   const host = await registry(t, { htpasswd: { realm: 'registry', path: file } });
   await assert.rejects(
     pushImage(archive, `${host}/weather:1`),
-    isPushError(/wants a login: docker login 127\.0\.0\.1/),
+    isPushError(/requires a login: docker login 127\.0\.0\.1/),
   );
   loggedIn(t, host, 'alice:secret');
   assert.match(await pushImage(archive, `${host}/weather:1`), /\/weather@sha256:/);
@@ -135,7 +135,7 @@ test('a registry with a service for tokens is sent one for this image', async (t
   assert.deepEqual(asked, ['Basic YWxpY2U6c2VjcmV0 /token?service=registry&scope=repository%3Aweather%3Apull%2Cpush']);
   await assert.rejects(
     pushImage(archive, `${host}/other:1`),
-    isPushError(/refused the image: 401 .*may this login push to other\?/),
+    isPushError(/refused the image: 401 .*this login may push to other\./),
   );
 });
 
@@ -148,11 +148,11 @@ test('a name says which registry is meant', () => {
     ['weather:1', 'https://registry-1.docker.io', 'library/weather'],
   ] as const;
   for (const [image, url, name] of rows) {
-    const place = placeOf(image);
+    const place = parseImageName(image);
     assert.deepEqual([originOf(place.host), place.name, place.tag], [url, name, '1']);
   }
   for (const image of ['lab.local/weather:1', 'registry.example/weather', 'registry.example/Weather:1', '']) {
-    assert.throws(() => placeOf(image), isPushError(/names no registry: write REGISTRY\/NAME:TAG/));
+    assert.throws(() => parseImageName(image), isPushError(/names no registry: write REGISTRY\/NAME:TAG/));
   }
 });
 

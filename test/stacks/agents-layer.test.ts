@@ -101,7 +101,7 @@ const refused: readonly (readonly [what: string, text: string, says: RegExp])[] 
   [
     'a secret in a variable',
     layer('agents:\n  weather:\n    image: a:1\n    env:\n      KEY:\n        secure: abc'),
-    /agents\.weather\.env\.KEY: is a secret; manifests only name Secrets/,
+    /agents\.weather\.env\.KEY: is a secret, which would be written into a manifest as plain text/,
   ],
   [
     'text for a port',
@@ -153,7 +153,7 @@ for (const [what, text, says] of refused) test(`refused: ${what}`, () => assert.
 
 test('refused: a platform that is an agents layer or does not exist', () => {
   const on = (platform: string) => ({ ...settingsFor('dev-team1'), agents: { platform, namespace: 'team1' } });
-  assert.throws(() => readPlatformFacts(on('dev-team1')), /platform: dev-team1 is itself a layer of agents/);
+  assert.throws(() => readPlatformFacts(on('dev-team1')), /platform: dev-team1 has only agents/);
   assert.throws(() => readPlatformFacts(on('dve')), /no environment "dve": did you mean dev\?/);
 });
 

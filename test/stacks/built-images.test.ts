@@ -83,7 +83,7 @@ const refused: readonly (readonly [what: string, sections: Sections, says: RegEx
   [
     'build beside image',
     { platform: { images }, agents: { tools: { hello: { ...hello, image: 'a:1' } } } },
-    /tools\.hello\.build: stands beside image/,
+    /tools\.hello\.build: cannot be set together with image/,
   ],
   [
     'a program that does not exist',

@@ -53,8 +53,8 @@ const unusable: readonly (readonly [what: string, kubeconfig: string, says: RegE
   ['is not there', path.join(folder, 'absent'), /absent does not exist/],
   ['would be below a file', path.join(two, 'below'), /below does not exist/],
   ['is a folder', folder, /is a folder/],
-  ['is no YAML', file('no-yaml', '{'), /no-yaml is no kubeconfig/],
-  ['is a text', file('text', 'hello'), /text is no kubeconfig/],
+  ['is no YAML', file('no-yaml', '{'), /no-yaml is not a kubeconfig/],
+  ['is a text', file('text', 'hello'), /text is not a kubeconfig/],
   ['is below a home', '~/no-such-kubeconfig', /: \/.*\/no-such-kubeconfig does not exist/],
 ];
 for (const [what, kubeconfig, says] of unusable) {

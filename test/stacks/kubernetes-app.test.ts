@@ -119,7 +119,7 @@ const unfit: readonly (readonly [what: string, args: unknown, says: RegExp])[] =
   ['no arguments', undefined, /^Error: KubernetesApp mine: app: is missing; must be an app of cdk8s: new App\(\)$/],
   ['the app itself for the arguments', agent('a').app, /KubernetesApp mine: app: is missing/],
   ['an empty section', {}, /app: is missing/],
-  ['an app that is invalid', { app: {} }, /app: is none; must be an app of cdk8s/],
+  ['an app that is invalid', { app: {} }, /app: is not an App; must be an app of cdk8s/],
   ['a chart', { app: agent('team').chart }, /app: is the chart team; must be its app: App\.of\(chart\)/],
   [
     'a key that is mistyped',

@@ -102,7 +102,7 @@ test('an AgentRuntime that depends on its workload is refused, with a remedy', (
   new AgentRuntime(chart, 'runtime', { target: workload, type: 'agent' }).apiObject.addDependency(workload);
   assert.throws(
     () => placementOf(App.of(chart)),
-    /^Error: \[c\/.*\] is needed by what it needs: take a dependency away; a workload comes after its AgentRuntime/,
+    /^Error: \[c\/.*\] is part of a dependency cycle: remove a dependency. A workload already depends on its AgentRuntime/,
   );
 });
 

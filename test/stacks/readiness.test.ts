@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { follower } from '../../stacks/readiness/patience.ts';
-import { type NamespaceView, sightsOf } from '../../stacks/readiness/sight.ts';
+import { type NamespaceView, snapshotsOf } from '../../stacks/readiness/snapshot.ts';
+import { waitTracker } from '../../stacks/readiness/tracker.ts';
 
 const beganMs = Date.parse('2026-01-01T12:00:00Z');
 const at = (seconds: number) => new Date(beganMs + seconds * 1000);
@@ -110,10 +110,10 @@ function outcomeOf(scene: Scene): string {
     workload: { uid: 'w', generation },
     hasKeycloak,
   };
-  const follow = follower(agent, at(0));
+  const track = waitTracker(agent, at(0));
   const view = viewOf(scene);
   for (let second = 0; ; second += 1) {
-    const outcome = follow(sightsOf(view, at(second))('w'), at(second));
+    const outcome = track(snapshotsOf(view, at(second))('w'), at(second));
     if (outcome.state === 'serves') return `serves at ${second}: ${outcome.warnings.join()}`;
     if (outcome.state === 'broken' || second === 600) return `${outcome.state} at ${second}: ${outcome.why}`;
   }
@@ -254,10 +254,10 @@ const rows: readonly (readonly [what: string, scene: Scene, outcome: RegExp])[] 
 for (const [what, scene, outcome] of rows) test(what, () => assert.match(outcomeOf(scene), outcome));
 
 test('a fault that passes is forgotten', () => {
-  const follow = follower({ namespace: 'team1', name: 'w', runtime: { uid: 'w' }, hasKeycloak: false }, at(0));
+  const track = waitTracker({ namespace: 'team1', name: 'w', runtime: { uid: 'w' }, hasKeycloak: false }, at(0));
   const states = [noImage, creating, noImage, noImage, noImage].map((container, step) => {
     const now = at(15 * step);
-    return follow(sightsOf(viewOf({ pods: [pod(container)] }), now)('w'), now).state;
+    return track(snapshotsOf(viewOf({ pods: [pod(container)] }), now)('w'), now).state;
   });
   assert.deepEqual(states, ['waiting', 'waiting', 'waiting', 'waiting', 'broken']);
 });

@@ -107,12 +107,12 @@ const refused: readonly (readonly [what: string, text: string, says: RegExp])[] 
   [
     'a secret',
     platform('image: i\nconfig:\n  identity:\n    realm:\n      secure: abc'),
-    /Pulumi\.test\.yaml: line 6: config\.rossoctl:platform\.config\.identity\.realm: is a secret; [^;]*$/,
+    /Pulumi\.test\.yaml: line 6: config\.rossoctl:platform\.config\.identity\.realm: is a secret, which would be written into a manifest as plain text: [^;]*$/,
   ],
   [
     'a secret beside it',
     platform('image:\n  secure: abc'),
-    /Pulumi\.test\.yaml: line 3: config\.rossoctl:platform\.image: is a secret; manifests only name Secrets: [^;]*$/,
+    /Pulumi\.test\.yaml: line 3: config\.rossoctl:platform\.image: is a secret, which would be written into a manifest as plain text: [^;]*$/,
   ],
   [
     'text for the layer',

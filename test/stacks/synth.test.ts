@@ -165,7 +165,7 @@ test('no write follows a symbolic link of a folder, a file or the marker; the ou
     rmSync(path.join(dir, link), { recursive: true });
     symlinkSync(link === 'a' ? outside : path.join(outside, 'one.yaml'), path.join(dir, link));
     for (const next of [[], [{ path: 'a/one.yaml', text: '2' }]]) {
-      assert.throws(() => writeTree(dir, next), /is a symbolic link, and synth writes through none: remove it/);
+      assert.throws(() => writeTree(dir, next), /is a symbolic link, which synth does not follow: remove it/);
     }
     assert.equal(readFileSync(path.join(outside, 'one.yaml'), 'utf8'), 'theirs');
     rmSync(outside, { recursive: true });

@@ -1,6 +1,6 @@
 /** Parses the name of a repository into its registry and its path there. */
 
-export interface Place {
+export interface RepositoryName {
   /** The registry as `docker login` takes it, with its port. */
   readonly host: string;
   /** The repository's path in the registry. */
@@ -16,7 +16,7 @@ const partPattern = /^[a-z0-9]+((\.|__?|-+)[a-z0-9]+)*$/;
  * Parses `registry.example:5000/team/weather`, or returns undefined if that is not a valid name. As in container engines,
  * the first part is a host only if it has a dot or a port or is `localhost`, and the default registry is Docker Hub.
  */
-export function placeOf(repository: string): Place | undefined {
+export function parseRepository(repository: string): RepositoryName | undefined {
   const [first = '', ...rest] = repository.split('/');
   const hasHost = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost');
   const parts = hasHost ? rest : [first, ...rest];

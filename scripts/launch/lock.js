@@ -14,7 +14,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
  * @param {(pid: number) => void} onWait Called once, with the process that holds the lock.
  * @param {(shareWith: (pid: number) => void) => Promise<void>} work
  */
-export async function inTurn(folder, onWait, work) {
+export async function withLock(folder, onWait, work) {
   mkdirSync(folder, { recursive: true });
   /** @type {string[]} */
   const own = [];
@@ -30,7 +30,7 @@ export async function inTurn(folder, onWait, work) {
   try {
     for (let attempt = 0; ; attempt += 1) {
       announce(process.pid);
-      const other = livingIn(folder).find((name) => !own.includes(name));
+      const other = runningIn(folder).find((name) => !own.includes(name));
       if (other === undefined) return await work(announce);
       withdraw();
       // Report only on the second attempt. On the first, the other process may be backing off too.
@@ -46,7 +46,7 @@ export async function inTurn(folder, onWait, work) {
  * Returns the lock files of running processes, and removes the others.
  * @param {string} folder
  */
-function livingIn(folder) {
+function runningIn(folder) {
   const names = readdirSync(folder);
   const living = names.filter((name) => identityOf(Number.parseInt(name, 10)) === name);
   for (const name of names) if (!living.includes(name)) rmSync(path.join(folder, name), { force: true });

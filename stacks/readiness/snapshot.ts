@@ -26,7 +26,7 @@ export interface NamespaceView extends ClusterView {
   readonly isKeycloakUp?: boolean;
 }
 
-export interface Sight extends Pick<NamespaceView, 'events' | 'isKeycloakUp'> {
+export interface AgentSnapshot extends Pick<NamespaceView, 'events' | 'isKeycloakUp'> {
   readonly runtime: AgentRuntime;
   readonly workload: KubeObject | undefined;
   /** What `rossoctl status` lists for the agent, most severe first. */
@@ -38,7 +38,7 @@ export interface Sight extends Pick<NamespaceView, 'events' | 'isKeycloakUp'> {
 }
 
 /** Returns a function that finds an agent by the name of its AgentRuntime. */
-export function sightsOf(view: NamespaceView, now: Date): (name: string) => Sight | undefined {
+export function snapshotsOf(view: NamespaceView, now: Date): (name: string) => AgentSnapshot | undefined {
   const podsOf = podsByRuntime(view);
   const judge = agentJudge(view, podsOf, now);
   const runtimes = new Map(view.runtimes.map((runtime) => [runtime.metadata.name, runtime]));

@@ -7,7 +7,7 @@ import { type DemoRealm, prepareRealm } from './realm.ts';
 import { namespace, users } from './team3.ts';
 
 /** The servers outside the cluster that the lab's pods use. */
-export interface Beside {
+export interface ExternalServers {
   readonly lab: string;
   readonly realm: DemoRealm;
   /** The location of SPIRE. Undefined if SPIRE does not run, in which case pods have no identity. */

@@ -4,10 +4,10 @@
  */
 
 import { plainText } from '../../runtime/encoding/plain-text.ts';
-import type { Sight } from './sight.ts';
+import type { AgentSnapshot } from './snapshot.ts';
 import { type AwaitedAgent, type Remark, verdictOf } from './verdict.ts';
 
-export type Outcome =
+export type WaitState =
   | { readonly state: 'serves'; readonly warnings: readonly string[] }
   | { readonly state: 'waiting' | 'broken'; readonly why: string };
 
@@ -19,15 +19,18 @@ const earlierMs = 30_000;
  * The minimum grace period for leftover pods. If their fault was fixed outside the workload, Kubernetes notices only at
  * its next retry.
  */
-const earlierPatienceMs = 40_000;
+const earlierGraceMs = 40_000;
 
 /** Returns a function to call with each new snapshot of the agent. */
-export function follower(agent: AwaitedAgent, began: Date): (sight: Sight | undefined, now: Date) => Outcome {
+export function waitTracker(
+  agent: AwaitedAgent,
+  began: Date,
+): (snapshot: AgentSnapshot | undefined, now: Date) => WaitState {
   let faultsSince = new Map<string | undefined, number>();
   let lastWaitingMs = -Infinity;
-  return (sight, now) => {
+  return (snapshot, now) => {
     const nowMs = now.getTime();
-    const verdict = verdictOf(agent, sight, now);
+    const verdict = verdictOf(agent, snapshot, now);
     const faults = 'faults' in verdict ? verdict.faults : [];
     faultsSince = new Map(faults.map(({ reason }) => [reason, faultsSince.get(reason) ?? nowMs]));
     if ('warnings' in verdict) {
@@ -35,16 +38,16 @@ export function follower(agent: AwaitedAgent, began: Date): (sight: Sight | unde
       return { state: 'serves', warnings: verdict.warnings.map(lineOf) };
     }
     lastWaitingMs = nowMs;
-    const least = hasOnlyEarlierPods(sight, began) ? earlierPatienceMs : 0;
+    const minGraceMs = hasOnlyEarlierPods(snapshot, began) ? earlierGraceMs : 0;
     const lasting = faults.find(
-      ({ reason, patienceMs }) => nowMs - (faultsSince.get(reason) ?? nowMs) >= Math.max(patienceMs, least),
+      ({ reason, graceMs }) => nowMs - (faultsSince.get(reason) ?? nowMs) >= Math.max(graceMs, minGraceMs),
     );
     return { state: lasting === undefined ? 'waiting' : 'broken', why: lineOf(lasting ?? verdict.awaited) };
   };
 }
 
-function hasOnlyEarlierPods(sight: Sight | undefined, began: Date): boolean {
-  const created = (sight?.pods ?? []).map(({ metadata }) => Date.parse(metadata.creationTimestamp ?? ''));
+function hasOnlyEarlierPods(snapshot: AgentSnapshot | undefined, began: Date): boolean {
+  const created = (snapshot?.pods ?? []).map(({ metadata }) => Date.parse(metadata.creationTimestamp ?? ''));
   return created.length > 0 && created.every((ms) => ms < began.getTime() - earlierMs);
 }
 
