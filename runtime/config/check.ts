@@ -133,7 +133,7 @@ function isNumeric({ type }: Node): boolean {
 
 function describeValue(value: unknown): string {
   if (typeof value === 'function') return 'is a function';
-  if (typeof value === 'number' && !Number.isFinite(value)) return `${value} is no finite number`;
+  if (typeof value === 'number' && !Number.isFinite(value)) return `${value} is not a finite number`;
   if (value === undefined) return 'is empty';
   if (Array.isArray(value)) return 'is a list';
   if (isObject(value)) return 'is a section';

@@ -124,7 +124,7 @@ function registrationConflicts({ identity, clientRegistration }: PlatformConfig)
     {
       paths: ['clientRegistration.mode', 'identity.clientAuth'],
       message: (where) =>
-        `a pod registers a client with a secret, and with identity.clientAuth ${identity.clientAuth} there is none; set clientRegistration.mode: operator; see also ${where}`,
+        `a pod registers a client with a secret, but identity.clientAuth ${identity.clientAuth} uses no secret; set clientRegistration.mode: operator; see also ${where}`,
     },
   ];
 }

@@ -126,7 +126,7 @@ function withStoredLayer(
 function fallbackMessage({ source, message }: LayerProblem, used: readonly Layer<object>[]): string {
   const layer = used.find((each) => each.source.where === source.where);
   const isEmpty = layer === undefined || Object.keys(layer.values).length === 0;
-  const how = isEmpty ? 'as if it were not there, since nothing good was there before' : 'from its last good values';
+  const how = isEmpty ? 'as if it were not there, because it has no earlier valid values' : 'from its last good values';
   return `${message}; until this is fixed, new pods are built ${how}`;
 }
 

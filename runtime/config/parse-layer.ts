@@ -84,7 +84,7 @@ function misplacedGates(value: unknown, source: LayerSource): readonly Violation
   const { name, key } = configMaps.gates;
   const message =
     source.layer === 'namespace'
-      ? `feature gates are the platform's alone; a namespace cannot set them`
+      ? `feature gates are platform settings; a namespace cannot set them`
       : `feature gates belong in key ${key} of ConfigMap ${name}`;
   return gates.map((path) => ({ path, message }));
 }
@@ -96,7 +96,7 @@ function misplacedConfig(value: unknown): readonly Violation[] {
     .filter(
       (section) => Object.hasOwn(value, section) && !(section in FeatureGates.properties && !isObject(value[section])),
     )
-    .map((path) => ({ path, message: `is no feature gate; it belongs in key ${key} of ConfigMap ${name}` }));
+    .map((path) => ({ path, message: `is not a feature gate; it belongs in key ${key} of ConfigMap ${name}` }));
 }
 
 /** Reports the settings in `platformOnly` that a namespace tries to set. */
@@ -105,6 +105,6 @@ function platformOnlyViolations(value: unknown): readonly Violation[] {
     .filter((path) => member(value, ...path.split('.')) !== undefined)
     .map((path) => ({
       path,
-      message: `is the platform's alone; a namespace cannot set it (ConfigMap ${configMaps.platform.name} can)`,
+      message: `is a platform setting; a namespace cannot set it (ConfigMap ${configMaps.platform.name} can)`,
     }));
 }

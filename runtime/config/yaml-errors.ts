@@ -31,9 +31,9 @@ export function explainYamlError({ code, message, pos: [at] }: YAMLError, text: 
   const hidden = blankAfterKey(words) ?? blankBeside(words);
   if (hidden !== undefined) return hidden;
   if (/^(```|~~~)/.test(words))
-    return `take away the line with ${words.slice(0, 3)}: it only marks where the text begins or ends`;
+    return `remove the line with ${words.slice(0, 3)}: it only marks where the text begins or ends`;
   const isNoEntry = (code === 'MULTILINE_IMPLICIT_KEY' || code === 'MISSING_CHAR') && !/:(\s|$)/.test(words);
-  return isNoEntry ? `\`${shortened(words)}\` is no \`key: value\`; begin a comment with #` : message;
+  return isNoEntry ? `\`${shortened(words)}\` is not \`key: value\`; begin a comment with #` : message;
 }
 
 /**
@@ -74,14 +74,14 @@ function hiddenInValue(node: Scalar, text: string): string | undefined {
 
 function blankAfterKey(words: string): string | undefined {
   const [, key, char] = afterKey.exec(words) ?? [];
-  return key === undefined ? undefined : `${named(char)} after \`${key}\`; type an ordinary one`;
+  return key === undefined ? undefined : `${named(char)} after \`${key}\`; replace it with an ordinary space`;
 }
 
 function blankBeside(words: string): string | undefined {
   const [, before, after] = besideKey.exec(words.split(':', 1)[0] ?? '') ?? [];
   const key = shortened(words.split(':', 1)[0]?.replace(new RegExp(blank, 'g'), '') ?? '');
-  if (before !== undefined) return `${named(before)} before \`${key}\`; type an ordinary one`;
-  return after === undefined ? undefined : `${named(after)} after \`${key}\`; take it away`;
+  if (before !== undefined) return `${named(before)} before \`${key}\`; replace it with an ordinary space`;
+  return after === undefined ? undefined : `${named(after)} after \`${key}\`; remove it`;
 }
 
 function named(char = ''): string {

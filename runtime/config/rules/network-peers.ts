@@ -45,7 +45,7 @@ function checkPeer(peer: PeerOnPorts, path: string): readonly Violation[] {
 function checkShape({ namespaceSelector, podSelector, ipBlock }: PeerOnPorts, path: string): readonly Violation[] {
   const hasSelector = namespaceSelector !== undefined || podSelector !== undefined;
   if (!hasSelector && ipBlock === undefined) {
-    return [violation(path, 'names nobody; write podSelector, namespaceSelector or ipBlock')];
+    return [violation(path, 'selects nothing; write podSelector, namespaceSelector or ipBlock')];
   }
   if (hasSelector && ipBlock !== undefined) {
     return [violation(path, 'has both selectors and ipBlock; make two entries of it')];
@@ -90,12 +90,12 @@ function checkBlock({ cidr, except: exceptions = [] }: AddressRange, path: strin
 function checkException(text: string, outer: Cidr | undefined, path: string): readonly Violation[] {
   const inner = parseCidr(text);
   if (inner === undefined || outer === undefined || isStrictlyWithin(inner, outer)) return checkRange(text, path);
-  return [violation(path, `${shown(text)} is no part of cidr`)];
+  return [violation(path, `${shown(text)} is not within cidr`)];
 }
 
 function checkRange(text: string, path: string): readonly Violation[] {
   const cidr = parseCidr(text);
-  if (cidr === undefined) return [violation(path, `${shown(text)} is no range of addresses such as 10.0.0.0/8`)];
+  if (cidr === undefined) return [violation(path, `${shown(text)} is not a range of addresses such as 10.0.0.0/8`)];
   if (isCanonical(cidr)) return [];
   const whole = `/${cidr.bits} for the one address, or the first address of the range`;
   return [violation(path, `${shown(text)} has bits beyond its prefix; write ${whole}`)];
@@ -103,7 +103,7 @@ function checkRange(text: string, path: string): readonly Violation[] {
 
 function checkPort({ port, endPort }: PeerPort, path: string): readonly Violation[] {
   if (port !== undefined && !isPort(port)) {
-    return [violation(`${path}.port`, `${shown(port)} is no port; write a number from 1 to 65535, or its name`)];
+    return [violation(`${path}.port`, `${shown(port)} is not a port; write a number from 1 to 65535, or its name`)];
   }
   if (endPort === undefined) return [];
   if (typeof port !== 'number') return [violation(`${path}.endPort`, 'needs a port that is a number')];

@@ -32,6 +32,6 @@ function problemIn(text: string, isKeycloakUrl: boolean): string | undefined {
   }
   const hasRealm = isKeycloakUrl && /\/realms\/[^/]+\/?$/.test(text);
   return hasRealm
-    ? 'it ends in a realm, and /realms/REALM is added to it; give the address of Keycloak alone'
+    ? 'it ends in a realm, but /realms/REALM is appended automatically; use the base URL of Keycloak'
     : undefined;
 }

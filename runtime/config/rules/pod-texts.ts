@@ -51,7 +51,7 @@ function unknownResources({ resources = {} }: PartialConfig): readonly Violation
         .filter((name) => !resourceName.test(name))
         .map((name) => ({
           path: `resources.${component}.${list}`,
-          message: `${shown(name)} is no resource; must be cpu, memory, ephemeral-storage, hugepages-2Mi or one with a domain, for example nvidia.com/gpu`,
+          message: `${shown(name)} is not a resource; must be cpu, memory, ephemeral-storage, hugepages-2Mi or one with a domain, for example nvidia.com/gpu`,
         })),
     ),
   );

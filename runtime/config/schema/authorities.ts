@@ -17,7 +17,8 @@ export function authoritiesProblem(pem: string): string | undefined {
   if (blocks.length === 0) return 'holds no certificate: write PEM, from -----BEGIN CERTIFICATE----- on';
   if (pem.replaceAll(block, '').includes('-----'))
     return 'holds a certificate that is cut off: a BEGIN or END is missing';
-  if (blocks.length > maxCertificates) return `holds ${blocks.length} certificates; ${maxCertificates} may be`;
+  if (blocks.length > maxCertificates)
+    return `holds ${blocks.length} certificates; at most ${maxCertificates} are allowed`;
   const broken = blocks.findIndex(([text]) => !isCertificate(text));
   return broken === -1 ? undefined : `certificate ${broken + 1} cannot be read`;
 }

@@ -41,7 +41,7 @@ export function matcherOf(glob: string): (path: string) => boolean {
 export function globProblem(glob: string): string | undefined {
   if (!glob.startsWith('/')) return 'must begin with "/"';
   if (/^\/[^/]*\*/.test(glob) && !/^\/[^/*]/.test(glob)) return 'would open every path; write out the first segment';
-  if (glob.includes('**')) return '"**" is not known; "/*" at the end is everything below';
+  if (glob.includes('**')) return '"**" is not supported; a final "/*" matches everything below';
   if (/[?#%\\;]/.test(glob)) return 'is compared with a path alone: no query, no escapes, no ";"';
   return plainForm(glob) === undefined ? 'must be a plain path: no "//", no "." or "..", printable ASCII' : undefined;
 }

@@ -110,7 +110,7 @@ function urlProblem(url: string): string | undefined {
 
 /** Returns the reason why a host glob is invalid, or undefined if it is valid. */
 export function hostProblem(glob: string): string | undefined {
-  if (glob.startsWith('[')) return authorityOf(glob) === undefined ? 'is no IPv6 address in brackets' : undefined;
+  if (glob.startsWith('[')) return authorityOf(glob) === undefined ? 'is not an IPv6 address in brackets' : undefined;
   if (/:\d*$/.test(glob)) return 'is compared without a port; remove it';
   if (/[^\0-\x7f]/.test(glob)) return `must be in ASCII, as clients send it${asciiOf(glob)}`;
   if (authorityOf(glob) === undefined) return 'must be a host, without scheme, user and path';

@@ -76,7 +76,7 @@ function isPod({ pod, operation }: Basics): CheckResult {
 /** Excludes system namespaces. The webhook's namespace selector does the same, so this is a second safeguard. */
 function isForWorkloads({ namespace, operatorNamespace }: Basics): CheckResult {
   if (neverInjected(namespace, operatorNamespace) === undefined) {
-    return { pass: `${namespace} is no system namespace` };
+    return { pass: `${namespace} is not a system namespace` };
   }
   return {
     stop: 'SystemNamespace',

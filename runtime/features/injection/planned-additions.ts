@@ -103,6 +103,6 @@ function podUser({ pod, components }: InjectionFacts, ranges: IdRanges | undefin
 export function probeWarnings({ pod, effective }: InjectionFacts): readonly string[] {
   return probesOfProxy(configuredPorts(effective.config.proxy), pod.spec).map(
     ({ role, port, container }) =>
-      `container ${container} is probed at port ${port}, which is left to it, so the proxy has another ${role} port; if the proxy was meant, leave the probe out: its own probes hold the pod back until it is ready. Else declare the port in ports`,
+      `container ${container} is probed at port ${port}, so the proxy uses another ${role} port. If the probe is meant for the proxy, remove it, because the proxy has its own probes. Otherwise declare the port in ports`,
   );
 }

@@ -27,7 +27,7 @@ export function riskWarnings({ pod, components }: InjectionFacts): readonly stri
 }
 
 const sharedProcesses =
-  'shareProcessNamespace is true, so a container of the pod that is root or may trace reads the tokens and keys of the sidecar; leave it out';
+  'shareProcessNamespace is true, so a container that runs as root or has SYS_PTRACE can read the tokens and keys of the sidecar; leave it out';
 
 /**
  * Warns about ports with HTTPS probes. Only the kubelet can use such a port, because for other callers the proxy
@@ -40,7 +40,7 @@ function tlsProbes(container: Container, open: readonly number[]): readonly stri
   const asked = [...new Set(ports)].filter((port) => port !== undefined && !open.includes(port));
   return asked.map(
     (port) =>
-      `container ${container.name} speaks HTTPS at port ${port}, which its probes reach and callers do not, since the proxy passes on plain HTTP alone; if others call that port, exclude it by the annotation ${annotations.inboundPortsExclude}, or serve HTTP there`,
+      `container ${container.name} serves HTTPS at port ${port}. Probes can reach it but callers cannot, because the proxy forwards only plain HTTP. If others call that port, exclude it with the annotation ${annotations.inboundPortsExclude}, or serve HTTP there`,
   );
 }
 
@@ -54,7 +54,7 @@ function hooks(container: Container, open: readonly number[]): readonly string[]
     const port = asked === undefined || asked.host ? undefined : portOf(asked.port, container);
     if (port === undefined || open.includes(port)) return [];
     return [
-      `container ${container.name} has a ${hook} hook that asks port ${port} without a token, which the proxy refuses unless everybody may ask for its path; exclude the port by the annotation ${annotations.inboundPortsExclude}, or let the hook run a command`,
+      `container ${container.name} has a ${hook} hook that calls port ${port} without a token. The proxy refuses that unless the path is in identity.bypassPaths. Exclude the port with the annotation ${annotations.inboundPortsExclude}, or let the hook run a command`,
     ];
   });
 }
@@ -66,7 +66,7 @@ function privileges(container: Container, podUser: number | undefined): readonly
   const why = privilegeOf(container, podUser);
   if (why === undefined) return [];
   return [
-    `container ${container.name} ${why}, with which its calls can leave past the proxy; use another user than 0 and capabilities.drop: [ALL]`,
+    `container ${container.name} ${why}, so its calls can bypass the proxy; use a user other than 0 and capabilities.drop: [ALL]`,
   ];
 }
 

@@ -61,7 +61,7 @@ function takenEvents(role: Role, object: Operand | undefined, { operatorNamespac
   const other = object && otherManager(object, operatorNamespace);
   if (other === undefined) return [];
   const which = role === 'parent' ? 'it and its children' : 'it';
-  const note = `is managed by ${other}, so the operator in namespace ${operatorNamespace} leaves ${which} alone. To hand it over, remove that mark.`;
+  const note = `is managed by ${other}, so the operator in namespace ${operatorNamespace} leaves ${which} alone. To hand it over, remove that label or annotation.`;
   return [operandEvent('OperandTaken', role, object, note)];
 }
 

@@ -14,7 +14,7 @@ import type { AdmissionDecision, AdmissionRequest, LiveReader, Webhook } from '.
 import { targetOf } from '../../workload/cards/agent-cards.ts';
 import { rowOf } from '../../workload/kinds.ts';
 import { winnerOf } from '../../workload/precedence.ts';
-import { blockedEditWarnings } from './held-edit.ts';
+import { blockedEditWarnings } from './blocked-edit.ts';
 import { type ProtectionSources, runtimeWarnings } from './protection/gather.ts';
 import { agentCardRules, agentRuntimeRules, type Targeted, type ValidationRules } from './rules.ts';
 import { judgeResources } from './sidecar-resources.ts';

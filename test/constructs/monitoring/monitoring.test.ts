@@ -75,7 +75,7 @@ testRefusedProps('AgentPlatform', platform, [
   [{ monitoring: { labels: { release: 'kps' } } }, /monitoring\.labels: .*set monitoring\.prometheusOperator: true/],
   [{ monitoring: { prometheusOperator: true, labels: { 'a b': 'c' } } }, /monitoring\.labels: the key "a b"/],
   [{ monitoring: { prometheusOperator: true, runbookUrl: 'https://a.example/#b' } }, /monitoring\.runbookUrl/],
-  [{ monitoring: { scrapers: [{}] } }, /monitoring\.scrapers\[0\]: names nobody/],
+  [{ monitoring: { scrapers: [{}] } }, /monitoring\.scrapers\[0\]: selects nothing/],
   [{ monitoring: { scrapers: [] }, config: { networkPolicy: { scrapers: [] } } }, /monitoring\.scrapers: is also in/],
 ]);
 

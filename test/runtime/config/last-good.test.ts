@@ -157,7 +157,7 @@ test('a layer that is invalid from its creation sets nothing', () => {
   ]) {
     const { problems, fallbacks = [], effective } = started([now, ...none]);
     assert.deepEqual(problems, []);
-    assert.match(fallbacks.join(), /as if it were not there, since nothing good was there before$/);
+    assert.match(fallbacks.join(), /as if it were not there, because it has no earlier valid values$/);
     assert.deepEqual([effective.config.mtls.mode, effective.gates.globalEnabled], ['permissive', true]);
   }
   const first = started([defaults('mtls: {mode: strcit}')]);

@@ -67,14 +67,14 @@ for (const [text, path] of platformOnly) {
   test(`a namespace cannot set ${path}; the platform can`, () => {
     const found = problem(text, namespaceSource);
     assert.equal(found.path, path);
-    assert.match(found.message, /is the platform's alone; a namespace cannot set it/);
+    assert.match(found.message, /is a platform setting; a namespace cannot set it/);
     values(text);
   });
 }
 
 test('a namespace cannot set gates, in any spelling', () => {
   for (const text of ['featureGates: {globalEnabled: false}', 'globalEnabled: false', 'injectTools: true']) {
-    assert.match(problem(text, namespaceSource).message, /feature gates are the platform's alone/);
+    assert.match(problem(text, namespaceSource).message, /feature gates are platform settings/);
   }
 });
 
@@ -90,7 +90,7 @@ test('gates are parsed as strictly', () => {
     ['globalEnable: false', /did you mean globalEnabled\?/],
     [
       'spiffe: {volume: csi}',
-      /spiffe: is no feature gate; it belongs in key config.yaml of ConfigMap rossoctl-platform-config/,
+      /spiffe: is not a feature gate; it belongs in key config.yaml of ConfigMap rossoctl-platform-config/,
     ],
   ];
   for (const [text, expected] of sentences) {

@@ -24,7 +24,7 @@ const listed = 'oauthClients: { registrars: [{ url: "https://idp.example/", real
 const at = (url: string) => `identity: { url: "${url}", realm: agents, adminCredentialsSecret: theirs }`;
 
 test('a namespace names no registrar, neither in the list nor by identity.adminCredentialsSecret', () => {
-  assert.match(JSON.stringify(parsed('namespace', listed)), /oauthClients\.registrars.*is the platform's alone/);
+  assert.match(JSON.stringify(parsed('namespace', listed)), /oauthClients\.registrars.*is a platform setting/);
   assert.deepEqual(registrarsOf(layers('', at('https://theirs.example'))), []);
   const [implied] = registrarsOf(
     layers(at('https://idp.example').replace('theirs', 'ours'), at('https://theirs.example')),

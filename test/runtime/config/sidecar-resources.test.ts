@@ -75,5 +75,5 @@ test('admission refuses a new value outside the bounds, and only warns about a s
 
 test('a namespace cannot widen the bounds', () => {
   const parsed = parseConfig('sidecarResources: { max: { cpu: "8" } }', { ...source, layer: 'namespace' });
-  assert.match('message' in parsed ? parsed.message : '', /sidecarResources: is the platform's alone/);
+  assert.match('message' in parsed ? parsed.message : '', /sidecarResources: is a platform setting/);
 });

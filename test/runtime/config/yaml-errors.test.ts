@@ -5,23 +5,38 @@ import test from 'node:test';
 import { yamlValues } from '../../../runtime/cli/input/yaml-stream.ts';
 import { readYaml } from '../../../runtime/config/yaml-tree.ts';
 
-const after = (key: string) => `a no-break space (U+00A0) after \`${key}:\`; type an ordinary one`;
+const after = (key: string) => `a no-break space (U+00A0) after \`${key}:\`; replace it with an ordinary space`;
 const refused: readonly (readonly [what: string, text: string, line: number, message: string])[] = [
   ['after the first key', 'kind:\u00a0Pod\na: 1\n', 1, after('kind')],
   ['after the last key', 'a: 1\nkind:\u00a0Pod\n', 2, after('kind')],
   ['after the only key of a section', 'spec:\n  type:\u00a0agent\n', 2, after('type')],
   ['in an item of a list', 'env:\n- name:\u00a0a\n- name: b\n', 2, after('name')],
   ['in a section in brackets', 'metadata: {name:\u00a0a}\n', 1, after('name')],
-  ['before a key', 'a: 1\n\u00a0\u00a0name: a\n', 2, 'a no-break space (U+00A0) before `name`; type an ordinary one'],
-  ['before the colon', 'name\u00a0: a\n', 1, 'a no-break space (U+00A0) after `name`; take it away'],
-  ['a zero-width space', '\u200bname: a\n', 1, 'a zero-width space (U+200B) before `name`; type an ordinary one'],
-  ['a title', 'Platform settings\n\na:\n  b: 1\n', 1, '`Platform settings` is no `key: value`; begin a comment with #'],
-  ['a fence', '```yaml\na: 1\n', 1, 'take away the line with ```: it only marks where the text begins or ends'],
+  [
+    'before a key',
+    'a: 1\n\u00a0\u00a0name: a\n',
+    2,
+    'a no-break space (U+00A0) before `name`; replace it with an ordinary space',
+  ],
+  ['before the colon', 'name\u00a0: a\n', 1, 'a no-break space (U+00A0) after `name`; remove it'],
+  [
+    'a zero-width space',
+    '\u200bname: a\n',
+    1,
+    'a zero-width space (U+200B) before `name`; replace it with an ordinary space',
+  ],
+  [
+    'a title',
+    'Platform settings\n\na:\n  b: 1\n',
+    1,
+    '`Platform settings` is not `key: value`; begin a comment with #',
+  ],
+  ['a fence', '```yaml\na: 1\n', 1, 'remove the line with ```: it only marks where the text begins or ends'],
   [
     'a fence behind it',
     'a:\n  b: 1\n```\n',
     3,
-    'take away the line with ```: it only marks where the text begins or ends',
+    'remove the line with ```: it only marks where the text begins or ends',
   ],
 ];
 for (const [what, text, line, message] of refused) {

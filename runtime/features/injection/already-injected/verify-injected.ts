@@ -186,7 +186,8 @@ function containersDifference(
     const [found, second] = actual.filter((each) => each.name === name);
     const images = [config, compiledDefaults].map((each) => each.images[imageSettings[name]]);
     const expected = { container, variant: withoutEmptyVariables(others[at] ?? container), images };
-    const how = found === undefined || second !== undefined ? 'its number' : containerDifference(found, expected);
+    const how =
+      found === undefined || second !== undefined ? 'it must occur exactly once' : containerDifference(found, expected);
     if (how !== undefined) return `container ${name} is not as it is injected: ${how}`;
   }
   return undefined;

@@ -51,7 +51,7 @@ export function explicitWarnings(facts: InjectionFacts): readonly string[] {
 }
 
 const noPort =
-  'no container declares a TCP port, so envoy-proxy has nowhere to pass callers on to and answers 503 at its port rossoctl-in; declare the port of the application (ports.containerPort)';
+  'no container declares a TCP port, so envoy-proxy cannot forward inbound calls and answers 503 at its port rossoctl-in; declare the port of the application (ports.containerPort)';
 
 const sharedLoopback =
-  "the pod uses the host's network, where loopback is everybody's on the node, so envoy-proxy offers no proxy for the pod's own calls and no HTTP_PROXY is set: no tokens are exchanged; remove hostNetwork";
+  "the pod uses the host's network, where any process on the node could use a proxy on loopback. So envoy-proxy does not handle outbound calls, no HTTP_PROXY is set and no tokens are exchanged; remove hostNetwork";

@@ -48,8 +48,8 @@ for (const [what, peer] of accepted) {
 }
 
 const refused: readonly (readonly [rule: string, peer: unknown, below: string, part: string])[] = [
-  ['a peer that says nothing', {}, '', 'names nobody; write podSelector, namespaceSelector or ipBlock'],
-  ['ports of nobody', { ports: [{ port: 80 }] }, '', 'names nobody'],
+  ['a peer that says nothing', {}, '', 'selects nothing; write podSelector, namespaceSelector or ipBlock'],
+  ['ports of nobody', { ports: [{ port: 80 }] }, '', 'selects nothing'],
   ['selectors and addresses at once', { podSelector: {}, ipBlock: { cidr: '10.0.0.0/8' } }, '', 'make two entries'],
   ['the whole cluster by omission', { namespaceSelector: {} }, '.namespaceSelector', 'write podSelector: {} beside it'],
   [
@@ -93,30 +93,30 @@ const refused: readonly (readonly [rule: string, peer: unknown, below: string, p
     'has no key',
   ],
   ['no range', { ipBlock: {} }, '.ipBlock', 'has no cidr'],
-  ['an address without its prefix', { ipBlock: { cidr: '10.0.0.1' } }, '.ipBlock.cidr', 'no range of addresses'],
+  ['an address without its prefix', { ipBlock: { cidr: '10.0.0.1' } }, '.ipBlock.cidr', 'not a range of addresses'],
   ['a host’s bits', { ipBlock: { cidr: '10.0.0.1/8' } }, '.ipBlock.cidr', 'beyond its prefix; write /32'],
   [
     'a hole elsewhere',
     { ipBlock: { cidr: '10.0.0.0/8', except: ['11.0.0.0/16'] } },
     '.ipBlock.except[0]',
-    'no part of cidr',
+    'not within cidr',
   ],
   [
     'a hole that is all',
     { ipBlock: { cidr: '10.0.0.0/8', except: ['10.0.0.0/8'] } },
     '.ipBlock.except[0]',
-    'no part of cidr',
+    'not within cidr',
   ],
   [
     'an except entry that is not a CIDR range',
     { ipBlock: { cidr: '10.0.0.0/8', except: ['x'] } },
     '.ipBlock.except[0]',
-    'no range',
+    'not a range',
   ],
   ['no ports at all', { podSelector: {}, ports: [] }, '.ports', 'is empty; remove it for all ports'],
-  ['a port beyond the last', { podSelector: {}, ports: [{ port: 70_000 }] }, '.ports[0].port', '70000 is no port'],
-  ['a port in quotes', { podSelector: {}, ports: [{ port: '80' }] }, '.ports[0].port', 'no port'],
-  ['a section for a port', { podSelector: {}, ports: [{ port: { a: 1 } }] }, '.ports[0].port', 'no port'],
+  ['a port beyond the last', { podSelector: {}, ports: [{ port: 70_000 }] }, '.ports[0].port', '70000 is not a port'],
+  ['a port in quotes', { podSelector: {}, ports: [{ port: '80' }] }, '.ports[0].port', 'not a port'],
+  ['a section for a port', { podSelector: {}, ports: [{ port: { a: 1 } }] }, '.ports[0].port', 'not a port'],
   ['an end without a beginning', { podSelector: {}, ports: [{ endPort: 80 }] }, '.ports[0].endPort', 'needs a port'],
   [
     'an end before the beginning',
@@ -152,6 +152,6 @@ test('DNS peers are ordinary peers, but may not set ports', () => {
 test('only the platform may set DNS; a namespace may also set the agents’ peers', () => {
   const result = parsed({ dns: { profile: 'openshift' } }, namespaceSource);
   assert.ok(isProblem(result) && result.path === 'networkPolicy.dns', JSON.stringify(result));
-  assert.match(result.message, /the platform's alone/);
+  assert.match(result.message, /a platform setting/);
   assert.ok(!isProblem(parsed({ ingressFrom: [{ podSelector: {} }], verifiedEgress: 'agents' }, namespaceSource)));
 });

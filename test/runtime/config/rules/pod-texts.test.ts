@@ -93,7 +93,7 @@ test('a namespace cannot choose the mounted node folder, whatever the volume; fi
     const section = { spiffe: { socketPath: 'unix:///run/spire/agent.sock', ...volume } };
     const found = refusal(section, namespaceSource);
     assert.equal(found?.path, 'spiffe.socketPath');
-    assert.match(found?.message ?? '', /is the platform's alone; a namespace cannot set it/);
+    assert.match(found?.message ?? '', /is a platform setting; a namespace cannot set it/);
     for (const source of [platformSource, fileSource]) assert.equal(refusal(section, source), undefined);
   }
 });
@@ -138,13 +138,13 @@ const unfit: readonly (readonly [what: string, section: object, path: string, wo
     'a resource of no such name',
     { resources: { envoyProxy: { limits: { 'no such': '1' } } } },
     'resources.envoyProxy.limits',
-    /"no such" is no resource; must be cpu, memory/,
+    /"no such" is not a resource; must be cpu, memory/,
   ],
   [
     'a resource without a domain',
     { resources: { spiffeHelper: { requests: { gpu: '1' } } } },
     'resources.spiffeHelper.requests',
-    /"gpu" is no resource/,
+    /"gpu" is not a resource/,
   ],
 ];
 for (const [what, section, path, words] of unfit) {

@@ -21,7 +21,7 @@ test('anything else is refused, a private key included', () => {
     [certificate.slice(0, -20), /holds no certificate/],
     [`${certificate}${certificate.slice(0, -20)}`, /is cut off/],
     [certificate.replace(/\n.{20}/, '\n'), /certificate 1 cannot be read/],
-    [certificate.repeat(65), /holds 65 certificates; 64 may be/],
+    [certificate.repeat(65), /holds 65 certificates; at most 64 are allowed/],
   ];
   for (const [pem, said] of rows) assert.match(authoritiesProblem(pem) ?? '', said);
 });

@@ -12,7 +12,7 @@ const rows: readonly (readonly [what: string, pod: PodParts, warned?: RegExp])[]
   [
     'a probe by HTTPS',
     { container: { readinessProbe: https(8443) } },
-    /^container agent speaks HTTPS at port 8443, which its probes reach and callers do not.*inbound-ports-exclude/,
+    /^container agent serves HTTPS at port 8443\. Probes can reach it but callers cannot.*inbound-ports-exclude/,
   ],
   [
     'by the name of a port',
@@ -23,18 +23,18 @@ const rows: readonly (readonly [what: string, pod: PodParts, warned?: RegExp])[]
   [
     'three probes of one port',
     { container: { startupProbe: https(1), livenessProbe: https(1), readinessProbe: https('1') } },
-    /port 1,/,
+    /port 1\./,
   ],
   ['a name that no port has', { container: { readinessProbe: https('nothing') } }],
   [
     'a hook by HTTP',
     { container: { lifecycle: { preStop: { httpGet: { path: '/drain', port: 8080 } } } } },
-    /^container agent has a preStop hook that asks port 8080 without a token.*inbound-ports-exclude/,
+    /^container agent has a preStop hook that calls port 8080 without a token.*inbound-ports-exclude/,
   ],
   [
     'a hook by HTTPS',
     { container: { lifecycle: { postStart: { httpGet: { path: '/', port: 8443, scheme: 'HTTPS' } } } } },
-    /has a postStart hook that asks port 8443/,
+    /has a postStart hook that calls port 8443/,
   ],
   [
     'a hook at a port that is excluded',

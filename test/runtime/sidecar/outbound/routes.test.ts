@@ -141,7 +141,7 @@ const problems: readonly (readonly [text: string, expected: RegExp])[] = [
   ['[{"host":"a..b","audience":"x"}]', /^ROUTES\[0\]\.host: has an empty label/],
   ['[{"host":"a**","audience":"x"}]', /"\*\*" stands for whole labels/],
   ['[{"host":"**.a.**","audience":"x"}]', /may have "\*\*" once/],
-  ['[{"host":"[::1","audience":"x"}]', /^ROUTES\[0\]\.host: is no IPv6 address/],
+  ['[{"host":"[::1","audience":"x"}]', /^ROUTES\[0\]\.host: is not an IPv6 address/],
   ['[{"host":"a","audience":"x","tokenUrl":"idp/token"}]', /^ROUTES\[0\]\.tokenUrl: must be a URL/],
   ['[{"host":"a","audience":"x","tokenUrl":"https://u:secret@idp/"}]', /^ROUTES\[0\]\.tokenUrl: must not hold/],
 ];

@@ -80,7 +80,7 @@ test('a probe on a proxy port belongs to the application, with a warning if the 
   for (const [what, agent, warned] of misplaced) {
     const { decision } = judged({ pod: agentPod({ container: agent }) });
     assert.equal(decision.reason, 'Injected', what);
-    const says = `container agent is probed at port ${warned}, which is left to it, so the proxy has another `;
+    const says = `container agent is probed at port ${warned}, so the proxy uses another `;
     const found = (decision.warnings ?? []).map((warning) => warning.startsWith(says));
     assert.deepEqual(found, warned === undefined ? [] : [true], `${what}: ${decision.warnings?.join()}`);
   }

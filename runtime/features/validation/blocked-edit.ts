@@ -63,5 +63,5 @@ function podObstacle({ status }: AgentRuntime): string | undefined {
 function clientObstacle({ status }: AgentRuntime): string | undefined {
   const registered = conditionOf(status, 'ClientRegistered');
   if (registered === undefined || registered.status === 'True') return undefined;
-  return `the OAuth client cannot be changed now (ClientRegistered is ${registered.reason}), so callers keep what they were granted until that is mended`;
+  return `the OAuth client cannot be changed now (ClientRegistered is ${registered.reason}), so callers keep what they were granted until that is fixed`;
 }
