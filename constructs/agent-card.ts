@@ -31,8 +31,7 @@ export interface AgentCardProps extends AgentCardOverrides {
   readonly target: WorkloadTarget;
   /**
    * Name of the resource.
-   * @default the name that the operator would generate, such as `weather-deployment-card`, so this card replaces the
-   * generated one
+   * @default the name of the generated card, which this card then replaces: `weather-deployment-card`
    */
   readonly name?: string;
   /**

@@ -30,7 +30,7 @@ export function checkedProps(platform: Construct, given: AgentPlatformProps | Ag
   refuse(platform, keycloakViolations(given));
   const { image, namespace = install.namespace, watch = { kind: 'cluster' }, ...others } = effectiveProps(given);
   if (image === undefined)
-    throw refusal(platform, [{ path: 'images', message: 'names no image of the operator; set registry or operator' }]);
+    throw refusal(platform, [{ path: 'images', message: 'has no image for the operator; set registry or operator' }]);
   const props = { ...others, image, namespace, watch };
   refuse(platform, ruleViolations(props));
   return props;

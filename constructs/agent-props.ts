@@ -38,8 +38,7 @@ export interface AgentProps extends Scheduling {
   /**
    * Port of the pod to which the Service sends traffic. In mode `proxy-sidecar`, tokens are checked only on the
    * platform's `proxy.inboundPort`.
-   * @default `port`; the proxy's port if `runtime`, the namespace's defaults or the app's platform set the mode
-   * `proxy-sidecar`
+   * @default `port`, or the proxy's port if the app's settings select the mode `proxy-sidecar`
    */
   readonly targetPort?: number;
   /**

@@ -75,7 +75,7 @@ export const AgentPropsSchema = Type.Object({
  * The maximum length of a StatefulSet's name. Its pods get a label whose value is the name plus an 11-character suffix,
  * and a label value has at most 63 characters.
  */
-const longestStatefulSet = 52;
+const maxStatefulSetNameLength = 52;
 
 export interface AgentContext {
   readonly type: 'agent' | 'tool';
@@ -116,14 +116,14 @@ export function enrolmentViolations(props: Enrolment, type: AgentContext['type']
 /** The name must be valid for a Service and, for a StatefulSet, short enough. */
 export function agentNameViolations({ name, kind }: Pick<NamedAgentProps, 'name' | 'kind'>): readonly Violation[] {
   const malformed = violationsOf(Type.Object({ name: ServiceName }), { name });
-  if (malformed.length > 0 || kind !== 'StatefulSet' || name.length <= longestStatefulSet) return malformed;
-  const message = `has ${name.length} characters; a StatefulSet's name has at most ${longestStatefulSet}, or its pods cannot be made`;
+  if (malformed.length > 0 || kind !== 'StatefulSet' || name.length <= maxStatefulSetNameLength) return malformed;
+  const message = `has ${name.length} characters; a StatefulSet's name has at most ${maxStatefulSetNameLength}, or its pods cannot be created`;
   return [{ path: 'name', message }];
 }
 
 function userViolations({ user }: NamedAgentProps): readonly Violation[] {
   const choose = 'choose another number, for example 1000';
-  if (user === 0) return [{ path: 'user', message: `0 is root, as which no agent may run; ${choose}` }];
+  if (user === 0) return [{ path: 'user', message: `0 is root, and agents may not run as root; ${choose}` }];
   if (user !== compiledDefaults.proxy.uid) return [];
   return [{ path: 'user', message: `${user} is the proxy's own user, whose traffic is not captured; ${choose}` }];
 }
@@ -147,9 +147,9 @@ function cardViolations({ card = false, protocols }: Enrolment, type: 'agent' | 
     return refused(`${shown(card)} is not allowed; must be true, false, or a section such as { syncPeriod: '1m' }`);
   }
   if (card === false) return [];
-  if (type === 'tool') return refused('is for agents: a tool is never asked for a card; leave it out, or use Agent');
+  if (type === 'tool') return refused('is only for agents, because tools have no card; leave it out, or use Agent');
   if (protocols?.length !== 0) return [];
-  return refused('is fetched only from an agent with a protocol; name one in protocols, or leave that out for a2a');
+  return refused('needs a protocol, but protocols is empty; list one, or leave protocols out to use a2a');
 }
 
 function labelViolations(props: NamedAgentProps): readonly Violation[] {
@@ -159,7 +159,7 @@ function labelViolations(props: NamedAgentProps): readonly Violation[] {
       .filter((key) => Object.hasOwn(map, key))
       .map((key) => ({
         path: `${path}.${key}`,
-        message: `is the agent's name, by which its pods are selected; remove it, or set name`,
+        message: `is reserved for the agent's name, which selects its pods; remove the label, or set name`,
       })),
   );
 }

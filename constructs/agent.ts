@@ -59,7 +59,7 @@ abstract class EnrolledWorkload extends Construct {
   protected constructor(scope: Construct, id: string, type: EnrolledType, given: AgentProps | AgentWorkloadProps) {
     super(scope, id);
     const props = withoutUndefined({ ...given }) as typeof given;
-    const parts = 'workload' in props ? aroundWorkload(this, type, props) : fromImage(this, type, props);
+    const parts = 'workload' in props ? fromWorkload(this, type, props) : fromImage(this, type, props);
     this.name = parts.name;
     this.namespace = parts.namespace;
     this.workload = parts.workload;
@@ -134,13 +134,13 @@ function fromImage(scope: EnrolledWorkload, type: EnrolledType, { name: own, ...
   const workload = new AgentWorkload(scope, { ...key, labels, annotations: agentAnnotations(props) }, props, shape);
   workload.addDependency(...account);
   if (fromPod.length > 0) workload.merge(() => ({ spec: { containers: [{ name: containerName, env: fromPod }] } }));
-  const leadsTo = targetPort(scope, props.targetPort, shape.portName);
-  const spec = serviceSpec(agentSelector(props), props.port ?? defaultPort, leadsTo, shape);
+  const serviceTargetPort = targetPort(scope, props.targetPort, shape.portName);
+  const spec = serviceSpec(agentSelector(props), props.port ?? defaultPort, serviceTargetPort, shape);
   const service = newService(scope, { ...key, labels }, spec);
   return { ...key, workload, service, serviceAccountName: agentAccount(props) };
 }
 
-function aroundWorkload(scope: EnrolledWorkload, type: EnrolledType, props: AgentWorkloadProps): Parts {
+function fromWorkload(scope: EnrolledWorkload, type: EnrolledType, props: AgentWorkloadProps): Parts {
   const given = readGivenWorkload(props, type);
   if ('violations' in given) throw refusal(scope, given.violations);
   const { object: workload, name, selector, port } = given;

@@ -61,7 +61,7 @@ function placeholdersOf(root: IConstruct): Map<string, () => string | undefined>
   (root as App).resolvers.push({ resolve });
   // A placeholder without a value is reported by its workload's validation, so do not report it twice.
   const allHaveValues = () => [...values.values()].every((derive) => derive() !== undefined);
-  root.node.addValidation({ validate: () => (allHaveValues() ? leftOver(root) : []) });
+  root.node.addValidation({ validate: () => (allHaveValues() ? unresolvedPlaceholders(root) : []) });
   return values;
 }
 
@@ -69,7 +69,7 @@ function placeholdersOf(root: IConstruct): Map<string, () => string | undefined>
  * Reports objects that still contain a placeholder. This happens in keys, and in JSON patches, which cdk8s applies
  * after it resolves values.
  */
-function leftOver(root: IConstruct): string[] {
+function unresolvedPlaceholders(root: IConstruct): string[] {
   return root.node
     .findAll()
     .filter((each) => ApiObject.isApiObject(each) && JSON.stringify(each.toJson()).includes(prefix))

@@ -38,9 +38,11 @@ function collisionsIn(root: IConstruct): string[] {
   const collisions = [...grouped(objects, ({ identity }) => keyOf(identity)).values()].flatMap((same) =>
     same.slice(1, 2).map(({ identity }) => ({ identity, paths: same.map(({ path }) => path) })),
   );
-  const messages = [...grouped(collisions, ({ paths }) => listed(makersOf(paths))).values()].flatMap(sentence);
+  const messages = [...grouped(collisions, ({ paths }) => listed(duplicatedConstructs(paths))).values()].flatMap(
+    collisionMessage,
+  );
   const more = messages.length - maxListed;
-  return more > 0 ? [...messages.slice(0, maxListed), `and ${more} more are made twice`] : messages;
+  return more > 0 ? [...messages.slice(0, maxListed), `and ${more} more objects are defined more than once`] : messages;
 }
 
 /** Ignores the API version, which does not affect an object's identity. */
@@ -49,7 +51,7 @@ function keyOf({ apiVersion, kind, metadata }: Identity): string {
 }
 
 /** Strips the common suffix from the paths, which leaves the constructs that the user duplicated. */
-function makersOf(paths: readonly string[]): readonly string[] {
+function duplicatedConstructs(paths: readonly string[]): readonly string[] {
   const ids = paths.map((path) => path.split('/'));
   const shortest = Math.min(...ids.map(({ length }) => length));
   const differing = Array.from({ length: shortest }, (_, index) => index).find(
@@ -59,17 +61,19 @@ function makersOf(paths: readonly string[]): readonly string[] {
 }
 
 /** Reports all collisions between the same constructs in one message. */
-function sentence([first, ...others]: readonly Collision[]): readonly string[] {
+function collisionMessage([first, ...others]: readonly Collision[]): readonly string[] {
   if (first === undefined) return [];
   const { identity, paths } = first;
   const name = [identity.metadata?.namespace ?? [], identity.metadata?.name ?? ''].flat().join('/');
   const what = `${identity.kind} ${name}`;
   if (others.length === 0)
-    return [`${what} is made ${paths.length} times, by ${listed(paths)}: ${remedyFor(identity)}`];
+    return [`${what} is defined ${paths.length} times, by ${listed(paths)}: ${remedyFor(identity)}`];
   const count = others.length === 1 ? 'one more object' : `${others.length} more objects`;
-  const apart = 'remove all but one, or have each make its own under other names';
+  const apart = 'remove all but one, or give each a different name';
   const remedy = identity.kind === 'Namespace' ? remedyFor(identity) : apart;
-  return [`${what} and ${count} are made ${paths.length} times, by ${listed(makersOf(paths))}: ${remedy}`];
+  return [
+    `${what} and ${count} are defined ${paths.length} times, by ${listed(duplicatedConstructs(paths))}: ${remedy}`,
+  ];
 }
 
 function listed(paths: readonly string[]): string {
@@ -78,6 +82,6 @@ function listed(paths: readonly string[]): string {
 
 function remedyFor({ kind }: Identity): string {
   return kind === 'Namespace'
-    ? 'let one of them make it, and set create: false (AgentPlatform: createNamespace: false) on the others'
-    : 'give each another name (prop name), or remove all but one';
+    ? 'let only one of them create it, and set create: false (AgentPlatform: createNamespace: false) on the others'
+    : 'give each a different name (prop name), or remove all but one';
 }

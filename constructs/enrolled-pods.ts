@@ -49,6 +49,6 @@ export function proxyPortOf(pods: EnrolledPods): number | undefined {
   const { spec, mode, inboundPort, optsOut } = pods;
   // If an agent sets the mode itself, its Service always targets the proxy, even while a feature gate turns injection
   // off.
-  const insists = spec.type === 'agent' && spec.authBridgeMode !== undefined && !optsOut;
-  return mode === 'proxy-sidecar' && (insists || getsProxy(pods)) ? inboundPort : undefined;
+  const setsModeItself = spec.type === 'agent' && spec.authBridgeMode !== undefined && !optsOut;
+  return mode === 'proxy-sidecar' && (setsModeItself || getsProxy(pods)) ? inboundPort : undefined;
 }

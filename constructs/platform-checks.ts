@@ -23,7 +23,7 @@ export interface PlatformView extends IConstruct {
   watches(namespace: string): boolean;
 }
 
-interface Demand {
+interface NamespaceUse {
   /** What the construct does, as a verb phrase for the message. */
   readonly what: string;
   /** Undefined if it is chosen when the manifest is applied. */
@@ -39,9 +39,9 @@ interface Demand {
 export function unservedConstructs(platform: PlatformView, all: readonly PlatformView[]): readonly string[] {
   return platform.node.root.node.findAll().flatMap((construct) => {
     const { path } = construct.node;
-    const demand = demandOf(construct);
-    if (demand?.namespace === undefined) return [];
-    const { what, namespace, instead } = demand;
+    const use = namespaceUseOf(construct);
+    if (use?.namespace === undefined) return [];
+    const { what, namespace, instead } = use;
     if (namespace === platform.namespace) {
       const own = `the operator's own namespace ${namespace}, where no pod is ever injected`;
       return instead === undefined ? [] : [`${path} ${what} ${own}: ${instead}`];
@@ -59,13 +59,13 @@ export function strictWithoutIdentity(
   gates: Partial<FeatureGates> | undefined,
 ): readonly string[] {
   return platform.node.root.node.findAll().flatMap((construct) => {
-    const { path, message } = strictDemandOf(construct, gates) ?? {};
+    const { path, message } = strictViolationOf(construct, gates) ?? {};
     const { namespace = '' } = construct as { readonly namespace?: string };
     return path === undefined || !platform.watches(namespace) ? [] : [`${construct.node.path} ${path}: ${message}`];
   });
 }
 
-function strictDemandOf(construct: IConstruct, gates: Partial<FeatureGates> | undefined): Violation | undefined {
+function strictViolationOf(construct: IConstruct, gates: Partial<FeatureGates> | undefined): Violation | undefined {
   if (construct instanceof NamespaceDefaults) return below('config', strictViolations(construct.config, gates))[0];
   if (!(construct instanceof AgentRuntime)) return undefined;
   const { spec } = construct.apiObject.toJson() as { readonly spec: { readonly mtlsMode?: string } };
@@ -73,15 +73,15 @@ function strictDemandOf(construct: IConstruct, gates: Partial<FeatureGates> | un
   return { path: 'mtlsMode', message: strictProblem('mtlsMode: permissive') };
 }
 
-function demandOf(construct: IConstruct): Demand | undefined {
+function namespaceUseOf(construct: IConstruct): NamespaceUse | undefined {
   if (construct instanceof NamespaceDefaults) {
     const { namespace } = construct;
     return { what: 'sets defaults for', namespace, instead: 'set config of the AgentPlatform' };
   }
-  if (construct instanceof AgentNamespace) return { what: 'makes agents welcome in', namespace: construct.name };
+  if (construct instanceof AgentNamespace) return { what: 'is an AgentNamespace for', namespace: construct.name };
   if (construct instanceof AgentRuntime || construct instanceof AgentCard) {
     const { targetRef, namespace } = construct;
-    const what = construct instanceof AgentRuntime ? 'enrols' : 'keeps the card of';
+    const what = construct instanceof AgentRuntime ? 'enrols' : 'declares the card of';
     return { what: `${what} ${targetRef.kind} ${targetRef.name} in`, namespace, instead: 'choose another' };
   }
   return undefined;

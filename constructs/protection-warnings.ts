@@ -30,7 +30,7 @@ export function protectionWarnings(
 const synthesized = new WeakMap<object, readonly KubeObject[]>();
 
 /** Returns the app's Services and Namespaces as JSON. The result is cached per `pass`, so all workloads share it. */
-function surroundings({ node }: IConstruct, pass: object): readonly KubeObject[] {
+function servicesAndNamespaces({ node }: IConstruct, pass: object): readonly KubeObject[] {
   const objects =
     synthesized.get(pass) ??
     node.root.node
@@ -44,7 +44,7 @@ function surroundings({ node }: IConstruct, pass: object): readonly KubeObject[]
 
 /** Returns the labels of the workload's Namespace, or undefined if this app does not create it. */
 function namespaceLabels(runtime: RuntimeConstruct, pass: object) {
-  const found = surroundings(runtime, pass).find(
+  const found = servicesAndNamespaces(runtime, pass).find(
     ({ kind, metadata }) => kind === 'Namespace' && metadata.name === runtime.namespace,
   );
   return found && (found.metadata.labels ?? {});
@@ -58,7 +58,7 @@ function bypassOf(runtime: RuntimeConstruct, pods: EnrolledPods, pass: object): 
   if (mode !== 'proxy-sidecar' || !mayGetProxy || listOf(recordAt(template, ['spec'])['containers']).length === 0)
     return undefined;
   const pod = template as unknown as PodShape;
-  const selecting = surroundings(runtime, pass)
+  const selecting = servicesAndNamespaces(runtime, pass)
     .filter((each): each is Service => each.kind === 'Service' && each.metadata.namespace === runtime.namespace)
     .filter(({ spec }) => {
       const pairs = Object.entries(spec?.selector ?? {});

@@ -4,7 +4,7 @@ import { ApiObject } from 'cdk8s';
 import { Construct, type IConstruct } from 'constructs';
 import { targetKindOf, targetKinds } from '../runtime/api/kinds.ts';
 import { annotations, labels, managedBy } from '../runtime/api/names.ts';
-import { labelPlaces } from './admission-policies/label-places.ts';
+import { labelFields } from './admission-policies/label-fields.ts';
 import { chosenNamespaceViolations } from './chosen-namespace.ts';
 import { recordAt } from './pods-in-object.ts';
 import { refuse } from './props/refusal.ts';
@@ -95,7 +95,7 @@ export function protocolProblem(target: WorkloadTarget): readonly string[] {
 /** Reports each label or annotation on the workload or its templates that only the operator may set. */
 function reservedKeyProblems(workload: ApiObject): readonly string[] {
   const json: unknown = workload.toJson();
-  return labelPlaces.flatMap(({ where, path }) => {
+  return labelFields.flatMap(({ where, path }) => {
     const maps = [recordAt(json, path), recordAt(json, [...path.slice(0, -1), 'annotations'])];
     return reserved
       .filter(([key, value]) => maps.some((map) => (value === undefined ? key in map : map[key] === value)))

@@ -89,11 +89,11 @@ const noPlatform: Violation = {
   path: 'platform',
   message: "must be a Platform, or Platform.fromStack('PROJECT/STACK'); an Output of one is not supported",
 };
-const Place = Type.Object({ namespace: NamespaceName });
+const NamespaceArg = Type.Object({ namespace: NamespaceName });
 
 function workloadApp(kind: Kind, id: string, args: PlainArgs) {
   const { platform, secretEnv = {}, namespace, ...given } = args;
-  const malformed = [...propViolations(Place, { namespace }), ...secretEnvViolations(args)];
+  const malformed = [...propViolations(NamespaceArg, { namespace }), ...secretEnvViolations(args)];
   if (malformed.length > 0) throw invalid(malformed);
   const app = new App();
   if (platform !== undefined) new ExternalPlatform(app, 'Platform', externalPlatformProps(platform));
@@ -112,8 +112,8 @@ function workloadApp(kind: Kind, id: string, args: PlainArgs) {
     props as constructs.AgentProps,
   );
   addSecret(workload, secretEnv);
-  const unfit = platform === undefined ? [] : platformViolations(kind, args, platform);
-  if (unfit.length > 0) throw invalid(unfit);
+  const violations = platform === undefined ? [] : platformViolations(kind, args, platform);
+  if (violations.length > 0) throw invalid(violations);
   const clientId = platform?.clientAuth === undefined ? undefined : workload.clientId;
   return { app, outputs: { url: workload.url, clientId } };
 }

@@ -62,7 +62,7 @@ export function exposedSecrets(args: unknown): readonly Violation[] {
 /** Validates `secretEnv`. The messages never include a value. */
 export function secretEnvViolations({ env, secretEnv = {} }: WithVariables): readonly Violation[] {
   if (!isPlain(secretEnv))
-    return [{ path: 'secretEnv', message: 'must be a section with a text or an Output for each variable' }];
+    return [{ path: 'secretEnv', message: 'must be an object with a string or an Output for each variable' }];
   const problemOf = (name: string, value: unknown) => {
     if (member(env, name) !== undefined) return 'is also in env; keep only one of the two';
     return typeof value === 'string' ? undefined : 'must be text';

@@ -37,6 +37,6 @@ export function mapAt(object: 'object' | 'oldObject', path: readonly string[]): 
 export function isNoneOf(accounts: readonly OperatorAccount[]): string {
   const names = accounts.map((each) => `system:serviceaccount:${each.namespace}:${each.serviceAccountName}`);
   const users = [...new Set(names)].map(celString);
-  const asks = 'request.userInfo.username';
-  return users.length === 1 ? `${asks} != ${users.join()}` : `!(${asks} in [${users.join(', ')}])`;
+  const username = 'request.userInfo.username';
+  return users.length === 1 ? `${username} != ${users.join()}` : `!(${username} in [${users.join(', ')}])`;
 }

@@ -10,7 +10,7 @@ import { annotations, labels, nameOfInstance, policies } from '../../runtime/api
 import type { OperatorAccount } from '../platform/installs.ts';
 import type { WatchedNamespaces } from '../platform/watched-namespaces.ts';
 import { celString, valueAt } from './cel.ts';
-import { type LabelPlace, podAnnotationPaths, workloadResources } from './label-places.ts';
+import { type LabelField, podAnnotationPaths, workloadResources } from './label-fields.ts';
 import { OperatorLabelPolicy } from './operator-label.ts';
 
 /** Props of a policy that each install has for its own namespaces. */
@@ -56,7 +56,7 @@ export class LabelProtection extends OperatorLabelPolicy {
       ],
       message: `${labels.type} is set by the operator alone: create an AgentRuntime`,
       mayAdd: 'variables.isWhole',
-      variables: [...wholeVariables, originsVariable, targetVariable],
+      variables: [...enrolledVariables, originsVariable, targetVariable],
       messageAt,
     });
   }
@@ -76,7 +76,7 @@ function isCopier({ resource, account }: Copier): string {
  * This is safe because the enrolment webhook has already checked the workload. If the webhook was down, the controller
  * checks it later. See "Workloads are enrolled as they are created" in docs/decisions.
  */
-const wholeVariables = [
+const enrolledVariables = [
   { name: 'hash', expression: onTemplates(annotations.configHash) },
   {
     name: 'isWhole',
@@ -118,12 +118,12 @@ const targetVariable = {
     ' + "; where there is one already, leave the label out here"',
     ` : request.kind.kind in ${targets} ? "this " + request.kind.kind`,
     ' : "the workload that owns this " + request.kind.kind',
-    ` + "; only a ${anyTargetKind} can be enrolled, so what nothing owns has to become one of these"`,
+    ` + "; only a ${anyTargetKind} can be enrolled, so an object without an owner must be replaced by one of these"`,
   ].join(''),
 };
 
 /** Returns the CEL expression for the error message, which names the label's value, its field and the fix. */
-function messageAt({ id, where }: LabelPlace): string {
+function messageAt({ id, where }: LabelField): string {
   const asked = `string(variables.${id}[0])`;
   const first = [
     `"the label ${labels.type}=" + ${asked} + " on the ${where} may not be set by hand: create an AgentRuntime`,

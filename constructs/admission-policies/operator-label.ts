@@ -5,7 +5,7 @@ import type { Construct } from 'constructs';
 import type { OperatorAccount } from '../platform/installs.ts';
 import { AdmissionPolicy } from './admission-policy.ts';
 import { hasKey, isNoneOf, valueAt } from './cel.ts';
-import { type LabelPlace, labelPlaces, type ProtectedResources } from './label-places.ts';
+import { type LabelField, labelFields, type ProtectedResources } from './label-fields.ts';
 
 /** The settings of one label policy. */
 export interface OperatorLabel {
@@ -32,7 +32,7 @@ export interface OperatorLabel {
    * Returns a CEL expression for the error message about one label field. It may use the entries of `variables`, and
    * the variables `<id>` and `<id>Before`, which hold the label's new and old value.
    */
-  messageAt(place: LabelPlace): string;
+  messageAt(field: LabelField): string;
 }
 
 /**
@@ -63,24 +63,24 @@ function policySpec(account: OperatorAccount, policy: OperatorLabel): Readonly<R
       })),
     },
     matchConditions: [
-      { name: 'carries-the-label', expression: labelPlaces.map(({ path }) => hasKey(path, label)).join(' || ') },
+      { name: 'carries-the-label', expression: labelFields.map(({ path }) => hasKey(path, label)).join(' || ') },
       { name: 'is-not-the-operator', expression: Lazy.any({ produce: () => isNoneOf(operators()) }) },
       ...exceptions,
     ],
     variables: [
-      ...labelPlaces.flatMap(({ id, path }) => [
+      ...labelFields.flatMap(({ id, path }) => [
         { name: id, expression: valueAt('object', path, label) },
         { name: `${id}Before`, expression: `oldObject == null ? [] : ${valueAt('oldObject', path, label)}` },
       ]),
       ...variables,
     ],
-    validations: labelPlaces.map((place) => ({
+    validations: labelFields.map((field) => ({
       expression: [
-        `variables.${place.id} == []`,
-        `variables.${place.id} == variables.${place.id}Before`,
-        ...(mayAdd === undefined ? [] : [`variables.${place.id}Before == [] && ${mayAdd}`]),
+        `variables.${field.id} == []`,
+        `variables.${field.id} == variables.${field.id}Before`,
+        ...(mayAdd === undefined ? [] : [`variables.${field.id}Before == [] && ${mayAdd}`]),
       ].join(' || '),
-      messageExpression: policy.messageAt(place),
+      messageExpression: policy.messageAt(field),
       message,
       reason: 'Forbidden',
     })),

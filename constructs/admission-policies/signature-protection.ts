@@ -3,7 +3,7 @@
 import type { Construct } from 'constructs';
 import { labels, policies } from '../../runtime/api/names.ts';
 import type { OperatorAccount } from '../platform/installs.ts';
-import { type LabelPlace, podResources, workloadResources } from './label-places.ts';
+import { type LabelField, podResources, workloadResources } from './label-fields.ts';
 import { OperatorLabelPolicy } from './operator-label.ts';
 
 export interface SignatureProtectionProps extends OperatorAccount {
@@ -34,7 +34,7 @@ export class SignatureProtection extends OperatorLabelPolicy {
 }
 
 /** Returns the CEL expression for the error message, which names the label's value, its field and the fix. */
-function messageAt({ id, where }: LabelPlace): string {
+function messageAt({ id, where }: LabelField): string {
   const label = `"the label ${labels.signatureVerified}=" + string(variables.${id}[0])`;
   return `${label} + " on the ${where} may not be set by hand: leave it out, the operator sets it on pods whose signature it has verified"`;
 }

@@ -7,7 +7,7 @@ import { Construct } from 'constructs';
 import { bundledKeycloak, keycloakPodLabels, realmStatus } from '../../runtime/api/bundled-keycloak.ts';
 import { configMaps } from '../../runtime/api/names.ts';
 import { instanceLabels, type PlatformObject, platformObject } from '../platform/platform-objects.ts';
-import { keycloakPodSpec, type OperatorFacts } from './pod.ts';
+import { keycloakPodSpec, type OperatorPodSettings } from './pod.ts';
 import { type Json, servedPort } from './server-container.ts';
 import type { KeycloakSettings } from './settings.ts';
 
@@ -48,7 +48,7 @@ const callerRules = [
 export class BundledKeycloak extends Construct {
   readonly #keycloak: KeycloakSettings;
 
-  constructor(scope: Construct, id: string, keycloak: KeycloakSettings, operator: OperatorFacts) {
+  constructor(scope: Construct, id: string, keycloak: KeycloakSettings, operator: OperatorPodSettings) {
     super(scope, id);
     this.#keycloak = keycloak;
     const subjects = [{ kind: 'ServiceAccount', name, namespace: keycloak.namespace }];
@@ -89,7 +89,7 @@ export class BundledKeycloak extends Construct {
     this.#add('caller-role', `${rbac}/v1`, 'Role', { name: caller, content: { rules: callerRules } });
   }
 
-  #deploymentSpec(operator: OperatorFacts): Json {
+  #deploymentSpec(operator: OperatorPodSettings): Json {
     const { form, replicas = 1 } = this.#keycloak;
     const labels = { 'app.kubernetes.io/part-of': 'rossoctl', ...keycloakPodLabels, [formLabel]: form };
     return {

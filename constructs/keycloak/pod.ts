@@ -17,7 +17,7 @@ import {
 import type { KeycloakSettings } from './settings.ts';
 
 /** The settings that Keycloak's pod shares with the operator's pod. */
-export interface OperatorFacts extends Pick<Scheduling, 'nodeSelector' | 'tolerations'> {
+export interface OperatorPodSettings extends Pick<Scheduling, 'nodeSelector' | 'tolerations'> {
   readonly image: string;
   readonly imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never';
   readonly imagePullSecrets?: readonly string[];
@@ -29,7 +29,7 @@ export interface OperatorFacts extends Pick<Scheduling, 'nodeSelector' | 'tolera
  * Returns a pod spec that meets the Pod Security level "restricted". The ServiceAccount token stays mounted, because
  * Keycloak uses it to read the cluster's signing keys.
  */
-export function keycloakPodSpec(keycloak: KeycloakSettings, operator: OperatorFacts): Json {
+export function keycloakPodSpec(keycloak: KeycloakSettings, operator: OperatorPodSettings): Json {
   const { imagePullSecrets = [], nodeSelector, tolerations, priorityClassName } = operator;
   const fsGroup = keycloak.form === 'development' && (keycloak.storage?.fsGroup ?? 1000);
   const realmHealth = { name: 'realm-health', containerPort: bundledKeycloak.ports.realmHealth, protocol: 'TCP' };
@@ -66,7 +66,7 @@ const spread = ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'].map((to
   labelSelector: { matchLabels: keycloakPodLabels },
 }));
 
-function setupContainer(step: 'init' | 'realm', keycloak: KeycloakSettings, operator: OperatorFacts): Json {
+function setupContainer(step: 'init' | 'realm', keycloak: KeycloakSettings, operator: OperatorPodSettings): Json {
   const { form, url, realm, ca = '', caller } = keycloak;
   const setup: RealmSetup = { form, url, realm, ca, operator: operator.serviceAccountName, caller };
   return {

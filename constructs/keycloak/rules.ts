@@ -75,7 +75,7 @@ function optionViolations({ options = {}, database }: KeycloakSettings): readonl
   return Object.keys(options).flatMap((name) => {
     const path = `options.${name}`;
     if (!/^[a-z][-a-z0-9]*$/.test(name))
-      return [{ path, message: 'is no name of an option; write it as on the command line, such as proxy-headers' }];
+      return [{ path, message: 'is not a valid option name; write it as on the command line, such as proxy-headers' }];
     const isManaged = managedOption.test(name) || (name === 'db-url-properties' && database?.caSecret !== undefined);
     if (isManaged) return [{ path, message: 'is set by the platform, from the other props of keycloak; leave it out' }];
     const isSecret = /-(password|secret)$/.test(name);

@@ -19,7 +19,7 @@ export interface Alert {
    * Marks an operator alert whose `expr` returns an agent's `namespace` label. Other operator alerts get the operator's
    * namespace.
    */
-  readonly isOfAgent?: true;
+  readonly hasAgentNamespace?: true;
 }
 
 const own = 'install="$install"';
@@ -30,7 +30,7 @@ export const operatorAlerts: readonly Alert[] = [
     expr: `absent(rossoctl_build_info{${own}})`,
     for: '5m',
     severity: 'critical',
-    summary: 'No replica of the operator answers Prometheus; without one, no agent pod can start.',
+    summary: 'No replica of the operator responds to Prometheus. Agent pods cannot start while the operator is down.',
     action: 'Run kubectl -n $install describe pods.',
   },
   {
@@ -47,7 +47,7 @@ export const operatorAlerts: readonly Alert[] = [
     for: '2m',
     severity: 'critical',
     summary:
-      '{{ with $labels.name }}The webhook configuration {{ . }} is absent or wrong{{ else }}The API server cannot reach the webhooks{{ end }}.',
+      '{{ with $labels.name }}The webhook configuration {{ . }} is missing or wrong{{ else }}The API server cannot reach the webhooks{{ end }}.',
     action: 'Run rossoctl doctor.',
   },
   {
@@ -55,7 +55,7 @@ export const operatorAlerts: readonly Alert[] = [
     expr: `sum by (webhook) (rate(controller_runtime_webhook_requests_total{${own},code=~"5.."}[3m])) > 0`,
     for: '5m',
     severity: 'critical',
-    summary: 'The webhook {{ $labels.webhook }} fails to decide.',
+    summary: 'The webhook {{ $labels.webhook }} is returning errors.',
     action: 'Search the operator\'s log for "admission review failed".',
   },
   {
@@ -64,7 +64,7 @@ export const operatorAlerts: readonly Alert[] = [
     expr: `min(rossoctl_webhook_certificate_expiry_seconds{${own}}) < 20 * 86400`,
     for: '1h',
     severity: 'warning',
-    summary: "The webhooks' certificate ends in {{ $value | humanizeDuration }}.",
+    summary: "The webhooks' certificate expires in {{ $value | humanizeDuration }}.",
     action: 'Run rossoctl doctor.',
   },
   {
@@ -73,7 +73,7 @@ export const operatorAlerts: readonly Alert[] = [
     for: '5m',
     severity: 'warning',
     summary:
-      '{{ with $labels.file }}The file {{ . }} is invalid{{ else }}The configuration of {{ $value }} pods is held back{{ end }}; the last good one stays in force.',
+      '{{ with $labels.file }}The file {{ . }} is invalid{{ else }}The configuration of {{ $value }} pods is held back{{ end }}; the last valid configuration stays in effect.',
     action: 'Run rossoctl status -A.',
   },
   {
@@ -81,7 +81,7 @@ export const operatorAlerts: readonly Alert[] = [
     expr: `max by (kind, name) (rossoctl_installation_fault{${own}}) > 0`,
     for: '5m',
     severity: 'warning',
-    summary: '{{ $labels.kind }} {{ $labels.name }} is absent, outdated or left by another install.',
+    summary: '{{ $labels.kind }} {{ $labels.name }} is missing, outdated or left over from another install.',
     action: 'Run rossoctl doctor.',
   },
   {
@@ -97,9 +97,9 @@ export const operatorAlerts: readonly Alert[] = [
     expr: `max by (namespace, agentruntime) (rossoctl_pods_without_sidecars{${own}}) > 0`,
     for: '15m',
     severity: 'warning',
-    summary: '{{ $value }} pods of {{ $labels.namespace }}/{{ $labels.agentruntime }} take calls without a token.',
+    summary: '{{ $value }} pods of {{ $labels.namespace }}/{{ $labels.agentruntime }} accept calls without a token.',
     action: 'Run rossoctl status -n {{ $labels.namespace }}, which says whether the pods can be replaced now.',
-    isOfAgent: true,
+    hasAgentNamespace: true,
   },
   {
     name: 'RolloutStuck',
@@ -107,7 +107,7 @@ export const operatorAlerts: readonly Alert[] = [
     expr: `sum(rossoctl_rollout_waiting{${own}} > 0 and changes(rossoctl_rollout_waiting{${own}}[15m]) == 0)`,
     for: '15m',
     severity: 'warning',
-    summary: '{{ $value }} workloads wait for a restart, and the queue does not move.',
+    summary: '{{ $value }} workloads wait for a restart, and the queue is not moving.',
     action: 'Check rollout.paused in the platform configuration.',
   },
   {
@@ -187,7 +187,7 @@ export const sidecarAlerts: readonly Alert[] = [
     expr: `${byAgent('sum', rate('rossoctl_sidecar_token_fetches_total', 'result=~"unavailable|misconfigured"', '3m'), 'result')} > 0`,
     for: '5m',
     severity: 'warning',
-    summary: `${agent} gets no tokens for its calls: {{ $labels.result }}.`,
+    summary: `${agent} cannot get tokens for its calls: {{ $labels.result }}.`,
     action: readLog,
   },
   {
@@ -195,7 +195,7 @@ export const sidecarAlerts: readonly Alert[] = [
     expr: `${byAgent('min', `(rossoctl_sidecar_svid_expiry_seconds{${own}} != 0)`)} < 600`,
     for: '1m',
     severity: 'critical',
-    summary: `The SPIFFE identity of ${agent} ends within ten minutes, or has ended.`,
+    summary: `The SPIFFE identity of ${agent} expires within ten minutes, or has expired.`,
     action: "Check the SPIRE server, and the SPIRE agent on the pod's node.",
   },
   {
@@ -211,7 +211,7 @@ export const sidecarAlerts: readonly Alert[] = [
     expr: `${byAgent('sum', `increase(rossoctl_sidecar_discovery_responses_total{${own},result="refused"}[15m])`, 'type')} > 0`,
     for: '0m',
     severity: 'warning',
-    summary: `Envoy has refused a {{ $labels.type }} in a pod of ${agent}.`,
+    summary: `Envoy has rejected a {{ $labels.type }} in a pod of ${agent}.`,
     action: readLog,
   },
   {
@@ -219,7 +219,7 @@ export const sidecarAlerts: readonly Alert[] = [
     expr: `histogram_quantile(0.99, ${byAgent('sum', `rate(rossoctl_sidecar_decision_seconds_bucket{${own}}[5m])`, 'direction', 'le')}) > 1`,
     for: '10m',
     severity: 'warning',
-    summary: `The sidecar of ${agent} holds one in a hundred {{ $labels.direction }} calls for over a second.`,
+    summary: `The sidecar of ${agent} delays 1% of {{ $labels.direction }} calls for over a second.`,
     action: "Check the identity provider's latency, and whether the container envoy-proxy is throttled.",
   },
   {

@@ -24,7 +24,9 @@ export function ruleGroups(install: string, runbookUrl?: string) {
   };
   // An AlertmanagerConfig receives only alerts whose `namespace` label is its own namespace, so operator alerts need
   // that label. Alerts about an agent already have it, and a label on the rule would overwrite it.
-  const operatorRules = operatorAlerts.map((alert) => ruleOf(alert, alert.isOfAgent ? {} : { namespace: install }));
+  const operatorRules = operatorAlerts.map((alert) =>
+    ruleOf(alert, alert.hasAgentNamespace ? {} : { namespace: install }),
+  );
   const recorded = { ...podAgent, expr: filled(podAgent.expr) };
   return [
     { name: monitoringNames.operator, rules: operatorRules },

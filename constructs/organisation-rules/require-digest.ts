@@ -29,7 +29,7 @@ export class RequireDigest extends OrganisationRule {
     const { kind, name } = construct;
     const object = construct.toJson() as PlainObject;
     const images = [...podsOf(object).flatMap(imagesOf), ...configured(object)];
-    return images.filter(isLoose).map(({ where, image }) => `${kind} ${name}, ${where}: ${sentence(image)}`);
+    return images.filter(isUnpinned).map(({ where, image }) => `${kind} ${name}, ${where}: ${sentence(image)}`);
   }
 }
 
@@ -38,7 +38,7 @@ interface ImageAt {
   readonly image: string | undefined;
 }
 
-const isLoose = ({ image }: ImageAt) => image === undefined || !byDigest.test(image);
+const isUnpinned = ({ image }: ImageAt) => image === undefined || !byDigest.test(image);
 
 function sentence(image: string | undefined): string {
   if (image === undefined) return 'no image is given: write REGISTRY/NAME@sha256:<64 hex digits>';

@@ -106,8 +106,8 @@ function annotationBreaches({ path, annotations }: PodAt): readonly Breach[] {
   return Object.entries(annotations)
     .filter(([key, value]) => {
       const profile = textOf(value) ?? '';
-      const isOurs = key.startsWith('container.apparmor.security.beta.kubernetes.io/');
-      return isOurs && !/^(|runtime\/default|localhost\/.*)$/s.test(profile);
+      const isAppArmor = key.startsWith('container.apparmor.security.beta.kubernetes.io/');
+      return isAppArmor && !/^(|runtime\/default|localhost\/.*)$/s.test(profile);
     })
     .map(([key, value]) => ({
       rule: 'AppArmor',
@@ -119,10 +119,10 @@ function annotationBreaches({ path, annotations }: PodAt): readonly Breach[] {
 function neededBreaches(row: NeededField, pod: PodAt): readonly Breach[] {
   const { rule, path: field, has, byPod, linuxOnly, remedy } = row;
   if (linuxOnly && recordOf(pod.spec['os'])['name'] === 'windows') return [];
-  const says = (root: ValueAt) => has(valuesAt(root, field)[0]?.value);
-  if (byPod && says(rootOf(pod))) return [];
+  const hasField = (root: ValueAt) => has(valuesAt(root, field)[0]?.value);
+  if (byPod && hasField(rootOf(pod))) return [];
   return containersOf(pod)
-    .filter((root) => !says(root))
+    .filter((root) => !hasField(root))
     .map((root) => {
       const value = valuesAt(root, field)[0]?.value;
       const found = value === undefined ? 'is missing' : `${JSON.stringify(value)} is not enough`;

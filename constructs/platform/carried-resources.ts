@@ -56,7 +56,7 @@ export function offerToPlatform(resource: ApiObject, workload: ApiObject | undef
  * The maximum size of the copy. Client-side `kubectl apply` stores the whole object in an annotation, and annotations
  * are limited to 256 KiB.
  */
-const mostBytes = 128 * 1024;
+const maxBytes = 128 * 1024;
 
 /**
  * Creates the ConfigMap and the roles that allow the operator to create the resources in it. Neither is created for an
@@ -110,9 +110,7 @@ export class CarriedResources extends Construct {
         return canBeCarried(object) ? [{ object, isGated: hasSchedulingGate(workload?.toJson()) }] : [];
       });
     const data = carriedData({ mode: 'fallback', resources });
-    return Buffer.byteLength(JSON.stringify(data)) > mostBytes
-      ? carriedData({ mode: 'fallback', resources: [] })
-      : data;
+    return Buffer.byteLength(JSON.stringify(data)) > maxBytes ? carriedData({ mode: 'fallback', resources: [] }) : data;
   }
 
   /** Creates a role and its binding in `namespace`, or cluster-wide if `namespace` is undefined. */

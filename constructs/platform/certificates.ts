@@ -14,7 +14,7 @@ const component = 'certificates';
 const api = 'cert-manager.io/v1';
 const tenYears = '87600h';
 /** Maximum length of a common name (RFC 5280 appendix A.1). */
-const longestName = 64;
+const maxCommonNameLength = 64;
 
 /**
  * The Certificate that the operator mounts, signed by a dedicated CA. Renewing it therefore changes no `caBundle`, and
@@ -34,7 +34,7 @@ export class CertManagerCertificate extends Construct {
     object('issuer', 'Issuer', selfSigned, { selfSigned: {} });
     object('authority', 'Certificate', authority, {
       isCA: true,
-      commonName: `${authority}.${namespace}`.slice(0, longestName),
+      commonName: `${authority}.${namespace}`.slice(0, maxCommonNameLength),
       secretName: authority,
       duration: tenYears,
       issuerRef: { kind: 'Issuer', name: selfSigned },

@@ -9,7 +9,7 @@ import { configWithKeycloak, configWithKeycloakPeers, type KeycloakOwner, keyclo
 import { configWithSidecar, imagesOf, type PlatformImages } from './images.ts';
 
 /** The shorthand props, and the props that they read or fill in. */
-export interface ImplyingProps extends KeycloakOwner {
+export interface ShorthandProps extends KeycloakOwner {
   readonly image?: string | undefined;
   readonly images?: PlatformImages | undefined;
   readonly networkPolicies?: { readonly enforce?: boolean | undefined } | undefined;
@@ -19,7 +19,7 @@ export interface ImplyingProps extends KeycloakOwner {
  * Fills in `image` and `config` from `images` and `keycloak`. Feature gates are never changed. Calling it again on its
  * result changes nothing. The props must already match the schema.
  */
-export function effectiveProps<Props extends ImplyingProps>(
+export function effectiveProps<Props extends ShorthandProps>(
   props: Props,
 ): Props & { readonly image?: string; readonly config?: PartialConfig } {
   const { operator, sidecar } = imagesOf(props.images);
@@ -29,7 +29,7 @@ export function effectiveProps<Props extends ImplyingProps>(
   return { ...props, ...(image !== undefined && { image }), ...(config !== undefined && { config }) };
 }
 
-function withKeycloak(config: PartialConfig | undefined, props: ImplyingProps): PartialConfig | undefined {
+function withKeycloak(config: PartialConfig | undefined, props: ShorthandProps): PartialConfig | undefined {
   const keycloak = keycloakOf(props);
   if (keycloak === undefined) return config;
   const connected = configWithKeycloak(config ?? {}, keycloak);
@@ -47,7 +47,7 @@ export interface PlatformIdentity {
 }
 
 /** Accepts either the user's props or the result of `effectiveProps`. */
-export function identityOf(props: ImplyingProps): PlatformIdentity {
+export function identityOf(props: ShorthandProps): PlatformIdentity {
   const { identity = {}, tokenExchange = {} } = effectiveProps(props).config ?? {};
   const defaults = compiledDefaults.identity;
   const { provider = defaults.provider, url = defaults.url, realm = defaults.realm } = identity;

@@ -51,12 +51,12 @@ export function installViolations(
   if (kind === 'cluster') {
     const given = { instance, crds: crds === 'shared' ? crds : undefined, operators };
     const unfit = Object.entries(given).filter(([, value]) => value !== undefined);
-    const why = 'is for one install of several, and one that watches every namespace is the only one of its cluster';
+    const why = 'is only for clusters with several installs, which cannot watch every namespace';
     return unfit.map(([path]) => ({ path, message: `${why}: ${namespaced}, or leave ${path} out` }));
   }
-  const account = instance === undefined ? accountOfInstance(serviceAccountName) : [];
-  if (crds !== 'shared' || operators === undefined) return [...account, ...unnamed(operators ?? [])];
-  const message = `says nothing beside crds: shared: list them at the install that has crds: install, or leave operators out`;
+  const account = instance === undefined ? reservedAccountViolations(serviceAccountName) : [];
+  if (crds !== 'shared' || operators === undefined) return [...account, ...incompleteAccounts(operators ?? [])];
+  const message = `has no effect with crds: shared; list the accounts on the install that has crds: install, or leave operators out`;
   return [...account, { path: 'operators', message }];
 }
 
@@ -64,16 +64,16 @@ export function installViolations(
  * Rejects a ServiceAccount name that looks like the default account of a named instance. ClusterRole names are derived
  * from the account or the instance, so the roles of the two installs would collide.
  */
-function accountOfInstance(name = ''): readonly Violation[] {
+function reservedAccountViolations(name = ''): readonly Violation[] {
   const prefix = `${names.serviceAccount}-`;
   if (!name.startsWith(prefix)) return [];
   const other = name.slice(prefix.length);
-  const message = `${name} is what an install with the instance ${other} is called, whose cluster-wide roles this one would overwrite: set instance: ${other}, or choose an account that does not begin with ${prefix}`;
+  const message = `${name} is the default account of the instance ${other}, so this install would overwrite the ClusterRoles of that instance; set instance: ${other}, or choose an account that does not begin with ${prefix}`;
   return [{ path: 'serviceAccountName', message }];
 }
 
 /** Reports entries of `operators` that lack a field, which can happen if the caller is not type-checked. */
-function unnamed(operators: readonly Partial<OperatorAccount>[]): readonly Violation[] {
+function incompleteAccounts(operators: readonly Partial<OperatorAccount>[]): readonly Violation[] {
   return operators.flatMap((operator, index) =>
     (['namespace', 'serviceAccountName'] as const)
       .filter((key) => operator[key] === undefined)
@@ -96,34 +96,36 @@ export interface Install extends OperatorAccount {
 
 /** Returns the reasons why two installs cannot share a cluster. Each message ends with the fix. */
 export function installConflicts(own: Install, other: Install): readonly string[] {
-  const it = `the AgentPlatform at ${other.path}`;
+  const otherPlatform = `the AgentPlatform at ${other.path}`;
   if ([own, other].some(({ watched }) => watched.kind === 'cluster')) {
     return [
-      `the app already has an AgentPlatform at ${other.path}: a cluster has one that watches every namespace, or several with namespaces of their own; make an app a cluster, or set watch: { kind: 'namespaced', namespaces: […] } and another instance on each`,
+      `the app already has an AgentPlatform at ${other.path}: an install that watches every namespace must be the only one in its cluster. Use one app per cluster, or give each install its own instance and watch: { kind: 'namespaced', namespaces: […] }`,
     ];
   }
-  const both = placesOf(own).filter((name) => placesOf(other).includes(name));
+  const both = namespacesOf(own).filter((name) => namespacesOf(other).includes(name));
   const called = own.instance === undefined ? 'no instance' : `the instance ${own.instance}`;
   return [
-    ...(own.instance === other.instance ? [`instance: ${it} has ${called} too: give each another`] : []),
-    ...both.map((name) => shared(name, own, other, it)),
+    ...(own.instance === other.instance
+      ? [`instance: ${otherPlatform} has ${called} too: give each a different instance`]
+      : []),
+    ...both.map((name) => namespaceConflict(name, own, other, otherPlatform)),
     ...(own.crds === 'install' && other.crds === 'install'
-      ? [`crds: ${it} installs the CustomResourceDefinitions already: set crds: 'shared' on all but one`]
+      ? [`crds: ${otherPlatform} installs the CustomResourceDefinitions already: set crds: 'shared' on all but one`]
       : []),
     ...(own.spireOperands === 'auto' && other.spireOperands === 'auto'
-      ? [`spireOperands: ${it} manages SPIRE already: leave spireOperands out on all but one`]
+      ? [`spireOperands: ${otherPlatform} manages SPIRE already: leave spireOperands out on all but one`]
       : []),
   ];
 }
 
-function placesOf({ namespace, watched }: Install): readonly string[] {
+function namespacesOf({ namespace, watched }: Install): readonly string[] {
   return [namespace, ...watched.names];
 }
 
-function shared(name: string, own: Install, other: Install, it: string): string {
+function namespaceConflict(name: string, own: Install, other: Install, otherPlatform: string): string {
   if (name !== own.namespace)
-    return `watch.namespaces: ${name} is ${name === other.namespace ? 'the own namespace of' : 'watched by'} ${it} too: leave it to one of them`;
+    return `watch.namespaces: ${name} is ${name === other.namespace ? 'the operator namespace of' : 'watched by'} ${otherPlatform} too: remove it from one of them`;
   return name === other.namespace
-    ? `namespace: ${name} is the own namespace of ${it} too: give each operator one of its own`
-    : `namespace: ${name} is watched by ${it}: an operator's own namespace has no agents, so choose another`;
+    ? `namespace: ${name} is the operator namespace of ${otherPlatform} too: give each operator its own namespace`
+    : `namespace: ${name} is watched by ${otherPlatform}: an operator's own namespace has no agents, so choose another`;
 }

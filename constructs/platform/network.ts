@@ -55,6 +55,6 @@ function policyViolations({ hostNetwork, networkPolicies, verification }: Networ
   const isEnforced = networkPolicies?.enforce === true && verification?.audit !== true;
   if (hostNetwork !== true || !isEnforced || networkPolicies.nodesAdmitted === true) return [];
   const message =
-    "with networkPolicies.enforce, agents on other nodes would refuse the operator's card fetches and stay closed; let nodes reach the agents with a policy of Calico or Cilium, then set networkPolicies.nodesAdmitted: true (docs/reference/network-policies.md)";
+    "with networkPolicies.enforce, agents on other nodes would refuse the operator's card fetches and stay isolated; let nodes reach the agents with a policy of Calico or Cilium, then set networkPolicies.nodesAdmitted: true (docs/reference/network-policies.md)";
   return [{ path: 'hostNetwork', message }];
 }

@@ -31,7 +31,7 @@ const names = ({ resources, apiGroup }: Permission): string =>
  * Throws on a wildcard. `create` with resource names is valid: it allows creation by server-side apply only, where the
  * name is in the URL.
  */
-function check(permission: Permission): void {
+function rejectWildcards(permission: Permission): void {
   const words = [
     permission.apiGroup,
     ...permission.resources,
@@ -39,16 +39,14 @@ function check(permission: Permission): void {
     ...(permission.resourceNames ?? []),
   ];
   if (words.some((word) => word.includes('*'))) {
-    throw new Error(
-      `permission on ${names(permission)}: a wildcard grants what nobody listed; name each verb and resource`,
-    );
+    throw new Error(`permission on ${names(permission)}: a wildcard is not allowed; name each verb and resource`);
   }
 }
 
 function grantsOf(permissions: readonly Permission[]): readonly Grant[] {
   const merged = new Map<string, Grant>();
   for (const permission of permissions) {
-    check(permission);
+    rejectWildcards(permission);
     const resourceNames = sorted(permission.resourceNames ?? []);
     for (const resource of permission.resources) {
       const key = JSON.stringify([permission.apiGroup, resource, resourceNames]);

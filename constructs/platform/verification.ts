@@ -167,7 +167,7 @@ export function verificationViolations({ verification = {}, networkPolicies = {}
       : []),
     ...unused.map(([name]) => ({
       path: `verification.${name}`,
-      message: `says nothing while no signature is verified; ${remedy}, or leave ${name} out`,
+      message: `has no effect unless signatures are verified; ${remedy}, or leave ${name} out`,
     })),
     ...(verification.audit === true
       ? [{ path: 'verification.audit', message: `${noVerdicts}; ${remedy}, or leave audit out` }]

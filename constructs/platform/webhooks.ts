@@ -15,7 +15,7 @@ import { protectionWebhook } from '../../runtime/api/protection-webhook.ts';
 import { systemNamespaces } from '../../runtime/api/system-namespaces.ts';
 import type { Kind } from '../../runtime/engine/types.ts';
 import { hasKey, isNoneOf } from '../admission-policies/cel.ts';
-import { podAnnotationPaths } from '../admission-policies/label-places.ts';
+import { podAnnotationPaths } from '../admission-policies/label-fields.ts';
 import { platformObject } from './platform-objects.ts';
 import type { WatchedNamespaces } from './watched-namespaces.ts';
 
@@ -130,7 +130,7 @@ function enroller(props: OperatorWebhooksProps): Json {
     namespaceSelector: agentNamespaces(props),
     matchConditions: [
       { name: 'is-not-the-operator', expression: isNoneOf([props]) },
-      { name: 'is-no-run-of-a-cronjob', expression: `!(${isRun})` },
+      { name: 'is-no-run-of-a-cronjob', expression: `!(${isCronJobRun})` },
       { name: 'is-new-or-enrolled', expression: `request.operation == "CREATE" || (${isEnrolled}) && (${isChanged})` },
     ],
   };
@@ -140,7 +140,7 @@ function enroller(props: OperatorWebhooksProps): Json {
  * True for a Job that a CronJob created. Such a Job inherits the CronJob's template, so it needs no enrolment of its
  * own.
  */
-const isRun =
+const isCronJobRun =
   'request.kind.kind == "Job" && object.metadata.?ownerReferences.orValue([]).exists(owner, owner.kind == "CronJob")';
 /** True if the old or the new pod template has the operator's configuration hash. */
 const isEnrolled = podAnnotationPaths

@@ -38,7 +38,7 @@ export const workloadClass = (kplus: typeof Plus): PlusClass<Plus.Deployment> =>
       if (known instanceof PlusWorkload) return known;
       // Test for the method, because cdk8s makes `instanceof` true for every ApiObject.
       if ('merge' in agent.workload) return new PlusWorkload(agent, agent.workload as AgentWorkload);
-      throw new Error(`[${agent.node.path}] was given its workload: use that construct`);
+      throw new Error(`[${agent.node.path}] was created with the prop workload: use that workload directly`);
     }
 
     protected override readonly apiObject: ApiObject;

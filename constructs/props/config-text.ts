@@ -50,7 +50,7 @@ function unwritable(value: unknown, path: string, above: readonly unknown[]): re
   if (typeof value === 'function' || typeof value === 'symbol')
     return [{ path, message: `is a ${typeof value}; ${remedy}` }];
   if (Construct.isConstruct(value)) return [{ path, message: `is the construct ${value.node.path}; ${remedy}` }];
-  if (above.includes(value)) return [{ path, message: `holds itself; ${remedy}` }];
+  if (above.includes(value)) return [{ path, message: `is a circular reference; ${remedy}` }];
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, each]) =>
     unwritable(each, path === '' ? key : `${path}.${key}`, [...above, value]),

@@ -49,7 +49,10 @@ export function unsetImage(image: string): readonly Violation[] {
   const unset = /(?:^|[/:@])(undefined|null)$/.exec(image)?.[1];
   if (unset === undefined) return [];
   return [
-    { path: 'image', message: `${JSON.stringify(image)} ends in ${unset}: a variable that it is made of is not set` },
+    {
+      path: 'image',
+      message: `${JSON.stringify(image)} ends in ${unset}: it was probably built from a variable that is not set`,
+    },
   ];
 }
 

@@ -11,7 +11,7 @@ testRefusedProps('AgentPlatform', platform, [
   [{ image: undefined }, /\[test\/rossoctl\] image: is missing; must be text/],
   [
     { image: 'a:undefined' },
-    /\[test\/rossoctl\] image: "a:undefined" ends in undefined: a variable that it is made of is not set/,
+    /\[test\/rossoctl\] image: "a:undefined" ends in undefined: it was probably built from a variable that is not set/,
   ],
   [{ replicas: 0 }, /replicas: 0 is not allowed; must be a whole number from 1 to 100/],
   [{ replicas: 1.5 }, /replicas: 1.5/],
@@ -36,7 +36,7 @@ testRefusedProps('AgentPlatform', platform, [
   [{ hostNetwork: true, webhookPort: 10250 }, /webhookPort: 10250 is taken by Kubernetes on every node/],
   [
     { hostNetwork: true, verification: { requireSignature: true }, networkPolicies: { enforce: true } },
-    /hostNetwork: .*stay closed; let nodes reach .* set networkPolicies\.nodesAdmitted: true/,
+    /hostNetwork: .*stay isolated; let nodes reach .* set networkPolicies\.nodesAdmitted: true/,
   ],
   [{ nodeSelector: { 'kubernetes.io/os': 'windows' } }, /nodeSelector\.kubernetes\.io\/os: .*Linux only/],
   [{ tolerations: [{ value: 'platform' }] }, /tolerations\[0\]\.key: is missing/],
@@ -117,7 +117,7 @@ const refused: readonly (readonly [what: string, act: () => unknown, says: RegEx
   [
     'two platforms in one app',
     () => platform({}, (_, chart) => new AgentPlatform(chart, 'other', { image: 'i', namespace: 'other' })),
-    /\[test\/other\] the app already has an AgentPlatform at test\/rossoctl: a cluster has one/,
+    /\[test\/other\] the app already has an AgentPlatform at test\/rossoctl: an install that watches every namespace/,
   ],
   [
     'defaults for the operator’s own namespace',

@@ -190,7 +190,7 @@ testRefusedProps('Agent', templateOf, [
   [{ volumes: [{ ...volume, name: 'tmp' }] }, /volumes\[0\]\.name: tmp is the volume at \/tmp/],
   [{ volumes: [volume, { ...volume, name: 'w' }] }, /volumes\[1\]\.mountPath: is the same as in volumes\[0\]/],
   [{ podTemplate: { hostname: 'x' } }, /podTemplate\.hostname: unknown key; allowed are metadata, spec/],
-  [{ podTemplate: { metadata: { labels: { 'app.kubernetes.io/name': 'x' } } } }, /is the agent's name/],
+  [{ podTemplate: { metadata: { labels: { 'app.kubernetes.io/name': 'x' } } } }, /is reserved for the agent's name/],
   [{ podTemplate: { metadata: { labels: { 'rossoctl.io/type': 'agent' } } } }, /the operator sets it/],
   [piece({ containers: [{ name: 'a' }] }), /containers\[0\]: adds a container, which needs an image; .* name it agent/],
   [piece({ containers: { agent: {} } }), /spec\.containers: must be a list of sections, each with name/],

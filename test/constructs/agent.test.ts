@@ -159,7 +159,7 @@ testRefusedProps('Agent', agent, [
   [{ serviceAccountName: 'a b' }, /serviceAccountName: "a b" is not allowed/],
   [
     { labels: { 'app.kubernetes.io/name': 'x' } },
-    /labels\.app\.kubernetes\.io\/name: is the agent's name, by which its pods are selected; remove it, or set name/,
+    /labels\.app\.kubernetes\.io\/name: is reserved for the agent's name, which selects its pods; remove the label, or set name/,
   ],
   [{ labels: { team: 'a b' } }, /labels\.team: "a b" is not allowed/],
   [{ env: { A: 1 } }, /env\.A: 1 is a number; write it in quotes/],
@@ -170,10 +170,7 @@ testRefusedProps('Agent', agent, [
   ],
   [{ card: '1m' }, /\[test\/agent\] card: "1m" is not allowed; must be true, false, or a section such as/],
   [{ card: { syncPeriod: '1s' } }, /\[test\/agent\/card\] syncPeriod: 1s is too short; the shortest is 5s/],
-  [
-    { card: true, protocols: [] },
-    /\[test\/agent\] card: is fetched only from an agent with a protocol; name one in protocols/,
-  ],
+  [{ card: true, protocols: [] }, /\[test\/agent\] card: needs a protocol, but protocols is empty; list one/],
 ]);
 
 const refused: readonly (readonly [what: string, act: () => unknown, says: RegExp])[] = [
@@ -185,7 +182,7 @@ const refused: readonly (readonly [what: string, act: () => unknown, says: RegEx
   [
     'a card of a tool',
     () => synthesized((chart) => new Tool(chart, 'tool', { image: 'i', card: true })),
-    /\[test\/tool\] card: is for agents: a tool is never asked for a card; leave it out, or use Agent/,
+    /\[test\/tool\] card: is only for agents, because tools have no card; leave it out, or use Agent/,
   ],
   [
     'no props at all',

@@ -196,7 +196,7 @@ test('what could not take effect is refused', () => {
   assert.throws(() => weather((agent) => PlusService.of(agent).select()), /narrow that with selectLabel/);
   assert.throws(() => weather((agent) => PlusService.of(agent).bind(1)), /port 1 needs a name/);
   const given = (chart: Chart) => PlusWorkload.of(new Agent(chart, 'a', { workload: deployment(chart) }));
-  assert.throws(() => synthesized(given), /was given its workload: use that construct/);
+  assert.throws(() => synthesized(given), /was created with the prop workload: use that workload directly/);
 });
 
 test('plusFor builds on the release that it is given, and release 28 is preferred where several are installed', () => {

@@ -16,7 +16,7 @@ const refused: readonly (readonly [what: string, build: (chart: Chart) => void, 
       new AgentRuntime(chart, 'a', { type: 'agent', target: reference });
       new AgentRuntime(chart, 'b', { type: 'agent', target: { ...reference, kind: 'StatefulSet' } });
     },
-    /AgentRuntime weather is made 2 times, by test\/a\/Resource and test\/b\/Resource: give each another name \(prop name\)/,
+    /AgentRuntime weather is defined 2 times, by test\/a\/Resource and test\/b\/Resource: give each a different name \(prop name\)/,
   ],
   [
     'an agent and a tool of one name',
@@ -24,7 +24,7 @@ const refused: readonly (readonly [what: string, build: (chart: Chart) => void, 
       new Agent(chart, 'a', { image, name: 'weather', kind: 'StatefulSet' });
       new Tool(chart, 'b', { image, name: 'weather' });
     },
-    /ServiceAccount weather and 2 more objects are made 2 times, by test\/a and test\/b: remove all but one, or have each make its own/,
+    /ServiceAccount weather and 2 more objects are defined 2 times, by test\/a and test\/b: remove all but one, or give each a different name/,
   ],
   [
     'another construct’s object with an agent’s name',
@@ -33,7 +33,7 @@ const refused: readonly (readonly [what: string, build: (chart: Chart) => void, 
       const metadata = { name: 'weather', namespace: 'team1' };
       new ApiObject(chart, 'mine', { apiVersion: 'v1', kind: 'Service', metadata });
     },
-    /Service team1\/weather is made 2 times, by test\/a\/service and test\/mine/,
+    /Service team1\/weather is defined 2 times, by test\/a\/service and test\/mine/,
   ],
   [
     'one namespace made twice',
@@ -41,7 +41,7 @@ const refused: readonly (readonly [what: string, build: (chart: Chart) => void, 
       new AgentNamespace(chart, 'a', { name: 'team1' });
       new AgentNamespace(chart, 'b', { name: 'team1' });
     },
-    /Namespace team1 and 4 more objects are made 2 times, by .*: let one of them make it, and set create: false/,
+    /Namespace team1 and 4 more objects are defined 2 times, by .*: let only one of them create it, and set create: false/,
   ],
   [
     'two versions of one object',
@@ -51,7 +51,7 @@ const refused: readonly (readonly [what: string, build: (chart: Chart) => void, 
         new ApiObject(chart, version, { apiVersion: `example.test/${version}`, kind: 'X', metadata: { name: 'x' } });
       }
     },
-    /X x is made 2 times/,
+    /X x is defined 2 times/,
   ],
 ];
 for (const [what, build, says] of refused) {
@@ -67,7 +67,10 @@ test('refused: one object in two charts of an app', () => {
     new AgentRuntime(chart, 'rt', { type: 'agent', target: { ...reference, name: `${id}-target` }, name: 'same' });
     return chart;
   });
-  assert.throws(() => first?.toJson(), /AgentRuntime same is made 2 times, by one\/rt\/Resource and two\/rt\/Resource/);
+  assert.throws(
+    () => first?.toJson(),
+    /AgentRuntime same is defined 2 times, by one\/rt\/Resource and two\/rt\/Resource/,
+  );
 });
 
 test('a long list is cut short', () => {
@@ -77,7 +80,10 @@ test('a long list is cut short', () => {
       new Tool(chart, `${id}2`, { image, name: id });
     }
   };
-  assert.throws(() => synthesized(twice), /made 2 times, by test\/e1 and .*\n.*and 2 more are made twice/);
+  assert.throws(
+    () => synthesized(twice),
+    /defined 2 times, by test\/e1 and .*\n.*and 2 more objects are defined more than once/,
+  );
 });
 
 test('two platforms are reported in two lines, of which the second says what a cluster can have', () => {
@@ -90,9 +96,12 @@ test('two platforms are reported in two lines, of which the second says what a c
   assert.equal(lines.length, 2, message);
   assert.match(
     lines[0] ?? '',
-    /^ +\[.*\] Namespace rossoctl-system and \d+ more objects are made 2 times, by test\/a and test\/b: /,
+    /^ +\[.*\] Namespace rossoctl-system and \d+ more objects are defined 2 times, by test\/a and test\/b: /,
   );
-  assert.match(lines[1] ?? '', /\[test\/b\] the app already has an AgentPlatform at test\/a: a cluster has one/);
+  assert.match(
+    lines[1] ?? '',
+    /\[test\/b\] the app already has an AgentPlatform at test\/a: an install that watches every namespace/,
+  );
 });
 
 function messageOf(build: () => unknown): string {

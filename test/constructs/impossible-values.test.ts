@@ -52,7 +52,7 @@ const refused: readonly (readonly [name: Name, props: Props, says: RegExp])[] = 
   [
     'AgentPlatform',
     { image: 'i', verification: { scope: 'workload' } },
-    /verification\.scope: says nothing while no signature is verified; set verification\.requireSignature: true/,
+    /verification\.scope: has no effect unless signatures are verified; set verification\.requireSignature: true/,
   ],
   // Quantities.
   [
@@ -101,7 +101,7 @@ const refused: readonly (readonly [name: Name, props: Props, says: RegExp])[] = 
   ['AgentPlatform', { replicas: Number.NaN }, /replicas: NaN is not a finite number/],
   ['AgentPlatform', { watch: { kind: 'namespaced', namespaces: [1n] } }, /watch\.namespaces\[0\]: 1n is a bigint/],
   ['AgentPlatform', { config: { proxy: { uid: Number.NaN } } }, /ConfigMap .*proxy\.uid: NaN/],
-  ['AgentPlatform', { config: circle }, /\/config\] spiffe: holds itself; must be a value/],
+  ['AgentPlatform', { config: circle }, /\/config\] spiffe: is a circular reference; must be a value/],
   ['AgentPlatform', { featureGates: { injectTools: () => true } }, /\/config\] injectTools: is a function; must be/],
   ['NamespaceDefaults', { config: { mtls: { mode: Symbol('on') } } }, /mtls\.mode: is a symbol; must be a value/],
   ['NamespaceDefaults', { config: { mtls: new App() } }, /mtls: is the construct ; must be a value/],

@@ -155,7 +155,7 @@ test('the unpublished default image of the sidecar gives a warning wherever pods
 });
 
 testRefusedProps('AgentPlatform', objectsOf, [
-  [{ images: {} }, /images: names no image of the operator/],
+  [{ images: {} }, /images: has no image for the operator/],
   [{ images: { registry: 'https://registry.example' } }, /images\.registry: .* without https:\/\//],
   [{ keycloak: 'true' }, /keycloak: .*write true without quotes/],
   [{ keycloak: { password: 'admin' } }, /keycloak\.password: unknown key/],
@@ -168,7 +168,7 @@ testRefusedProps('AgentPlatform', objectsOf, [
   [{ keycloak: { realm: 'master' } }, /keycloak\.realm: .*name another realm/],
   [{ keycloak: { options: { 'db-password': 'x' } } }, /options\.db-password: is a secret/],
   [{ keycloak: { options: { 'http-port': '80' } } }, /options\.http-port: is set by the platform/],
-  [{ keycloak: { options: { KC_LOG: 'file' } } }, /options\.KC_LOG: is no name of an option/],
+  [{ keycloak: { options: { KC_LOG: 'file' } } }, /options\.KC_LOG: is not a valid option name/],
   [
     { keycloak: { resources: { requests: { memory: '2Gi' }, limits: { memory: '1Gi' } } } },
     /keycloak\.resources\.requests\.memory/,

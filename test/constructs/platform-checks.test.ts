@@ -27,7 +27,7 @@ const demands: Readonly<
   ],
   'an AgentCard': [
     (scope, namespace) => new AgentCard(scope, 'a', { target, namespace }),
-    'test/a keeps the card of Deployment weather in',
+    'test/a declares the card of Deployment weather in',
   ],
   'a NamespaceDefaults': [
     (scope, namespace) => new NamespaceDefaults(scope, 'a', { namespace, config: {} }),
@@ -35,7 +35,7 @@ const demands: Readonly<
   ],
   'an AgentNamespace': [
     (scope, namespace) => new AgentNamespace(scope, 'a', { name: namespace, create: false }),
-    'test/a makes agents welcome in',
+    'test/a is an AgentNamespace for',
   ],
 };
 const watch = { kind: 'namespaced', namespaces: ['team1'] } as const;

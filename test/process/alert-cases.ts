@@ -44,7 +44,7 @@ export const cases: readonly Case[] = [
   {
     alert: 'OperatorDown',
     ...by('rossoctl_build_info{}', gone, steady(1)),
-    summary: 'No replica of the operator answers Prometheus; without one, no agent pod can start.',
+    summary: 'No replica of the operator responds to Prometheus. Agent pods cannot start while the operator is down.',
   },
   {
     alert: 'NoLeader',
@@ -57,7 +57,7 @@ export const cases: readonly Case[] = [
     alert: 'WebhookUnusable',
     ...by('rossoctl_webhook_configuration_fault{name="rossoctl-injector"}', steady(1), steady(0)),
     labels: { name: 'rossoctl-injector' },
-    summary: 'The webhook configuration rossoctl-injector is absent or wrong.',
+    summary: 'The webhook configuration rossoctl-injector is missing or wrong.',
   },
   {
     alert: 'WebhookUnusable',
@@ -70,30 +70,30 @@ export const cases: readonly Case[] = [
       'controller_runtime_webhook_requests_total{webhook="inject",code="200"}': rising(9),
     }),
     labels: { webhook: 'inject' },
-    summary: 'The webhook inject fails to decide.',
+    summary: 'The webhook inject is returning errors.',
   },
   {
     alert: 'CertificateNotRenewed',
     ...by('rossoctl_webhook_certificate_expiry_seconds{}', steady(19 * 86_400), steady(29 * 86_400)),
     minute: 61,
-    summary: "The webhooks' certificate ends in 19d 0h 0m 0s.",
+    summary: "The webhooks' certificate expires in 19d 0h 0m 0s.",
   },
   {
     alert: 'ConfigurationRefused',
     ...by('rossoctl_sidecars{state="held-back"}', steady(3), steady(0)),
-    summary: 'The configuration of 3 pods is held back; the last good one stays in force.',
+    summary: 'The configuration of 3 pods is held back; the last valid configuration stays in effect.',
   },
   {
     alert: 'ConfigurationRefused',
     ...by('rossoctl_config_last_reload_success{file="config.yaml"}', steady(0), steady(1)),
     labels: { file: 'config.yaml' },
-    summary: 'The file config.yaml is invalid; the last good one stays in force.',
+    summary: 'The file config.yaml is invalid; the last valid configuration stays in effect.',
   },
   {
     alert: 'InstallationFault',
     ...by('rossoctl_installation_fault{kind="CustomResourceDefinition",name="cards"}', steady(1), steady(0)),
     labels: { kind: 'CustomResourceDefinition', name: 'cards' },
-    summary: 'CustomResourceDefinition cards is absent, outdated or left by another install.',
+    summary: 'CustomResourceDefinition cards is missing, outdated or left over from another install.',
   },
   {
     alert: 'AgentRuntimesInError',
@@ -106,12 +106,12 @@ export const cases: readonly Case[] = [
     alert: 'PodsWithoutSidecar',
     ...by('rossoctl_pods_without_sidecars{namespace="team1",agentruntime="weather"}', steady(2), '_x25 2x45'),
     labels: { namespace: 'team1', agentruntime: 'weather' },
-    summary: '2 pods of team1/weather take calls without a token.',
+    summary: '2 pods of team1/weather accept calls without a token.',
   },
   {
     alert: 'RolloutStuck',
     ...by('rossoctl_rollout_waiting{}', steady(4), '4x9 3x9 2x9 1x9'),
-    summary: '4 workloads wait for a restart, and the queue does not move.',
+    summary: '4 workloads wait for a restart, and the queue is not moving.',
   },
   ...['refused', 'waiting', 'disconnected'].map((state) => ({
     alert: 'ChangeNotInForce',
@@ -160,13 +160,13 @@ export const cases: readonly Case[] = [
     alert: 'TokenExchangeFails',
     ...by(ofPod('token_fetches_total', 'result="misconfigured"'), rising(1), blip, pod),
     labels: { ...agent, result: 'misconfigured' },
-    summary: 'team1/weather gets no tokens for its calls: misconfigured.',
+    summary: 'team1/weather cannot get tokens for its calls: misconfigured.',
   },
   ...[500, -60].map((seconds) => ({
     alert: 'IdentityEnds',
     ...by(ofPod('svid_expiry_seconds'), steady(seconds), steady(seconds > 0 ? 1_800 : 0), pod),
     labels: agent,
-    summary: 'The SPIFFE identity of team1/weather ends within ten minutes, or has ended.',
+    summary: 'The SPIFFE identity of team1/weather expires within ten minutes, or has expired.',
   })),
   {
     alert: 'SpireAgentAway',
@@ -178,7 +178,7 @@ export const cases: readonly Case[] = [
     alert: 'EnvoyRefuses',
     ...by(ofPod('discovery_responses_total', 'type="Secret",result="refused"'), '0x30 1x39', '0x9 1x60', pod),
     labels: { ...agent, type: 'Secret' },
-    summary: 'Envoy has refused a Secret in a pod of team1/weather.',
+    summary: 'Envoy has rejected a Secret in a pod of team1/weather.',
   },
   {
     alert: 'DecisionsSlow',
@@ -188,7 +188,7 @@ export const cases: readonly Case[] = [
       [bucket('+Inf')]: rising(1_000),
     }),
     labels: { ...agent, direction: 'outbound' },
-    summary: 'The sidecar of team1/weather holds one in a hundred outbound calls for over a second.',
+    summary: 'The sidecar of team1/weather delays 1% of outbound calls for over a second.',
   },
   {
     alert: 'AgentFails',

@@ -151,7 +151,7 @@ for (const [what, args, says] of unfit) {
 test('refused before anything is registered: what synthesis refuses', () => {
   const { app, chart } = agent('a');
   new Agent(chart, 'again', { image: 'example.test/weather:1', name: 'weather' });
-  assert.throws(() => new KubernetesApp('mine', { app }), /are made 2 times, by a\/weather and a\/again/);
+  assert.throws(() => new KubernetesApp('mine', { app }), /are defined 2 times, by a\/weather and a\/again/);
 });
 
 test('refused before anything is registered: an Output in an object of the app', () => {

@@ -135,7 +135,7 @@ describe('what installs share', () => {
       () => build('team3'),
       (error: Error) => {
         assert.equal(error.message.match(/no platform of the app watches/g)?.length, 1);
-        return /\[test\/a\] test\/team3 makes agents welcome in namespace team3/.test(error.message);
+        return /\[test\/a\] test\/team3 is an AgentNamespace for namespace team3/.test(error.message);
       },
     );
   });
@@ -172,11 +172,11 @@ testRefusedProps('AgentPlatform', platform, [
   [{ ...blue, instance: '' }, /instance: "" is not allowed/],
   [
     { instance: 'blue' },
-    /\[test\/rossoctl\] instance: is for one install of several, .*: set watch: \{ kind: 'namespaced', .*or leave instance out/,
+    /\[test\/rossoctl\] instance: is only for clusters with several installs, .*: set watch: \{ kind: 'namespaced', .*or leave instance out/,
   ],
-  [{ crds: 'shared' }, /crds: is for one install of several/],
-  [{ operators: [] }, /operators: is for one install of several/],
-  [{ ...green, operators: [] }, /operators: says nothing beside crds: shared/],
+  [{ crds: 'shared' }, /crds: is only for clusters with several installs/],
+  [{ operators: [] }, /operators: is only for clusters with several installs/],
+  [{ ...green, operators: [] }, /operators: has no effect with crds: shared/],
   [{ ...blue, operators: [{ serviceAccountName: 'a' }] }, /operators\[0\]\.namespace/],
   [
     { watch: watching('team1'), serviceAccountName: 'rossoctl-operator-blue' },
@@ -189,27 +189,27 @@ const refused: readonly (readonly [what: string, act: () => unknown, says: RegEx
   [
     'one that watches everything beside an instance',
     () => both(blue, {}),
-    /\[test\/b\] the app already has an AgentPlatform at test\/a: a cluster has one that watches every namespace/,
+    /\[test\/b\] the app already has an AgentPlatform at test\/a: an install that watches every namespace must be the only one/,
   ],
   [
     'an instance twice',
     () => both(blue, { ...green, instance: 'blue' }),
-    /\[test\/b\] instance: the AgentPlatform at test\/a has the instance blue too: give each another/,
+    /\[test\/b\] instance: the AgentPlatform at test\/a has the instance blue too: give each a different instance/,
   ],
   [
     'no instance twice',
     () => both({ watch: watching('a') }, { watch: watching('b'), namespace: 'b-system', crds: 'shared' }),
-    /instance: the AgentPlatform at test\/a has no instance too: give each another/,
+    /instance: the AgentPlatform at test\/a has no instance too: give each a different instance/,
   ],
   [
     'a namespace that both watch',
     () => both(blue, { ...green, watch: watching('team2', 'team1') }),
-    /\[test\/b\] watch\.namespaces: team1 is watched by the AgentPlatform at test\/a too: leave it to one of them/,
+    /\[test\/b\] watch\.namespaces: team1 is watched by the AgentPlatform at test\/a too: remove it from one of them/,
   ],
   [
     'the own namespace of the other, watched',
     () => both(blue, { ...green, watch: watching('blue-system') }),
-    /watch\.namespaces: blue-system is the own namespace of the AgentPlatform at test\/a too/,
+    /watch\.namespaces: blue-system is the operator namespace of the AgentPlatform at test\/a too/,
   ],
   [
     'an own namespace that the other watches',
@@ -219,7 +219,7 @@ const refused: readonly (readonly [what: string, act: () => unknown, says: RegEx
   [
     'one own namespace for both',
     () => both(blue, { ...green, namespace: 'blue-system' }),
-    /\[test\/b\] namespace: blue-system is the own namespace of the AgentPlatform at test\/a too/,
+    /\[test\/b\] namespace: blue-system is the operator namespace of the AgentPlatform at test\/a too/,
   ],
   [
     'definitions twice',

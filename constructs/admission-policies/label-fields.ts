@@ -3,7 +3,7 @@
 import { targetResources } from '../../runtime/api/kinds.ts';
 
 /** A field of an object that contains labels. */
-export interface LabelPlace {
+export interface LabelField {
   /** Name of the CEL variable that holds the label's value in this field. */
   readonly id: string;
   /** How error messages refer to the field, for example "pod template". */
@@ -13,7 +13,7 @@ export interface LabelPlace {
 }
 
 /** The label fields of all protected kinds. Any one object has only some of them. */
-export const labelPlaces: readonly LabelPlace[] = [
+export const labelFields: readonly LabelField[] = [
   { id: 'own', where: 'metadata', path: ['metadata', 'labels'] },
   { id: 'template', where: 'pod template', path: ['spec', 'template', 'metadata', 'labels'] },
   { id: 'job', where: 'job template', path: ['spec', 'jobTemplate', 'metadata', 'labels'] },
