@@ -10,7 +10,7 @@ groups:
           install: rossoctl-system
           namespace: rossoctl-system
         annotations:
-          summary: No replica of the operator answers Prometheus; without one, no agent pod can start.
+          summary: No replica of the operator responds to Prometheus. Agent pods cannot start while the operator is down.
           action: Run kubectl -n rossoctl-system describe pods.
       - alert: RossoctlNoLeader
         expr: sum(leader_election_master_status{install="rossoctl-system"}) < 1
@@ -30,7 +30,7 @@ groups:
           install: rossoctl-system
           namespace: rossoctl-system
         annotations:
-          summary: "{{ with $labels.name }}The webhook configuration {{ . }} is absent or wrong{{ else }}The API server cannot reach the webhooks{{ end }}."
+          summary: "{{ with $labels.name }}The webhook configuration {{ . }} is missing or wrong{{ else }}The API server cannot reach the webhooks{{ end }}."
           action: Run rossoctl doctor.
       - alert: RossoctlWebhookFails
         expr: sum by (webhook) (rate(controller_runtime_webhook_requests_total{install="rossoctl-system",code=~"5.."}[3m])) > 0
@@ -40,7 +40,7 @@ groups:
           install: rossoctl-system
           namespace: rossoctl-system
         annotations:
-          summary: The webhook {{ $labels.webhook }} fails to decide.
+          summary: The webhook {{ $labels.webhook }} is returning errors.
           action: Search the operator's log for "admission review failed".
       - alert: RossoctlCertificateNotRenewed
         expr: min(rossoctl_webhook_certificate_expiry_seconds{install="rossoctl-system"}) < 20 * 86400
@@ -50,7 +50,7 @@ groups:
           install: rossoctl-system
           namespace: rossoctl-system
         annotations:
-          summary: The webhooks' certificate ends in {{ $value | humanizeDuration }}.
+          summary: The webhooks' certificate expires in {{ $value | humanizeDuration }}.
           action: Run rossoctl doctor.
       - alert: RossoctlConfigurationRefused
         expr: sum(rossoctl_sidecars{install="rossoctl-system",state="held-back"}) > 0 or min by (file) (rossoctl_config_last_reload_success{install="rossoctl-system"}) < 1
@@ -60,7 +60,7 @@ groups:
           install: rossoctl-system
           namespace: rossoctl-system
         annotations:
-          summary: "{{ with $labels.file }}The file {{ . }} is invalid{{ else }}The configuration of {{ $value }} pods is held back{{ end }}; the last good one stays in force."
+          summary: "{{ with $labels.file }}The file {{ . }} is invalid{{ else }}The configuration of {{ $value }} pods is held back{{ end }}; the last valid configuration stays in effect."
           action: Run rossoctl status -A.
       - alert: RossoctlInstallationFault
         expr: max by (kind, name) (rossoctl_installation_fault{install="rossoctl-system"}) > 0
@@ -70,7 +70,7 @@ groups:
           install: rossoctl-system
           namespace: rossoctl-system
         annotations:
-          summary: "{{ $labels.kind }} {{ $labels.name }} is absent, outdated or left by another install."
+          summary: "{{ $labels.kind }} {{ $labels.name }} is missing, outdated or left over from another install."
           action: Run rossoctl doctor.
       - alert: RossoctlAgentRuntimesInError
         expr: sum(rossoctl_agentruntimes{install="rossoctl-system",phase="Error"}) > 0
@@ -89,7 +89,7 @@ groups:
           severity: warning
           install: rossoctl-system
         annotations:
-          summary: "{{ $value }} pods of {{ $labels.namespace }}/{{ $labels.agentruntime }} take calls without a token."
+          summary: "{{ $value }} pods of {{ $labels.namespace }}/{{ $labels.agentruntime }} accept calls without a token."
           action: Run rossoctl status -n {{ $labels.namespace }}, which says whether the pods can be replaced now.
       - alert: RossoctlRolloutStuck
         expr: sum(rossoctl_rollout_waiting{install="rossoctl-system"} > 0 and changes(rossoctl_rollout_waiting{install="rossoctl-system"}[15m]) == 0)
@@ -99,7 +99,7 @@ groups:
           install: rossoctl-system
           namespace: rossoctl-system
         annotations:
-          summary: "{{ $value }} workloads wait for a restart, and the queue does not move."
+          summary: "{{ $value }} workloads wait for a restart, and the queue is not moving."
           action: Check rollout.paused in the platform configuration.
       - alert: RossoctlChangeNotInForce
         expr: sum by (state) (rossoctl_sidecars{install="rossoctl-system",state=~"refused|waiting|disconnected"}) > 0
@@ -159,7 +159,7 @@ groups:
           severity: warning
           install: rossoctl-system
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.agent }} gets no tokens for its calls: {{ $labels.result }}."
+          summary: "{{ $labels.namespace }}/{{ $labels.agent }} cannot get tokens for its calls: {{ $labels.result }}."
           action: Read the log of the container envoy-proxy in the agent's pods.
       - alert: RossoctlIdentityEnds
         expr: min by (namespace, agent) ((rossoctl_sidecar_svid_expiry_seconds{install="rossoctl-system"} != 0) * on (namespace, pod) group_left (agent) pod:rossoctl_agent:info{install="rossoctl-system"}) < 600
@@ -168,7 +168,7 @@ groups:
           severity: critical
           install: rossoctl-system
         annotations:
-          summary: The SPIFFE identity of {{ $labels.namespace }}/{{ $labels.agent }} ends within ten minutes, or has ended.
+          summary: The SPIFFE identity of {{ $labels.namespace }}/{{ $labels.agent }} expires within ten minutes, or has expired.
           action: Check the SPIRE server, and the SPIRE agent on the pod's node.
       - alert: RossoctlSpireAgentAway
         expr: count by (namespace, agent) ((rossoctl_sidecar_workload_api_connected{install="rossoctl-system"} == 0) * on (namespace, pod) group_left (agent) pod:rossoctl_agent:info{install="rossoctl-system"})
@@ -186,7 +186,7 @@ groups:
           severity: warning
           install: rossoctl-system
         annotations:
-          summary: Envoy has refused a {{ $labels.type }} in a pod of {{ $labels.namespace }}/{{ $labels.agent }}.
+          summary: Envoy has rejected a {{ $labels.type }} in a pod of {{ $labels.namespace }}/{{ $labels.agent }}.
           action: Read the log of the container envoy-proxy in the agent's pods.
       - alert: RossoctlDecisionsSlow
         expr: histogram_quantile(0.99, sum by (namespace, agent, direction, le) (rate(rossoctl_sidecar_decision_seconds_bucket{install="rossoctl-system"}[5m]) * on (namespace, pod) group_left (agent) pod:rossoctl_agent:info{install="rossoctl-system"})) > 1
@@ -195,7 +195,7 @@ groups:
           severity: warning
           install: rossoctl-system
         annotations:
-          summary: The sidecar of {{ $labels.namespace }}/{{ $labels.agent }} holds one in a hundred {{ $labels.direction }} calls for over a second.
+          summary: The sidecar of {{ $labels.namespace }}/{{ $labels.agent }} delays 1% of {{ $labels.direction }} calls for over a second.
           action: Check the identity provider's latency, and whether the container envoy-proxy is throttled.
       - alert: RossoctlAgentFails
         expr: sum by (namespace, agent) (rate(rossoctl_sidecar_responses_total{install="rossoctl-system",direction="inbound",class=~"5xx"}[5m]) * on (namespace, pod) group_left (agent) pod:rossoctl_agent:info{install="rossoctl-system"}) / sum by (namespace, agent) (rate(rossoctl_sidecar_responses_total{install="rossoctl-system",direction="inbound",class=~".xx"}[5m]) * on (namespace, pod) group_left (agent) pod:rossoctl_agent:info{install="rossoctl-system"}) > 0.05

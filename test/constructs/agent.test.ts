@@ -147,7 +147,7 @@ testRefusedProps('Agent', agent, [
   [{ name: 'a'.repeat(53), kind: 'StatefulSet' }, /name: has 53 characters; a StatefulSet's name has at most 52/],
   [{ image: '' }, /\[test\/agent\] image: "" is not allowed; must be text .*Image reference/],
   [{ image: undefined }, /image: is missing; must be text .*Image reference/],
-  [{ image: 'registry.example/undefined' }, /image: .* ends in undefined: a variable/],
+  [{ image: 'registry.example/undefined' }, /image: .* ends in undefined: it was probably built from a variable/],
   [{ port: 0 }, /\[test\/agent\] port: 0 is not allowed; must be a whole number from 1 to 65535/],
   [{ port: 65536 }, /port: 65536 is not allowed/],
   [{ port: '80' }, /port: "?80"? is a string; write 80 without quotes/],

@@ -180,7 +180,7 @@ testRefusedProps('AgentPlatform', platform, [
   [{ ...blue, operators: [{ serviceAccountName: 'a' }] }, /operators\[0\]\.namespace/],
   [
     { watch: watching('team1'), serviceAccountName: 'rossoctl-operator-blue' },
-    /serviceAccountName: .* instance blue .*: set instance: blue, or choose an account that does not begin with rossoctl-operator-/,
+    /serviceAccountName: .* instance blue, .*; set instance: blue, or choose an account that does not begin with rossoctl-operator-/,
   ],
   [{ ...blue, crds: 'none' }, /crds: "none" .* install, shared/],
 ]);

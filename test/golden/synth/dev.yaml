@@ -2283,7 +2283,7 @@ spec:
       name: isWhole
     - expression: dyn(object).?metadata.?ownerReferences.orValue([]).filter(owner, request.kind.kind == "ReplicaSet" && owner.kind == "Deployment" || request.kind.kind == "Job" && owner.kind == "CronJob")
       name: origins
-    - expression: 'variables.origins.size() > 0 ? variables.origins[0].kind + " " + variables.origins[0].name + ", which owns this " + request.kind.kind + "; where there is one already, leave the label out here" : request.kind.kind in ["Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob"] ? "this " + request.kind.kind : "the workload that owns this " + request.kind.kind + "; only a Deployment, StatefulSet, DaemonSet, Job or CronJob can be enrolled, so what nothing owns has to become one of these"'
+    - expression: 'variables.origins.size() > 0 ? variables.origins[0].kind + " " + variables.origins[0].name + ", which owns this " + request.kind.kind + "; where there is one already, leave the label out here" : request.kind.kind in ["Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob"] ? "this " + request.kind.kind : "the workload that owns this " + request.kind.kind + "; only a Deployment, StatefulSet, DaemonSet, Job or CronJob can be enrolled, so an object without an owner must be replaced by one of these"'
       name: target
 ---
 apiVersion: admissionregistration.k8s.io/v1
