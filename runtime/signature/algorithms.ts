@@ -54,7 +54,8 @@ export function keyRefusal(algorithm: Algorithm, key: KeyObject | undefined): Si
 /** Returns why a key is unacceptable for a certificate authority, or undefined if it is acceptable. */
 export function keyWeakness(key: KeyObject | undefined): string | undefined {
   const algorithm = key === undefined ? undefined : algorithmOf(key);
-  if (key === undefined || algorithm === undefined) return `is ${keyText(key)}; RSA and P-256, P-384, P-521 are known`;
+  if (key === undefined || algorithm === undefined)
+    return `is ${keyText(key)}; only RSA, P-256, P-384 and P-521 are supported`;
   return algorithm.keyType === 'rsa' ? rsaWeakness(key) : undefined;
 }
 
@@ -66,7 +67,7 @@ function rsaWeakness({
   asymmetricKeyDetails: { modulusLength = 0, publicExponent = 0n } = {},
 }: KeyObject): string | undefined {
   if (modulusLength < minRsaBits) return `has ${modulusLength} bits; RSA needs at least ${minRsaBits}`;
-  return publicExponent < 3n || publicExponent % 2n === 0n ? 'has an exponent that no RSA key may have' : undefined;
+  return publicExponent < 3n || publicExponent % 2n === 0n ? 'has an invalid RSA exponent' : undefined;
 }
 
 function keyText(key: KeyObject | undefined): string {

@@ -22,7 +22,7 @@ export function bindingOf({ text, trustDomain }: SpiffeId, expected: ExpectedIde
     const wanted =
       expected.trustDomain === ''
         ? 'no trust domain is configured'
-        : `the trust domain must be ${expected.trustDomain}: sign it with an SVID of that one, or name the other in spec.identityBinding.trustDomain`;
+        : `the trust domain must be ${expected.trustDomain}: sign it with an SVID of that trust domain, or set the signer's in spec.identityBinding.trustDomain`;
     return { reason: 'TrustDomainMismatch', message: `the card is signed by ${shown(text)}; ${wanted}` };
   }
   if (workload === undefined) return { reason: 'Bound', message: `the card is signed by ${shown(text)}` };

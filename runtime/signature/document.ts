@@ -50,7 +50,7 @@ export function readCard(body: Uint8Array): ReadCard {
     const card = unwrapped(parsed.value);
     return { card, isEnveloped: card !== parsed.value };
   }
-  return { refused: 'not-a-card', reason: 'malformed-json', detail: 'it is JSON, but no object' };
+  return { refused: 'not-a-card', reason: 'malformed-json', detail: 'it is JSON, but not an object' };
 }
 
 function withoutByteOrderMark(body: Uint8Array): Uint8Array {

@@ -28,12 +28,12 @@ const limits = { bytes: 1024 * 1024, depth: 16 };
 
 /** Parses an entry, and never throws. `jku`, `x5u`, `jwk` and unknown members are ignored. */
 export function readSignature(entry: Json): Signature | SignatureRefusal {
-  if (!isObject(entry)) return malformed('an entry of signatures is no object');
+  if (!isObject(entry)) return malformed('an entry of signatures is not an object');
   const { protected: encoded, signature: encodedSignature, header: unprotected = {} } = entry;
-  if (typeof encoded !== 'string') return malformed('protected is missing or no text');
+  if (typeof encoded !== 'string') return malformed('protected is missing or not a string');
   const header = decodedHeader(encoded);
   if ('refused' in header) return header.refused;
-  if (!isObject(unprotected)) return malformed('header is no object');
+  if (!isObject(unprotected)) return malformed('header is not an object');
   const { members } = header;
   return (
     criticalRefusal(members) ??
@@ -53,11 +53,11 @@ function malformed(detail: string): SignatureRefusal {
  */
 function decodedHeader(encoded: string): { readonly members: JsonObject } | { readonly refused: SignatureRefusal } {
   const bytes = bytesOfBase64Url(encoded);
-  if (bytes === undefined) return { refused: malformed('protected is no base64url without padding') };
+  if (bytes === undefined) return { refused: malformed('protected is not base64url without padding') };
   const parsed = parseStrictJson(bytes, limits);
   if ('violation' in parsed) return { refused: headerRefusal(parsed.violation) };
   if (isObject(parsed.value)) return { members: parsed.value };
-  return { refused: malformed('the protected header is no JSON object') };
+  return { refused: malformed('the protected header is not a JSON object') };
 }
 
 function headerRefusal({ kind, message }: JsonViolation): SignatureRefusal {
@@ -94,14 +94,14 @@ function fieldsOf(
   const alg = own('alg');
   const algorithm = algorithmNamed(alg);
   if (algorithm === undefined) {
-    const given = typeof alg === 'string' ? plainText(alg, 32) : 'missing or no text';
+    const given = typeof alg === 'string' ? plainText(alg, 32) : 'missing or not a string';
     return refusal('alg-not-allowed', `alg is ${given}; allowed are ${algorithmNames.join(', ')}`);
   }
   const x5c = certificatesOf(own('x5c'));
   if ('reason' in x5c) return x5c;
   const text = typeof encodedSignature === 'string' ? encodedSignature : '';
   const signature = bytesOfBase64Url(text);
-  if (signature === undefined || signature.length === 0) return malformed('signature is no base64url without padding');
+  if (signature === undefined || signature.length === 0) return malformed('signature is not base64url without padding');
   const kid = own('kid');
   const keyId = typeof kid === 'string' ? plainText(kid, 256) : undefined;
   return { protected: encoded, signature, encoded: text, algorithm, x5c, keyId };
@@ -109,10 +109,10 @@ function fieldsOf(
 
 function certificatesOf(x5c: Json | undefined): readonly string[] | SignatureRefusal {
   if (x5c === undefined) return refusal('x5c-missing', 'the protected header has no x5c, the chain of certificates');
-  if (!Array.isArray(x5c)) return refusal('x5c-malformed', 'x5c is no list');
+  if (!Array.isArray(x5c)) return refusal('x5c-malformed', 'x5c is not a list');
   if (x5c.length === 0) return refusal('x5c-missing', 'x5c is empty');
   const texts = (x5c as readonly Json[]).filter((each) => typeof each === 'string');
-  return texts.length === x5c.length ? texts : refusal('x5c-malformed', 'x5c holds something that is no text');
+  return texts.length === x5c.length ? texts : refusal('x5c-malformed', 'x5c has an entry that is not a string');
 }
 
 /**

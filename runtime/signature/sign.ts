@@ -66,7 +66,7 @@ export function signCard(body: Uint8Array, options: SignOptions): Signed {
   }
   const kept = options.replace === true ? [] : signaturesOf(read.card);
   if (kept.length >= maxSignatures) {
-    const message = `the card has ${kept.length} signatures, and verifiers look at ${maxSignatures}; replace them`;
+    const message = `the card has ${kept.length} signatures, and verifiers accept at most ${maxSignatures}; replace them`;
     throw refused('card', message);
   }
   const chain = chainOf(options.chain);
@@ -109,7 +109,7 @@ export function certificatesOf(chain: string): readonly Certificate[] {
 function signaturesOf({ signatures }: JsonObject): readonly Json[] {
   if (signatures === undefined || signatures === null) return [];
   if (Array.isArray(signatures)) return signatures as readonly Json[];
-  throw refused('card', 'the signatures of the card are no list; remove or replace them');
+  throw refused('card', 'the signatures of the card are not a list; remove or replace them');
 }
 
 interface Chain {
@@ -125,7 +125,10 @@ function chainOf(pem: string): Chain {
   if (leaf === undefined)
     throw unreadable('chain', 'the chain holds no PEM block CERTIFICATE; give the SVID with its intermediates');
   if (certificates.length > maxCertificates) {
-    throw refused('chain', `the chain has ${certificates.length} certificates; verifiers look at ${maxCertificates}`);
+    throw refused(
+      'chain',
+      `the chain has ${certificates.length} certificates; verifiers accept at most ${maxCertificates}`,
+    );
   }
   const identity = spiffeIdOf(leaf);
   const refusal = chainRefusal(certificates) ?? (isRefusal(identity) ? identity : undefined);
@@ -144,7 +147,7 @@ function keyOf(pem: string, { leaf }: Chain): { readonly key: KeyObject; readonl
   }
   const algorithm = leaf.publicKey === undefined ? undefined : algorithmOf(leaf.publicKey);
   if (algorithm === undefined) {
-    throw refused('key', 'the key can sign no card: RSA, P-256, P-384 and P-521 are allowed');
+    throw refused('key', 'the key cannot sign a card: RSA, P-256, P-384 and P-521 are allowed');
   }
   const refusal = keyRefusal(algorithm, leaf.publicKey);
   if (refusal !== undefined) throw refused('key', refusal.detail);
@@ -166,7 +169,7 @@ function privateKey(pem: string): KeyObject {
 function goWarning(card: JsonObject, text: string): readonly string[] {
   if (payloadOf(card, 'go-clean').text === text) return [];
   return [
-    'the Go operator cannot verify this card: it has empty values, or characters or names that Go writes otherwise (profiles jcs and go-clean differ)',
+    'the Go operator cannot verify this card: it has empty values, or characters or names that Go encodes differently (profiles jcs and go-clean differ)',
   ];
 }
 
@@ -181,7 +184,7 @@ function roundingWarnings(body: Uint8Array): readonly string[] {
   for (const [written] of new TextDecoder().decode(body).matchAll(tokens)) {
     if (!longInteger.test(written)) continue;
     const read = Number(written).toLocaleString('en', { useGrouping: false });
-    const warning = `the number ${written} is more than JSON numbers hold: ${read} is signed and written; make it a text if it matters`;
+    const warning = `the number ${written} is too large for a JSON number: ${read} is signed and written; write it as a string if the exact value matters`;
     if (read !== written) found.push(warning);
     if (found.length === maxListed) break;
   }

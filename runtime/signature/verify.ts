@@ -95,12 +95,12 @@ export function attemptsOf(card: JsonObject, options: VerifyOptions): readonly A
 
 function entriesOf({ signatures }: JsonObject): readonly Json[] | SignatureRefusal {
   if (signatures === undefined || signatures === null) return refusal('no-signature', 'the card has no signatures');
-  if (!Array.isArray(signatures)) return refusal('no-signature', 'signatures is no list');
+  if (!Array.isArray(signatures)) return refusal('no-signature', 'signatures is not a list');
   if (signatures.length === 0) return refusal('no-signature', 'the list of signatures is empty');
   if (signatures.length <= maxSignatures) return signatures as readonly Json[];
   return refusal(
     'limit-exceeded',
-    `the card has ${signatures.length} signatures; at most ${maxSignatures} are looked at`,
+    `the card has ${signatures.length} signatures; at most ${maxSignatures} are allowed`,
   );
 }
 
@@ -138,12 +138,12 @@ function verifyEntry(entry: Json, payloads: Payloads, options: VerifyOptions): A
 const noKey = refusal('alg-key-mismatch', 'the leaf certificate has no public key that can be read');
 const mismatch = refusal(
   'payload-mismatch',
-  'the signature does not match the card: it was changed after it was signed, or another key than that of the leaf certificate signed it',
+  'the signature does not match the card: it was changed after it was signed, or it was not signed with the key of the leaf certificate',
 );
 
 function malformedSignature({ algorithm }: Signature): SignatureRefusal {
-  const why = algorithm.keyType === 'ec' ? ': r and s side by side, not DER' : '';
-  return refusal('signature-invalid', `the signature has not the form of ${algorithm.name}${why}`);
+  const why = algorithm.keyType === 'ec' ? ': r and s must be concatenated, not DER' : '';
+  return refusal('signature-invalid', `the signature does not have the form of ${algorithm.name}${why}`);
 }
 
 /** Returns the card's payloads. All signatures share one such function, so that each profile is computed only once. */
@@ -215,7 +215,7 @@ function failed(attempts: readonly Attempt[], best: Attempt): Verification {
   const isOne = attempts.length === 1;
   const reported = isOne
     ? detail
-    : `none of ${attempts.length} signatures is good; the ${ordinal(attempts.indexOf(best))}: ${detail}`;
+    : `none of ${attempts.length} signatures is valid; the ${ordinal(attempts.indexOf(best))}: ${detail}`;
   return { isValid: false, ...refusal(reason, reported) };
 }
 

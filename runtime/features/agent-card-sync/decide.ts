@@ -38,12 +38,12 @@ type Withdrawal = Extract<SyncStep, { kind: 'withdraw' }>;
 
 const reasons = {
   HandMade: 'has an AgentCard of its own',
-  NotAnAgent: 'is no agent with a protocol label any more',
+  NotAnAgent: 'is no longer an agent with a protocol label',
 } as const;
 
 /** What happens for as long as a generated card that should be deleted is kept. */
 const effects = {
-  HandMade: 'The other one counts as long as both are there',
+  HandMade: 'The other card takes precedence while both exist',
   NotAnAgent: 'Where network policies are enforced it keeps the workload closed',
 } as const;
 
@@ -72,7 +72,7 @@ function taken({ metadata, spec }: AgentCard, { ref }: Workload): KubeEvent {
     type: 'Warning',
     reason: 'CardNameTaken',
     action: 'CreateCard',
-    note: `${ref.kind} ${ref.name} gets no AgentCard, so neither a verdict nor a network policy: the name ${name} is taken by one that targets ${theirs.kind} ${theirs.name} (${theirs.apiVersion}). Rename that one, or make one of another name with targetRef ${ref.kind} ${ref.name}.`,
+    note: `${ref.kind} ${ref.name} gets no AgentCard, so neither a verdict nor a network policy: the name ${name} is taken by one that targets ${theirs.kind} ${theirs.name} (${theirs.apiVersion}). Rename that card, or create one under another name with targetRef ${ref.kind} ${ref.name}.`,
   };
 }
 

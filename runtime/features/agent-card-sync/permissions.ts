@@ -23,7 +23,7 @@ export const permissions: readonly Permission[] = [
     resources: ['deployments', 'statefulsets'],
     verbs: ['list', 'watch'],
     scope: 'watched',
-    why: 'The workloads whose cards are discovered.',
+    why: 'It generates AgentCards for these workloads.',
   },
   {
     apiGroup: '',

@@ -51,13 +51,13 @@ function parse(url: string): URL | null {
 
 function faultOf(url: URL | null, services: readonly Service[]): readonly [Reason, why: string] | undefined {
   if (url === null) return ['InvalidUrl', 'has no valid host and port'];
-  if (local.test(url.hostname)) return ['LocalAddress', 'leads each caller to itself'];
+  if (local.test(url.hostname)) return ['LocalAddress', 'is a local address, so callers would connect to themselves'];
   const port = Number(url.port || (url.protocol === 'http:' ? 80 : 443));
   const service = services.find((each) => isNameOf(each, url.hostname));
   // The name of a headless Service resolves to the pods themselves, so any port can work.
   if (service === undefined || isHeadless(service)) return undefined;
   if (service.spec?.ports?.some((each) => each.port === port) === true) return undefined;
-  return ['PortNotServed', `has port ${port}, which is no port of Service ${service.metadata.name}`];
+  return ['PortNotServed', `has port ${port}, which is not a port of Service ${service.metadata.name}`];
 }
 
 function isNameOf({ metadata: { name, namespace } }: Service, host: string): boolean {

@@ -122,4 +122,4 @@ function isTooLarge({ assessment, previousStatus }: Observed): boolean {
 }
 
 const tooLarge =
-  'The card is larger than 256 KiB and is not stored in status.card; agent, cardHash and the verdict are about it all the same. Make it smaller.';
+  'The card is larger than 256 KiB and is not stored in status.card. The fields agent and cardHash and the verdict still describe it. Make it smaller.';

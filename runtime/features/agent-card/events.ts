@@ -66,6 +66,6 @@ function cardChangedEvents(before: AgentCardStatus | undefined, after: AgentCard
   const { cardHash: old } = before ?? {};
   const { cardHash: now } = after;
   if (old === undefined || now === undefined || old === now) return [];
-  const note = `The agent serves another card than before: SHA-256 ${now}.`;
+  const note = `The agent's card has changed. Its new hash is SHA-256 ${now}.`;
   return [{ type: 'Normal', reason: 'CardChanged', action: 'FetchCard', note }];
 }

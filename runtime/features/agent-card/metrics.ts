@@ -16,12 +16,12 @@ const bindingReasons = { TrustDomainMismatch: 'trust-domain-mismatch', WorkloadM
 export function withMetrics(assessor: Assessor, metrics: Metrics, monotonicMs: () => number): Assessor {
   const total = metrics.counter<'provider' | 'result'>({
     name: 'a2a_signature_verification_total',
-    help: 'Verifications of agent cards: valid, or invalid for whatever reason.',
+    help: 'Signature verifications of agent cards, by result: valid or invalid.',
     labels: ['provider', 'result'],
   });
   const errors = metrics.counter<'error_type'>({
     name: 'a2a_signature_verification_errors_total',
-    help: 'Verifications that found no valid signature of an identity that may sign, by reason.',
+    help: 'Verifications that found no valid signature by an accepted identity, by reason.',
     labels: ['error_type'],
   });
   const duration = metrics.histogram<'provider'>({
@@ -57,7 +57,7 @@ function errorOf(assessment: Assessment): string | undefined {
 export function countFetches(metrics: Metrics): (result: AttemptResult) => void {
   const total = metrics.counter<'outcome'>({
     name: 'rossoctl_agentcard_fetches_total',
-    help: 'Attempts to fetch a card that have ended: card, unchanged, or why there was none.',
+    help: 'Completed attempts to fetch a card, by outcome: card, unchanged, or the reason for the failure.',
     labels: ['outcome'],
   });
   return (result) => total.inc({ outcome: result === 'document' ? 'card' : result });
@@ -93,12 +93,12 @@ export function watchBundle(metrics: Metrics, bundles: BundleReader): void {
   };
   metrics.gauge({
     name: 'rossoctl_x5c_trust_bundle_age_seconds',
-    help: 'Time since this process first saw the trust bundle in its present content; absent while there is none to use.',
+    help: 'Time since this process first saw the current content of the trust bundle. Absent while there is no usable bundle.',
     collect: collecting('ageSeconds'),
   });
   metrics.gauge({
     name: 'rossoctl_x5c_trust_bundle_unusable_parts',
-    help: 'Parts of the trust bundle that are no certificate and were left out.',
+    help: 'Parts of the trust bundle that are not valid certificates and were ignored.',
     collect: collecting('warnings'),
   });
 }

@@ -18,7 +18,7 @@ export function obstacleOf(facts: Omit<Facts, 'protocols'>): CardObstacle | unde
   if (winner !== undefined && ref !== undefined) return duplicate(winner.metadata.name ?? '', card, ref);
   if ('missing' in target) return ref && missing(ref, card.metadata.namespace ?? '');
   if ('unreadable' in target) {
-    const message = `${ref?.kind} ${ref?.name} cannot be read, so its card is not fetched; all others are. Give the operator's account the right that is missing. ${target.unreadable}`;
+    const message = `${ref?.kind} ${ref?.name} cannot be read, so its card is not fetched. Other cards are not affected. Give the operator's account the missing permission. ${target.unreadable}`;
     return { reason: 'WorkloadUnavailable', message, isFinal: false };
   }
   const unfit = labelObstacleOf(target.found, runtime);
@@ -57,7 +57,7 @@ export function protocolsOf(workload: Pick<Workload, 'labels'>): readonly string
 /** A generated duplicate is normally deleted soon, but it is kept if another client wrote its spec. */
 function duplicate(winner: string, card: AgentCard, { kind, name }: TargetRef): CardObstacle {
   const remedy = isGenerated(card)
-    ? 'This one was generated; when its spec was written by somebody else, it is not deleted by itself: delete it.'
+    ? 'This card was generated. The operator keeps it if another client wrote its spec. In that case, delete it.'
     : 'Delete one of the two, or change spec.targetRef.';
   return final('DuplicateTarget', `AgentCard ${winner} has ${kind} ${name} as its target and comes first. ${remedy}`);
 }

@@ -74,7 +74,7 @@ function belongsToTarget(pod: KubeObject, target: TargetRef, reader: Reader): bo
 export function decideLabel({ pod, isCoveredByCard, isOurs }: LabelOrigin): Plan {
   if (isCoveredByCard) return {};
   if (isOurs) return { patch: [verifiedLabelPatch(pod, null)] };
-  const note = `No AgentCard answers for this pod, so the label ${labels.signatureVerified}, which somebody else has set, was removed. Only the operator sets it, on pods of a workload whose card is verified.`;
+  const note = `The label ${labels.signatureVerified} was removed, because another client set it and no AgentCard covers this pod. Only the operator sets it, on pods of a workload whose card is verified.`;
   return {
     patch: [verifiedLabelPatch(pod, null)],
     events: [{ type: 'Warning', reason: 'UnvouchedLabelRemoved', action: 'RemoveLabel', note, regarding: pod }],

@@ -12,14 +12,14 @@ export const permissions: readonly Permission[] = [
     resources: ['agentcards'],
     verbs: [...read, 'patch'],
     scope: 'watched',
-    why: 'The cards that it reconciles; patch sets and removes the finalizer rossoctl.io/cleanup.',
+    why: 'It reconciles AgentCards, and uses patch to set and remove the finalizer rossoctl.io/cleanup.',
   },
   {
     apiGroup,
     resources: ['agentcards/status'],
     verbs: ['patch'],
     scope: 'watched',
-    why: 'The card as it was fetched, the verdict on its signature, and conditions.',
+    why: 'The status holds the fetched card, the verdict on its signature, and the conditions.',
   },
   {
     apiGroup,
@@ -33,7 +33,7 @@ export const permissions: readonly Permission[] = [
       ...targets,
       verbs: ['list', 'watch', 'patch'],
       scope: 'watched',
-      why: 'The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.',
+      why: 'It fetches the cards of these workloads, and uses patch to set and remove the label agent.rossoctl.dev/signature-verified on their metadata.',
     }),
   ),
   {
@@ -62,7 +62,7 @@ export const permissions: readonly Permission[] = [
     resources: ['endpointslices'],
     verbs: ['list', 'watch'],
     scope: 'watched',
-    why: 'Where the pods of a headless Service listen.',
+    why: 'EndpointSlices give the addresses and ports of the pods behind a headless Service.',
   },
   {
     apiGroup: 'networking.k8s.io',
@@ -91,7 +91,7 @@ export const permissions: readonly Permission[] = [
     resources: ['events'],
     verbs: ['create', 'patch'],
     scope: 'watched',
-    why: 'One event for each change that a person should know of.',
+    why: 'Events report changes to a card and its conditions.',
   },
 ];
 

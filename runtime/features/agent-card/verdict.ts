@@ -74,7 +74,7 @@ function overridingVerdict({
     return closed('TrustBundleUnavailable', `Signatures cannot be verified: ${bundle.message}`);
   }
   if ('unknown' in binding.trustDomain) {
-    return closed('NotBound', `Which trust domain counts is not known: ${binding.trustDomain.unknown}`);
+    return closed('NotBound', `The expected trust domain is not known: ${binding.trustDomain.unknown}`);
   }
   if (fetchStatus.isLost && fetchStatus.received !== undefined) return lost;
   return undefined;
@@ -82,7 +82,7 @@ function overridingVerdict({
 
 const lost = closed(
   'ContactLost',
-  'The agent has not served its card for too long, so its last verdict does not stand any more. Condition Synced says why.',
+  'The agent has not served its card for too long, so its last verdict was withdrawn. Condition Synced says why.',
 );
 
 function fromAssessment({ assessment, binding }: Observed, now: Date): SignatureVerdict | undefined {
@@ -98,7 +98,7 @@ function fromAssessment({ assessment, binding }: Observed, now: Date): Signature
 
 const expired = closed(
   'Expired',
-  'A certificate of the signature has ended. Sign the card anew; it is verified when it is served.',
+  'A certificate of the signature has expired. Sign the card again. It is verified as soon as the agent serves it.',
 );
 
 function fromPreviousStatus(observed: Observed, now: Date): SignatureVerdict | undefined {
@@ -177,5 +177,5 @@ function isOfThisWorkload({ target, policy }: Pick<PreviousVerdict, 'target' | '
 function withoutAssessment({ fetchStatus, previousStatus }: Observed): SignatureVerdict {
   if (fetchStatus.isLost && previousStatus.cardHash !== undefined) return lost;
   if (fetchStatus.received === undefined) return closed('NotFetched', 'No card has been fetched yet.');
-  return closed('NotFetched', 'The card is large and must be fetched anew before it can be judged.');
+  return closed('NotFetched', 'The card is large and must be fetched again before it can be verified.');
 }

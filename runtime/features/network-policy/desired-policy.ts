@@ -52,11 +52,11 @@ export function desiredPolicyOf(observed: Observed, now: Date): DesiredPolicy {
 function notOurs(policy: NetworkPolicy): DesiredPolicy {
   const { name } = policy.metadata;
   if (!isUnrecorded(policy)) {
-    const remedy = 'rename or delete it, and the agent’s own takes its place';
+    const remedy = 'rename or delete it, and the operator creates the agent’s policy';
     return obstacle('NameTaken', `NetworkPolicy ${name} is not the operator’s and is left as it is: ${remedy}.`);
   }
   const why = 'the API server has no record that the operator wrote it, as after a restore or a copy';
-  const message = `NetworkPolicy ${name} has the operator’s labels, but ${why}. It is left as it is, and the agent is as open as it says: delete it, and the agent’s own takes its place.`;
+  const message = `NetworkPolicy ${name} has the operator’s labels, but ${why}. It is left as it is, so it does not follow the verdict. Delete it, and the operator creates the agent’s policy.`;
   return obstacle('Unenforced', message);
 }
 
@@ -70,7 +70,7 @@ function usesHostNetwork(target: Target): boolean {
  */
 function unenforced({ card }: Observed): DesiredCondition {
   const { kind, name } = card.spec.targetRef;
-  const message = `${kind} ${name} uses the host’s network, where no NetworkPolicy applies: its pods reach and are reached by whatever their node is, verified or not. Remove spec.template.spec.hostNetwork.`;
+  const message = `${kind} ${name} uses the host’s network, where no NetworkPolicy applies. Its pods have the same network access as their node, whether or not the card is verified. Remove spec.template.spec.hostNetwork.`;
   return { type: conditionType, status: 'False', reason: 'HostNetwork' satisfies NetworkPolicyReason, message };
 }
 
@@ -93,7 +93,7 @@ function selectionOf(observed: Observed): LabelSelector | DesiredPolicy {
   if (selector === undefined) return unselected(observed);
   if (isEverything(selector)) return withoutSelector(kind, workload);
   if (otherOwner !== undefined && !mayTakeOver(observed, selector)) {
-    const message = `NetworkPolicy ${name} is still that of AgentCard ${otherOwner.metadata.name ?? ''}; it is waited for.`;
+    const message = `NetworkPolicy ${name} still belongs to AgentCard ${otherOwner.metadata.name ?? ''}. Waiting for that card to release it.`;
     return obstacle('NameHeld', message, { afterMs: requeueMs });
   }
   const isOperator =
@@ -113,11 +113,11 @@ function unselected({ card, target }: Observed): DesiredPolicy {
   const { kind, name } = card.spec.targetRef;
   return 'unreadable' in target
     ? obstacle('TargetUnavailable', `${kind} ${name} cannot be read: ${target.unreadable}.`, { afterMs: requeueMs })
-    : obstacle('TargetNotFound', `${kind} ${name} does not exist; its policy follows when it does.`);
+    : obstacle('TargetNotFound', `${kind} ${name} does not exist. Its policy is created when it does.`);
 }
 
 function withoutSelector(kind: string, name: string): DesiredPolicy {
-  const message = `${kind} ${name} has no pod selector of its own, by which a policy could find its pods and no others.`;
+  const message = `${kind} ${name} has no pod selector of its own, so a policy cannot select only its pods.`;
   return obstacle('NoPodSelector', message, { isWithdrawn: true });
 }
 
@@ -160,10 +160,10 @@ function policyForVerdict(observed: Observed, podSelector: LabelSelector, now: D
 function restrictive({ card, others }: Observed, { name, rules }: PolicyFacts, why: string): DesiredCondition {
   const { kind, name: workload } = card.spec.targetRef;
   const opened = othersOpen(others, rules);
-  const own = `NetworkPolicy ${name} lets ${kind} ${workload} reach DNS and the operator alone, and nobody else in: ${why}.`;
+  const own = `NetworkPolicy ${name} lets ${kind} ${workload} reach DNS and the operator alone, and admits no other callers: ${why}.`;
   const reason = 'Restrictive' satisfies NetworkPolicyReason;
   if (opened === undefined) return { type: conditionType, status: 'True', reason, message: own };
-  const message = `${own} It is not closed all the same, for policies add up: ${opened}.`;
+  const message = `${own} The network is still not closed, because policies add up: ${opened}.`;
   return { type: conditionType, status: 'False', reason, message };
 }
 

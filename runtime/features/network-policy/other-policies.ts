@@ -6,6 +6,7 @@
 import type { LabelSelector, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyRule } from '../../api/kubernetes.ts';
 import { canonicalJson } from '../../encoding/canonical-json.ts';
 import { plainText } from '../../encoding/plain-text.ts';
+import { shortList } from '../../encoding/sentence.ts';
 import { isEverything, selectorText, selects } from '../../workload/selector.ts';
 import type { PolicyRules } from './policies.ts';
 
@@ -108,6 +109,5 @@ function onPorts({ ports = [] }: NetworkPolicyRule): string {
 
 /** Lists the first three texts and counts the rest, as in "a, b, c and 2 more". */
 export function listed(texts: readonly string[]): string {
-  const more = texts.length > maxNamed ? ` and ${texts.length - maxNamed} more` : '';
-  return `${texts.slice(0, maxNamed).join(', ')}${more}`;
+  return shortList(texts, maxNamed);
 }

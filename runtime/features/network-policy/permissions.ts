@@ -11,14 +11,14 @@ export const permissions: readonly Permission[] = [
     ...watched,
     apiGroup,
     resources: ['agentcards'],
-    why: 'The verdicts that network policies follow.',
+    why: 'Each network policy follows the verdict on an AgentCard.',
   },
   {
     apiGroup,
     resources: ['agentcards/status'],
     verbs: ['patch'],
     scope: 'watched',
-    why: 'The condition NetworkPolicyReady: whether an agent’s network is open, closed, or out of the operator’s hands.',
+    why: 'The condition NetworkPolicyReady reports whether an agent’s network is open or closed, or why no policy is enforced.',
   },
   {
     apiGroup: 'networking.k8s.io',
@@ -53,7 +53,7 @@ export const permissions: readonly Permission[] = [
     verbs: ['list', 'watch'],
     resourceNames: [configMaps.platform.name, configMaps.gates.name],
     scope: 'own',
-    why: 'The platform configuration: who may reach verified agents, and where DNS is.',
+    why: 'The platform configuration lists the peers that may reach verified agents, and says where DNS runs.',
   },
   {
     apiGroup: '',

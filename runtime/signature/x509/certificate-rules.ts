@@ -30,7 +30,7 @@ function extensionRefusal({ certificate: { unknownCritical }, name }: NamedCerti
   if (unknownCritical === undefined) return undefined;
   return refusal(
     'unsupported-critical-extension',
-    `${name} has the critical extension ${unknownCritical}, which is not understood`,
+    `${name} has the critical extension ${unknownCritical}, which is not supported`,
   );
 }
 
@@ -55,7 +55,7 @@ export function leafRefusal(named: NamedCertificate): SignatureRefusal | undefin
 /** Checks that a certificate may act as a CA. This rule applies to the intermediates and the anchor. */
 export function authorityRefusal(named: NamedCertificate): SignatureRefusal | undefined {
   const { certificate, name } = named;
-  if (!certificate.isCa) return refusal('intermediate-not-ca', `${name} is no certificate authority`);
+  if (!certificate.isCa) return refusal('intermediate-not-ca', `${name} is not a certificate authority`);
   if (certificate.keyUsage !== undefined && (certificate.keyUsage & keyUsages.keyCertSign) === 0) {
     return refusal('intermediate-not-ca', `${name} may not sign certificates (key usage)`);
   }
@@ -69,7 +69,7 @@ export function signatureAlgorithmRefusal({ certificate, name }: NamedCertificat
   if (signatureAlgorithms.has(certificate.signatureAlgorithm)) return undefined;
   return refusal(
     'weak-signature-algorithm',
-    `${name} is signed with ${certificate.signatureAlgorithm}; RSA and ECDSA with SHA-256, SHA-384 or SHA-512 count`,
+    `${name} is signed with ${certificate.signatureAlgorithm}; only RSA and ECDSA with SHA-256, SHA-384 or SHA-512 are accepted`,
   );
 }
 
@@ -78,7 +78,6 @@ export function dateRefusal(
   { certificate: { notBefore, notAfter }, name }: NamedCertificate,
   now: number,
 ): SignatureRefusal | undefined {
-  if (now < notBefore)
-    return refusal('not-yet-valid', `${name} is valid only from ${kubeTime(new Date(notBefore))} on`);
-  return now > notAfter ? refusal('expired', `${name} ended at ${kubeTime(new Date(notAfter))}`) : undefined;
+  if (now < notBefore) return refusal('not-yet-valid', `${name} is not valid before ${kubeTime(new Date(notBefore))}`);
+  return now > notAfter ? refusal('expired', `${name} expired at ${kubeTime(new Date(notAfter))}`) : undefined;
 }

@@ -64,9 +64,9 @@ function readCertificate(given: Buffer, fingerprint: string): Certificate | stri
       isSignedBy: (key) => isSignedBy(x509, key),
     };
   } catch (error) {
-    if (error instanceof DerError) return `it is no DER certificate: ${error.message}`;
+    if (error instanceof DerError) return `it is not a DER certificate: ${error.message}`;
     // OpenSSL's messages are not fit for users.
-    return 'it is no certificate that can be read';
+    return 'it is not a readable certificate';
   }
 }
 

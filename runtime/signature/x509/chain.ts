@@ -52,7 +52,7 @@ export function validatePath(x5c: readonly string[], bundle: TrustBundle, now: D
 
 function cachedPath(x5c: readonly string[], bundle: TrustBundle): UndatedPath | SignatureRefusal {
   if (x5c.length > maxCertificates) {
-    return refusal('limit-exceeded', `x5c holds ${x5c.length} certificates; at most ${maxCertificates} are looked at`);
+    return refusal('limit-exceeded', `x5c holds ${x5c.length} certificates; at most ${maxCertificates} are allowed`);
   }
   const key = `${bundle.hash} ${sha256Hex(JSON.stringify(x5c))}`;
   const known = cache.get(key);
@@ -100,7 +100,7 @@ function readAll(x5c: readonly string[]): readonly NamedCertificate[] | Signatur
   for (const [at, text] of x5c.entries()) {
     const name = nameOf(at);
     const der = bytesOfBase64(text);
-    const certificate = der === undefined ? 'it is no plain base64 (RFC 4648 section 4)' : certificateOf(der);
+    const certificate = der === undefined ? 'it is not plain base64 (RFC 4648 section 4)' : certificateOf(der);
     if (typeof certificate === 'string') return refusal('x5c-malformed', `${name} cannot be read: ${certificate}`);
     all.push({ certificate, name });
   }

@@ -90,7 +90,7 @@ export function checkDer(bytes: Uint8Array, depth = 1): void {
 
 function elementAt(bytes: Uint8Array, at: number): Element {
   const tag = byteAt(bytes, at);
-  if ((tag & 0x1f) === 0x1f) throw new DerError('tags above 30 occur in no certificate');
+  if ((tag & 0x1f) === 0x1f) throw new DerError('tags above 30 are not supported');
   const first = byteAt(bytes, at + 1);
   const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
   // 0x80 is BER's indefinite length. A four-byte length would exceed any input that we accept.
@@ -157,7 +157,7 @@ export function timeOf(element: Element): number {
   const [, year, month, day, hour, minute, second] = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/.exec(digits) ?? [];
   const iso = `${year}-${month}-${day}T${hour}:${minute}:${second}.000Z`;
   const time = Date.parse(iso);
-  if (Number.isNaN(time) || new Date(time).toISOString() !== iso) throw new DerError('a time is no time');
+  if (Number.isNaN(time) || new Date(time).toISOString() !== iso) throw new DerError('a time is invalid');
   return time;
 }
 

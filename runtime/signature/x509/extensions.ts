@@ -94,7 +94,7 @@ export function extensionsIn(encoded: Uint8Array | undefined): Extensions {
 function extensionMap(encoded: Uint8Array): ReadonlyMap<string, Extension> {
   const all = new Map<string, Extension>();
   for (const { tag, content } of elements(only(encoded, tags.sequence).content)) {
-    if (tag !== tags.sequence) throw new DerError('an extension is no sequence');
+    if (tag !== tags.sequence) throw new DerError('an extension is not a sequence');
     const parts = cursor(content);
     const oid = oidOf(parts.required(tags.oid));
     const critical = parts.optional(tags.boolean);

@@ -34,5 +34,5 @@ export function partitioned(read: readonly (Certificate | string)[]): PemCertifi
 /** Parses a certificate from standard base64, or returns a string that says why it cannot. */
 export function certificateIn(base64: string): Certificate | string {
   const der = bytesOfBase64(base64);
-  return der === undefined ? 'it is no base64' : certificateOf(der);
+  return der === undefined ? 'it is not base64' : certificateOf(der);
 }

@@ -42,6 +42,6 @@ export function spiffeIdOf({ names: { uris } }: Certificate): SpiffeId | Signatu
   const shown = plainText(uri, 200);
   return (
     parseSpiffeId(uri) ??
-    refusal('spiffe-id-invalid', `the URI of the leaf certificate is no SPIFFE ID of a workload: ${shown}`)
+    refusal('spiffe-id-invalid', `the URI of the leaf certificate is not the SPIFFE ID of a workload: ${shown}`)
   );
 }

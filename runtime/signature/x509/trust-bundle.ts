@@ -39,7 +39,7 @@ const isEmpty = ({ certificates, problems }: PemCertificates) => certificates.le
 function pemAnchors(text: string): PemCertificates {
   if (text.trim() === '') return none('it is empty');
   const found = pemCertificates(text);
-  return isEmpty(found) ? none('it holds no PEM block CERTIFICATE and is no SPIFFE bundle document') : found;
+  return isEmpty(found) ? none('it holds no PEM block CERTIFICATE and is not a SPIFFE bundle document') : found;
 }
 
 /**
@@ -48,9 +48,9 @@ function pemAnchors(text: string): PemCertificates {
  */
 function spiffeAnchors(text: string): PemCertificates {
   const parsed = parseStrictJson(Buffer.from(text), limits);
-  if ('violation' in parsed) return none(`it is no SPIFFE bundle document: ${parsed.violation.message}`);
+  if ('violation' in parsed) return none(`it is not a SPIFFE bundle document: ${parsed.violation.message}`);
   const keys = isObject(parsed.value) ? parsed.value['keys'] : undefined;
-  if (!Array.isArray(keys)) return none('it is no SPIFFE bundle document: it has no list of keys');
+  if (!Array.isArray(keys)) return none('it is not a SPIFFE bundle document: it has no list of keys');
   const found = partitioned((keys as readonly Json[]).flatMap((key, at) => keyAnchor(key, at + 1)));
   return isEmpty(found) ? none('it has no key for the use x509-svid: nothing is trusted') : found;
 }

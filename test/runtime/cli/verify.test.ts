@@ -45,10 +45,10 @@ test('a bad card: the failed step with its reason, and the later steps skipped',
   assert.equal(code, 1);
   assert.match(
     out,
-    /^ {2}2 {2}certificate chain {2}FAIL {2}expired: certificate 2 of x5c ended at 2026-11-01T00:00:00Z$/m,
+    /^ {2}2 {2}certificate chain {2}FAIL {2}expired: certificate 2 of x5c expired at 2026-11-01T00:00:00Z$/m,
   );
   assert.match(out, /^ {2}3 {2}SPIFFE ID {10}-$/m);
-  assert.match(out, /^not verified \(expired\): certificate 2 of x5c ended/m);
+  assert.match(out, /^not verified \(expired\): certificate 2 of x5c expired/m);
 });
 
 test('several signatures are shown one by one; members that are not covered are named', async () => {

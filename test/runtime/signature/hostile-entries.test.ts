@@ -114,7 +114,7 @@ test('one valid and bound signature is enough, in any position', async () => {
   assert.equal(reason(withEntries('x', expired)), 'expired');
   const result = verdict(withEntries('x', expired));
   assert.ok(!result.isValid);
-  assert.match(result.detail, /^none of 2 signatures is good; the second: the leaf certificate ended at /);
+  assert.match(result.detail, /^none of 2 signatures is valid; the second: the leaf certificate expired at /);
 });
 
 test('1 MiB of arbitrary input gets a verdict', () => {

@@ -138,7 +138,7 @@ test('200 roots, expired ones and a garbage block among them: the good one is fo
   const large = parseTrustBundle(text);
   assert.equal(large.anchors.length, 201);
   assert.deepEqual(large.warnings, [
-    'PEM block 101 is left out: it is no DER certificate: it ends too early',
+    'PEM block 101 is left out: it is not a DER certificate: it ends too early',
     'PEM block 102 is left out: it has no end',
   ]);
   assert.equal(reason(await signedBy(sample, leaf, intermediate), { bundle: large }), 'ok');

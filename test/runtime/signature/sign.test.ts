@@ -58,9 +58,9 @@ test('signatures are kept or replaced', () => {
   assert.equal(entriesOf(signCard(once, { ...own, replace: true }).card).length, 1);
   assert.ok(verdictOn(bodyOf(signCard(once, own).card), options).isValid);
   const full = bodyOf({ ...cardIn(body), signatures: Array.from({ length: 8 }, (): Json => ({})) });
-  assert.throws(() => signCard(full, own), /has 8 signatures, and verifiers look at 8; replace them/);
+  assert.throws(() => signCard(full, own), /has 8 signatures, and verifiers accept at most 8; replace them/);
   assert.equal(entriesOf(signCard(full, { ...own, replace: true }).card).length, 1);
-  assert.throws(() => signCard(Buffer.from('{"signatures":{}}'), own), /no list/);
+  assert.throws(() => signCard(Buffer.from('{"signatures":{}}'), own), /not a list/);
   assert.equal(entriesOf(signCard(Buffer.from('{"signatures":null}'), own).card).length, 1);
 });
 
@@ -119,7 +119,7 @@ test('a warning says when canonicalisation changes a number', () => {
   assert.deepEqual(
     warnings
       .slice(0, -1)
-      .map((warning) => /^the number (\S+) is more than JSON numbers hold: (\S+) is signed/.exec(warning)?.slice(1)),
+      .map((warning) => /^the number (\S+) is too large for a JSON number: (\S+) is signed/.exec(warning)?.slice(1)),
     [
       ['9007199254740993', '9007199254740992'],
       ['-12345678901234567890', '-12345678901234567000'],
@@ -145,7 +145,7 @@ const refused: readonly (readonly [
   ['a lone surrogate', { card: '{"a":"\\ud800"}' }, /lone surrogate/],
   ['a number beyond a double', { card: '{"a":1e999}' }, /out of range/],
   ['NaN', { card: '{"a":NaN}' }, /unexpected/],
-  ['no object', { card: '[]' }, /no object/],
+  ['no object', { card: '[]' }, /not an object/],
   [
     'an envelope',
     { card: '{"agentCard":{"name":"a"},"attestations":[]}' },
@@ -158,11 +158,11 @@ const refused: readonly (readonly [
   ['an encrypted key', { key: encrypted }, /is encrypted; decrypt it first/],
   ['a small RSA key', signingWith(rsa1024), /has 1024 bits/],
   ['an authority', signingWith(authority), /may not sign cards/],
-  ['no SPIFFE ID', signingWith(noId), /no SPIFFE ID/],
+  ['no SPIFFE ID', signingWith(noId), /not the SPIFFE ID/],
   ['no chain', { chain: '' }, /holds no PEM block CERTIFICATE/],
   ['a broken chain', { chain: `${leaf.pem}-----BEGIN CERTIFICATE-----\n` }, /PEM block 2 is left out/],
   ['a chain out of order', { chain: chainOf(leaf, root, intermediate) }, /did not issue the leaf certificate/],
-  ['a chain with a second leaf', { chain: chainOf(leaf, leaf) }, /certificate 2 of x5c is no certificate authority/],
+  ['a chain with a second leaf', { chain: chainOf(leaf, leaf) }, /certificate 2 of x5c is not a certificate authority/],
   ['a long chain', { chain: chainOf(...Array.from({ length: 9 }, () => leaf)) }, /has 9 certificates/],
 ];
 

@@ -10,6 +10,7 @@ import type {
   NetworkPolicyRule,
 } from '../../../api/kubernetes.ts';
 import { namespaceNameLabel, operatorPodLabels } from '../../../api/names.ts';
+import { shortList } from '../../../encoding/sentence.ts';
 import { selects } from '../../../workload/selector.ts';
 
 export interface OperatorConnection {
@@ -34,8 +35,7 @@ export function blockingAdvice(policies: readonly NetworkPolicy[], connection: O
   const isAdmitted = restricting.some(({ spec }) => spec?.ingress?.some((rule) => mayAdmit(rule, connection)));
   if (restricting.length === 0 || isAdmitted) return undefined;
   const names = restricting.map(({ metadata }) => metadata.name ?? '').toSorted();
-  const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
-  const subject = `${names.length === 1 ? 'NetworkPolicy' : 'NetworkPolicies'} ${names.slice(0, maxNamed).join(', ')}${more}`;
+  const subject = `${names.length === 1 ? 'NetworkPolicy' : 'NetworkPolicies'} ${shortList(names, maxNamed)}`;
   const pods = Object.entries(operatorPodLabels).map(([key, value]) => `${key}=${value}`);
   return `${subject} ${names.length === 1 ? 'does' : 'do'} not let the operator in: add one that admits pods with ${pods.join(',')} of namespace ${connection.operatorNamespace} to port ${connection.port}.`;
 }

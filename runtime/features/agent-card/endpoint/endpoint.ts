@@ -139,7 +139,7 @@ function viaService({ workload }: EndpointFacts, { service, name }: Candidate, p
 
 function unknownTargetPort(workload: Workload, service: string, port: ServedPort): string {
   const target = JSON.stringify(String(port.targetPort).slice(0, 64));
-  return `Service ${service} leads port ${portText(port)} to ${target}, which no container in the ready pods of ${nameOf(workload)} calls a port. Correct targetPort, or name the container's port so`;
+  return `Service ${service} maps port ${portText(port)} to ${target}, but no container in the ready pods of ${nameOf(workload)} has a port of that name. Correct targetPort, or give the container's port that name`;
 }
 
 function viaSlice({ slicesOf, workload }: EndpointFacts, { service, name }: Candidate, port: Port): Route {
@@ -204,8 +204,8 @@ function noPortMessage({ workload, services }: EndpointFacts): string {
   const through =
     first === undefined
       ? `no Service of namespace ${workload.namespace} selects its pods`
-      : `of the Services that select its pods none has a port for it (${services.slice(0, 3).map(described).join('; ')})`;
-  return `Nothing says where ${nameOf(workload)} serves its card: ${through}, and the containers of its ready pods declare no port for it. Name a port a2a, or set annotation ${annotations.port} on the Service`;
+      : `none of the Services that select its pods has a port for it (${services.slice(0, 3).map(described).join('; ')})`;
+  return `Cannot find the port on which ${nameOf(workload)} serves its card: ${through}, and the containers of its ready pods declare no port for it. Name a port a2a, or set annotation ${annotations.port} on the Service`;
 }
 
 function described({ metadata, spec }: Service): string {

@@ -56,5 +56,5 @@ function portNumber(text: string): number | undefined {
 function notAPort({ metadata }: Service, wanted: string, ports: readonly Port[]): string {
   const known = ports.filter(isTcp).map(portText).slice(0, 8).join(', ');
   const choice = known === '' ? 'It has no TCP ports; give a number from 1 to 65535' : `Its TCP ports are ${known}`;
-  return `Service ${metadata.name}: annotation ${annotations.port} says ${JSON.stringify(wanted.slice(0, 64))}, which is none of its ports. ${choice}`;
+  return `Service ${metadata.name}: annotation ${annotations.port} says ${JSON.stringify(wanted.slice(0, 64))}, which is not one of its ports. ${choice}`;
 }

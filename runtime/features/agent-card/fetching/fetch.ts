@@ -108,7 +108,7 @@ async function readDocument(request: CardRequest, response: IncomingMessage, pat
   if (body.kind === 'too-large') return failure('TooLarge', `sends more than ${maxBytes} bytes`);
   if (body.kind === 'shredded') return failure('TooLarge', `sends its body in more than ${maxPieces} pieces`);
   if (body.kind === 'unknown-encoding')
-    return failure('NotJSON', `sends a body compressed as ${body.encoding}, which is not understood`);
+    return failure('NotJSON', `sends a body compressed as ${body.encoding}, which is not supported`);
   const reading = readCard(body.bytes);
   if ('card' in reading) {
     const etag = request.path === path ? usableEtag(response.headers.etag) : undefined;

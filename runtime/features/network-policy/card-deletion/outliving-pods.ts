@@ -72,7 +72,7 @@ export function closePods(
   const spec = { podSelector, policyTypes: ['Ingress', 'Egress'], ...rules };
   const create = [{ kind: kinds.networkPolicy, body: { apiVersion, kind, metadata, spec } }];
   if (pods.others.length === 0) return { create };
-  const note = `NetworkPolicy ${name} closes the pods that outlive ${targetRef.kind} ${targetRef.name} until the last of them has ended, and meanwhile those of ${listed(pods.others)}, which it selects as well. Give the pods of different workloads different labels.`;
+  const note = `NetworkPolicy ${name} closes the pods that outlive ${targetRef.kind} ${targetRef.name} until the last of them has ended. Until then it also closes the pods of ${listed(pods.others)}, which it selects as well. Give the pods of different workloads different labels.`;
   return {
     create,
     events: [{ type: 'Warning', reason: 'NetworkPolicySelectsOthers', action: 'EnforceNetworkPolicy', note }],

@@ -106,18 +106,18 @@ test('discovery: a surplus card is deleted by uid, and an event says why', () =>
     /AgentCard weather-deployment-card of Deployment weather was deleted: .*of its own/,
   );
   const gone = decide(observed([generated()], enrolledOnly)).events?.[0];
-  assert.match(gone?.note ?? '', /no agent with a protocol label any more/);
+  assert.match(gone?.note ?? '', /no longer an agent with a protocol label/);
 });
 
 test('discovery: a generated card with an edited spec is kept, and an event names the editor and the remedy', () => {
   const rows: readonly (readonly [ReturnType<typeof observed>, RegExp])[] = [
     [
       observed([generated(), card()], { specWrittenBy: 'kubectl' }),
-      /has an AgentCard of its own, .*was not deleted, because kubectl has written its spec\. The other one counts.*Delete AgentCard weather-deployment-card/,
+      /has an AgentCard of its own, .*was not deleted, because kubectl has written its spec\. The other card takes precedence.*Delete AgentCard weather-deployment-card/,
     ],
     [
       observed([generated()], { ...enrolledOnly, specWrittenBy: 'argocd' }),
-      /^The workload is no agent .*because argocd has written.*keeps the workload closed\. Delete AgentCard weather-deployment-card/,
+      /^The workload is no longer an agent .*because argocd has written.*keeps the workload closed\. Delete AgentCard weather-deployment-card/,
     ],
   ];
   for (const [situation, note] of rows) {
@@ -151,6 +151,6 @@ test('discovery: a name that is taken is an event with what to do, and no retry'
   assert.equal(plan.events?.[0]?.type, 'Warning');
   assert.match(
     plan.events?.[0]?.note ?? '',
-    /weather gets no AgentCard, so neither a verdict nor a network policy: the name weather-deployment-card is taken by one that targets Deployment news .*Rename that one, or make one/,
+    /weather gets no AgentCard, so neither a verdict nor a network policy: the name weather-deployment-card is taken by one that targets Deployment news .*Rename that card, or create one/,
   );
 });

@@ -59,14 +59,20 @@ test('every interface counts, in each form of the card', () => {
   for (const card of cards) {
     const document = { card, cardHash: 'h', agent: good };
     const plan = decide(observed({ services, assessment: { kind: 'read', document, verification: valid } }), now);
-    assert.match(messageOf(plan, 'Reachable'), /URL 0\.0\.0\.0:50051 leads each caller to itself/);
+    assert.match(
+      messageOf(plan, 'Reachable'),
+      /URL 0\.0\.0\.0:50051 is a local address, so callers would connect to themselves/,
+    );
   }
 });
 
 test('the message names the Service, or asks for one', () => {
   const message = (more: Partial<Observed>) =>
     messageOf(decide(advertising('http://0.0.0.0:8000/', more), now), 'Reachable');
-  assert.match(message({}), /0\.0\.0\.0:8000\/ leads each caller to itself\. .* weather\.team1\.svc:8080/);
+  assert.match(
+    message({}),
+    /0\.0\.0\.0:8000\/ is a local address, so callers would connect to themselves\. .* weather\.team1\.svc:8080/,
+  );
   assert.match(message({ endpointResult: { found: [{ ...endpoint, host: '10.0.0.1:8080' }] } }), /Create a Service/);
 });
 

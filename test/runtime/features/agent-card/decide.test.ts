@@ -170,7 +170,10 @@ test('an inactive card reports a remedy, also if it was generated', () => {
     metadata: { ...card().metadata, name: 'weather-deployment-card', labels: { [labels.managedBy]: managedBy } },
   };
   assert.match(synced({ winner: first }), /AgentCard mine .*comes first\. Delete one of the two/);
-  assert.match(synced({ winner: first, card: generated }), /AgentCard mine .*This one was generated; .*: delete it\.$/);
+  assert.match(
+    synced({ winner: first, card: generated }),
+    /AgentCard mine .*This card was generated\. .*, delete it\.$/,
+  );
   assert.match(synced({ target: { found: workload({}) } }), /or delete this AgentCard\.$/);
   assert.match(synced({ target: { found: workload({ 'rossoctl.io/type': 'agent' }) } }), /or delete this AgentCard\.$/);
 });

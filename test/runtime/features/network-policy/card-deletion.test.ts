@@ -144,7 +144,7 @@ test('pods of other workloads neither own nor delay it, and an event names the w
   const others = ['ReplicaSet', 'Rollout', 'DaemonSet', 'StatefulSet'].map((kind) => pod(kind, ownedBy(kind, 'x-abc')));
   const { owners, pending, events } = await gather({ cached: inForeground, pods: [pod('a', terminating), ...others] });
   assert.deepEqual([owners, pending, events?.[0]?.reason], [['a'], undefined, 'NetworkPolicySelectsOthers']);
-  assert.match(events?.[0]?.note ?? '', /those of DaemonSet x-abc, Deployment x, Rollout x-abc and 1 more, which/);
+  assert.match(events?.[0]?.note ?? '', /the pods of DaemonSet x-abc, Deployment x, Rollout x-abc and 1 more, which/);
 });
 
 test('a foreground deletion waits until all pods are terminating', async () => {

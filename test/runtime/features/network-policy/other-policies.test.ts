@@ -21,8 +21,8 @@ function condition(others: readonly NetworkPolicy[], isVerified = false): readon
 }
 
 const closed =
-  'NetworkPolicy weather-signature-policy lets Deployment weather reach DNS and the operator alone, and nobody else in: there is no verdict on its card yet.';
-const opened = (by: string) => `${closed} It is not closed all the same, for policies add up: ${by}.`;
+  'NetworkPolicy weather-signature-policy lets Deployment weather reach DNS and the operator alone, and admits no other callers: there is no verdict on its card yet.';
+const opened = (by: string) => `${closed} The network is still not closed, because policies add up: ${by}.`;
 
 const allowAll = other('allow-all', { policyTypes: ['Ingress', 'Egress'], ingress: [{}], egress: [{}] });
 const web = { matchLabels: { app: 'web' } };

@@ -18,9 +18,9 @@ test('the hash is that of the text, and a text is either PEM or a SPIFFE bundle 
 const warned: readonly (readonly [because: string, text: string, warning: RegExp])[] = [
   ['empty', '', /^it is empty$/],
   ['blank', ' \n', /^it is empty$/],
-  ['something else', 'hello', /no PEM block CERTIFICATE and is no SPIFFE bundle document/],
+  ['something else', 'hello', /no PEM block CERTIFICATE and is not a SPIFFE bundle document/],
   ['a key', '-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n', /no PEM block CERTIFICATE/],
-  ['a broken document', '{"keys": [', /no SPIFFE bundle document: it ends too early/],
+  ['a broken document', '{"keys": [', /not a SPIFFE bundle document: it ends too early/],
   ['a document without keys', '{"spiffe_sequence":1}', /no list of keys/],
   ['keys that are no list', '{"keys":{}}', /no list of keys/],
   ['all revoked', '{"keys":[]}', /no key for the use x509-svid: nothing is trusted/],
@@ -30,7 +30,7 @@ const warned: readonly (readonly [because: string, text: string, warning: RegExp
   [
     'a key whose x5c is not a certificate',
     '{"keys":[{"use":"x509-svid","x5c":["AAAA"]}]}',
-    /key 1 is left out: it is no DER/,
+    /key 1 is left out: it is not a DER/,
   ],
   ['keys that are nothing', '{"keys":[null,5,"x"]}', /no key for the use/],
 ];

@@ -96,7 +96,7 @@ const rows: readonly Row[] = [
     what: `an annotation that is none of the Service’s ports is reported: ${JSON.stringify(port)}`,
     services: [service('w', { ports: [a2a, http, { name: 'dns', port: 443, protocol: 'UDP' }], port })],
     is: 'ServiceNotFound',
-    says: /^Service w: annotation rossoctl\.io\/port says ".*", which is none of its ports\. Its TCP ports are a2a 8000, http 80$/,
+    says: /^Service w: annotation rossoctl\.io\/port says ".*", which is not one of its ports\. Its TCP ports are a2a 8000, http 80$/,
   })),
   {
     what: 'an annotation with a number too large for a headless Service is reported',
@@ -108,12 +108,12 @@ const rows: readonly Row[] = [
     what: 'an ExternalName is never followed',
     services: [service('w', { type: 'ExternalName', clusterIP: '', ports: [a2a] })],
     is: 'ServiceNotFound',
-    says: /none has a port for it \(w is an ExternalName, which is not followed\), and the containers of its ready pods declare no port/,
+    says: /none of the Services that select its pods has a port for it \(w is an ExternalName, which is not followed\), and the containers of its ready pods declare no port/,
   },
   {
     what: 'neither a Service nor a port',
     is: 'ServiceNotFound',
-    says: /^Nothing says where Deployment weather serves its card: no Service of namespace team1 selects its pods, .* Name a port a2a, or set annotation rossoctl\.io\/port on the Service$/,
+    says: /^Cannot find the port on which Deployment weather serves its card: no Service of namespace team1 selects its pods, .* Name a port a2a, or set annotation rossoctl\.io\/port on the Service$/,
   },
   {
     what: 'only metrics',
@@ -195,7 +195,7 @@ const rows: readonly Row[] = [
     services: [toCards],
     pods: listening([{ containerPort: 8080 }]),
     is: 'ServiceNotFound',
-    says: /^Service w leads port a2a 80 to "cards", which no container in the ready pods of Deployment weather calls a port\. Correct targetPort/,
+    says: /^Service w maps port a2a 80 to "cards", but no container in the ready pods of Deployment weather has a port of that name\. Correct targetPort/,
   },
   {
     what: 'a stuck rollout: the old pod is polled at its own port, not at the current template’s',
