@@ -146,7 +146,7 @@ spec:
               description: Observed state of the card. Only the operator writes it.
               properties:
                 agent:
-                  description: The agent in brief.
+                  description: A summary of the agent, taken from its card.
                   properties:
                     name:
                       description: Name of the agent.
@@ -184,7 +184,7 @@ spec:
                       maxLength: 4096
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: Machine-readable reason, in one word.
                       maxLength: 128
                       type: string
                   required:
@@ -193,7 +193,7 @@ spec:
                     - message
                   type: object
                 card:
-                  description: "The card: as served, or, when signatures are verified, exactly what the signature covers. Absent when it is larger than 256 KiB."
+                  description: The card as the agent served it. If signatures are verified, it contains only the members that the signature covers. It is absent if the card is larger than 256 KiB.
                   type: object
                   x-kubernetes-map-type: atomic
                   x-kubernetes-preserve-unknown-fields: true
@@ -229,7 +229,7 @@ spec:
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
                         type: string
                       status:
-                        description: Whether it holds.
+                        description: Whether the condition is true.
                         enum:
                           - "True"
                           - "False"
@@ -253,7 +253,7 @@ spec:
                     - type
                   x-kubernetes-list-type: map
                 lastSyncTime:
-                  description: When the card was last fetched, to the hour while nothing changes.
+                  description: When the card was last fetched. While the card does not change, this field is updated only once an hour.
                   format: date-time
                   type: string
                 observedGeneration:
@@ -316,7 +316,7 @@ spec:
                   maxLength: 64
                   type: string
                 unsignedMembers:
-                  description: Members that were served but are not covered by the signature, as JSON pointers; they are not in card.
+                  description: JSON pointers to the members that were served but are not covered by the signature. They are left out of the field card.
                   items:
                     maxLength: 1024
                     type: string
@@ -407,7 +407,7 @@ spec:
               description: The workload to enrol, and its overrides of platform settings. Unset fields take the namespace default, then the platform’s.
               properties:
                 authBridgeMode:
-                  description: "How traffic is captured: envoy-sidecar by iptables, proxy-sidecar as an explicit proxy without NET_ADMIN."
+                  description: How traffic reaches the sidecar. envoy-sidecar redirects it with iptables. proxy-sidecar acts as an explicit proxy and does not need NET_ADMIN.
                   enum:
                     - envoy-sidecar
                     - proxy-sidecar
@@ -416,7 +416,7 @@ spec:
                   description: The identity of the workload, and which callers it accepts.
                   properties:
                     allowedAudiences:
-                      description: Token audiences accepted on inbound calls; any one suffices.
+                      description: The token audiences that are accepted on inbound calls. A token needs any one of them.
                       items:
                         maxLength: 1024
                         minLength: 1
@@ -424,7 +424,7 @@ spec:
                       maxItems: 64
                       type: array
                     callers:
-                      description: "Workloads that may get tokens for this one: globs NAMESPACE/WORKLOAD, where . is its own namespace. Empty: none."
+                      description: The workloads that may get tokens for this workload, as glob patterns NAMESPACE/WORKLOAD. A dot as the namespace means this workload’s own namespace. An empty list allows no workload.
                       items:
                         description: NAMESPACE/WORKLOAD, in which * stands for any characters and the namespace . for the workload’s own, for example team2/planner.
                         maxLength: 317
@@ -458,14 +458,14 @@ spec:
                               type: string
                           type: object
                         provider:
-                          description: "Kind of the identity provider. oidc: url is its issuer."
+                          description: "The kind of identity provider: keycloak, or oidc for any other OpenID Connect provider. With oidc, url is the issuer."
                           enum:
                             - keycloak
                             - oidc
                           type: string
                       type: object
                     loginScopes:
-                      description: OAuth scopes that a 401 tells MCP clients to ask for. If empty, it names the scope that the operator has made for the workload, if there is one.
+                      description: The OAuth scopes that a 401 response tells MCP clients to request. If the list is empty, the response names the scope that the operator created for the workload, if there is one.
                       items:
                         description: One OAuth scope, of printable ASCII without blanks, double quotes and backslashes, for example notes.use.
                         maxLength: 255
@@ -493,12 +493,12 @@ spec:
                           type: string
                       type: object
                     taskMinutes:
-                      description: For how many minutes after a call the workload may go on calling others for that user, even if the user’s token expires. With 0, the default, it may do so until the token expires.
+                      description: How many minutes after a call the workload may keep calling others on behalf of that user, even if the user’s token expires. With 0, the default, it may do so only until the token expires.
                       maximum: 1440
                       minimum: 0
                       type: integer
                     toolLogin:
-                      description: Whether people may log in to this tool, for example from an editor. Every user of the realm can then call it, whatever callers says.
+                      description: Whether people may log in to this tool, for example from an editor. Every user of the realm can then call it, regardless of the field callers.
                       type: boolean
                   type: object
                 mtlsMode:
@@ -509,10 +509,10 @@ spec:
                     - strict
                   type: string
                 sidecarResources:
-                  description: Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Unlike other fields, a change restarts the workload’s pods.
+                  description: Resources of the container envoy-proxy, within the bounds of the platform’s setting sidecarResources. Changing them restarts the workload’s pods.
                   properties:
                     limits:
-                      description: The most that the container may use. An inherited request above a limit is lowered to it.
+                      description: The maximum resources that the container may use. If an inherited request is higher, it is lowered to match.
                       properties:
                         cpu:
                           description: CPU as a Kubernetes quantity in a string, for example 200m.
@@ -526,7 +526,7 @@ spec:
                           type: string
                       type: object
                     requests:
-                      description: What the scheduler reserves for the container. An inherited limit below a request is raised to it.
+                      description: The resources that the scheduler reserves for the container. If an inherited limit is lower, it is raised to match.
                       properties:
                         cpu:
                           description: CPU as a Kubernetes quantity in a string, for example 200m.
@@ -594,7 +594,7 @@ spec:
                       description: Which traces are kept.
                       properties:
                         rate:
-                          description: Share of traces kept, 0 to 1; used by probabilistic.
+                          description: The share of traces to keep, from 0 to 1. It applies only to the type probabilistic.
                           maximum: 1
                           minimum: 0
                           type: number
@@ -644,7 +644,7 @@ spec:
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
                         type: string
                       status:
-                        description: Whether it holds.
+                        description: Whether the condition is true.
                         enum:
                           - "True"
                           - "False"
@@ -672,7 +672,7 @@ spec:
                   maxLength: 64
                   type: string
                 configuredPods:
-                  description: Running pods of the target that carry the injected containers.
+                  description: The number of running pods of the target that have the injected containers.
                   format: int32
                   minimum: 0
                   type: integer
@@ -691,7 +691,7 @@ spec:
                       description: Whether the workload is registered at the identity provider.
                       type: boolean
                     loginScope:
-                      description: OAuth scope that the registrar’s userClients and loginClients ask for to get a token for the workload.
+                      description: The OAuth scope that the clients in the registrar’s userClients and loginClients request to get a token for this workload.
                       maxLength: 255
                       type: string
                     spiffeEnabled:
@@ -723,7 +723,7 @@ spec:
                   minimum: 0
                   type: integer
                 phase:
-                  description: "Pending: waiting for the target or its rollout. Active: configured. Error: a person must act."
+                  description: Pending means that the operator is waiting for the target or its rollout. Active means that the workload is configured. Error means that you must fix something.
                   enum:
                     - Pending
                     - Active
@@ -733,7 +733,7 @@ spec:
                   additionalProperties:
                     maxLength: 256
                     type: string
-                  description: The settings of a new pod at that time, without the release’s defaults. Pods are restarted when both this and layersHash change. Neither is updated after a change of the layers that running pods took live.
+                  description: The settings that a new pod would have had when layersHash was recorded, without the release’s defaults. Pods are restarted when both fields change. Neither is updated for a change that running pods applied without a restart.
                   maxProperties: 64
                   type: object
                 target:
@@ -991,8 +991,8 @@ metadata:
       csidrivers.storage.k8s.io (list, watch): Without the SPIFFE CSI driver a pod with a SPIFFE volume would wait for ever.
       customresourcedefinitions.apiextensions.k8s.io (list, watch): Fields that an outdated CustomResourceDefinition lacks are reported, because the API server drops them silently.
       customresourcedefinitions.apiextensions.k8s.io (list, watch): SPIRE is set up from the moment OpenShift’s Zero Trust Workload Identity Manager is installed.
-      mutatingwebhookconfigurations.admissionregistration.k8s.io, validatingwebhookconfigurations.admissionregistration.k8s.io (get, patch): The authority of the serving certificate is published as caBundle, and restored when it is wiped.
-      mutatingwebhookconfigurations.admissionregistration.k8s.io, validatingwebhookconfigurations.admissionregistration.k8s.io (list, watch): The caBundle is passed on to sidecars. A wiped one is noticed, and so is a registration that an older install left under another name, which can refuse pods.
+      mutatingwebhookconfigurations.admissionregistration.k8s.io, validatingwebhookconfigurations.admissionregistration.k8s.io (get, patch): The CA of the serving certificate is published as caBundle, and restored if it is cleared.
+      mutatingwebhookconfigurations.admissionregistration.k8s.io, validatingwebhookconfigurations.admissionregistration.k8s.io (list, watch): The operator passes the caBundle on to sidecars and notices when it is cleared. It also reports webhook configurations left by an older install, which can block pods.
       namespaces (get, list, watch): The Pod Security level of a namespace decides whether proxy-init can be admitted.
       namespaces (list, watch): Nothing can be created in a namespace that is being deleted.
       namespaces (list, watch): Nothing is created in a namespace that is being deleted.
@@ -1528,19 +1528,19 @@ metadata:
   annotations:
     rossoctl.io/why: |-
       configmaps (create, delete, list, patch, watch): While the API server cannot call the webhooks, the reason is stored here for rossoctl status.
-      configmaps (create, list, patch, watch): The last good platform configuration is stored here, so that an invalid edit refuses no pod after a restart.
+      configmaps (create, list, patch, watch): The last good platform configuration is stored here, so that pods are still admitted if the operator restarts while the configuration is invalid.
       configmaps (create, list, patch, watch): The operator reads the list of closed agents, and restores entries that were lost in a reinstall or a restore. It never removes an entry.
-      configmaps (list, update, watch): Here rossoctl uninstall --oauth-clients asks for the removal of OAuth clients, and the operator answers.
+      configmaps (list, update, watch): rossoctl uninstall --oauth-clients requests the removal of OAuth clients in this ConfigMap, and the operator writes the result there.
       configmaps (list, watch): Manifests that install the platform together with agents bring their AgentRuntimes in a ConfigMap.
       configmaps (list, watch): Platform configuration and feature gates are ConfigMaps in the operator’s namespace.
       configmaps (list, watch): The operator reads the platform configuration and the feature gates.
       configmaps (list, watch): The platform configuration names the trust domain.
       configmaps (list, watch): The platform configuration: who may reach verified agents, and where DNS is.
       deployments.apps (get): On shutdown the operator checks whether its install is being removed, and if so releases every workload.
-      leases.coordination.k8s.io (create): The first replica creates the Lease by which replicas agree on one writer.
-      leases.coordination.k8s.io (get, update): The writer renews the Lease; the others read it to take over.
+      leases.coordination.k8s.io (create): The first replica creates the Lease for leader election.
+      leases.coordination.k8s.io (get, update): The leader renews the Lease, and the other replicas read it so that they can take over.
       secrets (create): The Secret of the serving certificate is created by the first replica.
-      secrets (get, list, update, watch): The serving certificate and its authority live in one Secret, read by every replica and rotated before they expire.
+      secrets (get, list, update, watch): One Secret holds the serving certificate and its CA. Every replica reads it, and both are rotated before they expire.
   labels:
     app.kubernetes.io/component: rbac
     app.kubernetes.io/name: rossoctl-operator
