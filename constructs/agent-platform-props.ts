@@ -65,7 +65,7 @@ export interface AgentPlatformProps extends Scheduling {
   /**
    * Sets the images of the operator and of the injected containers together. Give either a registry or both image
    * references.
-   * @default the images in `image` and `config.images`
+   * @default `image`, and the images in `config.images`
    */
   readonly images?: PlatformImages;
   /**
