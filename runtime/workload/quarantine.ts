@@ -57,9 +57,7 @@ export function quarantineReasonOf(
   const entry = entryIn(stored, whole) ?? known(() => recordIn(reader, stored, whole));
   if (entry !== undefined || 'value' in found) return entry?.reason;
   const reported = conditionOf(runtime?.status, 'Quarantined');
-  return reported === undefined || reported.reason === 'Opening'
-    ? undefined
-    : 'the list of closed agents cannot be read';
+  return reported === undefined || reported.reason === 'Opening' ? undefined : 'the quarantine list cannot be read';
 }
 
 /** Whether the list can be read and names an agent of the namespace. */

@@ -160,8 +160,8 @@ const agent: Dashboard = {
       },
     ],
     Neighbours: [
-      { title: 'Who calls it', unit: 'reqps', queries: neighbours('caller', inbound) },
-      { title: 'Whom it calls', unit: 'reqps', queries: neighbours('target', outbound) },
+      { title: 'Inbound calls by caller', unit: 'reqps', queries: neighbours('caller', inbound) },
+      { title: 'Outbound calls by target', unit: 'reqps', queries: neighbours('target', outbound) },
     ],
     Sidecar: [
       {

@@ -86,7 +86,7 @@ const others: readonly EventRow[] = [
     reasons: ['Quarantined'],
     type: 'Warning',
     regarding: 'workload',
-    when: 'the list of closed agents had lost it, and the operator has put it back',
+    when: 'the quarantine list had lost it, and the operator has put it back',
   },
   {
     reasons: ['ClientCorrected'],

@@ -30,7 +30,7 @@ const occasions: Readonly<Record<string, string>> = {
   'create /configmaps rossoctl-system rossoctl-webhook-failure': unreachable,
   'patch /configmaps rossoctl-system rossoctl-webhook-failure': unreachable,
   'delete /configmaps rossoctl-system rossoctl-webhook-failure': unreachable,
-  'create /configmaps rossoctl-system rossoctl-quarantine': 'the list of closed agents is lost, as in restore.test.ts',
+  'create /configmaps rossoctl-system rossoctl-quarantine': 'the quarantine list is lost, as in restore.test.ts',
   'patch /configmaps rossoctl-system rossoctl-quarantine': 'an agent is closed, as in restore.test.ts',
   'update /configmaps rossoctl-system rossoctl-client-removal':
     'rossoctl uninstall --oauth-clients waits for the result',

@@ -107,7 +107,7 @@ export const permissions: readonly Permission[] = [
     verbs: ['list', 'watch', 'create', 'patch'],
     resourceNames: [configMaps.quarantine.name],
     scope: 'own',
-    why: 'The operator reads the list of closed agents, and restores entries that were lost in a reinstall or a restore. It never removes an entry.',
+    why: 'The operator reads the quarantine list, and restores entries that were lost in a reinstall or a restore. It never removes an entry.',
   },
   {
     apiGroup: '',

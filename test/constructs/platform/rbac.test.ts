@@ -157,7 +157,7 @@ for (const watch of modes) {
     for (const role of roles) assert.deepEqual(broadBesideNarrow(role['rules']), [], role.metadata.name);
   });
 
-  test(`${watch.kind} mode: of its own namespace's ConfigMaps the operator lists the five it reads, writes the two it keeps and the list of closed agents, and answers in one`, () => {
+  test(`${watch.kind} mode: of its own namespace's ConfigMaps the operator lists the five it reads, writes the two it keeps and the quarantine list, and answers in one`, () => {
     const own = roles.filter(({ metadata }) => metadata.name === 'rossoctl-operator-own-role');
     assert.equal(own.length, 1);
     for (const { resourceNames, verbs } of rulesAbout(own, 'configmaps')) {

@@ -1115,10 +1115,10 @@ metadata:
     rossoctl.io/why: |-
       agentcards.agent.rossoctl.dev (create, list, watch): An enrolled Deployment or StatefulSet with a protocol label gets an AgentCard, unless it has one.
       agentcards.agent.rossoctl.dev (delete, get, patch): A generated AgentCard gets its workload as owner. It is deleted if a hand-made one exists, after a read of its field managers.
-      agentcards.agent.rossoctl.dev (get, list, patch, watch): The cards that it reconciles; patch sets and removes the finalizer rossoctl.io/cleanup.
+      agentcards.agent.rossoctl.dev (get, list, patch, watch): It reconciles AgentCards, and uses patch to set and remove the finalizer rossoctl.io/cleanup.
       agentcards.agent.rossoctl.dev (list): Each new AgentCard is compared with those that exist at that moment, so that a workload never has two made by hand.
       agentcards.agent.rossoctl.dev (list, watch): An AgentCard’s status shows whether the agent’s network is closed.
-      agentcards/status.agent.rossoctl.dev (patch): The card as it was fetched, the verdict on its signature, and conditions.
+      agentcards/status.agent.rossoctl.dev (patch): The status holds the fetched card, the verdict on its signature, and the conditions.
       agentruntimes.agent.rossoctl.dev (get, list, patch, watch): The operator reconciles AgentRuntimes, and patches them to set and remove the finalizer rossoctl.io/cleanup.
       agentruntimes.agent.rossoctl.dev (get, list, watch): The webhook looks up the AgentRuntime of a new pod, and confirms by one list that there is none.
       agentruntimes.agent.rossoctl.dev (list): Each new AgentRuntime is compared with those that exist at that moment, so that a workload never has two.
@@ -1130,18 +1130,18 @@ metadata:
       configmaps (list, watch): The operator reads each namespace’s defaults from the ConfigMap labelled rossoctl.io/defaults, which may have any name.
       controllerrevisions.apps, daemonsets.apps (get): The owner’s pod template shows whether a new pod’s injected containers came from it or from the webhook.
       cronjobs.batch (get): Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.
-      deployments.apps, statefulsets.apps (list, watch): The workloads whose cards are discovered.
+      deployments.apps, statefulsets.apps (list, watch): It generates AgentCards for these workloads.
       deployments.apps, statefulsets.apps, daemonsets.apps (get): Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.
       deployments.apps, statefulsets.apps, daemonsets.apps (get, list, patch, watch): The operator sets the type label and the configuration hash on enrolled workloads, and removes them again.
-      deployments.apps, statefulsets.apps, daemonsets.apps (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
-      endpointslices.discovery.k8s.io (list, watch): Where the pods of a headless Service listen.
+      deployments.apps, statefulsets.apps, daemonsets.apps (list, patch, watch): It fetches the cards of these workloads, and uses patch to set and remove the label agent.rossoctl.dev/signature-verified on their metadata.
+      endpointslices.discovery.k8s.io (list, watch): EndpointSlices give the addresses and ports of the pods behind a headless Service.
       events.events.k8s.io (create, patch): An event on the workload reports that its generated card was deleted or cannot be created.
+      events.events.k8s.io (create, patch): Events report changes to a card and its conditions.
       events.events.k8s.io (create, patch): Events report what happened to a workload; repeated ones are counted in one object.
-      events.events.k8s.io (create, patch): One event for each change that a person should know of.
       events.events.k8s.io (create, patch): The operator records an event for each change that a person should know about.
       jobs.batch (get): The CronJob of a new pod is found through its Job.
       jobs.batch, cronjobs.batch (get, list, patch, watch): The operator sets the type label and the configuration hash on enrolled workloads, and removes them again.
-      jobs.batch, cronjobs.batch (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
+      jobs.batch, cronjobs.batch (list, patch, watch): It fetches the cards of these workloads, and uses patch to set and remove the label agent.rossoctl.dev/signature-verified on their metadata.
       jobs/status.batch (patch): A Job whose pods all wait at the scheduling gate is suspended and loses its start time, so that its template can be enrolled.
       networkpolicies.networking.k8s.io (list): If an agent does not answer, the status names the NetworkPolicies that may block the operator.
       networkpolicies.networking.k8s.io (list, watch): The fleet page names a NetworkPolicy that keeps an agent’s callers out, as rossoctl status does.
@@ -1439,7 +1439,7 @@ metadata:
     rossoctl.io/why: |-
       configmaps (create, delete, list, patch, watch): While the API server cannot call the webhooks, the reason is stored here for rossoctl status.
       configmaps (create, list, patch, watch): The last good platform configuration is stored here, so that pods are still admitted if the operator restarts while the configuration is invalid.
-      configmaps (create, list, patch, watch): The operator reads the list of closed agents, and restores entries that were lost in a reinstall or a restore. It never removes an entry.
+      configmaps (create, list, patch, watch): The operator reads the quarantine list, and restores entries that were lost in a reinstall or a restore. It never removes an entry.
       configmaps (list, update, watch): rossoctl uninstall --oauth-clients requests the removal of OAuth clients in this ConfigMap, and the operator writes the result there.
       configmaps (list, watch): Manifests that install the platform together with agents bring their AgentRuntimes in a ConfigMap.
       configmaps (list, watch): Platform configuration and feature gates are ConfigMaps in the operator’s namespace.

@@ -1116,12 +1116,12 @@ metadata:
     rossoctl.io/why: |-
       agentcards.agent.rossoctl.dev (create, list, watch): An enrolled Deployment or StatefulSet with a protocol label gets an AgentCard, unless it has one.
       agentcards.agent.rossoctl.dev (delete, get, patch): A generated AgentCard gets its workload as owner. It is deleted if a hand-made one exists, after a read of its field managers.
-      agentcards.agent.rossoctl.dev (get, list, patch, watch): The cards that it reconciles; patch sets and removes the finalizer rossoctl.io/cleanup.
+      agentcards.agent.rossoctl.dev (get, list, patch, watch): It reconciles AgentCards, and uses patch to set and remove the finalizer rossoctl.io/cleanup.
       agentcards.agent.rossoctl.dev (list): Each new AgentCard is compared with those that exist at that moment, so that a workload never has two made by hand.
       agentcards.agent.rossoctl.dev (list, watch): An AgentCard’s status shows whether the agent’s network is closed.
-      agentcards.agent.rossoctl.dev (list, watch): The verdicts that network policies follow.
-      agentcards/status.agent.rossoctl.dev (patch): The card as it was fetched, the verdict on its signature, and conditions.
-      agentcards/status.agent.rossoctl.dev (patch): The condition NetworkPolicyReady: whether an agent’s network is open, closed, or out of the operator’s hands.
+      agentcards.agent.rossoctl.dev (list, watch): Each network policy follows the verdict on an AgentCard.
+      agentcards/status.agent.rossoctl.dev (patch): The condition NetworkPolicyReady reports whether an agent’s network is open or closed, or why no policy is enforced.
+      agentcards/status.agent.rossoctl.dev (patch): The status holds the fetched card, the verdict on its signature, and the conditions.
       agentruntimes.agent.rossoctl.dev (get, list, patch, watch): The operator reconciles AgentRuntimes, and patches them to set and remove the finalizer rossoctl.io/cleanup.
       agentruntimes.agent.rossoctl.dev (get, list, watch): The webhook looks up the AgentRuntime of a new pod, and confirms by one list that there is none.
       agentruntimes.agent.rossoctl.dev (list): Each new AgentRuntime is compared with those that exist at that moment, so that a workload never has two.
@@ -1134,20 +1134,20 @@ metadata:
       configmaps (list, watch): The operator reads each namespace’s defaults from the ConfigMap labelled rossoctl.io/defaults, which may have any name.
       controllerrevisions.apps, daemonsets.apps (get): The owner’s pod template shows whether a new pod’s injected containers came from it or from the webhook.
       cronjobs.batch (get): Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.
-      deployments.apps, statefulsets.apps (list, watch): The workloads whose cards are discovered.
+      deployments.apps, statefulsets.apps (list, watch): It generates AgentCards for these workloads.
       deployments.apps, statefulsets.apps, daemonsets.apps (get): Warnings about a deleted AgentRuntime, and about a workload that would not be protected, depend on the workload.
       deployments.apps, statefulsets.apps, daemonsets.apps (get, list, patch, watch): The operator sets the type label and the configuration hash on enrolled workloads, and removes them again.
-      deployments.apps, statefulsets.apps, daemonsets.apps (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
+      deployments.apps, statefulsets.apps, daemonsets.apps (list, patch, watch): It fetches the cards of these workloads, and uses patch to set and remove the label agent.rossoctl.dev/signature-verified on their metadata.
       deployments.apps, statefulsets.apps, daemonsets.apps (list, watch): A policy selects the pods that the workload itself selects.
-      endpointslices.discovery.k8s.io (list, watch): Where the pods of a headless Service listen.
+      endpointslices.discovery.k8s.io (list, watch): EndpointSlices give the addresses and ports of the pods behind a headless Service.
       events.events.k8s.io (create, patch): An event on the workload reports that its generated card was deleted or cannot be created.
+      events.events.k8s.io (create, patch): Events report changes to a card and its conditions.
       events.events.k8s.io (create, patch): Events report what happened to a workload; repeated ones are counted in one object.
-      events.events.k8s.io (create, patch): One event for each change that a person should know of.
       events.events.k8s.io (create, patch): One event when an agent’s network opens, closes, or cannot be enforced.
       events.events.k8s.io (create, patch): The operator records an event for each change that a person should know about.
       jobs.batch (get): The CronJob of a new pod is found through its Job.
       jobs.batch, cronjobs.batch (get, list, patch, watch): The operator sets the type label and the configuration hash on enrolled workloads, and removes them again.
-      jobs.batch, cronjobs.batch (list, patch, watch): The workloads whose cards are fetched; patch sets and removes the label agent.rossoctl.dev/signature-verified on their metadata.
+      jobs.batch, cronjobs.batch (list, patch, watch): It fetches the cards of these workloads, and uses patch to set and remove the label agent.rossoctl.dev/signature-verified on their metadata.
       jobs.batch, cronjobs.batch (list, watch): A policy selects the pods that the workload itself selects.
       jobs/status.batch (patch): A Job whose pods all wait at the scheduling gate is suspended and loses its start time, so that its template can be enrolled.
       networkpolicies.networking.k8s.io (create, delete, list, patch, watch): One NetworkPolicy per workload with an AgentCard, and one for pods that outlive their workload. Other policies are never written.
@@ -1506,13 +1506,13 @@ metadata:
     rossoctl.io/why: |-
       configmaps (create, delete, list, patch, watch): While the API server cannot call the webhooks, the reason is stored here for rossoctl status.
       configmaps (create, list, patch, watch): The last good platform configuration is stored here, so that pods are still admitted if the operator restarts while the configuration is invalid.
-      configmaps (create, list, patch, watch): The operator reads the list of closed agents, and restores entries that were lost in a reinstall or a restore. It never removes an entry.
+      configmaps (create, list, patch, watch): The operator reads the quarantine list, and restores entries that were lost in a reinstall or a restore. It never removes an entry.
       configmaps (list, update, watch): rossoctl uninstall --oauth-clients requests the removal of OAuth clients in this ConfigMap, and the operator writes the result there.
       configmaps (list, watch): Manifests that install the platform together with agents bring their AgentRuntimes in a ConfigMap.
       configmaps (list, watch): Platform configuration and feature gates are ConfigMaps in the operator’s namespace.
       configmaps (list, watch): The operator reads the platform configuration and the feature gates.
+      configmaps (list, watch): The platform configuration lists the peers that may reach verified agents, and says where DNS runs.
       configmaps (list, watch): The platform configuration names the trust domain.
-      configmaps (list, watch): The platform configuration: who may reach verified agents, and where DNS is.
       deployments.apps (get): On shutdown the operator checks whether its install is being removed, and if so releases every workload.
       leases.coordination.k8s.io (create): The first replica creates the Lease for leader election.
       leases.coordination.k8s.io (get, update): The leader renews the Lease, and the other replicas read it so that they can take over.

@@ -73,7 +73,7 @@ test('what an agent sends is quoted without its escapes', async (t) => {
     socket.end(Buffer.from(`HTTP/1.1 200 OK\r\ncontent-encoding: zs\u009btd\u00ff\r\n\r\n${location}`, 'latin1')),
   );
   const result = await outcome(one);
-  assert.match(result.kind === 'failed' ? result.message : '', /compressed as zs tdÿ, which is not understood$/);
+  assert.match(result.kind === 'failed' ? result.message : '', /compressed as zs tdÿ, which is not supported$/);
 });
 
 test('a port that nobody listens on refuses the connection', async (t) => {

@@ -56,7 +56,7 @@ export const rows: readonly Row[] = [
     what: 'compression that is not understood',
     answer: send(brotliCompressSync('{}'), { 'content-encoding': 'br' }),
     reason: 'NotJSON',
-    cause: /compressed as br, which is not understood/,
+    cause: /compressed as br, which is not supported/,
   },
   {
     what: 'compression on compression',

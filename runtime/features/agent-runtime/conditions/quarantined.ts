@@ -78,9 +78,7 @@ function whyNotClosable(observed: Observed): string | undefined {
 
 function restored({ quarantine }: Observed): string {
   const wasLost = quarantine?.kind === 'closed' && quarantine.wasLost === true;
-  return wasLost
-    ? ' The list of closed agents had lost this agent, but the record on its workload kept it closed.'
-    : '';
+  return wasLost ? ' The quarantine list had lost this agent, but the record on its workload kept it closed.' : '';
 }
 
 function excludedPorts({ target }: Observed): string {

@@ -119,7 +119,7 @@ function recordPatch({ workload, record }: Wanted): readonly MergePatch[] {
 }
 
 function restoredEvent({ workload, record }: Closed): KubeEvent {
-  const note = `The list of closed agents had lost ${record.key}, although nobody had released it. The operator has restored the entry, and the agent stays closed until rossoctl release opens it.`;
+  const note = `The quarantine list had lost ${record.key}, although nobody had released it. The operator has restored the entry, and the agent stays closed until rossoctl release opens it.`;
   return { type: 'Warning', reason: 'Quarantined', action: 'Quarantine', note, regarding: refOf(workload) };
 }
 
