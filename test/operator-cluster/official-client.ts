@@ -48,7 +48,7 @@ export async function assertOfficialClientWorks(kubeconfig: string, namespace: s
   const { spec } = await config
     .makeApiClient(CoordinationV1Api)
     .readNamespacedLease({ namespace: 'rossoctl-system', name: 'rossoctl-operator' });
-  assert.ok(spec?.holderIdentity?.startsWith(leader), spec?.holderIdentity);
+  assert.ok(spec?.holderIdentity?.startsWith(leader), String(spec?.holderIdentity));
   assertRecent(spec?.renewTime);
 }
 

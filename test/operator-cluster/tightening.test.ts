@@ -73,7 +73,7 @@ interface Row {
   readonly fault: string;
   readonly cause?: () => unknown;
   /** More of the edit that withdraws the audience. */
-  readonly edit?: object;
+  readonly edit?: Readonly<Record<string, unknown>>;
   /** Whether a route can be withdrawn in the platform's ConfigMap meanwhile, and what else that then holds. */
   readonly platform?: string;
   readonly warns?: RegExp;

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { getHeapSnapshot } from 'node:v8';
 import { systemClock } from '../../runtime/process/clock.ts';
 import { createMetrics } from '../../runtime/process/metrics.ts';
-import { createVerified } from '../../runtime/sidecar/inbound/verified-tokens.ts';
+import { createVerifiedTokens } from '../../runtime/sidecar/inbound/verified-tokens.ts';
 import { createTokenCache } from '../../runtime/sidecar/outbound/cache.ts';
 
 const lifeMs = 300_000;
@@ -18,7 +18,7 @@ const tokenFor = createTokenCache({
   clock: systemClock,
   metrics: createMetrics({ process: false }),
 });
-const verified = createVerified();
+const verified = createVerifiedTokens();
 const isVerified = () => verified.get(text(subject), 'generation', Date.now()) !== undefined;
 
 async function seeSubject(): Promise<boolean> {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { status } from '@grpc/grpc-js';
 import { bytesOf } from '../../../runtime/sidecar/grpc/messages.ts';
-import { createWorkloadApi, type Ending } from '../../../runtime/sidecar/spiffe/client.ts';
+import { type CallEnding, createWorkloadApi } from '../../../runtime/sidecar/spiffe/client.ts';
 import { tempDir, until } from '../../runtime/process/fixtures.ts';
 import { jwtResponse, svidResponse } from '../../runtime/sidecar/spiffe/answers.ts';
 import { fakeClock } from '../../support/fake-clock.ts';
@@ -43,7 +43,7 @@ test('messages arrive whole and in order; the request carries the Workload APIâ€
   assert.deepEqual(headers, [['true']]);
 });
 
-const answers: readonly (readonly [code: status, kind: Ending['kind'], says: RegExp])[] = [
+const answers: readonly (readonly [code: status, kind: CallEnding['kind'], says: RegExp])[] = [
   [status.PERMISSION_DENIED, 'no-entry', /^the SPIRE agent knows no entry \(said by the agent\)$/],
   [status.UNAVAILABLE, 'unreachable', /^the SPIRE agent does not answer at .*agent\.sock: said by the agent$/],
   [status.INVALID_ARGUMENT, 'failed', /^the SPIRE agent answered with INVALID_ARGUMENT: said by the agent$/],

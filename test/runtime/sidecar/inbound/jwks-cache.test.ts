@@ -145,18 +145,18 @@ test('offered keys are used only if there are no fetched ones, and expire an hou
     const keys = await jwksCache.keys(noSignal);
     return keys.kind === 'held' ? /k\d(?=")/.exec(keys.text.split('"kid":')[1] ?? '')?.[0] : undefined;
   };
-  jwksCache.offer(jwksOf(second), 3_000_000);
-  jwksCache.offer(jwksOf(first), 3_100_000);
+  jwksCache.offer(jwksOf(second).toString(), 3_000_000);
+  jwksCache.offer(jwksOf(first).toString(), 3_100_000);
   assert.equal(await inUse(), 'k2', 'an older offer does not replace a newer one');
   await clock.advance(600_001);
   assert.equal(await inUse(), undefined);
 
-  jwksCache.offer(jwksOf(second), 0);
+  jwksCache.offer(jwksOf(second).toString(), 0);
   client.say(good);
   await clock.advance(30_000);
   client.say(refusesConnections);
   await clock.advance(600_000);
-  jwksCache.offer(jwksOf(second), 0);
+  jwksCache.offer(jwksOf(second).toString(), 0);
   assert.equal(await inUse(), 'k1');
   await clock.advance(3_000_001);
   assert.equal(await inUse(), 'k2');

@@ -127,7 +127,7 @@ const refused: readonly (readonly [what: string, bytes: Uint8Array, reason: Svid
     'an element that is no certificate',
     changed({ x509Svid: Buffer.from([0x30, 0]) }),
     'malformed-certificate',
-    /no DER certificate/,
+    /not a DER certificate/,
   ],
   [
     'more certificates than a chain has',
