@@ -1,4 +1,7 @@
-/** Formats the violations of a configuration layer as one message that names the object, line, path and remedy. */
+/**
+ * Formats the violations of a configuration layer as one message that names the object, line, path and remedy. It also
+ * has the helpers that shorten and mask the user's values for such messages.
+ */
 
 import { truncated } from '../encoding/plain-text.ts';
 import type { LayerProblem, LayerSource } from './layers.ts';

@@ -1,5 +1,6 @@
 /** The flags and help text of `rossoctl enrol`. */
 
+import { anyTargetKind } from '../../api/kinds.ts';
 import { clusterFlags } from '../cluster/flags.ts';
 import type { Command } from '../command.ts';
 
@@ -7,7 +8,7 @@ export const enrol: Command = {
   name: 'enrol',
   summary: 'check that a running workload can be enrolled safely, then print or apply its AgentRuntime',
   usage: 'rossoctl enrol NAME|KIND/NAME [-n NAMESPACE] [--type agent|tool] [--apply] [flags]',
-  help: `Finds the Deployment, StatefulSet, DaemonSet, Job or CronJob and submits an AgentRuntime for it as a dry run. The
+  help: `Finds the ${anyTargetKind} and submits an AgentRuntime for it as a dry run. The
 command then prints the AgentRuntime on standard output. Standard error says what enrolment will change for the workload
 and its callers.
 

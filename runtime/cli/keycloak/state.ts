@@ -42,7 +42,8 @@ function obstacleOf({ spec, status, metadata }: Deployment, pods: readonly Pod[]
   if (refusal !== undefined) return `Keycloak's pod is refused: ${refusal.message}`;
   // The realm's problem may have been recorded by an earlier pod, so it counts only while a server is running.
   if (problem !== '' && pods.some(isServerReady)) return problem;
-  // Only troubles without a grace period count here. The others can be part of a slow start.
+  // A trouble with a grace period can be part of a slow start, and one with an end time belongs to a container that
+  // runs again.
   const [found] = troubled(pods).filter(({ trouble }) => trouble.fromMs === 0 && trouble.untilMs === undefined);
   if (found === undefined) return undefined;
   const { trouble } = found;

@@ -72,7 +72,10 @@ function roleKey({ apiVersion, kind }: Pick<Kind, 'apiVersion' | 'kind'>): strin
 
 const roleOf = (document: InputDocument): Role | undefined => roles.get(roleKey(document));
 
-/** Throws `CliError` for a document that an API server would reject, and for an object that appears twice. */
+/**
+ * Throws `CliError` for an object that appears twice, and for a document that an API server would reject. An invalid
+ * AgentCard only gets a warning.
+ */
 export function clusterState(documents: readonly InputDocument[], defaultNamespace: string): ClusterState {
   refuseDuplicates(documents, defaultNamespace);
   for (const document of documents) refuseUnknownKind(document);
@@ -180,7 +183,10 @@ const textMaps: ReadonlySet<string> = new Set(['labels', 'annotations', 'matchLa
 /** Maps of quantities, where null means 0. They are left unchanged. */
 const quantityMaps: ReadonlySet<string> = new Set(['limits', 'requests', 'overhead']);
 
-/** Removes null members. Null list elements stay, so that they are reported as invalid. */
+/**
+ * Treats nulls as the API server does. A null member is removed, but in a map of strings it becomes an empty string.
+ * Null list elements stay, so that they are reported as invalid.
+ */
 function withoutNulls(value: unknown, name = ''): unknown {
   if (Array.isArray(value)) return value.map((each) => withoutNulls(each, name));
   if (!isObject(value) || quantityMaps.has(name)) return value;
