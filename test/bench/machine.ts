@@ -21,11 +21,11 @@ export function watchMachine(): MachineNotes {
       const cores = availableParallelism();
       return [
         `${cores} cores of ${cpus()[0]?.model.trim() ?? 'unknown'}, ${(totalmem() / 1024 ** 3).toFixed(0)} GiB, Linux ${release()}`,
-        `Node ${process.version}; Kubernetes ${kubernetesVersion}, etcd without fsync, one of each; all on this machine, the load generators too`,
+        `Node ${process.version}; Kubernetes ${kubernetesVersion}, with one API server and one etcd (without fsync). Everything runs on this machine, including the load generators.`,
         hasMountNamespace
-          ? 'the operator finds its account where a pod has it, in a mount namespace of its own'
-          : 'the operator has its account by kubeconfig, because this user may not mount: the library that reads it costs some 70 MB which a pod does not pay',
-        `load average before the run ${load.toFixed(1)}; on average ${share.toFixed(1)} of ${cores} cores were busy during it, ${foreign.toFixed(1)} of them with work that is not the benchmark's${foreign < 0.1 ? '' : ': times are longer than on a machine of its own'}`,
+          ? 'The operator runs in its own mount namespace and reads its ServiceAccount token from the same path as in a pod.'
+          : 'The operator uses a kubeconfig, because this user may not mount file systems. The library that reads it adds about 70 MB that a pod does not need.',
+        `The load average before the run was ${load.toFixed(1)}. On average, ${share.toFixed(1)} of ${cores} cores were busy during it, ${foreign.toFixed(1)} of them with other work${foreign < 0.1 ? '' : ', so times are longer than on a dedicated machine'}.`,
       ];
     },
   };

@@ -77,7 +77,7 @@ export async function measureAdmission(world: World): Promise<Finding> {
     what: 'API requests during all of these',
     value: asked.flat().length,
     unit: '',
-    goal: { atMost: 0, why: 'something else made the operator ask' },
+    goal: { atMost: 0, why: 'something other than admission made the operator call the API server' },
     note: `Go operator: ${peer.admission.requestsEach} in each admission`,
   });
   for (const mode of ['envoy-sidecar', 'proxy-sidecar']) {
@@ -104,18 +104,18 @@ export async function measureAdmission(world: World): Promise<Finding> {
   );
   return {
     title: 'admission: straight at the webhook',
-    how: `One workload, its AgentRuntime and its ReplicaSet are in the operator's cache. A process of its own posts the AdmissionReview of one of its pods (${Buffer.byteLength(body)} bytes; the answer with its patch has ${bytes}) over kept-alive TLS connections, ${world.size(1_000)} times to warm up before each row. ${peerMode} mode unless said otherwise. The bare server is fastify over HTTPS in a process with the same Node flags; it parses the same body and answers a constant of the same size.`,
+    how: `The operator has one workload, its AgentRuntime and its ReplicaSet in its cache. A separate process posts the AdmissionReview for one of the workload's pods over keep-alive TLS connections. The request has ${Buffer.byteLength(body)} bytes, and the response with its patch has ${bytes}. Before each row, ${world.size(1_000)} requests warm up the server. The mode is ${peerMode} unless the row names another. The "bare server" is a baseline: fastify over HTTPS with the same Node flags, which parses the same body and returns a constant response of the same size.`,
     figures,
   };
 }
 
-const cpuReason = 'other work on the cores empties the caches';
+const cpuReason = 'other work on the same cores evicts the CPU caches';
 
 function atConcurrency(connections: (typeof concurrencies)[number], ours: Loaded, bare: Loaded): readonly Figure[] {
   const theirs = peer.admission[connections];
   const of = (mine: number, other: number): string => `${(mine / other).toFixed(2)} of the bare server`;
   const at = `${connections} ${connections === 1 ? 'connection' : 'connections'}`;
-  const why = 'client, server and whatever else runs share the cores: the CPU of each request is the firmer figure';
+  const why = 'the client and the server share the cores with other work, so CPU per request is more reliable';
   return [
     {
       what: at,

@@ -59,7 +59,7 @@ export async function measureCards(world: World): Promise<Finding> {
   const minutes = seconds / 60;
   return {
     title: `cards: ${count} agents, asked every ${agentCardDefaults.syncPeriodMs / 1000} s`,
-    how: `Each agent serves a card of ${agents.bytes} bytes, signed by an SVID of its own, on a port of this machine, without an ETag. Pods become ready all at once; then ${seconds} s in which nothing changes: every card is fetched in its rhythm and found to be the same.`,
+    how: `Each agent serves a card of ${agents.bytes} bytes on a local port, without an ETag. Each card is signed with the agent's own SVID. All pods become ready at once. The "at rest" rows cover a later period of ${seconds} s, in which the operator refetches every card on schedule and finds it unchanged.`,
     figures: [
       { what: 'from the first ready pod until every card is verified', value: opening.seconds, unit: 's' },
       { what: '… CPU of the operator a card', value: opening.cpuMs, unit: 'ms' },
@@ -69,7 +69,7 @@ export async function measureCards(world: World): Promise<Finding> {
         what: '… API requests',
         value: rest.requests / minutes / count,
         unit: '/card and min',
-        goal: { atMost: 0.1, why: 'nothing changes, so nothing should be asked' },
+        goal: { atMost: 0.1, why: 'nothing changes, so no requests should be needed' },
       },
       { what: '… writes', value: rest.writes, unit: '', goal: { atMost: 0, why: 'nothing changes' } },
       { what: '… CPU of the operator', value: rest.cpuPercent, unit: '% of a core' },

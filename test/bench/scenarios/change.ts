@@ -32,7 +32,7 @@ export async function measureChange(world: World): Promise<Finding> {
   const isWhole = !world.isQuick;
   return {
     title: `change: the platform's ConfigMap, over ${count} runtimes`,
-    how: 'One value that every pod gets is changed. Workloads without pods need no place in the rollout, so nothing bounds how many are stamped at once.',
+    how: 'The benchmark changes one setting that applies to every pod. The workloads have no pods, so the limit on concurrent rollouts does not apply and the operator can update all of them at once.',
     figures: [
       {
         what: `all ${count} new hashes`,
@@ -44,7 +44,7 @@ export async function measureChange(world: World): Promise<Finding> {
         what: 'requests a runtime until quiet',
         value: requests.length / count,
         unit: '',
-        goal: { atMost: 2, why: 'what is above 2 is the one ConfigMap of each namespace' },
+        goal: { atMost: 2, why: 'the excess is one ConfigMap per namespace' },
         peer: peer.change.requestsInAll,
         note: breakdown(requests, count),
       },

@@ -73,7 +73,7 @@ export async function measureCli(world: World): Promise<Finding> {
   );
   return {
     title: 'cli: CPU of one call of rossoctl',
-    how: `User and system time of the whole process, on average over ${rounds} calls: two small manifests, one card. What npx takes to find the program comes on top of it. Of a checkout whose sources did not change since the last call; the first call after a change makes the bundle again, for about a second.`,
+    how: `Each figure is the user and system time of the whole process, averaged over ${rounds} calls. The inputs are two small manifests or one agent card. The time that npx takes to find the program is not included. The "checkout" rows assume that the sources have not changed since the last call. After a change, the first call rebuilds the bundle, which takes about a second.`,
     figures: [{ what: 'an empty Node', value: empty, unit: 'ms' }, ...figures],
   };
 }

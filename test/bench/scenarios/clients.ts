@@ -59,7 +59,7 @@ export async function measureClients(world: World): Promise<Finding> {
       unit: '',
       goal: {
         atMost: 1.04 * count,
-        why: 'a client is created only after a listing or a look-up that is newer than its AgentRuntime',
+        why: 'before it creates a client, the operator needs a listing or lookup that is newer than the AgentRuntime',
       },
       ratio: `pods: ${pods.requests}, for each replica`,
     },
@@ -67,7 +67,10 @@ export async function measureClients(world: World): Promise<Finding> {
       what: '… writes to the API server for each, more than without',
       value: more(withSecrets),
       unit: '',
-      goal: { atMost: 2, why: 'the event Registered, and ClientPending for those that wait 30 s' },
+      goal: {
+        atMost: 2,
+        why: 'the operator records a Registered event, and also ClientPending if a runtime waits 30 s',
+      },
       note: breakdown(withSecrets.writes, count),
     },
     {
@@ -86,7 +89,7 @@ export async function measureClients(world: World): Promise<Finding> {
       what: '… writes to the API server for each, more than without',
       value: more(federated),
       unit: '',
-      goal: { atMost: 1, why: 'the same' },
+      goal: { atMost: 1, why: 'the operator records the same events as above' },
       note: breakdown(federated.writes, count),
     },
     {
@@ -108,7 +111,7 @@ export async function measureClients(world: World): Promise<Finding> {
       unit: '',
       goal: { atMost: 6 },
       ratio: `pods: ${pods.again} every 5 minutes`,
-      note: 'and a login, once the token has expired',
+      note: 'the operator also logs in again if its token has expired',
     },
     {
       what: '… objects written, at Keycloak or the API server',
@@ -127,7 +130,7 @@ export async function measureClients(world: World): Promise<Finding> {
   ];
   return {
     title: `clients: ${count} OAuth clients`,
-    how: `Each variant has a new control plane and a new Keycloak with an empty realm, on the same cores. That Keycloak has an embedded database and no optimizing compiler. ${count} Deployments with 0 replicas and an account each exist; their AgentRuntimes are created by 16 writers. "Pods" is the code of the container client-registration, run in this process for each workload, 8 at a time; its memory is that of one real process.`,
+    how: `Each variant gets a new control plane and a new Keycloak with an empty realm, all on the same cores. Keycloak uses an embedded database and no optimizing compiler. The benchmark starts with ${count} Deployments, each with 0 replicas and its own ServiceAccount, and 16 concurrent writers create their AgentRuntimes. "More than without" compares with an operator that does not register clients. The notes marked "pods" show the cost when each pod registers its own client. For those, the benchmark process runs the code of the client-registration container for each workload, 8 at a time, and measures memory on one real process.`,
     figures,
   };
 }
@@ -231,14 +234,14 @@ export async function measureClientsOutage(world: World): Promise<Finding> {
   await stop();
   return {
     title: `clients-outage: ${fleet.keys.length} wait ${minutes} minutes for Keycloak`,
-    how: 'As in "clients". Every connection is closed without an answer from just before the AgentRuntimes are created.',
+    how: 'The setup is the same as in "clients". The outage begins just before the AgentRuntimes are created. While it lasts, every connection to Keycloak is closed without a response.',
     figures: [
       { what: 'requests to Keycloak meanwhile', value: requests, unit: '', goal: { atMost: 30 } },
       {
         what: 'from its return until all are registered and Ready',
         value: seconds,
         unit: 's',
-        goal: { atMost: 60, why: 'the last pause lasts up to 45 s' },
+        goal: { atMost: 60, why: 'the last retry delay can be up to 45 s' },
       },
     ],
   };

@@ -96,7 +96,7 @@ export async function reportEnrolment(world: World): Promise<Finding> {
       unit: 's',
       goal: {
         atMost: 8,
-        why: 'it waits for the API server: see the CPU that this and the controllers use, and the rate of a plain client',
+        why: 'the API server is the bottleneck, as the rows for the control plane and the plain client show',
       },
       ...(isWhole ? { peer: theirs.seconds } : {}),
       note: `the last AgentRuntime was created after ${enrolment.creating.toFixed(1)} s`,
@@ -108,7 +108,7 @@ export async function reportEnrolment(world: World): Promise<Finding> {
       unit: '×',
       goal: {
         atLeast: 1,
-        why: 'both runs are bound by CPU, so what the operator needs to watch and decide adds to the time; with the same writes, 1 is the ceiling',
+        why: 'both runs are CPU-bound and send the same writes, and the operator must also watch and decide, so the ratio cannot exceed 1',
       },
       ratio: `the plain client: ${numberText(plain.seconds)} s in this run, ${breakdown(ofFleet(fleet, plain.requests), count)}`,
     },
@@ -123,7 +123,7 @@ export async function reportEnrolment(world: World): Promise<Finding> {
       value: plain.planeCpuSeconds / planeCpuSeconds,
       unit: '×',
       ratio: `${numberText(plain.planeCpuSeconds)} s with the plain client, ${numberText(planeCpuSeconds)} s with the operator`,
-      note: 'what counts where the API server has cores of its own',
+      note: 'this is the ratio that matters when the API server has its own cores',
     },
     {
       what: '… each, p50',
@@ -144,7 +144,7 @@ export async function reportEnrolment(world: World): Promise<Finding> {
       unit: '',
       goal: { atMost: 4 },
       peer: theirs.requestsInAll,
-      note: `${breakdown(ofRuntimes, count)}; the list is the validating webhook's check that the target is free`,
+      note: `${breakdown(ofRuntimes, count)}; the validating webhook lists AgentRuntimes to check that no other one has the same target`,
     },
     {
       what: '… and for each namespace',
@@ -164,7 +164,7 @@ export async function reportEnrolment(world: World): Promise<Finding> {
       what: 'CPU of etcd, API server and controller manager meanwhile',
       value: planeCpuSeconds,
       unit: 's',
-      note: 'they share the cores, so this divided by their number is the least time it can take here',
+      note: 'this figure divided by the number of cores is the shortest possible time on this machine',
     },
     {
       what: 'RSS afterwards',
@@ -177,7 +177,7 @@ export async function reportEnrolment(world: World): Promise<Finding> {
   ];
   return {
     title: `enrol: ${count} AgentRuntimes on existing Deployments`,
-    how: `${count} Deployments with 0 replicas (no node runs pods here) in ${fleet.namespaces.length} namespaces exist; the operator has just been started. The AgentRuntimes are created by 16 writers as fast as the API server answers, the validating webhook included. A watch sees when each Deployment carries the hash and its runtime is Ready. Requests are those of the operator's account in the audit log, without lease renewals and watches. The plain client gets a control plane of its own with the same objects, writers and webhooks. For each AgentRuntime that is created it sends what the operator sent (the Deployment's labels, the status, the event), 8 at a time.`,
+    how: `The benchmark starts with ${count} Deployments in ${fleet.namespaces.length} namespaces and a freshly started operator. The Deployments have 0 replicas, because the cluster has no node. Then 16 concurrent writers create the AgentRuntimes as fast as the API server and the validating webhook accept them. A watch records when each Deployment has the configuration hash and its AgentRuntime is Ready. The operator's requests are counted in the audit log, excluding lease renewals and watches. The "plain client" is a baseline that runs on a separate control plane with the same objects, writers and webhooks. For each new AgentRuntime it sends the same writes as the operator (the Deployment's labels, the status and the event), 8 at a time.`,
     figures,
   };
 }

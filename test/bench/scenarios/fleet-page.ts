@@ -26,7 +26,7 @@ export async function measureFleetViews(): Promise<Finding> {
   const full = await afterReports({ peers: 80, refusals: 12, longest: 100 });
   return {
     title: `fleet-views: the fleet page of ${agents} agents`,
-    how: 'In this process, with the operator’s stores, sums and routes: ten namespaces, one pod an agent. A usual report has 10 peers and 2 refusals; a full one has 80 peers of 100 characters and 12 refusals. Memory is the growth of the heap and of array buffers after a collection, the metric’s series included. CPU of a view includes JSON and gzip; median of nine.',
+    how: "The operator's stores, aggregation and routes run in the benchmark process. The agents are spread over ten namespaces and have one pod each. A usual activity report has 10 peers and 2 refusals. A full report has 80 peers with names of 100 characters, and 12 refusals. Memory is the growth of the heap and of array buffers after garbage collection, including the metric series. The CPU time of a view includes JSON encoding and gzip, and is the median of nine requests.",
     figures: [
       ...views,
       { what: 'memory for usual reports', value: usual.mib, unit: 'MiB', goal: { atMost: 8 } },
@@ -112,7 +112,7 @@ export async function measureFleetPages(world: World): Promise<Finding> {
   await bed.stop();
   return {
     title: `fleet-pages: admissions beside ten open pages of ${fleet.keys.length} agents`,
-    how: `Each agent has one running pod in the API server, without a stream. One admission follows the other after 10 ms, for ${forMs / 1000} s. Each page has a token of its own and asks for all agents every 5 s, straight at the webhooks’ port.`,
+    how: `Each agent has one running pod in the API server, with no stream to the operator. For ${forMs / 1000} s, the benchmark sends admission requests in sequence, pausing 10 ms between them. Each open page has its own token and requests the list of all agents every 5 s, directly from the webhook port.`,
     figures: [
       { what: 'p99 of admissions, no page open', value: alone.p99, unit: 'ms' },
       { what: '… CPU of the operator', value: alone.share, unit: '% of a core' },

@@ -44,11 +44,11 @@ export async function measureGrowth(world: World): Promise<Finding> {
     { what: '… requests a runtime', value: requests, unit: '' },
     { what: '… RSS', value: rssMib, unit: 'MiB' },
   ]);
-  const linear = { atMost: 1.3, why: 'the cost of a runtime grows with their number' };
+  const linear = { atMost: 1.3, why: 'the cost per runtime grows with the number of runtimes' };
   const times = `${last.count} to ${first.count}`;
   return {
     title: `growth: ${first.count} to ${last.count} runtimes`,
-    how: 'Each size on an empty control plane, with an operator just started. A program is slow while it is new, so the cost at the smallest size has the warm-up in it; the ratio to the second size has less of it.',
+    how: 'Each size is measured on an empty control plane with a freshly started operator. Node runs code slowly until it has optimized it, and this warm-up inflates the cost per runtime most at the smallest size. The ratio to the second size is less affected.',
     figures: [
       ...figures,
       { what: `CPU a runtime, ${times}`, value: last.cpuMs / first.cpuMs, unit: '×', goal: linear },

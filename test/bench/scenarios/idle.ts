@@ -15,7 +15,7 @@ export async function measureIdle(world: World): Promise<Finding> {
   const rest = await atRest(bed, seconds);
   return {
     title: `idle: ${seconds} s with ${fleet.keys.length} runtimes`,
-    how: 'Nothing changes. The Go operator ran without leader election; ours holds its lease and renews it.',
+    how: 'Nothing in the cluster changes during the measurement. This operator holds and renews its leader lease, whereas the Go operator ran without leader election.',
     figures: [
       {
         what: 'CPU of the operator',

@@ -41,7 +41,7 @@ export async function measureLarge(world: World): Promise<Finding> {
   await bed.stop();
   return {
     title: `large: ${pods} pods, ${deployments} Deployments, ${runtimes} runtimes`,
-    how: 'The pods are never scheduled and carry the labels, owners and annotations of injected ones; no controller runs beside them. The operator is started over all of it.',
+    how: 'The operator starts in a cluster that already contains all of these objects. The pods have the labels, owners and annotations of injected pods, but are never scheduled. The controller manager is not running.',
     figures: [
       { what: 'first admission, injected', value: start.admission, unit: 's', goal: { atMost: 1.5, why } },
       { what: 'ready', value: start.ready, unit: 's' },
@@ -56,4 +56,4 @@ export async function measureLarge(world: World): Promise<Finding> {
   };
 }
 
-const why = 'reading everything takes its time before the cache can say what is not there';
+const why = 'the cache must load every object before it can report that one is missing';

@@ -77,7 +77,7 @@ async function measure(world: World, full: number, goals: Stage['goals'], change
   await bed.stop();
   return {
     title: `live: changes in ${count} running pods`,
-    how: `${fleet.keys.length} Deployments have ${podsEach} injected pods each in the API server, each pod with its own token; one of each ten was admitted, the others are copies of it. For each 1,000 of them a process runs the sidecar's stream client over TLS, with a stand-in for Envoy that answers after 0 to 30 ms; these processes run at a low priority and share the cores with two operators, the API server and etcd. A time runs from the API server's answer to the write until the last pod has the change. The bare server is node:tls; it reviews no token and writes one document to all.`,
+    how: `The API server holds ${fleet.keys.length} Deployments with ${podsEach} injected pods each, and every pod has its own token. One pod in ten went through admission, and the others are copies of it. One process per 1,000 pods runs the sidecars' stream clients over TLS, with a fake Envoy that responds after 0 to 30 ms. These processes run at low priority and share the cores with two operator replicas, the API server and etcd. The "holder" is the replica that is the leader. A change is timed from the API server's response to the write until the last pod has the change. The "bare server" is a baseline built on node:tls, which checks no tokens and sends the same document to every pod.`,
     figures,
   };
 }

@@ -43,7 +43,7 @@ export async function measurePage(world: World): Promise<Finding> {
   });
   return {
     title: `page: ${count} agents in a browser`,
-    how: `The operator's routes run in this process over made-up agents, 20 in a namespace with two pods each. Headless Chromium without a GPU loads the page from the server of rossoctl dashboard, with an empty cache. No API server is between them, and the operator's rests between the parts of a view are left out. Medians of ${rounds}.`,
+    how: `The operator's routes run in the benchmark process and serve generated agents, 20 per namespace with two pods each. Headless Chromium loads the page from the rossoctl dashboard server, with an empty cache and no GPU. The requests do not pass through an API server, and the pauses that the operator takes while it builds a view are skipped. Each time is the median of ${rounds} page loads.`,
     figures: [
       { what: 'all files of the page, compressed', value: bytes / 1000, unit: 'KB', goal: { atMost: 30 } },
       { what: 'from opening the page to its first sentence', ...median('sentence'), goal: { atMost: 1_000 } },
@@ -51,7 +51,7 @@ export async function measurePage(world: World): Promise<Finding> {
         what: '… of that, from the answer to the table',
         ...median('table'),
         goal: { atMost: 200 },
-        note: 'it draws the first 100 rows',
+        note: 'the page draws only the first 100 rows',
       },
       { what: 'from a key in the filter to the new table', ...median('filter') },
       { what: "CPU of the page's thread for all of it", ...median('cpu') },

@@ -34,7 +34,7 @@ export async function measurePods(world: World): Promise<Finding> {
   }
   return {
     title: 'pods: through the API server',
-    how: `${world.size(200)} pods are created as dry runs by the administrator. What is not the webhook (the API server's own work, most of it) is in both rows, so the difference between them is the price of an injection. The webhook is called twice for a pod (reinvocation); the second call finds the injected containers.`,
+    how: `The cluster administrator creates ${world.size(200)} pods as dry runs. Most of the time is the API server's own work, which is the same with and without injection, so the difference between those rows is the cost of injection. The API server calls the webhook twice for each pod (reinvocation), and the second call finds the containers already injected.`,
     figures,
   };
 }

@@ -75,7 +75,7 @@ export async function measurePure(world: World): Promise<Finding> {
   const many = Array.from({ length: world.size(20_000) }, (_, index) => stored(index));
   return {
     title: 'pure: functions',
-    how: 'In this process, after warming up; medians of seven rounds. The cache is fed as a watch feeds it: parsing, reducing, indexing, one listener.',
+    how: 'The functions run in the benchmark process after a warm-up, and their times are medians of seven rounds. The cache row feeds the cache as a watch would: each event is parsed, reduced to the fields that are needed, indexed and passed to one listener.',
     figures: [
       ...pods.flatMap(([size, pod]) => ofPod(size, pod, calls)),
       { what: 'hash of a configuration', value: microseconds(calls, () => configHash(given, 'agent')), unit: 'µs' },

@@ -62,7 +62,7 @@ export async function measureReady(world: World): Promise<Finding> {
   await stop();
   return {
     title: 'ready: a platform, an agent, its sidecar',
-    how: `On a node of this machine with the images loaded; each number is a median. The platform is installed by the real Pulumi CLI, which waits for two replicas that serve. An agent is applied as a Deployment, a Service and an AgentRuntime together; a caller in another pod asks it every 20 ms with a token. The memory is what processes hold resident, after that and at its peak under 64 connections for 10 s (${calls.ok.toLocaleString('en-US')} calls).`,
+    how: `The cluster has one local node with the images already loaded, and each time is a median. The real Pulumi CLI installs the platform and waits until two operator replicas are serving. The agent's Deployment, Service and AgentRuntime are applied together, while a caller in another pod sends the agent a request with a token every 20 ms. The memory rows show resident memory, first at rest after the agent has started, and then at its peak under 64 connections for 10 s (${calls.ok.toLocaleString('en-US')} calls).`,
     figures: [
       { what: 'the platform: pulumi up on an empty cluster until it is ready', value: platform, unit: 's' },
       {

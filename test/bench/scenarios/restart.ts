@@ -18,7 +18,7 @@ export async function measureRestart(world: World, empty: () => Promise<EmptySta
   const count = fleet.keys.length;
   return {
     title: `restart: empty, and with ${count} runtimes and nothing changed`,
-    how: 'From the start of the process. "First admission": the first answer of 200 to a review sent every few milliseconds; with the fleet, one that injects. The operator stands for the lease as it does in an install; the former one gave it back. At the first start of all it also makes its certificates and publishes their authority.',
+    how: 'Times are measured from the start of the operator\'s process. The benchmark sends an admission request every few milliseconds, and "first admission" is the first response with status 200. When runtimes exist, that response must also inject the sidecar. The operator takes part in leader election as it does in a real install, and the previous process has released the lease. On its very first start, the operator also creates its certificates and publishes their CA.',
     figures: [
       { what: 'first start of all: first admission', value: starts.first.admission, unit: 's', goal: soon },
       ...figuresOf('empty', starts.second, {
@@ -50,7 +50,7 @@ export interface EmptyStarts {
 
 const soon = {
   atMost: 1.5,
-  why: 'loading the program is most of it, and the other processes take their share',
+  why: 'most of the time is spent loading the program, on cores shared with other processes',
 } as const;
 
 interface Peers {

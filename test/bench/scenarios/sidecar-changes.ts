@@ -29,7 +29,8 @@ async function quarantine(pod: LivePod): Promise<number> {
 /** Needs root, for the pod's network; without, nothing is measured. */
 export async function measureSidecarChanges(world: World): Promise<Finding> {
   const title = 'sidecar: a change within the pod';
-  if (process.getuid?.() !== 0) return { title, how: 'Not measured: a network of its own takes root.', figures: [] };
+  if (process.getuid?.() !== 0)
+    return { title, how: 'Not measured, because creating a network namespace requires root.', figures: [] };
   const pod = await startLivePod({ identity: Promise.resolve() });
   const end = ends(pod.stop);
   const rounds = world.size(20);
@@ -46,7 +47,7 @@ export async function measureSidecarChanges(world: World): Promise<Finding> {
   await end();
   return {
     title,
-    how: `The whole sidecar with Envoy, in a pod's network, without calls. Each change is made and taken back ${rounds} times, and timed by the sidecar from the document's arrival to its acknowledgement.`,
+    how: `The complete sidecar runs with Envoy in a pod's network namespace and receives no calls. Each change is applied and reverted ${rounds} times. The sidecar measures the time from receiving the new document to acknowledging it.`,
     figures,
   };
 }

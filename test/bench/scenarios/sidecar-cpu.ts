@@ -48,7 +48,11 @@ export async function measureSidecarCpu(world: World): Promise<Finding> {
   const title = 'sidecar: CPU of a call';
   const hasFormer = spawnSync('git', ['cat-file', '-e', formerRevision], { cwd: root }).status === 0;
   if (process.getuid?.() !== 0 || !hasFormer) {
-    return { title, how: `Not measured: it takes root, and revision ${formerRevision} in git.`, figures: [] };
+    return {
+      title,
+      how: `Not measured, because this scenario requires root and revision ${formerRevision} in git.`,
+      figures: [],
+    };
   }
   const tool = await findFreePort();
   const endTool = await answering('outside', '{}', [tool]);
@@ -67,10 +71,10 @@ export async function measureSidecarCpu(world: World): Promise<Finding> {
   const peer =
     authBridge === undefined
       ? 'AuthBridge, the public data plane in Go, is measured only with `--authbridge`.'
-      : `AuthBridge, the public data plane in Go (rossoctl/cortex, commit ${commitOf(authBridge)}), takes its turns in two more such pods, behind the same Envoy and listener. It runs \`jwt-validation\` with a local key set, records sessions as by default, and logs errors only. It verifies the signature for each call. Its chart has Envoy send it the headers of the response too.`;
+      : `AuthBridge, the public data plane in Go (rossoctl/cortex, commit ${commitOf(authBridge)}), runs in two more pods that take turns with the others, behind the same Envoy and listener. It runs \`jwt-validation\` with a local key set, records sessions (its default), and logs only errors. It verifies the signature on every call. Its Helm chart configures Envoy to send it the response headers as well.`;
   return {
     title,
-    how: `Two pods as in "sidecar: calls through Envoy", each with its sidecar in a process of its own that has the image's Node flags: this revision, and ${formerRevision}, whose processor used \`node:http2\` and the generated codec. They take turns for ${ours.length} rounds of 1.5 s with ${connections} connections, so other work on the machine slows all. The token was verified, or exchanged, before. Our sidecar writes no audit line and no span here; "sidecar: spans and audit lines" has what they add. ${peer}`,
+    how: `Two pods are set up as in "sidecar: calls through Envoy", but each sidecar runs in its own process with the image's Node flags. One pod runs this revision. The other runs revision ${formerRevision}, whose processor used \`node:http2\` and the generated codec. The pods take turns for ${ours.length} rounds of 1.5 s with ${connections} connections, so other work on the machine slows them equally. The result of verifying or exchanging the token is already cached. Our sidecar writes no audit lines or spans here; see "sidecar: spans and audit lines" for their cost. ${peer}`,
     figures: [
       ...compared('inbound', ours, before),
       ...peerVariants.flatMap(({ name }, at) => besidePeer(name, ours, theirs[at] ?? [])),

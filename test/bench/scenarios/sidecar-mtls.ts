@@ -30,7 +30,8 @@ function connect({ namespace }: Bed): void {
 /** Needs root, for the pods' networks; without, nothing is measured. */
 export async function measureSidecarMtls(world: World): Promise<Finding> {
   const title = 'sidecar: mutual TLS from pod to pod';
-  if (process.getuid?.() !== 0) return { title, how: 'Not measured: a network of its own takes root.', figures: [] };
+  if (process.getuid?.() !== 0)
+    return { title, how: 'Not measured, because creating a network namespace requires root.', figures: [] };
   const authority = await createAuthority('home');
   const beds = await Promise.all([pod(authority, 'caller'), pod(authority, 'callee')]);
   const end = ends(async () => void (await Promise.all(beds.map((each) => each.stop()))));
@@ -54,7 +55,7 @@ export async function measureSidecarMtls(world: World): Promise<Finding> {
   await end();
   return {
     title,
-    how: `As above, with an Envoy at each end and rules that let all pass. Each connection is one call after another for ${seconds} s after a second of warming up. The CPU is that of both Envoys.`,
+    how: `The setup is the same as in "sidecar: calls through Envoy", but with an Envoy at each end and rules that allow every call. Each connection sends calls in sequence for ${seconds} s, after a warm-up of one second. The CPU time of Envoy is the sum for both ends.`,
     figures,
   };
 }

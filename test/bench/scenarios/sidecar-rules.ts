@@ -47,7 +47,7 @@ export async function measureSidecarRules(world: World): Promise<Finding> {
   const figure = (what: string, value: number): Figure => ({ what, value, unit: 'µs' });
   return {
     title: 'sidecar: rules',
-    how: `In this process, after warming up; medians of seven rounds. The token is signed with RS256 and has ${token.length} characters; the table has 100 routes, of which the last matches.`,
+    how: `The rules run in the benchmark process after a warm-up, and each figure is the median of seven rounds. The token is signed with RS256 and has ${token.length} characters. The route table has 100 routes, and the last one matches.`,
     figures: [
       figure('inbound, open path', await eachTakes(many, inboundRules(made, 10), head('a', '/healthz', token))),
       figure('inbound, token verified before', await eachTakes(many, inboundRules(made, 10), head('a', '/', token))),

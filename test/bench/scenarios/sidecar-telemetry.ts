@@ -28,7 +28,8 @@ type Side = Awaited<ReturnType<typeof startSide>>;
 /** Needs root; without, nothing is measured. */
 export async function measureSidecarTelemetry(world: World): Promise<Finding> {
   const title = 'sidecar: spans and audit lines';
-  if (process.getuid?.() !== 0) return { title, how: 'Not measured: it takes root.', figures: [] };
+  if (process.getuid?.() !== 0)
+    return { title, how: 'Not measured, because this scenario requires root.', figures: [] };
   await using owned = new AsyncDisposableStack();
   const jaeger = await startJaeger('127.0.0.1');
   owned.defer(ends(jaeger.stop));
@@ -52,7 +53,7 @@ export async function measureSidecarTelemetry(world: World): Promise<Finding> {
   }
   return {
     title,
-    how: `Four pods as in "sidecar: CPU of a call" take turns for ${count} rounds of inbound calls with a token that was verified before. One records nothing. The others write audit lines and export spans by gRPC: to a real Jaeger with the default settings, the same with every call sampled and no limit, and to a collector that takes connections and never answers. Times and rates are medians of the rounds. The sidecars run from their sources, not from the image's bundle.`,
+    how: `Four pods are set up as in "sidecar: CPU of a call". They take turns for ${count} rounds of inbound calls, with a token whose verification is already cached. The first pod records nothing. The other three write audit lines and export spans over gRPC. One exports to a real Jaeger with the default settings, one exports every call to that Jaeger with no rate limit, and one exports to a collector that accepts connections but never responds. Times and rates are medians of the rounds. The sidecars run from source rather than from the image's bundle.`,
     figures: figuresOf({ off, usual, always, hangs }),
   };
 }

@@ -159,7 +159,8 @@ async function measureSide(world: World, bed: Bed, side: Side): Promise<readonly
 /** Needs root, for the pod's network; without, nothing is measured. */
 export async function measureSidecar(world: World): Promise<Finding> {
   const title = 'sidecar: calls through Envoy';
-  if (process.getuid?.() !== 0) return { title, how: 'Not measured: a network of its own takes root.', figures: [] };
+  if (process.getuid?.() !== 0)
+    return { title, how: 'Not measured, because creating a network namespace requires root.', figures: [] };
   const bed = await startBed({ intent: { accessLog: false }, isRecorded: false });
   const end = ends(() => bed.stop());
   const figures: Figure[] = [{ what: 'from the start of Envoy until it serves', value: bed.readyMs, unit: 'ms' }];
@@ -168,7 +169,7 @@ export async function measureSidecar(world: World): Promise<Finding> {
   await end();
   return {
     title,
-    how: `The Envoy that is injected, in a network namespace like a pod's, its traffic captured. Discovery, processor and rules are in this process; caller, application, tool and token endpoint are one process each, on the same cores. ${concurrencies.join(', ')} connections, each one call after another for ${world.size(40) / 10} s after a second of warming up; no access log, audit line or span; the rules and the token are those of "sidecar: rules". "Direct" is the same call past Envoy; "rules off" is Envoy with the same listeners, asking nobody. The last row of each kind has a signature verified, or a token exchanged by HTTP, for every call: the dearest there is.`,
+    how: `The same Envoy that is injected into pods runs in a pod-like network namespace and captures its traffic. The discovery server, the processor and the rules run in the benchmark process. The caller, the application, the tool and the token endpoint are separate processes on the same cores. Each case is measured with ${concurrencies.join(', ')} connections, and each connection sends calls in sequence for ${world.size(40) / 10} s after a warm-up of one second. Access logs, audit lines and spans are off. The rules and the token are the same as in "sidecar: rules". "Direct" is the same call bypassing Envoy, and "rules off" is Envoy with the same listeners but without the processor. The last row of each group is the most expensive case, in which every call needs a signature check or a token exchange over HTTP.`,
     figures,
   };
 }

@@ -97,7 +97,7 @@ export async function measureStacks(world: World): Promise<Finding> {
   const figures = counts.flatMap((count) => figuresOf(count, synths.get(count), previews.get(count)));
   return {
     title: `stacks: ${counts.join(', ')} agents`,
-    how: 'Each agent is a Deployment, a Service, a ServiceAccount and an AgentRuntime. Synthesis is a process of its own that writes the tree; Pulumi is the real CLI with the real provider against a control plane without nodes, its memory that of the CLI, the provider and the program together, seen every 100 ms. Previews are made with PULUMI_SKIP_CHECKPOINTS=true: without it the CLI makes the text of the whole state after every step where the state is kept in files or a bucket, so that the cost of an agent grows with their number; one figure shows that.',
+    how: 'Each agent consists of a Deployment, a Service, a ServiceAccount and an AgentRuntime. Synthesis runs in a separate process that writes the manifests. The Pulumi rows use the real CLI and provider against a control plane without nodes. Their memory is the total for the CLI, the provider and the program, sampled every 100 ms. Previews run with PULUMI_SKIP_CHECKPOINTS=true. Without it, a CLI that keeps its state in files or a bucket serializes the whole state after every step, so the cost per agent grows with the number of agents. The row "preview with every checkpoint" shows that case.',
     figures: [
       ...figures,
       ...growthOf(synths, previews),
@@ -130,7 +130,7 @@ function growthOf(synths: ReadonlyMap<number, Synthesized>, previews: ReadonlyMa
   const [, from, to] = [...synths.keys()];
   if (from === undefined || to === undefined) return [];
   const each = (of: (count: number) => number): number => of(to) / to / (of(from) / from);
-  const linear = { atMost: 1.3, why: 'the cost of an agent grows with their number' };
+  const linear = { atMost: 1.3, why: 'the cost per agent grows with the number of agents' };
   const rows = [
     ['synthesis of an agent', each((count) => synths.get(count)?.synthMs ?? NaN)],
     ['CPU of the preview of an agent', each((count) => previews.get(count)?.cpuSeconds ?? NaN)],

@@ -142,8 +142,8 @@ export async function measureVerification(world: World): Promise<Finding> {
   return {
     title: 'verification: signatures of cards',
     how:
-      'In this process, after warming up; medians of seven rounds. An A2A 1.0 card of 1.3 KB with one intermediate in x5c; from the served bytes to the verdict: ' +
-      'strict parsing, path, SPIFFE ID, canonical form, signature. "Bare" is the last step alone on bytes that lie ready. The cost of hostile cards is with nothing remembered.',
+      'Verification runs in the benchmark process after a warm-up, and each figure is the median of seven rounds. The input is an A2A 1.0 card of 1.3 KB with one intermediate certificate in x5c. ' +
+      '"Body to verdict" covers strict parsing, validating the certificate path and the SPIFFE ID, canonicalizing the card and checking the signature. "The bare signature" is only the last step, on bytes prepared in advance. Hostile cards are measured with empty caches.',
     figures: [
       ...(await ofAlgorithm('ES256', 'P-256', calls)),
       ...(await ofAlgorithm('RS256', 'RSA-2048', calls)),

@@ -49,7 +49,7 @@ export async function measureWhy(world: World): Promise<Finding> {
   await stop();
   return {
     title: `why: a request in the logs of ${names.length} pods`,
-    how: `The whole command, from a checkout, without an operator. The logs come through a real API server from a stand-in for the kubelet; each has ${linesEach} audit lines (${(log.length / 2 ** 20).toFixed(1)} MiB).`,
+    how: `The benchmark times the whole command, run from a checkout with no operator in the cluster. A fake kubelet serves the logs through a real API server. Each pod's log has ${linesEach} audit lines (${(log.length / 2 ** 20).toFixed(1)} MiB).`,
     figures: [{ what: 'until it is told', value: seconds, unit: 's', goal: { atMost: 15 } }],
   };
 }
