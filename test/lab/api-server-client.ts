@@ -1,18 +1,18 @@
-// Asks an API server one question as the cluster's administrator.
+// A minimal client that sends requests to an API server as the cluster administrator.
 import { readFileSync } from 'node:fs';
 import { Agent, request } from 'node:https';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 
-/** A way to ask one API server. */
 export interface ApiServerClient {
-  /** Whether the path answers with 200; false too while nothing listens. */
+  /**
+   * Returns true if the path responds with 200. Returns false otherwise, including when the server is not listening.
+   */
   answers(path: string): Promise<boolean>;
   /** The JSON at the path, or undefined when it does not answer with 200. */
   read(path: string): Promise<unknown>;
   /** Posts an object, and returns the answer or the error as text. */
   create(path: string, object: object): Promise<string>;
-  /** Closes its connections. */
   close(): void;
 }
 

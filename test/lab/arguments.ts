@@ -1,4 +1,4 @@
-// Reads the lab's command line into a command, or into what is wrong with it.
+// Parses the lab's command line into a command, or into a usage error.
 import { sessionSeconds } from './keycloak/lab-users.ts';
 import { defaultLabName } from './locations.ts';
 
@@ -18,7 +18,7 @@ export type LabTask = { readonly name: string | undefined } & (
   | { readonly verb: 'svid'; readonly agent: string; readonly folder: string }
 );
 
-/** What to do; without a name, with the lab that `chosenLab` says. */
+/** A parsed command. If it names no lab, `chosenLab` picks one. */
 export type LabCommand =
   | {
       readonly verb: 'up';
@@ -40,7 +40,7 @@ interface Options {
   readonly context: string | undefined;
   readonly target: BuildTarget;
   readonly token: { readonly user?: string; readonly seconds?: number };
-  /** What is neither an option nor its value, in order. */
+  /** The positional arguments, in order. */
   readonly words: readonly string[];
   readonly mistake: string | undefined;
 }
@@ -63,7 +63,7 @@ function isBorrowed(word: string): word is Borrowed {
   return word === 'kubectl' || word === 'pulumi' || word === 'curl' || word === 'prepare-realm';
 }
 
-// What follows the program is the program's, but for a --name right behind it.
+// Everything after the program's name is passed to the program, except for a --name that follows it directly.
 function borrowedCommand(verb: Borrowed, argv: readonly string[], at: number): LabCommand {
   const own = argv.slice(0, at);
   const rest = argv.slice(at + 1);
@@ -114,7 +114,7 @@ function traceCommand(name: string | undefined, id: string | undefined): LabComm
   return { verb: 'mistake', message };
 }
 
-/** What a verb needs to be told, in order. */
+/** The positional arguments that each verb requires, in order. */
 const needs: ReadonlyMap<string, readonly string[]> = new Map([
   ['load', ['the file of an image archive']],
   ['python-image', ['a folder with a requirements.txt', 'a name for the image, such as "lab.local/my-agent:1"']],

@@ -1,4 +1,5 @@
-// The certificate authority of a lab, above that of its SPIRE: what it issues is good wherever its certificate is in the trust bundle.
+// The lab's certificate authority. It is the upstream authority of the lab's SPIRE, and it can also issue SVIDs
+// directly.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Authority, authorityOf, createAuthority } from '../support/svid.ts';
@@ -8,7 +9,7 @@ import { labDir } from './locations.ts';
 /** The trust domain of every lab. */
 export const trustDomain = 'lab.local';
 
-/** The lab's, made when it is asked for the first time; it goes with the lab. */
+/** Returns the lab's authority, creating it on first use. It is deleted with the lab. */
 export async function labAuthority(lab: string): Promise<Authority> {
   const dir = join(labDir(lab), 'authority');
   const [certificate, key] = [join(dir, 'ca.crt'), join(dir, 'ca.key')];
@@ -22,7 +23,10 @@ export async function labAuthority(lab: string): Promise<Authority> {
 
 const daySeconds = 86_400;
 
-/** Writes `svid.pem`, `svid_key.pem` and `bundle.crt` into `folder`, for `namespace/account` and a day; returns the SPIFFE ID. */
+/**
+ * Issues a one-day SVID for `agent` (`namespace/account`), and writes `svid.pem`, `svid_key.pem` and `bundle.crt` into
+ * `folder`. Returns the SPIFFE ID.
+ */
 export async function writeSvid(lab: string, agent: string, folder: string): Promise<string> {
   const [namespace, account, ...more] = agent.split('/');
   if (!namespace || !account || more.length > 0) {

@@ -141,7 +141,10 @@ export async function downloadNode(version: string, architecture: Architecture, 
   return (file: string): Buffer | undefined => members.find(({ path }) => path === `package/${file}`)?.content;
 }
 
-/** Another architecture gets package lists of its own, so that this machine's configuration stays as it is. */
+/**
+ * Downloads Debian packages. Another architecture gets separate package lists, so that this machine's apt configuration
+ * is not changed.
+ */
 async function downloadDebs(names: readonly string[], architecture: Architecture, work: string, report: Report) {
   if (names.length === 0) return [];
   const state = join(cacheDir(), 'base-images', `apt-${architecture}`);

@@ -1,4 +1,4 @@
-// Which binaries the lab is made of, from which Go module each is built, and the key they are cached under.
+// Lists the lab's binaries and the Go module that each is built from, and computes their cache keys.
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -55,10 +55,10 @@ export const binaries: readonly Binary[] = [
   { name: 'jaeger', module: 'jaeger', package: '.' },
 ];
 
-/** What a SPIRE of one's own needs; built only for what uses it. */
+/** The binaries for running SPIRE. They are built only on demand. */
 export const spireBinaries: readonly BinaryName[] = ['spire-server', 'spire-agent'];
 
-/** What `pulumi up` needs besides Node; built only for what uses it. */
+/** The binaries that `pulumi up` needs besides Node. They are built only on demand. */
 export const pulumiBinaries: readonly BinaryName[] = ['pulumi', 'pulumi-resource-kubernetes'];
 
 /** What a cluster of one node needs. */
@@ -87,7 +87,9 @@ export const pulumiVersion = '3.274.1';
 /** The release of the Kubernetes provider that its module was tagged for. */
 export const pulumiKubernetesVersion = '4.25.0';
 
-/** The flags of `go build` for one module; a build from a module does not know its release, so it is told. */
+/**
+ * Returns the `go build` flags for a module. They set the version, which a build from a module does not know by itself.
+ */
 export function buildFlags(module: GoModuleName): readonly string[] {
   const symbols = versionSymbols[module]?.() ?? [];
   const quick = module === 'kubernetes' ? [] : unoptimized.map((path) => `-gcflags=${path}/...=-dwarf=false -N -l`);
@@ -95,7 +97,7 @@ export function buildFlags(module: GoModuleName): readonly string[] {
   return ['-trimpath', '-buildvcs=false', ...compiler, '-ldflags', ['-s', '-w', ...symbols].join(' ')];
 }
 
-/** Much of what there is to compile, and little of what runs. */
+/** These packages make up much of the compile time but little of the run time, so they are not optimized. */
 const unoptimized = ['k8s.io/api', 'k8s.io/client-go', 'github.com/tetratelabs', 'github.com/quic-go'];
 
 const versionSymbols: Partial<Record<GoModuleName, () => readonly string[]>> = {
@@ -108,7 +110,7 @@ const versionSymbols: Partial<Record<GoModuleName, () => readonly string[]>> = {
   ],
 };
 
-/** Whether a module has C in it, so that its build needs a C compiler: SPIRE's server brings SQLite. */
+/** Returns true if building the module needs a C compiler. The SPIRE server does, because it includes SQLite. */
 export function hasC(module: GoModuleName): boolean {
   return module === 'spire';
 }
@@ -127,7 +129,10 @@ export interface SourceFile {
   readonly content: string;
 }
 
-/** The folder name of a module's binaries: changes exactly when its files, the Go release or the flags change. */
+/**
+ * Returns the name of the cache folder for a module's binaries. It changes whenever the files, the Go version or the
+ * flags change.
+ */
 export function cacheKey(files: readonly SourceFile[], goVersion: string, flags: readonly string[]): string {
   const sorted = files.toSorted((a, b) => (a.path < b.path ? -1 : 1)).map(({ path, content }) => [path, content]);
   return createHash('sha256')

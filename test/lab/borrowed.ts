@@ -1,4 +1,4 @@
-// Runs another program against a lab in the place of this process.
+// Runs another program, such as kubectl or pulumi, against a lab by replacing this process with it.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Borrowed } from './arguments.ts';
@@ -15,7 +15,7 @@ import { existingLabs } from './state.ts';
 interface Runnable {
   /** An absolute path. */
   readonly program: string;
-  /** What comes before the caller's parameters. */
+  /** Arguments to insert before the caller's. */
   readonly before?: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
 }
@@ -25,7 +25,7 @@ const runnables: Readonly<Record<Borrowed, (lab: string) => Promise<Runnable>>> 
     const binaries = await ensureBinaries(['kubectl'], reportToStderr);
     return { program: pathOf(binaries, 'kubectl'), environment: {} };
   },
-  // Its state is of no use without the cluster: both go together.
+  // Pulumi's state is useless without the cluster, so it is kept in the lab's folder and deleted with it.
   pulumi: (lab) => pulumiIn(labDir(lab)),
   'prepare-realm': async (lab) => ({
     program: process.execPath,
@@ -38,12 +38,14 @@ const runnables: Readonly<Record<Borrowed, (lab: string) => Promise<Runnable>>> 
   },
 };
 
-/** Becomes the program; its output, signals and exit code are its own. */
+/**
+ * Replaces this process with the program (execve), so that output, signals and the exit code pass through unchanged.
+ */
 export async function becomeBorrowed(verb: Borrowed, lab: string, parameters: readonly string[]): Promise<never> {
   const kubeconfig = labKubeconfigPath(lab);
   if (!existsSync(kubeconfig)) throw new LabError(noSuchLab(lab, existingLabs(), verb));
   const { program, before = [], environment } = await runnables[verb](lab);
-  // npm runs scripts in the project's folder; file names are meant relative to the caller's.
+  // npm runs scripts in the project's folder, but file names are relative to the caller's folder.
   const callerDir = process.env['INIT_CWD'];
   if (callerDir) process.chdir(callerDir);
   if (process.execve === undefined) throw new LabError(`${verb} cannot be run on this platform`);

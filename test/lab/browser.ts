@@ -1,16 +1,16 @@
-// The Chromium that tests, pictures and benchmarks of the fleet page use: the machine's own, else Debian's.
+// Finds Chromium for the fleet page's tests, screenshots and benchmarks. If the machine has none, it installs Debian's.
 
 import { LabError } from './lab-error.ts';
 import { installedProgram, installPackages } from './node/packages.ts';
 import type { Report } from './progress.ts';
 
-/** Its path, if there is one. */
+/** Returns the path of Chromium, or undefined if it is not installed. */
 export function findBrowser(): string | undefined {
   const names = [process.env['CHROME_BIN'] ?? 'chromium', 'chromium-browser', 'google-chrome'];
   return names.map(installedProgram).find((found) => found !== undefined);
 }
 
-/** Installs it when it is missing, and returns its path. */
+/** Installs Chromium if it is missing, and returns its path. */
 export async function ensureBrowser(report: Report): Promise<string> {
   if (findBrowser() === undefined && installedProgram('apt-get') !== undefined)
     await installPackages(() => (findBrowser() === undefined ? ['chromium'] : []), report);

@@ -15,8 +15,10 @@ const reminderMs = 30_000;
 /** Absolute paths of built binaries by name. */
 export type BinaryPaths = ReadonlyMap<BinaryName, string>;
 
-/** Makes sure the named binaries are built; builds what is missing, one process at a time, each under a
- * temporary name that is renamed when complete. Takes minutes the first time and milliseconds afterwards. */
+/**
+ * Builds any of the named binaries that are missing, which takes minutes the first time. Only one process builds at a
+ * time, and each binary gets its final name only when it is complete.
+ */
 export async function ensureBinaries(names: readonly BinaryName[], report: Report): Promise<BinaryPaths> {
   const goVersion = await readGoVersion();
   const paths = new Map<BinaryName, string>();
@@ -28,7 +30,7 @@ export async function ensureBinaries(names: readonly BinaryName[], report: Repor
   return paths;
 }
 
-/** Whether they are all there, so that nobody would wait for them. */
+/** Returns true if all of the named binaries are already built. */
 export async function areBuilt(names: readonly BinaryName[]): Promise<boolean> {
   const goVersion = await readGoVersion();
   return binaries.filter(({ name }) => names.includes(name)).every((each) => existsSync(binaryPath(each, goVersion)));

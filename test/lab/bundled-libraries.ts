@@ -1,4 +1,5 @@
-// For `node --require`: imports of libraries lead to the bundles of `library-bundles.ts`, if the run has made them.
+// When loaded with `node --require`, redirects imports of libraries to the bundles from `library-bundles.ts`, if the
+// test run has built them.
 import { existsSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
@@ -9,7 +10,7 @@ if (dir !== '') {
   registerHooks({
     resolve: (specifier, context, next) => {
       const bundle = `${dir}/${specifier}.mjs`;
-      // A package may depend on another release.
+      // Redirect only our own imports, because a package in node_modules may depend on another version.
       const isOurs = context.parentURL?.includes('/node_modules/') === false;
       return isOurs && existsSync(bundle)
         ? { url: pathToFileURL(bundle).href, shortCircuit: true }

@@ -95,7 +95,7 @@ async function writeLeaf(dir: string, authority: Authority, leaf: Leaf): Promise
   await writePair(dir, leaf.file, certificate, keys.privateKey);
 }
 
-// A day back, so that a client whose clock is behind accepts it.
+// Validity starts a day in the past, so that a client whose clock is behind accepts the certificate.
 function validity(): { readonly serialNumber: string; readonly notBefore: Date; readonly notAfter: Date } {
   const now = Date.now();
   const serialNumber = `01${randomBytes(15).toString('hex')}`;

@@ -1,8 +1,9 @@
-// Which lab a command means: the one it names, else the default one, else the only one there is.
+// Picks the lab that a command applies to. A named lab comes first, then the default lab, then the only lab that
+// exists.
 import { LabError } from './lab-error.ts';
 import { defaultLabName } from './locations.ts';
 
-/** The lab that is meant among those that exist. Throws `LabError` with their names when that is not clear. */
+/** Returns the name of the lab to use. Throws a `LabError` that lists the labs if the choice is ambiguous. */
 export function chosenLab(asked: string | undefined, labs: readonly string[], verb: string): string {
   if (asked !== undefined) return asked;
   const [only, ...more] = labs;
@@ -11,7 +12,7 @@ export function chosenLab(asked: string | undefined, labs: readonly string[], ve
   return only;
 }
 
-/** The sentence about a lab that does not exist: which there are, and how to name one. */
+/** Returns the error message for a missing lab, which lists the existing labs and shows how to select one. */
 export function noSuchLab(name: string, labs: readonly string[], verb: string): string {
   const [first, ...more] = labs;
   const choice = name === defaultLabName ? '' : ` --name ${name}`;

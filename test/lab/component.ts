@@ -13,8 +13,10 @@ export interface ComponentCommand {
   readonly parameters: readonly string[];
   readonly logPath: string;
   readonly cwd: string;
-  /** `parent`: the kernel kills it when the thread that started it ends, however that ends (Linux);
-   * `itself`: it goes on after its starter. */
+  /**
+   * With `parent`, the kernel kills the program when the thread that started it exits for any reason (Linux only). With
+   * `itself`, the program keeps running.
+   */
   readonly endsWith: 'parent' | 'itself';
 }
 
@@ -38,7 +40,8 @@ export function startComponent(command: ComponentCommand): Component {
     env: { GOGC: '200', ...process.env },
   });
   closeSync(log);
-  // A program that cannot be started has no pid; the error is told below and the event must not crash the process.
+  // A program that fails to start has no pid, which is reported below. This handler keeps the event from crashing the
+  // process.
   child.on('error', () => {});
   child.unref();
   const identity = child.pid === undefined ? undefined : processIdentity(child.pid);

@@ -1,7 +1,7 @@
 // Installs prebuilt programs from conda-forge.
 import { runCommand } from './run-command.ts';
 
-/** The first client that is on the PATH. */
+/** Returns the first conda client that is found on the PATH. */
 export async function condaClient(): Promise<string | undefined> {
   for (const client of ['micromamba', 'mamba', 'conda']) {
     const isThere = await runCommand(client, ['--version']).then(
@@ -13,7 +13,7 @@ export async function condaClient(): Promise<string | undefined> {
   return undefined;
 }
 
-/** The programs are then in `prefix/bin`. */
+/** Installs the packages into a new environment. Their programs end up in `prefix/bin`. */
 export async function createEnvironment(client: string, prefix: string, packages: readonly string[]): Promise<void> {
   await runCommand(client, [
     'create',

@@ -32,7 +32,8 @@ export async function writeControlPlaneFiles(place: ControlPlanePlace): Promise<
     kubeconfigDir: join(dir, 'kubeconfigs'),
     audit: place.isAudited ? audit : undefined,
   };
-  // Its library takes a tenth of a second to load, and most tests only borrow a control plane.
+  // The import is lazy because the X.509 library takes a tenth of a second to load, and most tests only borrow a
+  // control plane.
   const { writeCertificates } = await import('./certificates.ts');
   await writeCertificates(certificatesDir, {
     apiServerHosts: [...new Set(['127.0.0.1', address]), apiServerClusterIp, ...apiServerNames],
@@ -54,7 +55,7 @@ const apiServerNames = [
   'kubernetes.default.svc.cluster.local',
 ];
 
-// One record a request, when its answer is complete: who, what, on which object. Only Leases come with their bodies.
+// Logs one record per request once the response is complete. Request bodies are recorded only for Leases.
 const auditPolicy = {
   apiVersion: 'audit.k8s.io/v1',
   kind: 'Policy',

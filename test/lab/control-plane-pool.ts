@@ -16,7 +16,7 @@ interface Member {
 /** Serves `borrowControlPlane` in this process and its children. A loan lasts as long as its connection. */
 export async function startPool(): Promise<{ stop(): Promise<void> }> {
   const planes: OwnControlPlane[] = [];
-  /** Undefined where the reset has failed. */
+  /** The control planes that have been returned. A promise resolves to undefined if the reset failed. */
   const returned: Promise<Member | undefined>[] = [];
 
   async function newMember(): Promise<Member> {

@@ -1,4 +1,5 @@
-// Gives a test etcd, kube-apiserver and, if asked, kube-controller-manager, without a node: new ones, or those of the run's pool.
+// Gives a test a control plane without a node: etcd, kube-apiserver and optionally kube-controller-manager. It is
+// either started anew or borrowed from the test run's pool.
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -23,7 +24,7 @@ export interface ControlPlaneOptions {
   readonly name?: string;
   /** Default false: no controller runs, so no `default` ServiceAccount, no garbage collection, no namespace deletion. */
   readonly withControllerManager?: boolean;
-  /** Besides those in `flags.ts`. */
+  /** Controllers to run in addition to those in `flags.ts`. */
   readonly moreControllers?: readonly string[];
 }
 
@@ -42,19 +43,22 @@ export interface ControlPlane {
   readonly kubeconfigPath: string;
   /** Such as `https://127.0.0.1:21001`. */
   readonly server: string;
-  /** For the test's files too. */
+  /** The control plane's folder. The test may put its own files there too. */
   readonly dir: string;
   /** `ca.crt`, `admin.crt`, `admin.key` and the components' certificates. */
   readonly certificatesDir: string;
   /** JSON lines. A borrowed control plane always has one. */
   readonly auditLogPath: string | undefined;
-  /** Starts kube-controller-manager. Its garbage collector knows the CRDs that exist by then; others take it 30 s. */
+  /**
+   * Starts kube-controller-manager. Its garbage collector knows the existing CRDs at once, but takes 30 s to discover
+   * later ones.
+   */
   startControllerManager(): Promise<void>;
   /** Ends the processes that it started, and removes the folder. They also end with this process. */
   stop(): Promise<void>;
 }
 
-/** One whose API server the test may stop. */
+/** A control plane that belongs to one test, which may stop its API server. */
 export interface OwnControlPlane extends ControlPlane {
   readonly layout: ControlPlaneLayout;
   /** Every process it runs now. */
@@ -99,7 +103,7 @@ export async function startControlPlane(options: OwnControlPlaneOptions = {}): P
 /** Names the socket of `control-plane-pool.ts`. */
 export const poolVariable = 'ROSSOCTL_TEST_POOL';
 
-/** What the pool answers a connection with, as one line. */
+/** The one-line response that the pool sends on each connection. */
 export type Loan = { readonly layout: ControlPlaneLayout } | { readonly error: string };
 
 /** Takes an API server from the pool until this process ends, so that no late request reaches the next test. Without a pool it starts one. */
@@ -116,7 +120,10 @@ export async function borrowControlPlane(options: ControlPlaneOptions = {}): Pro
   return plane;
 }
 
-/** Starts nothing yet. When a component fails to start, all are stopped. */
+/**
+ * Creates the control plane object without starting anything. If a component later fails to start, all components are
+ * stopped.
+ */
 async function controlPlaneIn(dir: string, layout: ControlPlaneLayout, { moreControllers }: ControlPlaneOptions) {
   const binaries = new Map([
     ...(await ensureBinaries(['etcd', 'kube-apiserver', 'kube-controller-manager'], reportToStderr)),

@@ -1,4 +1,4 @@
-// curl as a client inside of a lab: on its network, where the cluster's names resolve.
+// Runs curl inside a lab's network, where the cluster's DNS names resolve.
 import { existsSync, linkSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { noSuchLab } from './chosen-lab.ts';
@@ -8,7 +8,8 @@ import { inside } from './node/namespaces.ts';
 import { dnsClusterIp } from './node/node-layout.ts';
 import { existingLabs, readState } from './state.ts';
 
-// The node has no name server; for this one process the cluster's takes the place of the host's.
+// The node has no name server, so this script mounts a resolv.conf that points to the cluster's DNS, for this process
+// only.
 const script = `set -e
 file=$(readlink -m /etc/resolv.conf)
 mkdir -p "$(dirname "$file")"
@@ -19,7 +20,7 @@ shift 2
 command -v curl > /dev/null || { echo "curl is not installed on this machine" >&2; exit 127; }
 exec curl "$@"`;
 
-/** The program with all that comes before curl's own parameters. */
+/** Returns the command line to which curl's own arguments are appended. */
 export function curlInside(lab: string): { readonly program: string; readonly parameters: readonly string[] } {
   const state = readState(lab);
   if (state === undefined) throw new LabError(noSuchLab(lab, existingLabs(), 'curl'));

@@ -9,7 +9,7 @@ import { disconnectNetwork } from './node/network.ts';
 import { type Report, reportNothing } from './progress.ts';
 import { type LabState, readState } from './state.ts';
 
-/** Ends the lab and says whether there was one. */
+/** Takes the lab down. Returns false if it did not exist. */
 export async function down(name: string, report: Report = reportNothing): Promise<boolean> {
   const onWait = (): void => report(`Waiting for another command that changes the lab "${name}" …`);
   return exclusively(`lab ${labDir(name)}`, onWait, async () => {
@@ -26,9 +26,9 @@ interface Ending {
   readonly report?: Report;
 }
 
-/** Ends whatever is left of a lab; the caller holds the claim on it. */
+/** Removes whatever is left of a lab. The caller must hold the lab's lock. */
 export async function endLab(name: string, { keepsLogs, report = reportNothing }: Ending): Promise<void> {
-  // Again while the state changes: an interrupted start may still be starting something.
+  // Repeat until the state stops changing, because an interrupted start may still be launching processes.
   let ended: string | undefined;
   for (;;) {
     const state = readState(name);
@@ -42,7 +42,8 @@ export async function endLab(name: string, { keepsLogs, report = reportNothing }
 
 async function endState(state: LabState, report: Report): Promise<void> {
   if (state.kind === 'context') return;
-  // Nothing is asked politely: the data goes too. Inside a node lab the kernel ends every process with the first.
+  // Processes are killed without a grace period, because their data is deleted anyway. In a node lab, killing the init
+  // process makes the kernel kill all the others.
   const first = state.kind === 'node' && state.init !== undefined ? [state.init] : [];
   report('  ending its processes …');
   await endProcesses([...first, ...state.processes, ...(state.beside ?? [])], 0);

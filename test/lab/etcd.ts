@@ -5,7 +5,7 @@ import { json } from 'node:stream/consumers';
 import { etcdSocket } from './flags.ts';
 import { LabError } from './lab-error.ts';
 
-/** `dir`: of the control plane. */
+/** `dir` is the control plane's folder. */
 export function callEtcd(dir: string, method: 'range' | 'put' | 'deleterange', body: object): Promise<unknown> {
   return new Promise((resolve, reject) => {
     request({ socketPath: join(dir, etcdSocket), method: 'POST', path: `/v3/kv/${method}` }, (response) => {

@@ -1,4 +1,4 @@
-// Lets one process at a time do a piece of work; the claim ends with the process that holds it.
+// A lock between processes on this machine. It is released automatically when the process that holds it exits.
 import { createHash } from 'node:crypto';
 import { unlinkSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
@@ -36,8 +36,9 @@ async function claimSubject(subject: string, onWait: () => void): Promise<Server
   }
 }
 
-// A listening socket is released by the kernel when its process ends, however it ends. Linux has an abstract
-// name space for it (unix(7)); elsewhere it is a file, which outlives a killed process and is then removed.
+// The lock is a listening socket, which the kernel releases when its process exits for any reason. Linux has an
+// abstract namespace for sockets (unix(7)). On other systems the socket is a file, which outlives a killed process and
+// must then be removed.
 function claimAddress(subject: string): string {
   const digest = createHash('sha256').update(subject).digest('hex').slice(0, 24);
   return process.platform === 'linux' ? `\0rossoctl-lab-${digest}` : join(tmpdir(), `rossoctl-lab-${digest}.sock`);

@@ -19,14 +19,14 @@ export interface ControlPlaneLayout {
   readonly port: number;
   /** The folder of the components' kubeconfigs, named after the component. */
   readonly kubeconfigDir: string;
-  /** Of Kubernetes, such as `1.31.4`. Undefined: the lab's own. */
+  /** The Kubernetes release, such as `1.31.4`. Defaults to the lab's own release. */
   readonly release?: string | undefined;
   /** Undefined when no audit log is written. */
   readonly audit: { readonly policyPath: string; readonly logPath: string } | undefined;
 }
 
-// The API server reaches etcd by a Unix socket in the folder both are started in: no port, no certificates, and no
-// path too long for a socket. etcd wants the form "host:port" and takes it for a file name.
+// The API server reaches etcd through a Unix socket in their shared working directory. This needs no port or
+// certificates, and keeps the socket's path short. etcd requires the form "host:port" and uses it as the file name.
 export const etcdSocket = 'etcd-client:0';
 
 /** etcd without waiting for the disk: a lab's data is not meant to survive a power cut. */
@@ -70,7 +70,7 @@ export function apiServerFlags(layout: ControlPlaneLayout): readonly string[] {
     '--authorization-mode=Node,RBAC',
     '--anonymous-auth=true',
     '--allow-privileged=true',
-    // With the second, as on OpenShift, some owner references need further permissions.
+    // With the second plugin, as on OpenShift, setting some owner references requires extra permissions.
     '--enable-admission-plugins=NodeRestriction,OwnerReferencesPermissionEnforcement',
     ...(layout.release === undefined ? featureFlags : []),
     ...leanFlags,
@@ -120,7 +120,7 @@ function auditFlags(audit: ControlPlaneLayout['audit']): readonly string[] {
   return [`--audit-policy-file=${audit.policyPath}`, `--audit-log-path=${audit.logPath}`, '--audit-log-maxsize=2000'];
 }
 
-/** Those of workloads, Services and accounts. The lab has no cloud and no metrics. */
+/** The controllers for workloads, Services and ServiceAccounts. The lab needs none for clouds or metrics. */
 const controllers = [
   'clusterrole-aggregation',
   'cronjob',
@@ -143,14 +143,14 @@ const controllers = [
   'ttl-after-finished',
 ];
 
-/** They bind and release the volumes of `storage.ts`, which only a lab with a node can have. */
+/** These controllers bind and release the volumes of `storage.ts`, which exist only in a lab with a node. */
 const volumeControllers = [
   'persistentvolume-binder',
   'persistentvolume-protection',
   'persistentvolumeclaim-protection',
 ];
 
-/** kube-controller-manager; it serves no port. `more`: further controllers. */
+/** Returns the flags of kube-controller-manager, which serves no port. `more` names additional controllers. */
 export function controllerManagerFlags(
   { address, certificatesDir, kubeconfigDir }: ControlPlaneLayout,
   more: readonly string[] = [],
@@ -171,7 +171,7 @@ export function controllerManagerFlags(
   ];
 }
 
-/** kube-scheduler alone in its cluster; it serves no port. */
+/** Returns the flags of kube-scheduler, which runs as a single instance and serves no port. */
 export function schedulerFlags({ kubeconfigDir }: ControlPlaneLayout): readonly string[] {
   return delegatedAuthenticationFlags(kubeconfigDir, 'kube-scheduler');
 }

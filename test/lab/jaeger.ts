@@ -30,7 +30,7 @@ export type Jaeger = ReturnType<typeof jaegerAt>;
 
 type Addresses = Readonly<Record<'grpc' | 'http' | 'query', string>>;
 
-/** It takes spans at `address`, and keeps them in memory. */
+/** Starts a Jaeger that accepts spans at `address` and keeps them in memory. */
 export async function startJaeger(address: string, owner: Owner = thisProcess('jaeger')) {
   const program = pathOf(await ensureBinaries(['jaeger'], reportToStderr), 'jaeger');
   const at = async (host: string) => `${host}:${await findFreePort()}`;
@@ -49,10 +49,10 @@ export function jaegerAt(dir: string) {
   const api = `http://${query}/api/v3`;
   const always = 'query.start_time_min=2000-01-01T00:00:00Z&query.start_time_max=2200-01-01T00:00:00Z';
   return {
-    /** For `trace.endpoint`, by `trace.protocol`. */
+    /** The value for `trace.endpoint`, for each `trace.protocol`. */
     endpoints: { grpc: `http://${grpc}`, http: `http://${http}` },
     services: async () => ((await (await fetch(`${api}/services`)).json()) as { services?: string[] }).services ?? [],
-    /** In the order in which they began. */
+    /** Returns the spans of a trace, sorted by start time. */
     trace: (traceId: string) => readSpans(`${api}/traces/${traceId}?raw_traces=true`),
     /** Every span of the newest traces that this service is part of. */
     tracesOf: (service: string, most = 5_000) => {
@@ -62,7 +62,7 @@ export function jaegerAt(dir: string) {
   };
 }
 
-/** OTLP's JSON, as far as it is read. */
+/** The parts of OTLP's JSON that this file reads. */
 interface Found {
   readonly result: {
     readonly resourceSpans: readonly {
@@ -123,7 +123,7 @@ function attributesOf(all: readonly KeyValue[] = []): Attributes {
   return Object.fromEntries(all.map(({ key, value }) => [key, value.stringValue ?? Number(value.intValue)]));
 }
 
-/** A line for each span, indented below its parent. One whose parent is not there stands at the margin. */
+/** Returns one line per span, indented below its parent. A span whose parent is missing is not indented. */
 export function treeOf(spans: readonly StoredSpan[], lineOf: (span: StoredSpan) => string): readonly string[] {
   const ids = new Set(spans.map(({ spanId }) => spanId));
   const below = (parent: string | undefined): string[] =>

@@ -1,4 +1,4 @@
-// A failure of the lab, told in a sentence for the person who ran it.
+// The error type for expected failures of the lab, with a message for the person who ran the command.
 
 /** Thrown for every expected failure of the lab; the command line prints its message without a stack. */
 export class LabError extends Error {

@@ -7,7 +7,7 @@ import { besideLab, theLab } from './owner.ts';
 import { isRunning } from './process-identity.ts';
 import type { Report } from './progress.ts';
 
-/** The lab's Jaeger: the one that runs, or a new one without any trace. */
+/** Returns the lab's running Jaeger, or starts a new, empty one. */
 export function ensureLabJaeger(lab: string, report: Report) {
   const { hostAddress: address } = nodeLab(lab, 'Jaeger');
   const owner = theLab(lab, 'jaeger');

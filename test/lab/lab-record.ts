@@ -1,4 +1,4 @@
-// Keeps a lab's state on disk in step with its start, so that even a start that is killed can be cleared away.
+// Saves a lab's state after every step of its start, so that it can be cleaned up even if the start is killed.
 import type { Component } from './component.ts';
 import { type ControlPlaneLab, type NodeLab, writeState } from './state.ts';
 

@@ -23,8 +23,8 @@ export async function leftovers(name: string): Promise<readonly string[]> {
   ];
 }
 
-// What the lab started names its folder on the command line, has it mounted (in namespaces of its own), or is a pod
-// in its cgroup.
+// A process belongs to the lab if its command line names the lab's folder, if it has that folder mounted in its own
+// namespaces, or if it runs in the lab's cgroup.
 function processesOf(dir: string, cgroupRoot: string): readonly string[] {
   const pids = readdirSync('/proc').filter((entry) => /^\d+$/.test(entry) && Number(entry) !== process.pid);
   return pids.flatMap((pid) => {
@@ -74,7 +74,10 @@ const watchedFolders = [
   '/var/log/pods',
 ];
 
-/** What clusters usually change on a host outside their own folders; equal before `up` and after `down`. */
+/**
+ * Lists the host state that clusters usually change outside their own folders. The list must be the same before `up`
+ * and after `down`.
+ */
 export async function hostFootprint(): Promise<readonly string[]> {
   const sysctls = watchedSysctls
     .map((path) => join('/proc/sys', path))
@@ -92,7 +95,7 @@ async function readRules(): Promise<readonly string[]> {
       try {
         return await runCommand(program, []);
       } catch {
-        // Not installed: then nobody has made rules with it.
+        // If the tool is not installed, it cannot have created any rules.
         return '';
       }
     }),

@@ -1,4 +1,5 @@
-// Bundles the libraries that most tests load. As installed they are a thousand modules, and half of the start of a test's process.
+// Bundles the libraries that most tests load. Unbundled, they are a thousand modules and take half of a test process's
+// start-up time.
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { build } from 'esbuild';

@@ -1,4 +1,5 @@
-// Where the lab keeps its state, inside the project; what it builds once is in the cache folder (scripts/cache-dir.ts).
+// The paths of a lab's state, which is kept inside the project. Build outputs are in the cache folder instead
+// (scripts/cache-dir.ts).
 import { join, resolve } from 'node:path';
 
 /** The name of the lab a command means when none is given. */

@@ -1,4 +1,5 @@
-// Starts a control plane on free loopback ports that goes on after the command: no root, no node, no pods.
+// Starts a control plane on free loopback ports, which keeps running after the command exits. It needs no root access,
+// but it has no node and runs no pods.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ApiServerClient, apiServerClient } from './api-server-client.ts';
@@ -78,5 +79,5 @@ export async function startInTurn({ layout, client, report, start }: ControlPlan
   });
 }
 
-/** Exists once the controllers work. */
+/** This object exists once the controllers are running. */
 export const controllersAtWorkPath = '/api/v1/namespaces/default/serviceaccounts/default';

@@ -51,10 +51,10 @@ async function run(command: LabCommand): Promise<number> {
   }
 }
 
-/** Does what concerns one thing of a lab, and says what came of it. */
+/** Runs a task in a lab and returns the text to print. */
 async function done(command: LabTask): Promise<string> {
   const lab = meant(command);
-  // npm runs scripts in the project's folder; file names are meant relative to the caller's.
+  // npm runs scripts in the project's folder, but file names are relative to the caller's folder.
   const file = (name: string): string => resolve(process.env['INIT_CWD'] ?? '.', name);
   if (command.verb === 'token') return labToken(lab, command.audience, reportToStderr, command);
   if (command.verb === 'keycloak') return describeKeycloak(lab, reportToStderr);
@@ -92,7 +92,7 @@ async function runUp(command: UpOptions): Promise<number> {
 
 async function runReady({ name, withPulumi }: LabCommand & { readonly verb: 'ready' }): Promise<number> {
   if (!canRunNode()) throw new LabError('"ready" starts a node, which needs root on Linux.');
-  // The other commands do without the image builder, which this loads.
+  // The import is lazy because it loads the image builder, which the other commands do not need.
   const { makeReady } = await import('./ready.ts');
   await upUnlessInterrupted({ name, isControlPlaneOnly: false, context: undefined });
   process.stdout.write(await makeReady(name, { withPulumi }, reportToStderr));

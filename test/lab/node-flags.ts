@@ -1,7 +1,10 @@
 // The flags of Node in a test run.
 import path from 'node:path';
 
-/** Most code runs too briefly to repay the last compiler tier, and no core is free for a parallel collector. */
+/**
+ * Most test code runs too briefly to benefit from the top optimizing compiler, and no core is free for parallel garbage
+ * collection.
+ */
 export const shortRunFlags = [
   '--no-turbofan',
   '--single-threaded-gc',

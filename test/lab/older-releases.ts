@@ -12,10 +12,13 @@ import { type Report, timed } from './progress.ts';
 /** One of each supported minor release before the lab's own, oldest first. */
 export const olderReleases = ['1.30.3', '1.31.4', '1.32.3', '1.33.4'] as const;
 
-/** Names the release that every control plane of a test run has. Nodes always have the lab's own. */
+/**
+ * The environment variable that selects the release for every control plane in a test run. Labs with a node always use
+ * the lab's own release.
+ */
 export const releaseVariable = 'ROSSOCTL_TEST_KUBERNETES';
 
-/** The reason to skip a test of something that Kubernetes has from this minor release on, or false. */
+/** Returns a reason to skip the test if the Kubernetes under test is older than `sinceMinor`, and false otherwise. */
 export function lacks(what: string, sinceMinor: number): string | false {
   const minor = Number(process.env[releaseVariable]?.split('.')[1] ?? Infinity);
   return minor < sinceMinor && `Kubernetes has ${what} from 1.${sinceMinor} on`;

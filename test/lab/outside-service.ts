@@ -21,7 +21,7 @@ export function nodeLab(name: string, server: string): NodeLab {
   throw new LabError(`The lab "${name}" is not up with a node, and ${server} is there for what runs on one.`);
 }
 
-/** Keeps the objects as a file in `dir`. */
+/** Applies the objects to the lab, and keeps them as a file in `dir`. */
 export async function applyTo(lab: string, dir: string, objects: readonly object[]): Promise<void> {
   const kubectl = pathOf(await ensureBinaries(['kubectl'], () => {}), 'kubectl');
   const file = join(dir, 'objects.json');

@@ -28,7 +28,7 @@ function readOwner(dir: string): ProcessIdentity | undefined {
   try {
     return JSON.parse(readFileSync(join(dir, ownerFile), 'utf8')) as ProcessIdentity;
   } catch {
-    // Not an owned folder, or one whose owner is only just making it.
+    // The folder has no owner, or its owner is still creating it.
     return undefined;
   }
 }

@@ -1,4 +1,5 @@
-// Whose a server beside a cluster is: where it keeps its files, and with whom it ends.
+// A server that runs beside a cluster, such as Keycloak, is owned either by this process or by a lab. The owner
+// determines where the server keeps its files and how long it runs.
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Component, type ComponentCommand, endProcesses, startComponent } from './component.ts';
@@ -9,14 +10,17 @@ import { isRunning, signalProcess } from './process-identity.ts';
 import { type LabState, readState, writeState } from './state.ts';
 
 export interface Owner {
-  /** The folder of the server's files; it exists. */
+  /** The folder for the server's files. It already exists. */
   readonly dir: string;
   readonly start: (command: Omit<ComponentCommand, 'endsWith'>) => Component;
-  /** The server has ended for good. */
+  /** Cleans up after the server has stopped permanently. */
   readonly release: () => void;
 }
 
-/** This process: what it starts ends with it, however that ends, and the files go. */
+/**
+ * Makes this process the owner. The server is killed when this process exits for any reason, and its files are
+ * temporary.
+ */
 export function thisProcess(name: string, tmpDir?: string): Owner {
   sweepAbandonedDirs(tmpDir);
   const dir = makeOwnedDir(name, tmpDir);
@@ -27,7 +31,7 @@ export function thisProcess(name: string, tmpDir?: string): Owner {
   };
 }
 
-/** A lab: what is started goes on until `down`, and the files stay as long, so that a later start finds them. */
+/** Makes a lab the owner. The server runs until `down`, and its files stay until then so that a restart finds them. */
 export function theLab(lab: string, server: string): Owner {
   const dir = join(labDir(lab), server);
   mkdirSync(dir, { recursive: true, mode: 0o755 });
@@ -44,12 +48,12 @@ export function theLab(lab: string, server: string): Owner {
   };
 }
 
-/** What runs beside a lab and ends with it. */
+/** Returns the servers that run beside a lab and stop with it. */
 export function besideLab(lab: string): readonly Component[] {
   return besideOf(readState(lab));
 }
 
-/** The same, of a state that was read. */
+/** Like `besideLab`, for a state that has already been read. */
 export function besideOf(state: LabState | undefined): readonly Component[] {
   return state === undefined || state.kind === 'context' ? [] : (state.beside ?? []);
 }
@@ -61,7 +65,7 @@ export async function endBeside(lab: string, components: readonly string[]): Pro
   changeBeside(lab, besideLab(lab).filter(isRunning));
 }
 
-/** False when the lab is gone. */
+/** Records the servers in the lab's state. Returns false if the lab no longer exists. */
 function changeBeside(lab: string, beside: readonly Component[]): boolean {
   const state = readState(lab);
   if (state === undefined || state.kind === 'context') return false;

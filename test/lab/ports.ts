@@ -1,14 +1,17 @@
-// Finds ports nobody listens on and nobody else is about to.
+// Finds free ports, and reserves them so that parallel tests do not pick the same one.
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 import { claimForLife } from './exclusive.ts';
 
-// Below the range from which systems take ports for outgoing connections, so that a restarted server finds its
-// port free again.
+// These ports are below the ephemeral range that is used for outgoing connections, so a restarted server finds its port
+// still free.
 const firstPort = 20_000;
 const lastPort = 32_000;
 
-/** A port nobody listens on at any address; given to no other process of this machine while this one lives. */
+/**
+ * Returns a port that is free on every address. No other caller on this machine gets the same port while this process
+ * runs.
+ */
 export async function findFreePort(): Promise<number> {
   for (;;) {
     const port = randomInt(firstPort, lastPort);
@@ -16,7 +19,7 @@ export async function findFreePort(): Promise<number> {
   }
 }
 
-// Without an address every one is asked for, and the system refuses when the port is taken at any of them.
+// Listening without an address binds all addresses, so it fails if the port is in use on any of them.
 function isFree(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();

@@ -1,4 +1,5 @@
-// Installs Kubernetes' programs as conda-forge builds them, where a client of it is on the PATH: seconds instead of minutes.
+// Installs the Kubernetes binaries from conda-forge if a conda client is on the PATH. This takes seconds, whereas
+// building them takes minutes.
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type BinaryName, binaries, kubernetesVersion } from './binaries.ts';
@@ -9,12 +10,15 @@ const packages = ['kubernetes-server', 'kubernetes-node', 'kubernetes-client'].m
   (name) => `${name}=${kubernetesVersion.slice(1)}`,
 );
 
-/** Whether a client is there that may fetch it. */
+/** Returns true if a conda client is available. */
 export async function canFetchKubernetes(): Promise<boolean> {
   return (await condaClient()) !== undefined;
 }
 
-/** Puts all programs of Kubernetes into `dir`; false when no client is there or conda-forge does not serve this machine. */
+/**
+ * Installs the Kubernetes binaries into `dir`. Returns false if there is no conda client or conda-forge has no build
+ * for this machine.
+ */
 export async function installPrebuiltKubernetes(dir: string, report: Report): Promise<boolean> {
   const client = await condaClient();
   if (client === undefined) return false;

@@ -1,4 +1,5 @@
-// Makes what is needed and not on this machine yet, one thing after the other, and says how many are left and how long they take.
+// Fetches or builds the prerequisites that this machine lacks, one at a time, and reports progress with an estimate of
+// the time left.
 import {
   type BinaryName,
   binaries,
@@ -15,19 +16,19 @@ import { canFetchKubernetes } from './prebuilt-kubernetes.ts';
 import type { Report } from './progress.ts';
 import { exampleRequirements, isPythonInstalled, pythonWith } from './python.ts';
 
-/** What is asked for as a whole. */
+/** A capability that a caller asks for. Each consists of one or more parts. */
 export type Need = 'node' | 'control-plane' | 'keycloak' | 'spire' | 'pulumi' | 'jaeger' | 'browser' | 'python';
 
 /** One thing that is fetched or built. */
 export interface Part {
   readonly name: string;
-  /** How long it takes on two cores that have nothing else to do. */
+  /** The estimated time to make this part on two idle cores. */
   readonly seconds: () => Promise<number>;
   readonly isThere: () => Promise<boolean>;
   readonly make: (report: Report) => Promise<unknown>;
 }
 
-/** Resolves when all of it is there; at once, and without a word, when it was. */
+/** Resolves when everything is available. If nothing is missing, it returns at once and reports nothing. */
 export async function ensureNeeds(needs: readonly Need[], report: Report): Promise<void> {
   await makeParts(
     needs.flatMap((need) => partsOf[need]),
@@ -56,7 +57,7 @@ export async function makeParts(parts: readonly Part[], report: Report): Promise
   let expected = 0;
   for (const [index, { part, seconds }] of missing.entries()) {
     const left = missing.slice(index).reduce((sum, each) => sum + each.seconds, 0);
-    // A machine that was slow so far stays so.
+    // Scale the estimate by how slow the machine has been so far.
     const slowness = expected === 0 ? 1 : Math.max(1, (performance.now() - began) / 1000 / expected);
     report(`${index + 1} of ${missing.length}: ${part.name}, ${roughly(left * slowness)} left`);
     await part.make(report);
@@ -96,7 +97,7 @@ const python: Part = {
   make: (report) => pythonWith(exampleRequirements, report),
 };
 
-/** One part a Go module: a module's binaries have most of what is compiled in common. */
+/** Returns one part per Go module, because the binaries of a module share most of their compiled code. */
 function built(names: readonly BinaryName[]): readonly Part[] {
   const modules = [...new Set(binaries.filter(({ name }) => names.includes(name)).map(({ module }) => module))];
   return modules.map((module) => {

@@ -1,4 +1,5 @@
-// Makes the folder a Go module is built in: the committed one, or a copy with what is made from its library.
+// Prepares the folder in which a Go module is built. This is the committed folder, or a copy if the module needs a
+// patched library or generated files.
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type GoModuleName, pulumiKubernetesVersion } from './binaries.ts';
@@ -7,7 +8,7 @@ import { goModulesDir } from './locations.ts';
 import { runCommand, runGo } from './run-command.ts';
 
 interface Change {
-  /** The library that is replaced by a changed copy, or that something is made from. */
+  /** The Go library to patch or to generate files from. */
   readonly library: string;
   /** Changes the copy; `workDir` holds the module's committed files. */
   readonly change?: (copyDir: string, workDir: string) => void;
@@ -45,8 +46,8 @@ async function libraryDir(library: string, workDir: string): Promise<string> {
   return told.trim();
 }
 
-// The library's own encoding of "hand this packet to user space" needs a kernel option many kernels lack. In the
-// copy its method is renamed, and the lab's own encoding is put beside it.
+// The library's way of queueing packets to user space needs a kernel option that many kernels lack. In the copy, that
+// method is renamed and the lab's own implementation is added.
 function replaceQueue(copyDir: string, workDir: string): void {
   const queueFile = join(copyDir, 'expr', 'queue.go');
   const original = readFileSync(queueFile, 'utf8');
@@ -56,7 +57,8 @@ function replaceQueue(copyDir: string, workDir: string): void {
   cpSync(join(workDir, '_patch', 'queue_target.go'), join(copyDir, 'expr', 'queue_target.go'));
 }
 
-// The provider embeds two files that its release makes of these two: its schema, with the release in it, and a mapping.
+// The provider embeds two files that its release process normally generates: the schema, which includes the version,
+// and a mapping.
 function embedded(libraryDir: string, workDir: string): void {
   const from = join(libraryDir, 'cmd', 'pulumi-resource-kubernetes');
   const read = (file: string) => JSON.parse(readFileSync(join(from, file), 'utf8')) as Record<string, unknown>;
@@ -66,8 +68,8 @@ function embedded(libraryDir: string, workDir: string): void {
   write('terraform-mapping-embed.json', read('terraform-mapping.json'));
 }
 
-// Plugins for clouds and for image signatures bring most of what SPIRE is compiled from. Its catalogs name each
-// plugin on two lines, an import and a call; without them the plugin is not built, and all else is unchanged.
+// The plugins for clouds and image signatures account for most of SPIRE's code. Its catalogs name each plugin in one
+// import and one call, so removing those two lines drops the plugin and changes nothing else.
 function leaveOutPlugins(copyDir: string, workDir: string): void {
   const leftOut = JSON.parse(readFileSync(join(workDir, 'left-out.json'), 'utf8')) as Record<string, string[]>;
   for (const [side, plugins] of Object.entries(leftOut)) {

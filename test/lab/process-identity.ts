@@ -43,7 +43,7 @@ function linuxStartTime(pid: number): string | undefined {
   return isZombie && !hasThreads(pid) ? undefined : fields[19];
 }
 
-// The first thread becomes a zombie before the others have let go of the process's sockets.
+// The main thread becomes a zombie before the other threads have released the process's sockets.
 function hasThreads(pid: number): boolean {
   try {
     return readdirSync(`/proc/${pid}/task`).length > 1;

@@ -82,7 +82,10 @@ function interpreterEntries({ executable, stdlib }: Interpreter): readonly Image
   return [...files, ...librariesOf([executable, ...files.filter(isLibrary)])].map((file) => entryOf(file));
 }
 
-/** A shell for `kubectl exec`, an account, the loader's index of libraries, and time zones. */
+/**
+ * Returns the system files of the image: a shell for `kubectl exec`, a user account, the loader's library index, and
+ * time zones.
+ */
 async function systemEntries(busybox: string): Promise<readonly ImageEntry[]> {
   const applets = (await runCommand(busybox, ['--list'])).trim().split('\n');
   const zones = existsSync('/usr/share/zoneinfo') ? filesIn('/usr/share/zoneinfo', isZoneCopy) : [];

@@ -39,7 +39,10 @@ export function shellLines(variables: Variables, folders: readonly string[]): st
   return `${lines.join('')}export PATH=${quoted(folders.join(delimiter))}:"$PATH"\n`;
 }
 
-/** A folder with only these programs. Their own folders hold others, which should not come onto the user's PATH. */
+/**
+ * Creates a folder with links to only these programs. Their own folders contain other programs that should stay off the
+ * user's PATH.
+ */
 function linkPrograms(lab: string, programs: Variables): string {
   const folder = join(labDir(lab), 'bin');
   mkdirSync(folder, { recursive: true });

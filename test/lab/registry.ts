@@ -57,7 +57,10 @@ export function ensureLabRegistry(
   });
 }
 
-/** The variable names only one file, and npm may need the authorities that it names already. */
+/**
+ * NODE_EXTRA_CA_CERTS can name only one file, so the new authority is combined with those already in it, which npm may
+ * need.
+ */
 function withExtraAuthorities(authority: string): string {
   const file = `${authority}.and-extra.pem`;
   writeFileSync(file, [readFileSync(authority, 'utf8'), ...tls.getCACertificates('extra')].join('\n'));

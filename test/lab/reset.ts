@@ -40,7 +40,7 @@ async function restore(dir: string, initial: ReadonlyMap<string, string>): Promi
   for (const [key, value] of initial) if (current.get(key) !== value) await callEtcd(dir, 'put', { key, value });
 }
 
-/** Every stored object. The API server's own lease is none, and must keep its time to live. */
+/** Reads every stored object. The API server's own lease is left out, because it must keep its time to live. */
 async function readAll(dir: string): Promise<ReadonlyMap<string, string>> {
   const range = { key: btoa('/registry/'), range_end: btoa('/registry0') };
   const { kvs } = (await callEtcd(dir, 'range', range)) as { readonly kvs: readonly Entry[] };

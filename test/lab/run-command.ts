@@ -1,4 +1,4 @@
-// Runs a program to its end and returns what it printed, or throws with its last words.
+// Runs a program to completion and returns its output. If the program fails, the error includes the end of that output.
 import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';

@@ -1,4 +1,4 @@
-// What a lab writes down about itself, so that a later command can find and end exactly what was started.
+// The state that a lab saves on disk, so that a later command can find and stop exactly what was started.
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Component } from './component.ts';
@@ -8,13 +8,13 @@ import { isRunning, type ProcessIdentity } from './process-identity.ts';
 interface StartedLab {
   readonly name: string;
   readonly startedAt: string;
-  /** False while it starts and after a start that did not come to its end. */
+  /** False while the lab is starting, and after an interrupted start. */
   readonly isComplete: boolean;
   readonly server: string;
   /** Where processes of the host are reached from the API server, such as webhooks of a test. */
   readonly hostAddress: string;
   readonly processes: readonly Component[];
-  /** What runs beside the cluster until it ends, such as its identity provider; it may end before. */
+  /** Servers that run beside the cluster, such as its identity provider. They stop with the lab at the latest. */
   readonly beside?: readonly Component[];
 }
 
@@ -60,7 +60,7 @@ export function existingLabs(): readonly string[] {
     .sort();
 }
 
-/** Writes the state as a whole: a reader sees the old or the new one. */
+/** Writes the state atomically, so that a reader sees either the old state or the new one. */
 export function writeState(state: LabState): void {
   const path = statePath(state.name);
   mkdirSync(dirname(path), { recursive: true });
@@ -68,7 +68,7 @@ export function writeState(state: LabState): void {
   renameSync(`${path}.partial`, path);
 }
 
-/** Whether a lab started to its end and every process of it still runs. */
+/** Returns true if the lab finished starting and all of its processes are still running. */
 export function isUp(state: LabState): boolean {
   return state.kind === 'context' || (state.isComplete && state.processes.every(isRunning));
 }

@@ -1,4 +1,4 @@
-// Shows what of a lab runs.
+// Implements `status`, which shows the parts of a lab that are running.
 import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { noSuchLab } from './chosen-lab.ts';

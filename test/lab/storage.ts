@@ -7,7 +7,7 @@ import { nodeName } from './node/node-layout.ts';
 import { applyTo, nodeLab } from './outside-service.ts';
 
 const className = 'lab';
-/** Nothing provisions more, and a volume is not used again after its claim is deleted. */
+/** The number of volumes is fixed. There is no provisioner, and a volume is not reused after its claim is deleted. */
 const volumeCount = 8;
 /** Inside the lab's namespaces, so it ends with the lab. */
 const volumesDir = '/var/lib/lab-volumes';

@@ -1,4 +1,4 @@
-// Brings a lab up: finds it up already, or clears away a dead one and starts anew.
+// Implements `up`. It reuses a lab that is already running, or cleans up a dead one and starts it again.
 
 import { useContext } from './context.ts';
 import { endLab } from './down.ts';

@@ -1,10 +1,13 @@
-/** A steady load of admission requests. */
+/** Sends a steady stream of admission requests while a test runs, and checks that none of them fails. */
 
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { eventually } from './engine-bed.ts';
 
-/** On a starved machine more would only wait for each other, and for longer than the API server does. */
+/**
+ * Limits the requests in flight. On an overloaded machine, more would queue up for longer than the API server's
+ * timeout.
+ */
 const maxOpen = 25;
 
 /** Calls `admit` 50 times a second, at most until the test ends. */

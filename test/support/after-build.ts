@@ -1,17 +1,20 @@
-/** What becomes of tests when what they need is built, or cannot be. */
+/**
+ * Runs test files once the programs that they need are built, and reports the files as failed or skipped if the build
+ * fails.
+ */
 
 import type { Tally } from './tally.ts';
 
-/** Test files that need the same thing. */
+/** A group of test files that depend on the same build. */
 export interface Part {
   readonly files: readonly string[];
-  /** That what they need cannot be built is no failure. */
+  /** If true, a failed build skips the files instead of failing the run. */
   readonly mayBeMissing: boolean;
 }
 
 /**
- * Runs the part's files once `built` is done. That it cannot be built is one failure for all of them; of a part that can be done without each
- * file is skipped aloud instead. A part without files waits for nothing.
+ * Runs the part's files once `built` resolves. A failed build counts as a single failure, unless `mayBeMissing` is set,
+ * in which case each file is reported as skipped. Returns at once if the part has no files.
  */
 export async function runAfter(
   built: Promise<void>,

@@ -1,10 +1,12 @@
-/** Reads an API server's audit log as it grows: who asked for what, and how it was answered. */
+/**
+ * Reads an API server's audit log as it grows, so that tests can check which requests a client made and how they ended.
+ */
 
 import { Buffer } from 'node:buffer';
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 
-/** One request, as the API server's audit log has it, written when it was answered. */
+/** A request in the audit log. The API server writes the entry after it has responded. */
 export interface AuditRequest {
   readonly verb: string;
   readonly requestURI: string;
@@ -18,14 +20,16 @@ export interface AuditRequest {
     readonly name?: string;
   };
   readonly responseStatus?: { readonly code?: number };
-  /** Only of kinds that the policy asks bodies for. */
+  /** Present only for kinds whose request bodies the audit policy records. */
   readonly requestObject?: unknown;
   readonly requestReceivedTimestamp: string;
 }
 
 const writeVerbs: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delete', 'deletecollection']);
 
-/** Whether a request changes something. The operator's periodic check of its webhooks is a dry run. */
+/**
+ * Returns true if the request changes something. Dry runs, such as the operator's periodic webhook check, do not count.
+ */
 export function isWrite({ verb, objectRef }: AuditRequest): boolean {
   return writeVerbs.has(verb) && objectRef?.name !== 'rossoctl-webhook-check';
 }
@@ -38,14 +42,14 @@ export function textOf({ verb, objectRef = {} }: AuditRequest): string {
 }
 
 export interface AuditLog {
-  /** Requests of one account whose answers are complete, from the beginning of the log. */
+  /** Returns the client's completed requests since the beginning of the log. */
   requests(): readonly AuditRequest[];
-  /** Those from a position on: the length of an earlier `requests()`. */
+  /** Returns the requests from `position` onwards. Pass the length of an earlier `requests()` result. */
   since(position: number): readonly AuditRequest[];
   readonly position: number;
 }
 
-/** Follows the log file, keeping what `who` did: a user by name, or a client by what it calls itself. */
+/** Follows the log file and keeps the requests of `who`, which is a user name or a user agent depending on `by`. */
 export function followAuditLog(file: string, who: string, by: 'username' | 'userAgent' = 'username'): AuditLog {
   const kept: AuditRequest[] = [];
   const decoder = new StringDecoder('utf8');

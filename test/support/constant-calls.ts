@@ -1,11 +1,11 @@
-/** Makes one call after another while a test changes something, and keeps the refusals. */
+/** Repeats a call while a test changes something, and records every call that is refused. */
 
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from './engine-bed.ts';
 
-/** On a stalled machine Keycloak or DNS misses the sidecar's deadline. That is no refusal. */
+/** On a stalled machine, Keycloak or DNS can miss the sidecar's deadline. These errors do not count as refusals. */
 const timedOut = /does not answer within|host_unknown/;
 
 /** `call` throws if it is refused. */

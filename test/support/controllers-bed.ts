@@ -1,4 +1,7 @@
-/** An API server for controllers that hold only their declared permissions, with their reconciles and requests counted. */
+/**
+ * Sets up an API server on which controllers run with only their declared permissions, and counts their reconciles and
+ * requests.
+ */
 
 import assert from 'node:assert/strict';
 import { install } from '../../runtime/api/names.ts';
@@ -77,7 +80,10 @@ export async function startControllersBed(name: string, permissions: readonly Pe
 
 export type ControllersBed = Awaited<ReturnType<typeof startControllersBed>>;
 
-/** The engine may repeat a write that its cache has not shown for five seconds. At a tenth of the speed, a stall does not cause that. */
+/**
+ * The engine may repeat a write that has not appeared in its cache after five seconds. This clock runs at a tenth of
+ * real speed, so that a stalled machine does not trigger the repeat.
+ */
 const engineClock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() / 10 };
 
 async function startOperator(bed: Bed, options: ControllersOptions) {

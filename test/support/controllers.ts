@@ -33,7 +33,7 @@ export async function startControllers(bed: Bed, { select, engineClock, ...optio
   const layers = createLayerReader({ watches, operatorNamespace: namespace, configFile: noFile, gatesFile: noFile });
   const cache = bed.newCache({ clock });
   const events = createEvents({ client, clock, log, metrics, instance: settings.podName });
-  // A test that puts its clock forward must not thereby abort the reconciles under way.
+  // When a test moves its clock forward, the reconciles in progress must not time out.
   const reconcileMs = options.clock === undefined ? undefined : 86_400_000;
   const manager = createManager({ client, cache, clock, log, metrics, events, reconcileMs, onLost: () => {} });
   const shared = { layers, watches, files: {}, metrics, log, ...options, clock: options.clock ?? clock, settings };

@@ -1,4 +1,6 @@
-/** A run of a CronJob right now, made as the CronJob controller makes it at the scheduled time, and under its account. */
+/**
+ * Runs a CronJob immediately, by creating the Job as the CronJob controller would and under that controller's account.
+ */
 
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
@@ -12,7 +14,7 @@ import { workloadKinds } from './workload-objects.ts';
 export interface CronRun {
   readonly client: Client;
   readonly transport: Transport;
-  /** The way to the API server, without anybody's identity. */
+  /** The API server's address and TLS settings, without credentials. */
   readonly connection: Pick<Connection, 'server' | 'tls'>;
 }
 

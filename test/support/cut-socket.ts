@@ -2,7 +2,10 @@
 
 import type { Socket } from 'node:net';
 
-/** Resets it. A socket that has sent its FIN is closed instead: after a reset Node would leave it open and never exit. */
+/**
+ * Resets the connection. A socket that has already sent its FIN is closed instead, because after a reset Node would
+ * leave it open and never exit.
+ */
 export function cutSocket(socket: Socket): void {
   if (socket.writableEnded) socket.destroy();
   else socket.resetAndDestroy();

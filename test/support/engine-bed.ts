@@ -1,4 +1,7 @@
-/** What tests of the engine share: a connection to any port, a client, a cache, a log that remembers, waiting for something to become true. */
+/**
+ * Shared helpers for tests of the engine. They create connections, clients, caches and an in-memory log, and poll for
+ * conditions.
+ */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -15,7 +18,7 @@ import { systemClock } from '../../runtime/process/clock.ts';
 import { createMetrics } from '../../runtime/process/metrics.ts';
 import type { ControlPlane } from '../lab/control-plane.ts';
 
-/** With an index signature, so that it is a fragment too. */
+/** The index signature lets a test pass this type as a fragment too. */
 export type ConfigMap = KubeObject & { readonly data?: Readonly<Record<string, string>> } & Readonly<
     Record<string, unknown>
   >;
@@ -85,7 +88,7 @@ export interface BedOptions extends Partial<TransportOptions> {
   readonly cache?: Partial<CacheOptions>;
 }
 
-/** A client and what is needed to make caches and managers on it; `close` ends all of it. */
+/** Creates a client and the dependencies that caches and managers need. `close` shuts all of them down. */
 export function createBed(connection: Connection, { cache: cacheDefaults, ...options }: BedOptions = {}) {
   const metrics = createMetrics({ process: false });
   const log = memoryLog();
@@ -123,7 +126,7 @@ export function createBed(connection: Connection, { cache: cacheDefaults, ...opt
 
 export type Bed = ReturnType<typeof createBed>;
 
-/** A manager on the bed's client with a cache of its own; `stop` ends both. */
+/** Creates a manager that uses the bed's client and its own cache. `stop` stops the manager and the cache. */
 export function createManagerOn(
   bed: Bed,
   options: Partial<ManagerOptions> & { readonly cacheOptions?: Partial<CacheOptions> } = {},
@@ -143,7 +146,7 @@ export function createManagerOn(
   });
 }
 
-/** How long tests wait for what comes at once on a quiet machine, so that a starved one passes too. */
+/** The default timeout for waits in tests. It is generous so that tests also pass on an overloaded machine. */
 export const waitTimeoutMs = 120_000;
 
 /**
@@ -173,7 +176,7 @@ export async function makeNamespace(client: Client, name: string): Promise<strin
   return name;
 }
 
-/** The value of one series in the registry's text, 0 when it is not there. */
+/** Returns the value of one metric series, or 0 if the series does not exist. */
 export async function metric(bed: Pick<Bed, 'metrics'>, series: string): Promise<number> {
   const line = (await bed.metrics.text()).split('\n').find((one) => one.startsWith(`${series} `));
   return line === undefined ? 0 : Number(line.slice(series.length + 1));

@@ -1,4 +1,7 @@
-/** What tests ask of enrolled workloads: what the pod template carries, what the status says, waiting for either. */
+/**
+ * Test helpers that read the pod template of an enrolled workload and the status of its AgentRuntime, and wait for them
+ * to change.
+ */
 
 import { strict as assert } from 'node:assert';
 import type { AgentRuntime } from '../../runtime/api/agent-runtime.ts';
@@ -11,7 +14,7 @@ import type { KubeObject, ObjectRef } from '../../runtime/engine/types.ts';
 import { rowOf } from '../../runtime/workload/kinds.ts';
 import { eventually, waitTimeoutMs } from './engine-bed.ts';
 
-/** What we put on a workload, wherever its kind keeps it. */
+/** The values that the operator sets on a workload, independent of the workload's kind. */
 export interface Carried {
   readonly label: string | undefined;
   readonly templateLabel: string | undefined;
@@ -19,7 +22,6 @@ export interface Carried {
   readonly managedBy: string | undefined;
 }
 
-/** What the workload carries of ours. */
 export function carriedBy(object: KubeObject): Carried {
   const template = rowOf(object)?.template(object);
   return {
@@ -37,13 +39,13 @@ export const nothingCarried: Carried = {
   managedBy: undefined,
 };
 
-/** `Active/Configured`: the phase, and the reason of `Ready`. */
+/** Returns the phase and the reason of the `Ready` condition, such as `Active/Configured`. */
 export function standingOf({ status }: AgentRuntime): string {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   return `${status?.phase ?? '-'}/${ready?.reason ?? '-'}`;
 }
 
-/** Waits until the AgentRuntime says so. */
+/** Waits until the AgentRuntime reports the expected status. */
 export async function untilSays(
   client: Client,
   { metadata: { namespace, name = '' } }: KubeObject,

@@ -1,4 +1,7 @@
-/** The environments as tests read them: with an image where one has to be given. */
+/**
+ * Loads and caches each environment's settings, app and manifests for tests. It supplies the image that `production`
+ * requires.
+ */
 
 import { buildApp } from '../../stacks/app.ts';
 import { environments, readPlatformFacts, readSettings } from '../../stacks/environments.ts';

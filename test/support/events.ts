@@ -1,4 +1,4 @@
-/** The Events that our controllers wrote in a namespace, without those of Kubernetes itself. */
+/** Lists the Events that our controllers wrote in a namespace, leaving out those from Kubernetes itself. */
 
 import type { Client } from '../../runtime/engine/client/client.ts';
 import type { Kind, KubeObject } from '../../runtime/engine/types.ts';
@@ -8,7 +8,7 @@ export interface Told extends KubeObject {
   readonly note: string;
   readonly regarding: { readonly name: string };
   readonly reportingController: string;
-  /** How often, where that was counted by an older API. */
+  /** The number of occurrences, if the Event was counted through the older core API. */
   readonly deprecatedCount?: number;
 }
 
@@ -21,7 +21,10 @@ export const eventKind: Kind<Told> = {
 
 const ours = /^(agentcard|agentruntime|clientregistration|networkpolicy|verifiedlabel)/;
 
-/** In the order of their names. `name`: only those about objects of this name. */
+/**
+ * Returns the Events sorted by their own name. If `name` is given, only Events about objects with that name are
+ * returned.
+ */
 export async function eventsOf(client: Client, namespace: string, name?: string): Promise<readonly Told[]> {
   const { items } = await client.list(eventKind, { namespace });
   return items.filter(

@@ -3,7 +3,7 @@
 import type { Clock } from '../../runtime/process/clock.ts';
 
 export interface FakeClock extends Clock {
-  /** Lets time pass; timers that become due fire in order, and what they await gets a turn. */
+  /** Moves time forward. Timers that become due fire in order, and the promises that they start get a chance to run. */
   advance(ms: number): Promise<void>;
   /** Time passes and no timer fires, as in a stalled event loop. */
   stall(ms: number): void;

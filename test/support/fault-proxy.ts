@@ -1,12 +1,12 @@
-/** A TCP proxy that passes bytes to an API server until it is told to do harm. It understands nothing of what it passes. */
+/** A TCP proxy in front of an API server, with which tests simulate network faults. It does not parse the traffic. */
 
 import { once } from 'node:events';
 import net from 'node:net';
 import { cutSocket } from './cut-socket.ts';
 
 /**
- * `pass`: bytes go through. `black-hole`: connections stay open, bytes in either direction are thrown away. `slow`: so many bytes a second
- * to the client. `refuse`: new connections are closed at once, and the present ones are ended.
+ * `pass` forwards all bytes. `black-hole` keeps connections open but discards bytes in both directions. `slow` limits
+ * the bytes per second sent to the client. `refuse` closes existing connections and every new one.
  */
 export type Fault =
   | { readonly mode: 'pass' | 'black-hole' | 'refuse' }
@@ -14,18 +14,18 @@ export type Fault =
 
 export interface FaultProxy {
   readonly port: number;
-  /** Holds for present and new connections. */
+  /** Applies the fault to existing and new connections. */
   set(fault: Fault): void;
-  /** The present connections fall silent for good; new ones are not concerned. */
+  /** Stops forwarding on the existing connections permanently. New connections are not affected. */
   silence(): void;
-  /** Resets every present connection (RST). */
+  /** Resets every open connection (RST). */
   reset(): void;
   /** Connections opened since the start. */
   readonly connections: number;
   close(): Promise<void>;
 }
 
-/** Listens on a free port of the address that the server has. */
+/** Starts the proxy on a free port at the same address as the upstream server. */
 export async function startFaultProxy(upstreamPort: number, host = '127.0.0.1'): Promise<FaultProxy> {
   let fault: Fault = { mode: 'pass' };
   let connections = 0;
@@ -97,7 +97,7 @@ interface Trickle {
   readonly bytesPerSecond: number;
 }
 
-/** Twenty portions a second; the sender waits meanwhile. */
+/** Sends a chunk in twenty pieces per second, and pauses the sender until it is done. */
 function trickle({ chunk, from, to, bytesPerSecond }: Trickle): void {
   const portion = Math.max(1, Math.round(bytesPerSecond / 20));
   from.pause();

@@ -1,4 +1,7 @@
-/** Follows an operator process as a pod's sidecar does: the real client and a real token, with handlers that only remember. */
+/**
+ * Connects to an operator's stream as a pod's sidecar would. It uses the real client and a real token, but its handlers
+ * only record what they receive.
+ */
 
 import { once } from 'node:events';
 import { mkdtempSync, writeFileSync } from 'node:fs';
@@ -34,32 +37,32 @@ import { findFreePort } from '../lab/ports.ts';
 import { cutSocket } from './cut-socket.ts';
 import { memoryLog } from './engine-bed.ts';
 
-/** An operator bed has all of it. */
+/** The cluster access that a follower needs. An operator bed satisfies this interface. */
 export interface Cluster {
   readonly client: Client;
   readonly transport: Transport;
   readonly dir: string;
 }
 
-/** How the pod answers a document. Undefined: it does not. */
+/** Decides how the pod responds to a document. If it returns undefined, the pod does not respond. */
 export type Answering = (topic: Topic, body: unknown) => ApplyOutcome | undefined | Promise<ApplyOutcome | undefined>;
 
 export interface SidecarOptions {
-  /** Of an operator's `--stream-port`, or of `startStreamService`. */
+  /** The `--stream-port` of an operator, or the port of `startStreamService`. */
   readonly port: number;
   readonly operatorNamespace?: string;
-  /** What the operator's certificate is for. Default: its Service. */
+  /** The host name in the operator's certificate. Defaults to the name of its Service. */
   readonly host?: string;
-  /** Default: everything comes into force at once. */
+  /** By default, every document takes effect at once. */
   readonly answer?: Answering;
   readonly clock?: Clock;
-  /** Default: it sends none. */
+  /** By default, the sidecar sends no reports. */
   readonly reports?: Reports;
-  /** Default: every name leads to 127.0.0.1. */
+  /** By default, every name resolves to 127.0.0.1. */
   readonly finders?: Finders;
-  /** Its health report. Default: it sends none, as released sidecars. */
+  /** Returns the sidecar's health report. By default none is sent, as with released sidecars. */
   readonly readyz?: () => HealthReport;
-  /** Default: it does not ask for the issuer's keys, as released sidecars. */
+  /** Receives the issuer's keys. By default the sidecar does not ask for them, as with released sidecars. */
   readonly onKeys?: (keys: HandedKeys) => void;
 }
 
@@ -80,7 +83,7 @@ export async function followAsPod(cluster: Cluster, pod: Pod, options: FollowOpt
   return startSidecar(directory, await environmentOf(cluster.client, pod), options);
 }
 
-/** As the kubelet would mount it. */
+/** Requests a token for the pod, like the one that the kubelet would mount. */
 export async function podToken(transport: Transport, { metadata, spec }: Pod, audience: string): Promise<string> {
   const { namespace, name, uid } = metadata;
   const answer = await transport.request({
@@ -113,7 +116,7 @@ export async function environmentOf(client: Client, { metadata, spec }: Pod): Pr
   return Object.fromEntries(env.map(({ name, value }) => [name, value?.replaceAll('$$', '$') ?? data[name] ?? '']));
 }
 
-/** The client with the files of `directory`. The operator's name leads to loopback. */
+/** Starts the stream client with the files in `directory`. The operator's name resolves to loopback. */
 export function startSidecar(directory: string, env: Readonly<Record<string, string>>, options: SidecarOptions) {
   const { port, clock = systemClock, answer = () => ({ outcome: 'in-force' }) } = options;
   const reason = env[quarantineVariable];
@@ -145,7 +148,7 @@ export function startSidecar(directory: string, env: Readonly<Record<string, str
     quarantine,
     metrics,
     log,
-    /** Why it has no stream; undefined while it has one. */
+    /** Returns the reason why there is no stream, or undefined while there is one. */
     problem: () => check?.(),
     stop: () => following.stop(),
   };
@@ -183,7 +186,7 @@ export async function startStreamService() {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
     port: portOf(server),
-    /** The flag for one more operator process behind it. */
+    /** Adds a replica behind the Service, and returns the flag to start its operator process with. */
     newReplica: async () => {
       const port = await findFreePort();
       ports.push(port);

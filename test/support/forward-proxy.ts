@@ -1,4 +1,7 @@
-/** Proxies as they stand between a laptop and a private cluster. Whatever host is asked for, they connect to 127.0.0.1. */
+/**
+ * Simulates the forward proxies between a laptop and a private cluster. They connect to 127.0.0.1 regardless of the
+ * requested host.
+ */
 
 import { once } from 'node:events';
 import http from 'node:http';

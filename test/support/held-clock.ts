@@ -1,4 +1,7 @@
-/** For `node --import`: the wall clock of the process stands still, so no stall makes anybody late. SIGUSR2 puts it forward by 20 s. */
+/**
+ * Freezes the wall clock of a process when loaded with `node --import`, so that a stalled machine cannot cause a missed
+ * deadline. SIGUSR2 moves the clock forward by 20 s.
+ */
 
 import { mock } from 'node:test';
 

@@ -1,4 +1,7 @@
-/** An HTTPS proxy in front of an API server that writes down every request and answers chosen ones itself. */
+/**
+ * An HTTPS proxy in front of an API server. It records every request, and a test can add rules that respond in place of
+ * the server.
+ */
 
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -20,14 +23,14 @@ export interface Recorded {
   body: string;
 }
 
-/** What the proxy says instead of the API server. */
+/** A response that the proxy sends instead of forwarding the request. */
 export interface Answer {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: unknown;
 }
 
-/** The first answer that is not undefined is given; none: the API server answers. */
+/** The proxy uses the first rule that returns a response. If no rule does, the request goes to the API server. */
 export type Rule = (request: Recorded) => Answer | undefined;
 
 export type HttpProxy = Awaited<ReturnType<typeof startHttpProxy>>;
@@ -38,7 +41,10 @@ export interface CertificateFiles {
   readonly name: string;
 }
 
-/** Requests with a bearer token go on with it; others as the cluster's administrator. */
+/**
+ * Starts the proxy. Requests keep their bearer token, and requests without one are forwarded as the cluster
+ * administrator.
+ */
 export async function startHttpProxy(plane: ControlPlane, certificate: CertificateFiles) {
   const requests: Recorded[] = [];
   const rules = new Set<Rule>();
@@ -81,14 +87,17 @@ export async function startHttpProxy(plane: ControlPlane, certificate: Certifica
   return {
     port: portOf(server),
     requests,
-    /** Adds a rule; returns its removal. */
+    /** Adds a rule, and returns a function that removes it. */
     rule: (rule: Rule) => {
       rules.add(rule);
       return (): void => void rules.delete(rule);
     },
     useCertificate: (files: CertificateFiles) => server.setSecureContext(material(files)),
     dropConnections,
-    /** Writes a line into every open watch, as if the API server had sent it. Returns how many there were. */
+    /**
+     * Writes a line into every matching open watch, as if the API server had sent it. Returns the number of those
+     * watches.
+     */
     injectLine: (match: (request: Recorded) => boolean, line: string) => {
       const open = [...watches].filter(([recorded]) => match(recorded));
       for (const [, response] of open) response.write(`${line}\n`);

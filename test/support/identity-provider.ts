@@ -1,4 +1,7 @@
-/** A real Keycloak of a test's own that pods reach by the name of a Service, with a realm of agents, tools and one user. */
+/**
+ * Starts a real Keycloak for one test, which pods reach through a Service. Its realm contains agents, tools and one
+ * user.
+ */
 
 import path from 'node:path';
 import { credentialFiles, credentialsSecretName } from '../../runtime/api/names.ts';
@@ -15,21 +18,21 @@ export { realm } from '../lab/keycloak/agents-realm.ts';
 export { providerUrl } from '../lab/keycloak/lab-keycloak.ts';
 
 export interface Members {
-  /** Client ids of agents, as their registration makes them: `namespace/workload`. */
+  /** The agents' client IDs, in the form that registration uses (`namespace/workload`). */
   readonly agents: readonly string[];
-  /** Audiences; each is asked for by the scope `<audience>-aud`. */
+  /** The tools' audiences. A client requests an audience with the scope `<audience>-aud`. */
   readonly tools: readonly string[];
 }
 
 export interface ProviderPlace {
-  /** Of the lab, whose ServiceAccount tokens Keycloak can verify. */
+  /** The name of the lab. Keycloak can verify this lab's ServiceAccount tokens. */
   readonly name: string;
   /** Where pods reach processes of this machine. */
   readonly hostAddress: string;
   readonly client: Client;
 }
 
-/** It runs beside the lab and ends with `stop()`; the lab's own end takes the Service away. */
+/** Starts Keycloak outside the cluster. It runs until `stop()`, and its Service stays until the lab is taken down. */
 export async function startProvider({ name, hostAddress, client }: ProviderPlace, members: Members) {
   const trusted = [path.join(labDir(name), 'certificates', 'ca.crt')];
   const keycloak = await startKeycloak({ host: hostAddress, hostname: providerUrl, trusted });
@@ -46,7 +49,7 @@ export async function startProvider({ name, hostAddress, client }: ProviderPlace
 export type Provider = Awaited<ReturnType<typeof startProvider>>;
 
 async function realmOf({ admin }: Pick<Keycloak, 'admin'>, { agents, tools }: Members) {
-  // Tokens outlive a restart of Keycloak, however slow.
+  // Tokens last an hour, so that they outlive even a slow restart of Keycloak.
   const realm = await agentsRealm(admin, 3600);
   for (const tool of tools) await realm.createTool(tool);
   const clients = new Map<string, ClientCredentials>();

@@ -1,11 +1,14 @@
-/** An issuer of access tokens with one key, for tests that need no identity provider: its keys are served by whoever wants to. */
+/**
+ * Issues access tokens signed with one key, for tests that do not need a real identity provider. The test serves the
+ * key set itself.
+ */
 
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 
 export interface Issuer {
   /** A JSON Web Key Set. */
   readonly jwks: { readonly keys: readonly object[] };
-  /** A token of subject alice, good for an hour. */
+  /** Returns a token for the subject alice that is valid for an hour. */
   readonly tokenFor: (audience: string) => Promise<string>;
 }
 

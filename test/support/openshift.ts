@@ -1,6 +1,7 @@
 /**
- * Makes an API server admit pods as OpenShift documents it: SecurityContextConstraints with their defaults and RBAC, and the profiles of
- * CSI drivers. It holds in the namespaces that `allot` gives a range. SELinux levels and sysctls are not checked.
+ * Emulates OpenShift's documented pod admission on a plain API server: SecurityContextConstraints (SCCs) with their
+ * defaults and RBAC, and CSI driver profiles. It applies only in namespaces to which `allot` has given a range of user
+ * IDs. SELinux levels and sysctls are not checked.
  */
 
 import { Buffer } from 'node:buffer';
@@ -35,7 +36,7 @@ const sccKind: Kind<Scc> = {
   namespaced: false,
 };
 
-/** Every account may use it. */
+/** The SCC that every ServiceAccount may use. */
 const restricted: Scc = {
   apiVersion: sccKind.apiVersion,
   kind: sccKind.kind,
@@ -88,7 +89,10 @@ export async function startOpenShift(connection: Parameters<typeof createBed>[0]
     registration(mutating, { clientConfig: at('/scc-defaults'), reinvocationPolicy: 'IfNeeded' }),
   );
   return {
-    /** Gives an existing namespace 10,000 users from `first`, and resolves when its pods get them. */
+    /**
+     * Gives an existing namespace 10,000 user IDs starting at `first`, and resolves once new pods get an ID from that
+     * range.
+     */
     allot: async (name: string, first: number): Promise<void> => {
       const metadata = { labels: marked, annotations: { [rangeAnnotation]: `${first}/${rangeSize}` } };
       await client.mergePatch({ kind: kinds.namespace, name }, { metadata });

@@ -1,4 +1,7 @@
-/** An API server with the synthesized platform, operator processes under its own account, and what tests ask of both. */
+/**
+ * Sets up an API server with the synthesized platform, and runs operator processes against it under the operator's own
+ * ServiceAccount. It also has the waits that such tests share.
+ */
 
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
@@ -27,14 +30,16 @@ import { runtimeFor, workload } from './workload-objects.ts';
 
 export interface OperatorBedOptions {
   readonly platform?: PlatformProps;
-  /** Kinds of the platform that are not installed at first: `installRest` does. */
+  /** Kinds of platform objects to leave out at first. `installRest` installs them later. */
   readonly without?: readonly string[];
   /** Default 30, the longest that Kubernetes allows. */
   readonly webhookTimeoutSeconds?: number;
 }
 
 export interface StartOptions {
-  /** Where it finds the API server; default: its own port. */
+  /**
+   * The port at which the operator reaches the API server, such as a proxy's. Defaults to the API server's own port.
+   */
   readonly port?: number;
   readonly flags?: Readonly<Record<string, string | number>>;
   readonly env?: Readonly<Record<string, string>>;
@@ -45,7 +50,7 @@ export async function startOperatorBed(name: string, options: OperatorBedOptions
   return operatorBedOn(await borrowControlPlane({ name, withControllerManager: true }), options);
 }
 
-/** The same on a new control plane, whose API server the test may stop. */
+/** Installs the platform on a new control plane, whose API server the test may stop. */
 export async function startOutageBed(name: string, options: OperatorBedOptions = {}) {
   return operatorBedOn(await startControlPlane({ name, withControllerManager: true, audit: true }), options);
 }
@@ -103,8 +108,9 @@ export async function operatorBedOn<Plane extends ControlPlane>(plane: Plane, op
       start,
       startReady,
       /**
-       * Resolves when its controllers run and the API server reaches its webhooks. It takes no Lease unless `leader-elect` is given,
-       * because a leader stops its controllers when the machine stalls for ten seconds.
+       * Starts an operator, and resolves when its controllers run and the API server reaches its webhooks. Leader
+       * election is off unless `leader-elect` is given, because a leader stops its controllers when the machine stalls
+       * for ten seconds.
        */
       startWorking: async (pod: string, how: StartOptions = {}) => {
         const operator = await startReady(pod, { ...how, flags: { 'leader-elect': 'false', ...how.flags } });
@@ -162,7 +168,10 @@ export async function dryRunPod(client: Client, namespace: string, name: string,
   );
 }
 
-/** The API server notices a published caBundle a moment later. A denial is an answer too. */
+/**
+ * Waits until the API server can call the webhooks, because it notices a new caBundle only after a moment. A denial
+ * counts as success.
+ */
 export function untilWebhooksAnswer(client: Client, namespace: string): Promise<void> {
   const runtime = runtimeFor(workload('Deployment', namespace, 'probe'));
   return eventually(async () => {
@@ -178,7 +187,10 @@ export function untilWebhooksAnswer(client: Client, namespace: string): Promise<
 export type OperatorBed = Awaited<ReturnType<typeof startOperatorBed>>;
 export type OutageBed = Awaited<ReturnType<typeof startOutageBed>>;
 
-/** Waits until `/readyz` says yes; fails with what it said last, or with the last lines of a process that has ended. */
+/**
+ * Waits until `/readyz` succeeds. The error includes the last health report, or the last log lines if the process has
+ * exited.
+ */
 export async function untilReady(operator: OperatorProcess, withinMs = waitTimeoutMs): Promise<void> {
   await eventually(async () => {
     const readiness = await operator.readiness();
@@ -197,7 +209,7 @@ export async function untilLeading(operator: OperatorProcess, withinMs = waitTim
   }, withinMs);
 }
 
-/** Waits until the controller has nothing to do, three looks in a row. */
+/** Waits until the controller is idle in three polls in a row. */
 export async function untilIdle(operator: OperatorProcess, withinMs = waitTimeoutMs): Promise<void> {
   let idle = 0;
   await eventually(async () => {

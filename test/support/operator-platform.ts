@@ -23,10 +23,13 @@ export interface Account {
   readonly name: string;
 }
 
-/** What the API server calls an account. */
+/** Returns the user name of a ServiceAccount. */
 export const userOf = ({ namespace, name }: Account): string => `system:serviceaccount:${namespace}:${name}`;
 
-/** The synthesized objects, but for the pods that cannot run here; the Service leads to `port` of this machine. */
+/**
+ * Returns the synthesized objects, except for workloads, which cannot run without a node. The Service points to `port`
+ * on this machine.
+ */
 export function platformObjects(props: PlatformProps, port: number, timeoutSeconds = 30): readonly Manifested[] {
   const app = buildApp({ environment: 'test', platform: { image: 'example.test/rossoctl:1', ...props } });
   return manifestsOf(app)
@@ -39,8 +42,9 @@ interface Hooks {
 }
 
 /**
- * An API server resolves a Service of type ExternalName itself, so the registrations keep their reference to our Service, and what
- * reads them cannot tell: only the port differs, and the timeout, which a stalled machine would exceed.
+ * Adapts a manifest to an operator that runs on this machine. The API server resolves an ExternalName Service itself,
+ * so the webhook configurations can keep referring to our Service. Only their port changes, and their timeout, which a
+ * stalled machine would exceed.
  */
 export function here(manifest: Manifest, port: number, timeoutSeconds: number): Manifested {
   const object = manifest as unknown as Manifested;
@@ -55,7 +59,9 @@ export function here(manifest: Manifest, port: number, timeoutSeconds: number): 
   return { ...object, webhooks };
 }
 
-/** The kind of an object as its collection is called; enough for every kind that is synthesized. */
+/**
+ * Derives an object's `Kind`, including the plural. The rule is simple, but it covers every kind that we synthesize.
+ */
 export function kindOf({ apiVersion, kind, metadata }: KubeObject): Kind {
   const lower = kind.toLowerCase();
   const plural = lower.endsWith('y') ? `${lower.slice(0, -1)}ies` : lower.replace(/s?$/, 's');
@@ -79,7 +85,7 @@ export function accountIn(objects: readonly KubeObject[]): Account {
   return { namespace, name };
 }
 
-/** A token of an account, default the operator's, as the kubelet would mount it. */
+/** Requests a token like the one that the kubelet would mount. The account defaults to the operator's. */
 export async function tokenOf(
   transport: Transport,
   { namespace, name }: Account = {
@@ -98,7 +104,7 @@ export async function tokenOf(
 export interface TokenKubeconfig {
   readonly dir: string;
   readonly certificatesDir: string;
-  /** The API server's, or that of a proxy in front of it. */
+  /** The port of the API server, or of a proxy in front of it. */
   readonly port: number;
   readonly token: string;
 }

@@ -1,4 +1,7 @@
-/** The operator as a child process: started with free ports, its log lines collected, asked for its health, and ended in any way. */
+/**
+ * Runs the operator as a child process on free ports. A test can read its log, query its health and metrics, and send
+ * it signals.
+ */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -29,23 +32,23 @@ export interface OperatorProcess {
   readonly name: string;
   readonly webhookPort: number;
   readonly healthPort: number;
-  /** Its log so far; lines that are no JSON have `level` "text". */
+  /** The log so far. Lines that are not JSON have the `level` "text". */
   readonly lines: readonly LogLine[];
   readonly stderr: string;
   readonly isRunning: boolean;
   /** Between SIGSTOP and SIGCONT. */
   readonly isPaused: boolean;
   readonly exit: Promise<Exit>;
-  /** Undefined while nothing answers. */
+  /** Returns the readiness report, or undefined if the process does not respond. */
   readiness(): Promise<HealthReport | undefined>;
   /** Why the readiness check of this name fails or is degraded; empty if it is fine. */
   problem(check: string): Promise<string>;
   /** The value of one series of `/metrics`, given as it is written there. */
   metric(series: string): Promise<number | undefined>;
   signal(signal: NodeJS.Signals): void;
-  /** SIGKILL; resolves when it is gone. */
+  /** Sends SIGKILL and resolves when the process has exited. */
   kill(): Promise<Exit>;
-  /** SIGTERM; resolves when it is gone, and kills it after a while. */
+  /** Sends SIGTERM and resolves when the process has exited. It is killed if it takes longer than `withinMs`. */
   stop(withinMs?: number): Promise<Exit>;
 }
 
@@ -55,7 +58,7 @@ export interface OperatorProcessOptions {
   readonly flags?: Readonly<Record<string, string | number>>;
   /** Further arguments, passed as they are. */
   readonly argv?: readonly string[];
-  /** Besides PATH, HOME and Node's cache; nothing else of this process's environment is passed on. */
+  /** Extra environment variables. Only PATH, HOME and Node's compile cache are inherited from this process. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -65,7 +68,7 @@ export const heldClock = { NODE_OPTIONS: `--import=${import.meta.resolve('./held
 const running = new Set<ChildProcess>();
 process.on('exit', () => running.forEach((child) => child.kill('SIGKILL')));
 
-/** Starts one; resolves as soon as the process exists. It ends with this process at the latest. */
+/** Starts an operator and resolves as soon as its process exists. The operator never outlives this process. */
 export async function startOperatorProcess(options: OperatorProcessOptions): Promise<OperatorProcess> {
   const webhookPort = Number(options.flags?.['webhook-port'] ?? (await findFreePort()));
   const healthPort = Number(options.flags?.['health-port'] ?? (await findFreePort()));
@@ -74,7 +77,7 @@ export async function startOperatorProcess(options: OperatorProcessOptions): Pro
     'webhook-port': webhookPort,
     'health-port': healthPort,
     'metrics-port': healthPort,
-    // Simulated pods never connect, and each rollout would wait for them. See `followers.ts`.
+    // The stream is off because simulated pods never connect, and each rollout would wait for them. See `followers.ts`.
     'stream-port': 'off',
     'drain-seconds': 0,
     ...options.flags,
@@ -140,11 +143,11 @@ export async function startOperatorProcess(options: OperatorProcessOptions): Pro
   };
 }
 
-/** On Linux the kernel kills it when this process ends, however that ends. */
+/** Spawns the operator so that, on Linux, the kernel kills it when this process exits for any reason. */
 function spawnTied(parameters: readonly string[], { env }: OperatorProcessOptions): ChildProcess {
   const tie = process.platform === 'linux' ? ['setpriv', '--pdeathsig', 'KILL', '--'] : [];
   const [command = '', ...rest] = [...tie, process.execPath, ...shortRunFlags, ...parameters];
-  // What Node has compiled once for one of the test processes: starts take half the time.
+  // Sharing Node's compile cache between test processes halves the start-up time.
   const { PATH = '', HOME = '', NODE_COMPILE_CACHE = '' } = process.env;
   return spawn(command, rest, {
     cwd: root,
@@ -167,7 +170,7 @@ function linesOf(child: ChildProcess): readonly LogLine[] {
   return lines;
 }
 
-/** The body, whatever the status; undefined when nobody answers within 30 seconds. */
+/** Returns the response body regardless of the status, or undefined if there is no response within 30 seconds. */
 async function answerOf(url: string): Promise<string | undefined> {
   try {
     const response = await fetch(url, { signal: AbortSignal.timeout(30_000), headers: { connection: 'close' } });

@@ -1,4 +1,7 @@
-/** An identity provider and a collector on loopback ports, as far as the operator's checks ask them, with faults that a test can turn on. */
+/**
+ * Fakes an identity provider and a trace collector on loopback ports, just enough for the operator's health checks. A
+ * test can turn on faults.
+ */
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -8,7 +11,7 @@ import { portOf } from '../../runtime/process/listen.ts';
 import { createIssuer } from './issuer.ts';
 
 export interface OutsideFaults {
-  /** Of every answer of the identity provider. */
+  /** The HTTP status of every response from the identity provider. */
   readonly status?: number;
   readonly issuer?: string;
   readonly keys?: object;
@@ -17,7 +20,9 @@ export interface OutsideFaults {
   readonly hangs?: boolean;
 }
 
-/** The HTTP server is Keycloak with the realm `default`, and also takes traces by HTTP. */
+/**
+ * Starts the servers. The HTTP server imitates Keycloak with the realm `default`, and also accepts traces over HTTP.
+ */
 export async function startOutsideServers() {
   const { jwks } = await createIssuer('unused');
   let faults: OutsideFaults = {};

@@ -1,4 +1,7 @@
-/** An address of this machine that an operator takes for a pod's: cards are never fetched from the loopback. */
+/**
+ * Finds a non-loopback address of this machine to use as a pod IP, because the operator never fetches cards from
+ * loopback.
+ */
 
 import { networkInterfaces } from 'node:os';
 

@@ -20,7 +20,9 @@ const root = path.resolve(import.meta.dirname, '../..');
 const kept = path.join(root, 'dist/packed');
 const hourMs = 60 * 60 * 1000;
 
-/** Everything that the package is built from. The operator holds pages of the manual. */
+/**
+ * Everything that the package is built from. This includes the manual, because the operator embeds some of its pages.
+ */
 const sources = [
   '{bin,constructs,docs,images,imports,monitoring,pulumi,runtime,scripts,stacks}/**',
   '*.json',

@@ -1,19 +1,28 @@
-/** Runs as many test files at a time as keep the cores busy. More would only starve the servers that they wait for. */
+/**
+ * Runs just enough test files in parallel to keep the cores busy. More would starve the servers that the tests wait
+ * for.
+ */
 
 import { availableParallelism, cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Each may hold a cluster in memory, and all may stop waiting at once. */
+/** The limit on parallel jobs. Each job may hold a cluster in memory, and all of them may become busy at once. */
 const most = 8;
 const least = Math.min(most, availableParallelism());
 
 export interface Job {
   readonly run: () => Promise<void>;
-  /** It waits at first and takes a core later. More of these than cores would stall each other's pods for seconds. */
+  /**
+   * Marks a job that is idle at first and needs a whole core later. Running more of these than there are cores would
+   * stall their pods for seconds.
+   */
   readonly isHeavy?: boolean;
 }
 
-/** Starts the jobs in order: one a core, and another whenever a tenth of a core has been idle. A heavy one waits for its turn. */
+/**
+ * Starts the jobs in order, one per core, and starts another whenever more than a tenth of a core is idle. At most one
+ * heavy job per core runs at a time.
+ */
 export async function runWhileIdle(jobs: readonly Job[]): Promise<void> {
   const waiting = new Set(jobs);
   const running = new Map<Job, Promise<unknown>>();
@@ -36,7 +45,10 @@ export async function runWhileIdle(jobs: readonly Job[]): Promise<void> {
   await Promise.all(running.values());
 }
 
-/** Over the next half second. Builds in the background have a low priority, and count as idle time. */
+/**
+ * Measures how many cores are idle over the next half second. Background builds run at low priority and count as idle
+ * time.
+ */
 async function idleCores(): Promise<number> {
   const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle + times.nice, 0);
   const [before, began] = [idleMs(), performance.now()];

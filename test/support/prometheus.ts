@@ -34,7 +34,7 @@ export const { scrape_configs: jobs } = yamlIn('scrape.yaml') as { readonly scra
 export interface Target {
   readonly namespace: string;
   readonly pod: string;
-  /** Its name, by which the jobs choose. */
+  /** The port's name, which the scrape jobs use to select targets. */
   readonly port: string;
   readonly address: string;
 }
@@ -42,9 +42,12 @@ export interface Target {
 export interface PrometheusOptions {
   /** Default: those of `rules.yaml`. */
   readonly groups?: readonly object[];
-  /** Between scrapes, and the longest that one may take. Default 1. */
+  /** The scrape interval, which is also the scrape timeout. Defaults to 1. */
   readonly seconds?: number;
-  /** Runs it in another network: the command that enters it, and its address there. Default: loopback. */
+  /**
+   * Runs Prometheus in another network namespace, given the command that enters it and the address to use there.
+   * Defaults to loopback.
+   */
   readonly place?: { readonly enter: readonly string[]; readonly host: string };
 }
 
@@ -63,8 +66,8 @@ interface Answer {
 export type Prometheus = Awaited<ReturnType<typeof startPrometheus>>;
 
 /**
- * It ends with this process at the latest. Debian builds it without Kubernetes discovery, so `offer` gives both jobs the targets and
- * labels that discovery would.
+ * Starts a Prometheus that never outlives this process. Debian builds it without Kubernetes discovery, so `offer` gives
+ * both jobs the targets and labels that discovery would provide.
  */
 export async function startPrometheus({ place, seconds = 1, ...options }: PrometheusOptions) {
   const dir = makeOwnedDir('prometheus');

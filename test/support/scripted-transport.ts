@@ -1,4 +1,4 @@
-/** A transport whose answers a test gives itself. */
+/** A fake transport whose responses come from a function that the test supplies. */
 
 import type { RequestSpec, Transport } from '../../runtime/engine/client/transport.ts';
 import { ApiError } from '../../runtime/engine/errors.ts';

@@ -1,4 +1,4 @@
-/** An identity with exactly the rights a test gives it. */
+/** Creates ServiceAccounts that have exactly the permissions that a test grants. */
 
 import assert from 'node:assert/strict';
 import { install } from '../../runtime/api/names.ts';
@@ -18,7 +18,7 @@ function ofKind(apiVersion: string, kind: string, plural: string, namespaced: bo
   return { apiVersion, kind, plural, namespaced };
 }
 
-/** Makes the account; returns its token, good for an hour. */
+/** Creates the ServiceAccount and returns a token that is valid for an hour. */
 export async function makeServiceAccount(client: Client, namespace: string, name: string): Promise<string> {
   const serviceAccounts = ofKind('v1', 'ServiceAccount', 'serviceaccounts', true);
   await client.create(serviceAccounts, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { namespace, name } });
@@ -32,7 +32,10 @@ interface TokenRequest extends KubeObject {
   readonly status?: { readonly token: string };
 }
 
-/** Grants the rules: in one namespace by a Role, else by a ClusterRole. `account` is `namespace/name`. */
+/**
+ * Grants the rules with a Role if a namespace is given, and otherwise with a ClusterRole. `account` is
+ * `namespace/name`.
+ */
 export async function grant(
   client: Client,
   account: string,

@@ -1,4 +1,7 @@
-/** Stands in for a Service where there is no kube-proxy: one loopback port in front of every operator process that says it is ready. */
+/**
+ * Replaces a Service in tests without kube-proxy. It listens on one loopback port and forwards to the operator
+ * processes that are ready.
+ */
 
 import { once } from 'node:events';
 import net from 'node:net';
@@ -7,8 +10,9 @@ import { cutSocket } from './cut-socket.ts';
 import type { OperatorProcess } from './operator-process.ts';
 
 /**
- * Readiness is probed for each new connection. With no process ready the connection is reset, as a Service without endpoints refuses it.
- * So is a connection to a paused process, so that no admission waits for it.
+ * Starts the proxy, which probes readiness for each new connection. If no process is ready, it resets the connection,
+ * much like a Service without endpoints. It also resets connections to a paused process, so that no admission request
+ * waits for that process.
  */
 export async function startServiceProxy() {
   const backends = new Set<OperatorProcess>();
@@ -16,7 +20,7 @@ export async function startServiceProxy() {
   async function forward(client: net.Socket): Promise<void> {
     for (const operator of Array.from(backends)) {
       if (!operator.isRunning || operator.isPaused || (await operator.readiness())?.ok !== true) continue;
-      // Round robin: it moves to the end.
+      // Move this backend to the end of the set, for round-robin balancing.
       backends.delete(operator);
       backends.add(operator);
       pipeline(client, net.connect(operator.webhookPort, '127.0.0.1'), client, () => client.destroy());
@@ -31,7 +35,7 @@ export async function startServiceProxy() {
   return {
     port: (server.address() as net.AddressInfo).port,
     add: (operator: OperatorProcess) => void backends.add(operator),
-    /** Open connections end with their operators. */
+    /** Stops listening. Open connections close when their operators exit. */
     close: () => void server.close(),
   };
 }

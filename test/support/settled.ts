@@ -1,4 +1,6 @@
-/** Waits until an operator of a test has done all it had to do, and the API server's audit log has its writes. */
+/**
+ * Waits until an operator under test has finished its work and all of its writes appear in the API server's audit log.
+ */
 
 import assert from 'node:assert/strict';
 import type { EventRecorder } from '../../runtime/engine/controller/events.ts';
@@ -9,15 +11,15 @@ import { eventually } from './engine-bed.ts';
 export interface Settling {
   readonly metrics: Metrics;
   readonly events: EventRecorder;
-  /** Of this operator alone. */
+  /** An audit log that contains only this operator's requests. */
   readonly audit: AuditLog;
-  /** Their names. */
+  /** The names of the controllers to wait for. */
   readonly controllers: readonly string[];
 }
 
 /**
- * A status is seen before its pass has recorded the event, an event is recorded before it is written, and an answer comes before its line in the
- * audit log: a test that counts any of these waits for all of them.
+ * Call this before counting events or requests. A status can be visible before the reconcile has recorded its event,
+ * events are written asynchronously, and the audit log lags behind the responses.
  */
 export async function settled({ metrics, events, audit, controllers }: Settling): Promise<void> {
   await untilIdle(metrics, controllers);
@@ -25,13 +27,13 @@ export async function settled({ metrics, events, audit, controllers }: Settling)
   await eventually(async () => assert.equal(audit.requests().filter(isWrite).length, await writesAnswered([metrics])));
 }
 
-/** No key waits and no pass runs; a key that was woken before has had its pass. */
+/** Waits until the controllers' queues are empty and no reconcile is running. */
 export async function untilIdle(metrics: Metrics, controllers: readonly string[]): Promise<void> {
   await eventually(async () => {
     const lines = (await metrics.text()).split('\n');
     for (const name of controllers) {
       const ofKeys = [`workqueue_depth{name="${name}"} `, `controller_runtime_active_workers{controller="${name}"} `];
-      // Without a series it never had a key.
+      // A controller without these series has never had a key queued, so it is idle.
       const busy = lines.filter((line) => ofKeys.some((series) => line.startsWith(series)) && !line.endsWith(' 0'));
       assert.deepEqual(busy, []);
     }
@@ -40,7 +42,7 @@ export async function untilIdle(metrics: Metrics, controllers: readonly string[]
 
 const answeredWrite = /^rest_client_requests_total\{code="\d+",method="(?:POST|PUT|PATCH|DELETE)"\} (\d+)$/gm;
 
-/** How many writes the API server has answered to these operators together. */
+/** Returns the total number of write requests for which these operators have received a response. */
 export async function writesAnswered(operators: readonly Metrics[]): Promise<number> {
   const texts = await Promise.all(operators.map((metrics) => metrics.text()));
   return texts

@@ -1,4 +1,7 @@
-/** Stands in for a node: every pod becomes ready, and its sidecar follows the operator with the real client until the pod is gone. */
+/**
+ * Simulates a node. It marks every pod as ready, and connects a real stream client to the operator for as long as the
+ * pod exists.
+ */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds } from '../../runtime/api/kinds.ts';
@@ -9,20 +12,21 @@ import { type Cluster, type Follower, followAsPod } from './followers.ts';
 
 export interface NodeOptions {
   readonly namespaces: readonly string[];
-  /** Where this pod reaches the operator; undefined: it does not. */
+  /** Returns the port at which this pod reaches the operator, or undefined if the pod should not connect. */
   readonly portFor: (pod: Pod) => number | undefined;
 }
 
 export type SimulatedNode = ReturnType<typeof startSimulatedNode>;
 
-/** What fails is tried again at the next look. */
+/** Polls for pods every 300 ms. Anything that fails is retried at the next poll. */
 export function startSimulatedNode(cluster: Cluster, { namespaces, portFor }: NodeOptions) {
   const sidecars = new Map<string, Follower | undefined>();
   const end = new AbortController();
 
   async function start(pod: Pod): Promise<void> {
     const port = pod.metadata.annotations?.[annotations.follows] === undefined ? undefined : portFor(pod);
-    // A pod that will never connect has been ready for long, so that the operator does not wait for it.
+    // Only a pod that will connect becomes ready now. The others appear to have been ready for a long time, so that the
+    // operator does not wait for them.
     const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: new Date().toISOString() }];
     await markReady(cluster.client, pod, port === undefined ? {} : { conditions });
     sidecars.set(uidOf(pod), port === undefined ? undefined : await followAsPod(cluster, pod, { port }));
@@ -41,7 +45,7 @@ export function startSimulatedNode(cluster: Cluster, { namespaces, portFor }: No
 
   const running = (async () => {
     while (!end.signal.aborted) {
-      // The API server may be away.
+      // The API server may be down.
       await look().catch(() => {});
       await sleep(300);
     }

@@ -4,7 +4,7 @@ import type { OperatorBed, StartOptions } from './operator-bed.ts';
 
 export type Supervised = Awaited<ReturnType<typeof supervise>>;
 
-/** Starts the first; each has the name with the number of its start. */
+/** Starts the first process. Each process is named `name` plus the number of its start. */
 export async function supervise(bed: OperatorBed, name: string, options: StartOptions = {}) {
   let isOver = false;
   let current = await bed.start(`${name}-1`, options);
@@ -24,7 +24,7 @@ export async function supervise(bed: OperatorBed, name: string, options: StartOp
       return current;
     },
     started,
-    /** Ends it, and starts no other. */
+    /** Stops the process without restarting it. */
     end: async (how: 'kill' | 'stop' = 'kill') => {
       isOver = true;
       const exit = await current[how]();

@@ -8,9 +8,12 @@ import { signCard } from '../../runtime/signature/sign.ts';
 export interface Authority {
   /** PEM, for a trust bundle. */
   readonly pem: string;
-  /** Its key, PKCS#8, for a SPIRE below it. */
+  /** The CA's private key (PKCS#8), for use as the upstream authority of a SPIRE server. */
   readonly keyPem: string;
-  /** Key and chain of a new leaf, PEM. Default dates: an hour around now. */
+  /**
+   * Issues a leaf certificate and returns its key and chain as PEM. By default it is valid for an hour around the
+   * present.
+   */
   issue(spiffeId: string, dates?: Dates): Promise<Svid>;
 }
 
@@ -42,7 +45,7 @@ export async function createAuthority(name: string): Promise<Authority> {
   return issuing(root, keys.privateKey);
 }
 
-/** The authority of this certificate and its key, PEM. */
+/** Loads an authority from its PEM certificate and key. */
 export async function authorityOf(certificate: string, keyPem: string): Promise<Authority> {
   const pkcs8 = x509.PemConverter.decodeFirst(keyPem);
   const key = await webcrypto.subtle.importKey('pkcs8', pkcs8, algorithm, true, ['sign']);
@@ -77,7 +80,7 @@ function pemOfKey(pkcs8: ArrayBuffer): string {
   return x509.PemConverter.encode(pkcs8, 'PRIVATE KEY');
 }
 
-/** Certificates know whole seconds. */
+/** Certificate dates have a resolution of one second. */
 function span({ notBefore, notAfter }: Dates) {
   const second = (date: Date): Date => new Date(Math.floor(date.getTime() / 1000) * 1000);
   return {
@@ -87,7 +90,7 @@ function span({ notBefore, notAfter }: Dates) {
   };
 }
 
-/** The card as it is served when that SVID has signed it, as JSON. */
+/** Signs the card with the SVID and returns the JSON that an agent would serve. */
 export function signedCard(card: object, svid: Svid): string {
   return JSON.stringify(signCard(Buffer.from(JSON.stringify(card)), svid).card);
 }

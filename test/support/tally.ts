@@ -1,11 +1,11 @@
-/** Counts what the test runner reports, prints failures and skips aloud, and closes with `N passed, N failed`. */
+/** Counts the test runner's results, prints each failure and skip, and ends with the line `N passed, N failed`. */
 
 import { inspect } from 'node:util';
 
 export interface Counts {
   readonly passed: number;
   readonly skipped: number;
-  /** The name of each, and how its error begins. */
+  /** The name of each failed test, with the beginning of its error. */
   readonly failures: readonly string[];
 }
 
@@ -13,7 +13,7 @@ export interface Tally {
   readonly passed: number;
   readonly failed: number;
   readonly counts: Counts;
-  /** Adds what the tally of another process has counted and printed. */
+  /** Adds the counts from another process, which has already printed its results. */
   add(counts: Counts): void;
   /** Consumes one run's events to its end. */
   follow(events: AsyncIterable<TestEvent>): Promise<void>;
@@ -41,7 +41,10 @@ function described(error: unknown): string {
   return inspect(cause, { depth: 6, colors: false });
 }
 
-/** A suite fails with its tests, which are counted; what its `before` or `after` threw is told by the suite alone. */
+/**
+ * A suite normally fails because of its tests, which are counted separately. An error in a `before` or `after` hook is
+ * reported only on the suite, so it must be counted there.
+ */
 function isBrokenHook(error: unknown): boolean {
   return error instanceof Error && 'failureType' in error && error.failureType === 'hookFailed';
 }
@@ -56,7 +59,10 @@ export function createTally(out: { write(text: string): unknown }): Tally {
     out.write(`skipped: ${name}${why === undefined ? '' : `: ${why}`}\n`);
   }
 
-  /** The closing list repeats how each error begins, for whoever has only the end of a log. */
+  /**
+   * Records a failure. The final summary repeats the beginning of each error, for readers who see only the end of the
+   * log.
+   */
   function fail(name: string, error: unknown): void {
     const text = described(error);
     failures.push(`${name}\n    ${text.replaceAll(/\s+/g, ' ').slice(0, 400)}`);

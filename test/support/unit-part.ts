@@ -1,4 +1,7 @@
-/** Runs the test files that are its arguments in one process, and sends the counts to its parent: most of a pure test file's time is loading libraries. */
+/**
+ * Runs the test files given as arguments in one process, and sends the counts to the parent process. Sharing a process
+ * is faster because a unit test file spends most of its time loading libraries.
+ */
 
 import asyncHooks from 'node:async_hooks';
 import './seed.ts';
@@ -7,8 +10,8 @@ import { createTally } from './tally.ts';
 const files = process.argv.slice(2);
 
 /**
- * `node:test` follows every promise to tell which test an uncaught error belongs to, which takes a tenth of the time. Without that,
- * the test could wait for ever, so the error ends the process.
+ * Turns off promise tracking, which takes a tenth of the run time. `node:test` uses it to attribute an uncaught error
+ * to a test. Without it that test could hang, so an uncaught error ends the process instead.
  */
 function ignorePromises(): void {
   const { createHook } = asyncHooks;
@@ -22,9 +25,9 @@ function end(error: unknown): void {
 }
 
 if (files.length > 1) ignorePromises();
-// Without it, a forgotten `only` would leave out all other tests.
+// Without this variable, a forgotten `only` would skip all other tests.
 process.env['NODE_TEST_CONTEXT'] = 'child';
-// It keeps the `createHook` that it finds when it is loaded.
+// `node:test` keeps the `createHook` that it finds at load time, so it must be imported after the patch.
 const { run } = await import('node:test');
 const tally = createTally(process.stdout);
 await tally.follow(run({ files, isolation: 'none' }));

@@ -1,10 +1,10 @@
-/** Waits that return what they waited for. */
+/** Polling helpers that return the value that they waited for. */
 
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from './engine-bed.ts';
 
-/** What `find` returns, once it neither throws nor returns undefined. */
+/** Polls until `find` neither throws nor returns undefined, and returns its result. */
 export async function untilFound<T>(find: () => T | undefined | Promise<T | undefined>): Promise<T> {
   let found: T | undefined;
   await eventually(async () => {
@@ -14,7 +14,10 @@ export async function untilFound<T>(find: () => T | undefined | Promise<T | unde
   return found as T;
 }
 
-/** What `attempt` returns, once it no longer throws. For attempts that start a program: a second passes between them. */
+/**
+ * Retries `attempt` until it stops throwing, and returns its result. It waits a second between attempts, which suits
+ * attempts that start a program.
+ */
 export async function untilSucceeds<T>(attempt: () => Promise<T>): Promise<T> {
   let attempts = 0;
   const { value } = await untilFound(async () => {

@@ -1,4 +1,7 @@
-/** A small custom resource and a controller of it, for tests of the engine: it labels a ConfigMap that its owner wrote. */
+/**
+ * A small custom resource and its controller, for tests of the engine. The controller labels a ConfigMap that someone
+ * else created.
+ */
 
 import { kinds } from '../../runtime/api/kinds.ts';
 import type { Client } from '../../runtime/engine/client/client.ts';
@@ -26,7 +29,7 @@ export interface Observed {
 
 const crdKind = kinds.customResourceDefinition;
 
-/** A kind of its own for each test file that wants one to be missing at first. */
+/** Returns the Widget kind. A test that needs the CRD to be missing at first passes its own plural. */
 export function widgetKind(plural = 'widgets'): Kind<Widget> {
   return {
     apiVersion: 'engine.example/v1',
@@ -36,7 +39,7 @@ export function widgetKind(plural = 'widgets'): Kind<Widget> {
   };
 }
 
-/** Serves the kind; resolves when the API server does. */
+/** Creates the CRD and waits until the API server serves it. */
 export async function installWidgets(client: Client, served: Kind): Promise<void> {
   const { kind, plural } = served;
   const condition = {
@@ -95,7 +98,10 @@ export interface WidgetControllerOptions {
 
 export const finalizer = 'engine.example/cleanup';
 
-/** Watches, an index and a trigger of its own; labels and annotates the target by the color, and takes both off again. */
+/**
+ * Creates a controller with its own watches, index and trigger. It puts the widget's color on the target as a label and
+ * an annotation, and removes both during cleanup.
+ */
 export function widgetController(options: WidgetControllerOptions): Controller<Widget, Observed, WidgetStatus> {
   const { kind, name = 'widget', fieldManager = 'widget-test' } = options;
   const scope = options.namespace === undefined ? {} : { namespace: options.namespace };

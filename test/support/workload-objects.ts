@@ -1,4 +1,4 @@
-/** Workloads of every kind as their owners write them, and the AgentRuntimes that name them. */
+/** Builds test workloads of every supported kind as a user would write them, and the AgentRuntimes that target them. */
 
 import { type AgentRuntime } from '../../runtime/api/agent-runtime.ts';
 import { kinds, type WorkloadKind } from '../../runtime/api/kinds.ts';
@@ -6,13 +6,13 @@ import { apiVersion, configMaps, install, labels } from '../../runtime/api/names
 import type { Client } from '../../runtime/engine/client/client.ts';
 import type { Kind, KubeObject } from '../../runtime/engine/types.ts';
 
-/** Any object: what tests write is not checked by our types but by the API server. */
+/** Any object that a test writes. The API server validates it, so our types do not. */
 export type Written = KubeObject & Readonly<Record<string, unknown>>;
 
 export interface WorkloadOptions {
-  /** Default 0: no pod, so a rollout is over as soon as its controller has looked. */
+  /** Defaults to 0, so that a rollout completes as soon as the workload's controller has seen it. */
   readonly replicas?: number;
-  /** More of the pod's spec. */
+  /** Extra fields for the pod spec. */
   readonly pod?: Readonly<Record<string, unknown>>;
   readonly labels?: Readonly<Record<string, string>>;
   readonly image?: string;
@@ -23,7 +23,7 @@ function template(name: string, { pod, labels: more = {}, image = 'example.test/
   return { metadata: { labels: { app: name, ...more } }, spec: { containers, ...pod } };
 }
 
-/** What stands in `spec` of each kind, around the pod template. */
+/** Builds the `spec` of each workload kind around the pod template. */
 const specs: Readonly<Record<WorkloadKind, (name: string, options: WorkloadOptions) => object>> = {
   Deployment: (name, options) => ({
     replicas: options.replicas ?? 0,
@@ -42,7 +42,7 @@ const specs: Readonly<Record<WorkloadKind, (name: string, options: WorkloadOptio
   }),
   Job: (name, options) => ({ suspend: true, template: template(name, neverRestarted(options)) }),
   CronJob: (name, options) => ({
-    // The rarest date that cron can name.
+    // 29 February is the rarest date that cron can express, so the job does not run during a test.
     schedule: '37 3 29 2 *',
     jobTemplate: { spec: { template: template(name, neverRestarted(options)) } },
   }),
@@ -70,7 +70,7 @@ export function workload(kind: WorkloadKind, namespace: string, name: string, op
   };
 }
 
-/** An AgentRuntime of the workload's own name. */
+/** Builds an AgentRuntime that targets the workload and has the same name. */
 export function runtimeFor(
   { apiVersion: targetVersion, kind, metadata }: KubeObject,
   spec: Partial<AgentRuntime['spec']> = {},
@@ -96,18 +96,18 @@ function installedConfigMap({ name, key }: { readonly name: string; readonly key
 export const platformConfig = (text: string): Written => installedConfigMap(configMaps.platform, text);
 export const featureGates = (text: string): Written => installedConfigMap(configMaps.gates, text);
 
-/** The defaults of a namespace with this text. */
+/** Builds the ConfigMap that holds a namespace's defaults, with `text` as its `config.yaml`. */
 export function namespaceDefaults(namespace: string, text: string): Written {
   const metadata = { namespace, name: 'defaults', labels: { [labels.defaults]: 'true' } };
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'config.yaml': text } };
 }
 
-/** Writes a ConfigMap as whole, whoever wrote it before. */
+/** Applies a ConfigMap as the installer, even if another field manager wrote it before. */
 export async function putConfigMap(client: Client, body: Written): Promise<void> {
   await client.apply({ kind: kinds.configMap, body }, { fieldManager: 'installer' });
 }
 
-/** Makes a namespace, and waits for nothing. */
+/** Creates a namespace, without waiting for its default ServiceAccount. */
 export async function createNamespace(
   client: Client,
   name: string,

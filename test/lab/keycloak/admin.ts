@@ -1,8 +1,8 @@
-// Keycloak's admin REST API, as far as tests and the demo set a realm up.
+// A client for the parts of Keycloak's admin REST API that tests and the demo use to set up a realm.
 import { generateKeyPairSync } from 'node:crypto';
 import { LabError } from '../lab-error.ts';
 
-/** Keycloak's answer was no success. */
+/** Keycloak responded with an error status. */
 class KeycloakRefusal extends LabError {
   readonly status: number;
 
@@ -21,7 +21,7 @@ export interface ClientCredentials {
 /** A confidential client to be made. */
 export interface NewClient {
   readonly id: string;
-  /** May exchange tokens (RFC 8693) and get some for itself. Default false. */
+  /** Whether the client may exchange tokens (RFC 8693) and request tokens for itself. Defaults to false. */
   readonly mayExchange?: boolean;
   /** Names of client scopes it may ask for. */
   readonly optionalScopes?: readonly string[];
@@ -35,7 +35,7 @@ export interface NewClient {
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
-/** What is to be made and is there already stays as it is. */
+/** The `create` methods leave an object unchanged if it already exists. */
 export interface KeycloakAdmin {
   /** A realm whose tokens live `tokenSeconds` (default 300); resolves to its issuer. */
   createRealm(realm: string, options?: { readonly tokenSeconds?: number }): Promise<string>;
@@ -46,13 +46,13 @@ export interface KeycloakAdmin {
   allowScope(realm: string, client: string, scope: string): Promise<void>;
   /** Lets the client's service account make and change clients of the realm. */
   allowClientManagement(realm: string, client: string): Promise<void>;
-  /** Another secret; the old one is good no more. */
+  /** Generates a new secret for the client, which invalidates the old one. */
   renewSecret(realm: string, client: string): Promise<ClientCredentials>;
-  /** A new key signs from now on; the ones before it are gone. Resolves to the name of the new key's component. */
+  /** Replaces the realm's signing keys with a new key, and returns the name of the new key's component. */
   rotateKeys(realm: string): Promise<string>;
   /** A token of the client for itself. */
   token(realm: string, client: ClientCredentials, parameters?: Readonly<Record<string, string>>): Promise<string>;
-  /** Anything else: the JSON of the answer, or of nothing. Throws for an answer that is no success. */
+  /** Sends any other admin request and returns the response's JSON, if there is any. Throws on an error status. */
   request(method: string, path: string, body?: unknown): Promise<unknown>;
 }
 
@@ -62,7 +62,10 @@ interface Named {
   readonly clientId?: string;
 }
 
-/** Talks as the client of the realm `master` that the server was started with. `named`: what the server calls itself, if not by its URL. */
+/**
+ * Creates a client that logs in to the `master` realm with the server's bootstrap credentials. `named` is the server's
+ * public URL, if that differs from `url`.
+ */
 export function keycloakAdmin(url: string, bootstrap: ClientCredentials, named = url): KeycloakAdmin {
   let bearer: string | undefined;
 
@@ -75,7 +78,7 @@ export function keycloakAdmin(url: string, bootstrap: ClientCredentials, named =
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
     if (isFresh || ![401, 403].includes(answer.status)) return jsonOf(answer, `${method} ${path}`);
-    // A token lives for a minute, and has no rights in a realm that was made after it.
+    // An admin token lasts a minute and has no permissions in realms created after it, so get a new one and retry.
     await answer.body?.cancel();
     bearer = undefined;
     return request(method, path, body);
@@ -128,7 +131,7 @@ export function keycloakAdmin(url: string, bootstrap: ClientCredentials, named =
         enabled: true,
         sslRequired: 'none',
         accessTokenLifespan: tokenSeconds,
-        // A lab's passwords are in its sources, and the default hash is made to be slow.
+        // The default password hash is slow by design, and a lab's passwords are in the source code anyway.
         passwordPolicy: 'hashAlgorithm(pbkdf2-sha256) and hashIterations(1)',
         components: { [keyProvider]: realmKeys() },
       });
@@ -220,7 +223,7 @@ function realmKeys(): readonly object[] {
   ];
 }
 
-/** Generated here: Java without its optimizing compiler takes two seconds for a key. */
+/** The key is generated in Node, because Java without its optimizing compiler takes two seconds per key. */
 function rsaKey(name: string, providerId: 'rsa' | 'rsa-enc'): object {
   const pem = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' });
   return { name, providerId, config: { privateKey: [pem], algorithm: [providerId === 'rsa' ? 'RS256' : 'RSA-OAEP'] } };

@@ -1,7 +1,7 @@
-// The realm of a cluster's agents: their clients, the audiences that tokens are for, and the users with the application that they use.
+// Sets up the Keycloak realm for a cluster's agents. It contains their clients, the token audiences, the users, and the
+// application through which users log in.
 import type { ClientCredentials, KeycloakAdmin } from './admin.ts';
 
-/** Its name. */
 export const realm = 'agents';
 
 /** The client through which users log in. */
@@ -12,15 +12,21 @@ export const defaultUser = 'alice';
 export const passwordOf = (user: string): string => `${user}-password`;
 
 export interface AgentsRealm {
-  /** A client that may exchange tokens for those of these tools; tokens for it have its id as their audience. */
+  /**
+   * Creates a client that may exchange tokens for these tools. Tokens meant for the agent have its ID as their
+   * audience.
+   */
   createAgent(id: string, tools: readonly string[]): Promise<ClientCredentials>;
   /** An audience that agents ask for by the scope `<tool>-aud`. */
   createTool(tool: string): Promise<void>;
   /** The user's application may ask for tokens with this audience. */
   allowAudience(audience: string): Promise<void>;
-  /** A new token of the user, for an audience that was allowed, or for nobody. */
+  /** Returns a new token for the user. `audience` is optional, and must have been allowed before. */
   readonly userToken: (audience?: string) => Promise<string>;
-  /** The same by the scope that the operator made for an agent's client; undefined if it has given the application none. */
+  /**
+   * Returns a user token with the scope that the operator created for an agent's client, or undefined if the
+   * application does not have that scope.
+   */
   readonly agentToken: (clientId: string) => Promise<string | undefined>;
   /** The subject of the user's tokens. */
   readonly userId: string;
@@ -28,7 +34,10 @@ export interface AgentsRealm {
 
 const scopeFor = (audience: string): string => `for-${audience.replaceAll(/[^\w.-]/g, '-')}`;
 
-/** Makes what is missing of it, including the user. `tokenSeconds` is the lifetime of users' tokens in a new realm. */
+/**
+ * Creates the missing parts of the realm, including the user. `tokenSeconds` is the lifetime of users' tokens in a new
+ * realm.
+ */
 export async function agentsRealm(
   admin: KeycloakAdmin,
   tokenSeconds = 300,

@@ -6,17 +6,17 @@ import type { Owner } from '../owner.ts';
 
 export interface Served {
   readonly host: string;
-  /** What it calls itself; undefined: as it is asked. */
+  /** Keycloak's public URL. If undefined, Keycloak uses the address in each request. */
   readonly hostname?: string | undefined;
   readonly port: number;
-  /** By HTTPS as well; the files are PEM. */
+  /** Serves HTTPS as well, with these PEM files. */
   readonly secure?: { readonly port: number; readonly certificate: string; readonly key: string } | undefined;
-  /** The port of its health. */
+  /** The port of the health endpoints. */
   readonly management: number;
   readonly trusted: readonly string[];
   /** `NAME=value`. */
   readonly environment?: readonly string[];
-  /** Whether Java writes the classes that it has loaded into an archive as it ends, from which later starts take them ready-made. */
+  /** Whether Java archives the loaded classes when it exits, which speeds up later starts. */
   readonly archivesClasses?: boolean;
 }
 
@@ -47,7 +47,8 @@ export async function runKeycloak(home: string, owner: Owner, served: Served): P
   return server;
 }
 
-// What bin/kc.sh would say. It is left out because it stays beside Java, which would outlive it.
+// The Java options that bin/kc.sh would use. Java is started directly, because the script would be its parent and Java
+// would survive when the script is killed.
 function javaOptions(home: string, dir: string, { archivesClasses = false }: Served): readonly string[] {
   const opened = [
     'java.base/java.util',
@@ -60,12 +61,12 @@ function javaOptions(home: string, dir: string, { archivesClasses = false }: Ser
     '-Xmx512m',
     '-XX:MetaspaceSize=192m',
     '-XX:MaxMetaspaceSize=256m',
-    // Starts in half the time, and no test lives long enough to miss what it leaves out.
+    // This halves the start-up time, and no test runs long enough to benefit from the optimizing compiler.
     '-XX:TieredStopAtLevel=1',
     '-XX:+UseSerialGC',
     // Java starts without the archive too, if it is missing or from another release.
     `-XX:${archivesClasses ? 'ArchiveClassesAtExit' : 'SharedArchiveFile'}=${join(home, 'classes.jsa')}`,
-    // Not every Java knows the next three.
+    // Some Java versions do not recognize the next three options.
     '-XX:+IgnoreUnrecognizedVMOptions',
     '-XX:+UseTransparentHugePages',
     '-XX:+UnlockDiagnosticVMOptions',
@@ -85,7 +86,10 @@ function javaOptions(home: string, dir: string, { archivesClasses = false }: Ser
   ];
 }
 
-/** Keycloak writes its trust store below its home and reads it later. In a shared home it could get that of another lab. */
+/**
+ * Keycloak writes its trust store into its home folder and reads it later. With a shared home, it could read another
+ * lab's trust store.
+ */
 function ownHome(home: string, dir: string): string {
   const own = join(dir, 'home');
   rmSync(own, { recursive: true, force: true });
@@ -115,7 +119,7 @@ function secureOptions({ port, certificate, key }: NonNullable<Served['secure']>
     `--https-port=${port}`,
     `--https-certificate-file=${certificate}`,
     `--https-certificate-key-file=${key}`,
-    // Else it is served by HTTPS too.
+    // Otherwise the management port would switch to HTTPS too.
     '--http-management-scheme=http',
   ];
 }

@@ -31,7 +31,10 @@ const place = (): string => join(cacheDir(), `keycloak-${keycloakVersion}`);
 
 /** The client of the realm `master` that administers the server. */
 export const adminClient = 'lab-bootstrap';
-/** Holds that client's secret. It is written after the database, so where it exists the database is whole. */
+/**
+ * The file with the admin client's secret. It is written after the database, so its presence shows that the database is
+ * complete.
+ */
 export const adminFile = 'admin.json';
 const databaseFile = 'database.mv.db';
 const template = (): string => join(place(), 'template');
@@ -79,7 +82,7 @@ async function createTemplate(home: string): Promise<void> {
   const ports = { port: await findFreePort(), management: await findFreePort() };
   const served = { host: '127.0.0.1', ...ports, trusted: [], environment, archivesClasses: true };
   const server = await runKeycloak(home, owner, served);
-  // So that the classes which answer requests are archived too.
+  // Send a request, so that the classes that handle requests are archived too.
   const admin = keycloakAdmin(`http://${served.host}:${served.port}`, { id: adminClient, secret });
   await admin.request('GET', '/realms/master/clients');
   await endProcesses([server], 300_000);
@@ -107,7 +110,7 @@ export async function unpackDistribution(dir: string, report: Report): Promise<s
   return join(dir, `keycloak-${keycloakVersion}`);
 }
 
-// Maven knows where packages come from: its settings say so.
+// Download through Maven, so that the repositories in the user's Maven settings are used.
 async function fetchZip(dir: string): Promise<void> {
   try {
     await runCommand('mvn', ['-q', '-B', copyGoal, `-Dartifact=${artifact}`, `-DoutputDirectory=${dir}`]);

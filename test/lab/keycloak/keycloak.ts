@@ -18,12 +18,12 @@ export interface Keycloak {
   readonly secureUrl: string | undefined;
   readonly logPath: string;
   readonly admin: KeycloakAdmin;
-  /** The kernel stops scheduling it: it accepts connections and answers nothing. */
+  /** Suspends the process. Connections are still accepted, but get no response. */
   freeze(): void;
   thaw(): void;
   /** Ends the server: its port is free, and refuses connections. Realms and keys stay. */
   end(): Promise<void>;
-  /** Starts it again where it was, and resolves when it is ready. */
+  /** Restarts the server on the same ports, and resolves when it is ready. */
   start(): Promise<void>;
   /** Ends the server for good; nothing of it is left. */
   stop(): Promise<void>;
@@ -32,11 +32,14 @@ export interface Keycloak {
 export interface KeycloakOptions {
   /** Where to listen. Default 127.0.0.1. */
   readonly host?: string;
-  /** What it calls itself in tokens, whatever it is asked by: `http://keycloak.idp.svc:8080`. Default: as it is asked. */
+  /**
+   * The public URL that Keycloak puts into tokens, such as `http://keycloak.idp.svc:8080`. Defaults to the address in
+   * each request.
+   */
   readonly hostname?: string;
   /** Default: this process. A database in the owner's folder is used again. */
   readonly owner?: Owner;
-  /** PEM by which it serves HTTPS beside HTTP, as `localhost`. Default: it does not. */
+  /** A PEM certificate and key for `localhost`. If set, Keycloak serves HTTPS as well as HTTP. */
   readonly serving?: { readonly certificate: string; readonly key: string };
   /** PEM files of authorities that it trusts, besides Java's own, such as that of a SPIFFE bundle's endpoint. */
   readonly trusted?: readonly string[];
@@ -79,7 +82,7 @@ export async function startKeycloak(options: KeycloakOptions = {}): Promise<Keyc
 
 type Serving = NonNullable<KeycloakOptions['serving']>;
 
-/** The same as files. */
+/** Writes the certificate and key to files, and returns their paths. */
 function writeServing(dir: string, { certificate, key }: Serving): Serving {
   const files = { certificate: join(dir, 'serving.crt'), key: join(dir, 'serving.key') };
   writeFileSync(files.certificate, certificate);

@@ -9,10 +9,10 @@ import { type Report, timed } from '../progress.ts';
 import type { KeycloakAdmin } from './admin.ts';
 import { adminIn, startKeycloak } from './keycloak.ts';
 
-/** Where pods know it, and what its tokens call their issuer. */
+/** The URL at which pods reach Keycloak. It is also the base of the issuer in its tokens. */
 export const providerUrl = 'http://keycloak.idp.svc:8080';
 
-/** The lab's Keycloak: the one that runs, or a new one with what the one before kept. */
+/** Returns the lab's running Keycloak, or starts one with the data of the previous run. */
 export async function ensureLabKeycloak(lab: string, report: Report): Promise<KeycloakAdmin> {
   const state = nodeLab(lab, 'Keycloak');
   const owner = theLab(lab, 'keycloak');
@@ -21,7 +21,7 @@ export async function ensureLabKeycloak(lab: string, report: Report): Promise<Ke
     const runs = besideLab(lab).some((each) => each.component === 'keycloak' && isRunning(each));
     const running = runs ? adminIn(owner.dir, providerUrl) : undefined;
     if (running !== undefined) return running;
-    // One whose starter was interrupted.
+    // Stop any Keycloak that an interrupted start left behind.
     await endBeside(lab, ['keycloak']);
     const host = state.hostAddress;
     const trusted = [join(labDir(lab), 'certificates', 'ca.crt')];

@@ -26,7 +26,10 @@ export async function labRealm(admin: KeycloakAdmin, user: string = defaultUser)
   return made;
 }
 
-/** A user's token. An audience that is no client of the operator's gets a scope first. */
+/**
+ * Returns a token for a user. If the operator has not registered a client for the audience, a scope is created for it
+ * first.
+ */
 export async function labToken(
   lab: string,
   audience: string,

@@ -17,7 +17,10 @@ export function existingCgroupDirs(cgroupRoot: string): readonly string[] {
   return cgroupDirs(cgroupRoot).filter(existsSync);
 }
 
-/** On a busy machine all pods together get the CPU time of one process. This gives them that of `processes`. */
+/**
+ * By default, all pods together get the CPU share of one process on a busy machine. This gives them the share of
+ * `processes` processes.
+ */
 export function weighCgroup(cgroupRoot: string, processes: number): void {
   const weights = { 'cpu.weight': 100, 'cpu.shares': 1024 };
   for (const dir of existingCgroupDirs(cgroupRoot)) {
@@ -27,7 +30,10 @@ export function weighCgroup(cgroupRoot: string, processes: number): void {
   }
 }
 
-/** Removes the cgroup and those below it; the kernel may take a moment to count its ended processes out. */
+/**
+ * Removes the cgroup and its children. It retries, because the kernel may take a moment to notice that their processes
+ * have exited.
+ */
 export async function removeCgroup(cgroupRoot: string): Promise<void> {
   const deadline = performance.now() + 60_000;
   for (const dir of existingCgroupDirs(cgroupRoot)) {
@@ -55,7 +61,7 @@ function mountedHierarchies(): readonly string[] {
     .map(([, path = '']) => path);
 }
 
-// cgroups(7): a controller acts in a cgroup only if every parent hands it down.
+// A controller works in a cgroup only if every ancestor delegates it (cgroups(7)).
 function delegateControllers(cgroupRoot: string): void {
   const controllers = readFileSync(join(mountPoint, 'cgroup.controllers'), 'utf8').trim().split(' ');
   const enabled = controllers.map((controller) => `+${controller}`).join(' ');

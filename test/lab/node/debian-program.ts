@@ -9,7 +9,7 @@ import { withApt } from './packages.ts';
 
 interface DebianProgram {
   readonly debianPackage: string;
-  /** Where it is in the package; the first that is there counts. */
+  /** The program's possible paths in the package. The first that exists is used. */
   readonly anyOf: readonly string[];
 }
 

@@ -90,7 +90,7 @@ async function fileDigest(file: string): Promise<string> {
   return hash.digest('hex').slice(0, 32);
 }
 
-// Through standard input, because the archive may lie where the lab's namespaces do not see it.
+// The archive is piped through standard input, because its path may not be visible inside the lab's namespaces.
 async function runImport(namespaces: Pick<Namespaces, 'init'>, archive: string): Promise<void> {
   const { program, parameters } = inside(namespaces, 'ctr', ['--namespace=k8s.io', 'images', 'import', '-']);
   const input = openSync(archive, 'r');

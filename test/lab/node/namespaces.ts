@@ -6,10 +6,12 @@ import { type ProcessIdentity, processIdentity } from '../process-identity.ts';
 import { runCommand } from '../run-command.ts';
 import { boundFolders, runtimeDir } from './node-layout.ts';
 
-// Empty inside the lab: what components write to fixed places there ends with the lab.
+// These folders are replaced by empty ones inside the lab, so that whatever components write there disappears with the
+// lab.
 const hiddenFolders = ['/run', '/var/lib', '/var/log'];
 
-// The kubelet sets these for the whole machine unless they already read so; it is shown files that do.
+// The kubelet would set these sysctls for the whole machine unless they already have these values, so it is shown fake
+// files that contain them.
 const kubeletSysctls = {
   'vm/overcommit_memory': '1',
   'vm/panic_on_oom': '0',
@@ -20,13 +22,13 @@ const kubeletSysctls = {
 };
 
 export interface Namespaces {
-  /** Outside; ends when `init` ends, and ends it when it ends. */
+  /** The process outside the namespaces that started `init`. If either of them exits, so does the other. */
   readonly keeper: Component;
   /** The first process inside: when it ends the kernel ends every other. */
   readonly init: ProcessIdentity;
 }
 
-/** Starts the first process of new namespaces: it only collects ended processes. */
+/** Creates the namespaces and starts their init process, which only reaps exited processes. */
 export async function startNamespaces(
   pauseBinary: string,
   {

@@ -1,4 +1,4 @@
-// Connects a node lab's network namespace to the host by a virtual cable with an address block of its own.
+// Connects a node lab's network namespace to the host with a veth pair that has its own address block.
 import { exclusively } from '../exclusive.ts';
 import { serviceCidr } from '../flags.ts';
 import { LabError } from '../lab-error.ts';
@@ -16,7 +16,7 @@ export interface LabAddresses {
   readonly nodeAddress: string;
 }
 
-/** The first block of four addresses of which none is taken. */
+/** Returns the first block of four addresses that is entirely free. */
 export function freeBlock(takenAddresses: readonly string[]): LabAddresses {
   for (let first = 0; first < 256; first += blockSize) {
     const [hostAddress, nodeAddress] = [`${labNetwork}.${first + 1}`, `${labNetwork}.${first + 2}`];
@@ -27,7 +27,7 @@ export function freeBlock(takenAddresses: readonly string[]): LabAddresses {
   throw new LabError(`All addresses of ${labNetwork}.0/24 are taken; end a lab first.`);
 }
 
-/** Makes the cable, gives both ends an address and makes ClusterIPs routable inside. */
+/** Creates the veth pair, assigns an address to each end, and makes ClusterIPs routable inside the lab. */
 export async function connectNetwork(namespaces: Namespaces, linkName: string): Promise<LabAddresses> {
   const addresses = await exclusively(
     'lab addresses',
@@ -63,13 +63,13 @@ async function readHostAddresses(): Promise<readonly string[]> {
   return [...printed.matchAll(/inet ([0-9.]+)/g)].map(([, address = '']) => address);
 }
 
-/** Removes the cable if it is still there. */
+/** Removes the veth pair if it still exists. */
 export async function disconnectNetwork(linkName: string): Promise<void> {
   if (!(await hasLink(linkName))) return;
   try {
     await runCommand('ip', ['link', 'delete', linkName]);
   } catch (error) {
-    // It also goes by itself with the other end, which may be just now.
+    // The link also disappears when its other end does, which may have just happened.
     if (await hasLink(linkName)) throw error;
   }
 }

@@ -1,4 +1,4 @@
-// Starts a whole cluster of one node in namespaces of its own: nothing of it is the host's but one virtual cable.
+// Starts a complete single-node cluster in its own Linux namespaces. One veth pair connects it to the host's network.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ApiServerClient, apiServerClient } from '../api-server-client.ts';

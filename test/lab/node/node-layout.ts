@@ -21,20 +21,20 @@ export const runtimeDir = '/run/rossoctl-lab';
 export interface NodeLayout {
   /** The lab's folder in the project. */
   readonly dir: string;
-  /** The host's end of the virtual cable. */
+  /** The name of the host's end of the veth pair. */
   readonly linkName: string;
   /** The cgroup of all pods, in every hierarchy. */
   readonly cgroupRoot: string;
 }
 
-/** Everything named after the lab; two labs, of one checkout or of two, share no name. */
+/** Derives the lab's names from its folder, so that no two labs share a name, even across checkouts. */
 export function nodeLayout(name: string): NodeLayout {
   const dir = labDir(name);
   const digest = createHash('sha256').update(dir).digest('hex').slice(0, 8);
   return { dir, linkName: `rolab-${digest}`, cgroupRoot: `/rossoctl-lab-${name}-${digest}` };
 }
 
-/** Folders of the lab that stand for folders of the system inside its namespaces. */
+/** Returns the lab's folders that are mounted over system folders inside its namespaces. */
 export function boundFolders(dir: string): ReadonlyMap<string, string> {
   const folders = ['kubelet', 'containerd', 'etcd'].map((name): [string, string] => [
     join(dir, name),

@@ -1,4 +1,4 @@
-// Waits for the parts of a node by what they do, not by what they say about themselves.
+// Waits for a node's components to become ready, by testing that they actually work.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ApiServerClient } from '../api-server-client.ts';
@@ -48,8 +48,10 @@ export interface NodeUnderTest {
   readonly busybox: string;
 }
 
-/** Waits until the node reports itself ready, the cluster's DNS answers at its ClusterIP and the policy table is
- * loaded; before that, everything would be let through. */
+/**
+ * Waits until the node is Ready, the cluster's DNS responds at its ClusterIP, and the NetworkPolicy table is loaded.
+ * Until that table is loaded, all traffic is allowed.
+ */
 export async function untilNodeWorks({ client, namespaces, kubelet, busybox }: NodeUnderTest): Promise<void> {
   const startedAt = Date.now();
   const isNodeReady = async (): Promise<boolean> =>
@@ -84,7 +86,8 @@ interface NodeStatus {
   };
 }
 
-// The API server keeps what an earlier kubelet said; times are in whole seconds.
+// The API server may still hold a Ready condition from an earlier kubelet. Condition times have a resolution of one
+// second.
 function hasFreshReady(node: unknown, startedAt: number): boolean {
   const conditions = (node as NodeStatus | undefined)?.status?.conditions ?? [];
   return conditions.some(

@@ -8,22 +8,24 @@ import { LabError } from '../lab-error.ts';
 import { type Report, timed } from '../progress.ts';
 import { runCommand } from '../run-command.ts';
 
-/** Installs the missing packages with apt-get, for one process at a time; elsewhere than on Debian says which programs to install. */
+/**
+ * Installs the missing packages with apt-get, one process at a time. On systems other than Debian, it reports which
+ * programs to install.
+ */
 export async function ensureNodePackages(report: Report): Promise<void> {
   if (!areNodePackagesInstalled()) await installPackages(missingPackages, report);
 }
 
-/** `missing` is asked when it is this process's turn. */
+/** `missing` is called only once this process holds the apt lock. */
 export async function installPackages(missing: () => readonly string[], report: Report): Promise<void> {
   await withApt(report, () => install(missing(), report));
 }
 
-/** `apt-get update` and `install` fail while another of them runs. */
+/** Runs `use` under a lock, because `apt-get update` and `apt-get install` fail while another one is running. */
 export function withApt<T>(report: Report, use: () => Promise<T>): Promise<T> {
   return exclusively('packages of a node', () => report('waiting for another process that installs packages'), use);
 }
 
-/** Whether nothing would be installed. */
 export function areNodePackagesInstalled(): boolean {
   return missingPackages().length === 0;
 }

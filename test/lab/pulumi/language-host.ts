@@ -1,4 +1,5 @@
-// What the Pulumi CLI starts to run a program in Node: tells where it listens, and starts the SDK's own runner for each run.
+// A minimal replacement for Pulumi's Node.js language host. The CLI starts it, reads the port that it listens on, and
+// asks it to run programs, which it does with the SDK's own runner.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createRequire, flushCompileCache } from 'node:module';
 import path from 'node:path';
@@ -17,7 +18,8 @@ const engine = process.argv.at(-1) ?? '';
 const exitAfterLogging = 32;
 const runnerFlags = [
   ...nodeFlags,
-  // The SDK sets it later. Given here, it gets the program a compile cache of its own; it would spoil that of the tests.
+  // The SDK would set this flag later. Setting it here gives the program a separate compile cache, so that it does not
+  // invalidate the cache of the tests.
   '--allow-natives-syntax',
   `--require=${fileURLToPath(import.meta.resolve('./without-source-maps.ts'))}`,
 ];
@@ -91,7 +93,7 @@ function pluginInfo(): unknown {
   return info;
 }
 
-// What is missing here is answered as not implemented.
+// Methods that are not listed here respond with "not implemented".
 const handlers = {
   run,
   getPluginInfo: reply(pluginInfo),

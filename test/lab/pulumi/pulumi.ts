@@ -1,4 +1,5 @@
-// A Pulumi of one's own: its CLI, the Kubernetes provider and a state in a folder, without an account and without a download.
+// Runs a locally built Pulumi CLI and Kubernetes provider with the state in a folder. It needs no Pulumi account and
+// downloads no plugins.
 
 import { spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -22,7 +23,7 @@ export interface PulumiRun {
 export interface Pulumi {
   /** `pulumi ARGUMENTS` in the project's folder, without questions and colours. */
   run(...parameters: readonly string[]): Promise<PulumiRun>;
-  /** The same, killed when `signal` says so: nothing is ended in order. */
+  /** Like `run`, but kills the CLI without any cleanup when `signal` is aborted. */
   runUntil(signal: AbortSignal, ...parameters: readonly string[]): Promise<PulumiRun>;
 }
 
@@ -30,19 +31,19 @@ export interface Pulumi {
 export interface PulumiOptions {
   /** Folder with the `Pulumi.yaml`. */
   readonly project: string;
-  /** A folder of one's own, which exists. */
+  /** An existing folder for Pulumi's state and home. */
   readonly dir: string;
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** What saves CPU time in a run that ends in order. */
+/** Settings that save CPU time. They are safe only if the run is not killed. */
 const thrifty = {
   // Otherwise the CLI writes the whole state before and after every step.
   PULUMI_SKIP_CHECKPOINTS: 'true',
   // Tests rewrite a stack's settings without its secrets provider.
   PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER: 'true',
   GOMAXPROCS: process.env['GOMAXPROCS'] ?? '',
-  // As many steps at a time as by default, which would follow GOMAXPROCS.
+  // Keep the default parallelism, which would otherwise shrink with GOMAXPROCS.
   PULUMI_PARALLEL: String(4 * availableParallelism()),
 };
 
@@ -62,7 +63,8 @@ export async function pulumiIn(dir: string) {
   const home = path.join(dir, 'pulumi-home');
   const bin = path.join(dir, 'pulumi-bin');
   const state = path.join(dir, 'pulumi-state');
-  // Only under its own release: a program that asks for another one must fail, because releases differ in behaviour.
+  // Install the provider only under its real version. Versions differ in behaviour, so a program that asks for another
+  // one must fail.
   const plugin = path.join(home, 'plugins', `resource-kubernetes-v${pulumiKubernetesVersion}`);
   for (const folder of [bin, state, plugin]) mkdirSync(folder, { recursive: true });
   const provider = path.join(plugin, 'pulumi-resource-kubernetes');
@@ -94,7 +96,7 @@ interface How {
   readonly signal?: AbortSignal;
 }
 
-/** A CLI that is killed ends no plugin of its own, and none ends by itself. */
+/** A killed CLI does not stop its plugins, and they do not exit by themselves. */
 function killPlugins(home: string): void {
   for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
     try {

@@ -7,7 +7,7 @@ import { portOf } from '../../../runtime/process/listen.ts';
 /** For `pulumi stack init`. */
 export const secretsProviderFlag = '--secrets-provider=hashivault://test';
 
-/** Answers `encrypt` and `decrypt` of Vault's transit engine with what it was given. */
+/** Implements `encrypt` and `decrypt` of Vault's transit engine by returning the input unchanged. */
 const transit: RequestListener = (request, response) => {
   json(request).then(
     (body) => {

@@ -1,4 +1,5 @@
-// For `node --require`. The SDK takes a stack trace for each of its promises, and would map every frame to its own TypeScript.
+// Turns off the Pulumi SDK's source maps when loaded with `node --require`. The SDK captures a stack trace for each of
+// its promises, and mapping every frame is slow.
 import { registerHooks } from 'node:module';
 
 registerHooks({

@@ -1,4 +1,4 @@
-// Changes the root of a SPIRE server by hand, step by step, as its operators do.
+// Rotates the root CA of a SPIRE server step by step, as a SPIRE administrator would.
 import { runCommand } from '../run-command.ts';
 
 /** The X.509 authorities of a server by their identifiers (the subject key identifier, hex). */
@@ -8,14 +8,14 @@ export interface Authorities {
   readonly old: string | undefined;
 }
 
-/** The steps of a change of roots, in their order. */
+/** The steps of a root rotation, in order. */
 export interface AuthorityChange {
   show(): Promise<Authorities>;
   /** Makes a new root and puts it into the bundle; returns its identifier. */
   prepare(): Promise<string>;
   /** Signs with the prepared root from now on. */
   activate(authority: string): Promise<void>;
-  /** Says that the old root is no longer good: every SVID under it is replaced at once. */
+  /** Marks the old root as compromised, so that every SVID issued under it is replaced at once. */
   taint(authority: string): Promise<void>;
   /** Takes the tainted root out of the bundle. */
   revoke(authority: string): Promise<void>;

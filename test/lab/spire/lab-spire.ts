@@ -1,4 +1,4 @@
-// A SPIRE beside a lab with a node, for what runs in its pods: a test's, or the lab's own.
+// Runs SPIRE beside a lab with a node, so that its pods get SVIDs. The SPIRE belongs either to one test or to the lab.
 import { rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { labAuthority, trustDomain } from '../authority.ts';
@@ -13,32 +13,36 @@ import type { Registration } from './registrar.ts';
 import { type Spire, startSpire } from './spire.ts';
 import type { SpireOptions } from './spire-files.ts';
 
-/** Where pods find it, as the platform's configuration has it. */
+/** The trust domain and socket path, in the form that the platform's configuration takes. */
 export interface SpiffePlace {
   readonly trustDomain: string;
   readonly socketPath: string;
   readonly volume: 'hostPath';
 }
 
-/** An agent, and the group by which SPIRE knows it. */
+/** An agent, and the Unix group by which SPIRE recognizes its pods. */
 export interface KnownPod {
   readonly namespace: string;
   readonly account: string;
   /** One of the `supplementalGroups`, or the `fsGroup`, of its pods, and of no others. */
   readonly group: number;
-  /** How long its SVID lives; default as of all. */
+  /** The lifetime of the agent's SVID. Defaults to the server's setting. */
   readonly seconds?: number;
 }
 
 export interface LabSpire extends Spire {
   readonly place: SpiffePlace;
-  /** Gives pods the SVID of their account; resolves to its SPIFFE ID. The agent hears of it within a second or two. */
+  /**
+   * Registers the SVID of the pods' ServiceAccount and returns its SPIFFE ID. The SPIRE agent learns of the entry
+   * within a second or two.
+   */
   createPodEntry(pod: KnownPod): Promise<string>;
 }
 
 /**
- * Starts it; it ends with `stop()` or with the process that started it. What attests pods by namespace and account is left out of this build, for it
- * brings most of what SPIRE is compiled from: so a pod is known by a group, which the kernel tells of every process of its containers.
+ * Starts a SPIRE that runs until `stop()` or until this process exits. This build leaves out the Kubernetes workload
+ * attestor, which would pull in most of SPIRE's code. Pods are identified by a Unix group instead, which the kernel
+ * reports for every process in their containers.
  */
 export async function startLabSpire(options: Omit<SpireOptions, 'isOpen'>): Promise<LabSpire> {
   const spire = await startSpire({ ...options, isOpen: true });
@@ -60,8 +64,9 @@ const parts = ['spire-server', 'spire-agent', 'spire-registrar'] as const;
 const socketsOfNode = '/run/spire/agent-sockets';
 
 /**
- * Starts the lab's own, below its authority, in the place of one that runs; it goes on until the lab ends. Every enrolled pod that has a group of its
- * own (`user` of an Agent gives it one) gets an SVID. The entries of `known` are created first, so that the registrar cannot take their place.
+ * Starts the lab's own SPIRE under the lab's CA, replacing one that is already running. It runs until the lab is taken
+ * down. Every enrolled pod that has its own group (which the `user` prop of an Agent provides) gets an SVID. The
+ * entries in `known` are created first, so that the registrar cannot take their place.
  */
 export async function startSpireOfLab(lab: string, report: Report, known: readonly KnownPod[] = []): Promise<LabSpire> {
   const state = readState(lab);
@@ -69,7 +74,7 @@ export async function startSpireOfLab(lab: string, report: Report, known: readon
     throw new LabError(`The lab "${lab}" has no node whose pods could have an identity.`);
   await endSpireOfLab(lab);
   const owner = theLab(lab, 'spire');
-  // All but the authority is made anew, entries too.
+  // Everything except the CA is recreated, including the entries.
   for (const data of ['server-data', 'agent-data']) rmSync(join(owner.dir, data), { recursive: true, force: true });
   const { pem, keyPem } = await labAuthority(lab);
   const upstream = { certificate: pem, key: keyPem };
@@ -99,7 +104,7 @@ export async function startSpireOfLab(lab: string, report: Report, known: readon
   return { ...spire, place: { ...spire.place, socketPath } };
 }
 
-/** Ends it, if it runs. */
+/** Stops the lab's SPIRE if it is running. */
 export async function endSpireOfLab(lab: string): Promise<void> {
   await endBeside(lab, parts);
 }

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { apiServerClient } from '../api-server-client.ts';
 
-/** What `lab-spire.ts` tells it, as JSON in a file. */
+/** The configuration that `lab-spire.ts` passes in a JSON file. */
 export interface Registration {
   readonly server: string;
   readonly certificatesDir: string;
@@ -29,7 +29,7 @@ const enrolled = `/api/v1/pods?labelSelector=${encodeURIComponent('rossoctl.io/t
 async function main(file: string): Promise<never> {
   const settings = JSON.parse(readFileSync(file, 'utf8')) as Registration;
   const client = apiServerClient(settings.server, settings.certificatesDir);
-  /** SPIFFE IDs by the group that has them: SPIRE's agent in a lab tells pods apart by nothing else. */
+  /** SPIFFE IDs by Unix group, which is the only way in which the lab's SPIRE agent can tell pods apart. */
   const known = new Map<number, string>();
   for (;;) {
     const { items = [] } = ((await client.read(enrolled)) ?? {}) as PodList;
@@ -53,7 +53,7 @@ async function createEntry(settings: Registration, id: string, group: number): P
     await promisify(execFile)(settings.spireServer, ['entry', 'create', '-socketPath', settings.socket, ...entry]);
     console.log(`${id} for the group ${group}`);
   } catch (error) {
-    // It is there since an earlier start.
+    // The entry already exists from an earlier start.
     console.log(String(error));
   }
 }

@@ -1,4 +1,4 @@
-// Where a SPIRE of one's own keeps its files, and the configurations of its server and its agent.
+// Lays out the files of a local SPIRE, and writes the configuration of its server and agent.
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Owner } from '../owner.ts';
@@ -13,11 +13,14 @@ export interface SpireOptions {
   readonly svidTtl?: string;
   /** How long a root of SPIRE's own lives; default `24h`. An SVID never outlives it. */
   readonly caTtl?: string;
-  /** An authority above: SPIRE's own is then an intermediate one. Default: SPIRE's own is a root. */
+  /** An upstream CA, which makes SPIRE's CA an intermediate. By default, SPIRE's CA is a root. */
   readonly upstream?: Upstream;
   /** Writes the trust bundle into ConfigMaps as long as the server runs. Default: nowhere. */
   readonly publish?: Publication;
-  /** Lets processes of every user come to the socket, such as those of containers that have its folder mounted. Default: this user's alone. */
+  /**
+   * Lets every user connect to the agent's socket, including containers that mount its folder. By default, only the
+   * current user can.
+   */
   readonly isOpen?: boolean;
   /** Where its folder is made; default the system's temporary folder. */
   readonly tmpDir?: string;
@@ -48,7 +51,7 @@ export interface SpirePorts {
   readonly agentHealth: number;
 }
 
-/** Where on its health port a server or agent says by 200 that it serves. */
+/** The path on the health port that returns 200 once a server or agent is ready. */
 export const readyPath = '/ready';
 
 /** The ports and paths of one SPIRE. */
@@ -96,7 +99,7 @@ function writeUpstream(dir: string, { certificate, key }: Upstream): Plugins {
   return { UpstreamAuthority: { disk: { plugin_data: { cert_file_path: certificatePath, key_file_path: keyPath } } } };
 }
 
-// Server and agent by default take 5 s each to hear of an entry.
+// By default, the server and the agent each take 5 s to notice a new entry.
 const promptly = '1s';
 
 function serverConfig({ dir, ports, trustDomain, serverSocket }: SpirePlace, options: SpireOptions, upstream: Plugins) {
@@ -111,7 +114,8 @@ function serverConfig({ dir, ports, trustDomain, serverSocket }: SpirePlace, opt
       log_level: 'INFO',
       ca_ttl: options.caTtl ?? '24h',
       default_x509_svid_ttl: options.svidTtl ?? '1h',
-      // An agent that a busy machine keeps from renewing its own could not attest again: its token is used up.
+      // If a busy machine kept the agent from renewing its own SVID in time, it could not attest again, because its
+      // join token is used up.
       agent_ttl: '1h',
       experimental: { cache_reload_interval: promptly },
     },

@@ -23,12 +23,17 @@ export interface Spire {
   readonly socketPath: string;
   /** The Unix socket of the server's own API. */
   readonly serverSocket: string;
-  /** Of the agent, to which entries belong. */
+  /** The SPIFFE ID of the agent, which is the parent of all entries. */
   readonly parentId: string;
   readonly authorities: AuthorityChange;
-  /** Gives what has all the `selectors` (default: every process of this user) the SVID of `spiffeId`; lives as long as the server. */
+  /**
+   * Registers `spiffeId` for processes that match all `selectors`, by default every process of this user. The entry
+   * lasts as long as the server.
+   */
   createEntry(spiffeId: string, selectors?: readonly string[], seconds?: number): Promise<void>;
-  /** The SVID as the Workload API gives it, once it gives one that is wanted (default: any); throws after two minutes. */
+  /**
+   * Waits until the Workload API returns an SVID that `isWanted` accepts (any, by default). Throws after two minutes.
+   */
   fetchSvid(spiffeId: string, isWanted?: (svid: X509Svid) => boolean): Promise<X509Svid>;
   /** A JWT-SVID straight from the server, with a lifetime such as `1h`. */
   mintJwtSvid(spiffeId: string, audience: string, ttl: string): Promise<string>;
@@ -107,7 +112,7 @@ export async function startSpire(options: SpireOptions = {}): Promise<Spire> {
   return spire;
 }
 
-// The agent refuses until it has heard of an entry: that is no SVID yet, and no failure.
+// The agent rejects requests until it has learnt of an entry, so that error means "no SVID yet" rather than a failure.
 async function untilSvid(
   socket: string,
   running: readonly Component[],

@@ -16,10 +16,13 @@ export class WorkloadApiError extends Error {
 
 const permissionDenied = '7';
 
-/** All SVIDs of this process, again at each change of one of them, until `signal`; throws `WorkloadApiError` when the agent ends it. */
+/**
+ * Yields all SVIDs of this process, and again whenever one changes, until `signal` is aborted. Throws
+ * `WorkloadApiError` if the agent ends the stream.
+ */
 export async function* followX509Svids(socketPath: string, signal: AbortSignal): AsyncGenerator<readonly X509Svid[]> {
   const session = connect('http://localhost', { createConnection: () => createConnection(socketPath) });
-  // Each failure is told by the stream as well.
+  // The stream reports each of these errors as well.
   session.on('error', () => {});
   try {
     const stream = session.request(

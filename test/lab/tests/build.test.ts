@@ -1,4 +1,4 @@
-// Building: once, whoever asks first, and nothing half-made is ever used.
+// Tests that a binary is built only once, even when several processes need it, and that a partial build is never used.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';

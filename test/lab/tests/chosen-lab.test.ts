@@ -1,4 +1,4 @@
-// Which lab is meant when none is named, and what is said when the named one does not exist.
+// Tests which lab is chosen when none is named, and the message for a lab that does not exist.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { chosenLab, noSuchLab } from '../chosen-lab.ts';

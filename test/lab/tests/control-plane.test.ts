@@ -1,4 +1,4 @@
-// A control plane of a test's own: what works on it, and that it leaves nothing.
+// Tests that a test's own control plane works and leaves nothing behind.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

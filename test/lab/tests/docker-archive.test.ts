@@ -1,4 +1,4 @@
-// Image archives: the same bytes for the same content, readable by the system's tar.
+// Tests that image archives are reproducible and that the system's tar can read them.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

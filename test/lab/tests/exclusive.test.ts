@@ -1,4 +1,4 @@
-// One at a time, across processes, and a claim that ends with its holder.
+// Tests that the lock excludes other processes, and is released when the process that holds it exits.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

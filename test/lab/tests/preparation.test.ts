@@ -1,4 +1,4 @@
-// What is said while a lab's parts are made: how many there are, which it is, and how long all that is left takes.
+// Tests the progress messages that are printed while a lab's prerequisites are built.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeParts, type Part } from '../preparation.ts';
