@@ -9,7 +9,7 @@ export const call: Command = {
   usage: 'rossoctl call NAME [-n NAMESPACE] [--path PATH] [--data TEXT] [flags]',
   help: `Sends one HTTP request to the agent whose AgentRuntime is called NAME. The command waits until Keycloak and the agent
 are ready, starts a short-lived pod in the agent's namespace, and calls the agent's Service from there. The token is
-valid only for that agent and never leaves the cluster.
+valid only for that agent, and the command does not print it.
 
 Examples:
   rossoctl call hello

@@ -33,7 +33,7 @@ States:
 
 A second table shows the success rate, request rate and latency of the last five minutes, for calls to each agent and
 from it to each target. These figures come from the operator and need the same permissions as rossoctl dashboard.
-Without those permissions, a line says what cannot be seen.
+Without those permissions, a line says what cannot be seen. Refused inbound calls do not lower the success rate.
 
 With -o json, the output is {"agents": […], "unread": […], "operatorAway": false}. Each agent has namespace, name, type,
 target {kind, name}, phase, ready, state, clientId (if it has one), pods {ready, wanted, current, other, bare}, hint,
