@@ -161,7 +161,8 @@ export async function eventually<R>(check: () => R & CheckResult<R>, withinMs = 
   for (;;) {
     const waitedMs = performance.now() - began;
     try {
-      if ((await check()) !== false) return;
+      const result: unknown = check();
+      if ((await result) !== false) return;
       throw new Error(`not within ${withinMs} ms: ${check.toString()}`);
     } catch (error) {
       if (waitedMs > withinMs) throw error;
