@@ -27,8 +27,8 @@ export interface Account {
 export const userOf = ({ namespace, name }: Account): string => `system:serviceaccount:${namespace}:${name}`;
 
 /**
- * Returns the synthesized objects, except for workloads, which cannot run without a node. The Service points to `port`
- * on this machine.
+ * Returns the synthesized objects, except for Deployments and PodDisruptionBudgets, because no pods run here. The
+ * Service points to `port` on this machine.
  */
 export function platformObjects(props: PlatformProps, port: number, timeoutSeconds = 30): readonly Manifested[] {
   const app = buildApp({ environment: 'test', platform: { image: 'example.test/rossoctl:1', ...props } });

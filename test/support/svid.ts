@@ -11,8 +11,8 @@ export interface Authority {
   /** The CA's private key (PKCS#8), for use as the upstream authority of a SPIRE server. */
   readonly keyPem: string;
   /**
-   * Issues a leaf certificate and returns its key and chain as PEM. By default it is valid for an hour around the
-   * present.
+   * Issues a leaf certificate and returns its key and chain as PEM. By default it is valid from a minute ago until an
+   * hour from now.
    */
   issue(spiffeId: string, dates?: Dates): Promise<Svid>;
 }
