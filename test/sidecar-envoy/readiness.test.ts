@@ -30,6 +30,8 @@ test('a pod that has never had keys has started, is not ready, and names their a
 
 test('a closed pod is ready without them, until it is opened', async () => {
   await pod.put('quarantine', { reason: 'a leak' });
+  // A quarantine replaces Envoy, and the health check learns of the new process only at its next poll.
+  await pod.untilReady();
   assert.equal(await readiness(), 'ok\n');
   await pod.put('quarantine', null);
   assert.match(await readiness(), /^issuer-keys/m);
