@@ -31,7 +31,7 @@ export function keptBundle() {
 export async function newBundle() {
   const begun = Date.now();
   const { bundleCli } = await import('../scripts/bundle-cli.ts');
-  const { entry, files, inputs } = bundleCli('run-[hash]');
+  const { entry, files, inputs } = bundleCli('entry-[hash]');
   mkdirSync(folder, { recursive: true });
   removeOld(files, begun);
   for (const [name, content] of files) write(new URL(name, folder), content);

@@ -36,7 +36,7 @@ export interface CliBundle {
  * The output is deterministic. Chunk names have a content hash, and `entryNames` says whether the entry's name has one
  * too.
  */
-export function bundleCli(entryNames: 'run' | 'run-[hash]'): CliBundle {
+export function bundleCli(entryNames: 'run' | 'entry-[hash]'): CliBundle {
   const { dependencies, devDependencies } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')) as {
     readonly dependencies: Readonly<Record<string, string>>;
     readonly devDependencies: Readonly<Record<string, string>>;

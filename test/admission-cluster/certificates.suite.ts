@@ -132,7 +132,9 @@ describe('certificates kept by the operator, on a real API server', () => {
     await client.create(kinds.secret, foreign);
     const { health, kept, lines, untilPolled } = keeper();
     await eventually(() =>
-      /somebody else/.test(health.readyz().checks.find(({ name }) => name === 'certificate')?.reason ?? ''),
+      /belongs to another component/.test(
+        health.readyz().checks.find(({ name }) => name === 'certificate')?.reason ?? '',
+      ),
     );
     await untilPolled();
     assert.deepEqual((await liveSecret()).data, foreign.data);

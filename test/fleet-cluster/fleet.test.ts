@@ -109,7 +109,7 @@ test('the page says what rossoctl status says', async () => {
   await eventually(async () => {
     const { agents } = await viewOf<AgentsAnswer>(admin, 'agents');
     assert.match(agents.map(brief).join('\n'), /^planner error NetworkPolicy closed admits no caller/);
-    assert.match(agents.find(({ name }) => name === 'missing')?.troubles[0]?.remedy ?? '', /Create it/);
+    assert.match(agents.find(({ name }) => name === 'missing')?.troubles[0]?.remedy ?? '', /as soon as you create it/);
     const { out } = await cli(['status', '-o', 'json', '--kubeconfig', bed.plane.kubeconfigPath]);
     const status = JSON.parse(out) as { readonly agents: readonly AgentState[] };
     assert.deepEqual(agents.map(brief).sort(), status.agents.map(brief).sort());

@@ -32,7 +32,7 @@ before(async () => {
 
 const run = (...args: readonly string[]) =>
   spawnSync(process.execPath, [path.join(checkout, 'bin/rossoctl.js'), ...args], { encoding: 'utf8' });
-const kept = () => globSync('dist/cli/run-*.js', { cwd: checkout });
+const kept = () => globSync('dist/cli/entry-*.js', { cwd: checkout });
 
 /** As an editor or git may leave it: of the same size, and with the time of before. */
 function change(file: string, from: string, to: string): void {

@@ -113,7 +113,7 @@ test('declarations are read with text, type and default, without what is private
   const port = of('AgentProps').find(({ name }) => name === 'port');
   assert.deepEqual(
     [port?.type, port?.byDefault, port?.isOptional, port?.text],
-    ['number', '8080', true, "Port the agent listens on; also the Service's port."],
+    ['number', '8080', true, "Port on which the agent listens. It is also the Service's port."],
   );
   assert.deepEqual(
     of('AgentNamespace').map(({ name, kind }) => [name, kind]),

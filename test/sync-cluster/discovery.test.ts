@@ -91,7 +91,7 @@ test('a generated card that a manifest was applied over is nobody’s to delete,
   await ns.wrote(`create ${generated}`);
   await eventually(async () => {
     const events = (await ns.events()).join('\n');
-    for (const why of ['has an AgentCard of its own', 'is no agent']) {
+    for (const why of ['has an AgentCard of its own', 'is no longer an agent']) {
       assert.match(
         events,
         new RegExp(`^CardNotWithdrawn: The workload ${why}.* because gitops has written its spec`, 'm'),
